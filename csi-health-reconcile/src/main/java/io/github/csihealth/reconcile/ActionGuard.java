@@ -8,6 +8,7 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
+import io.github.csihealth.reconcile.internal.safety.Delivery;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.OutageRule;
 import java.time.Duration;
@@ -74,7 +75,7 @@ public final class ActionGuard {
   public synchronized void observe(Claim claim, Instant now) {
     requireNonNull(claim, "claim");
     requireNonNull(now, "now");
-    failures.observe(claim, now, false);
+    failures.observe(claim, now, Delivery.WATCH);
   }
 
   /**
@@ -99,7 +100,7 @@ public final class ActionGuard {
   public synchronized void observeListed(Claim claim, Instant now) {
     requireNonNull(claim, "claim");
     requireNonNull(now, "now");
-    failures.observe(claim, now, true);
+    failures.observe(claim, now, Delivery.LIST);
   }
 
   /**
@@ -150,6 +151,7 @@ public final class ActionGuard {
     return failures.checkAge(claim, statuses, Timeline.capped(minAge), now);
   }
 
+  /** Throws if the minimum age is negative, or a status is {@code UNKNOWN}. */
   static void checkCriteria(Set<VolumeHealthStatusType> statuses, Duration minAge) {
     checkArgument(!minAge.isNegative(), "minAge must not be negative: %s", minAge);
     checkArgument(
@@ -174,8 +176,9 @@ public final class ActionGuard {
     requireNonNull(minAge, "minAge");
     requireNonNull(now, "now");
     Decision age = checkAge(claim, statuses, minAge, now);
-    return age.isSafe()
-        ? failures.outage(claim, statuses, OutageRule.Context.NONE, now).orElse(age)
-        : age;
+    if (!age.isSafe()) {
+      return age;
+    }
+    return failures.outage(claim, statuses, OutageRule.Context.NONE, now).orElse(age);
   }
 }

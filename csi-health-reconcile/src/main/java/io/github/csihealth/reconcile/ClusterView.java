@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Strings.nullToEmpty;
+import static io.github.csihealth.reconcile.internal.safety.ObjectKeys.key;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -22,6 +23,7 @@ import io.github.csihealth.reconcile.internal.queue.Timeline;
 import io.github.csihealth.reconcile.internal.replace.ObservedRecords;
 import io.github.csihealth.reconcile.internal.replace.ViewOfClaim;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
+import io.github.csihealth.reconcile.internal.safety.Delivery;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.Owner;
 import io.github.csihealth.reconcile.internal.safety.WaitPhrases;
@@ -176,7 +178,7 @@ public final class ClusterView {
     var list = new Listing(resource, nullToEmpty(namespace));
     listing.remove(list);
     if (!listed.add(list) && resource == Resource.CLAIMS) {
-      failures.relisted(now);
+      failures.recordRelist(now);
     }
   }
 
@@ -213,18 +215,18 @@ public final class ClusterView {
     requireNonNull(object, "object");
     requireNonNull(now, "now");
     String namespace = ObjectFields.namespace(object);
-    boolean isListed = includes(listing, resource, namespace);
+    Delivery delivery = includes(listing, resource, namespace) ? Delivery.LIST : Delivery.WATCH;
     String name = ObjectFields.name(object);
     switch (resource) {
-      case CLAIMS -> observe(Claim.fromTree(object), object, isListed, now);
+      case CLAIMS -> observe(Claim.fromTree(object), object, delivery, now);
       case VOLUMES -> {
         var volume = PersistentVolume.fromTree(object);
         claims.put(volume, object);
         records.observe(object, now);
         failures.observe(volume);
         pods.claimChanged(
-            ObservedClaims.key(VolumeFields.claimNamespace(object), VolumeFields.claimName(object)),
-            false,
+            key(VolumeFields.claimNamespace(object), VolumeFields.claimName(object)),
+            Delivery.WATCH,
             now);
       }
       case PODS -> {
@@ -233,18 +235,17 @@ public final class ClusterView {
         if (ObjectFields.hasEnded(object)) {
           pods.putEnded(pod, owner);
         } else {
-          pods.put(pod, owner, isListed, now);
+          pods.put(pod, owner, delivery, now);
         }
       }
-      case CSI_NODES -> pods.putNode(name, CsiNode.parse(object.toString()), isListed, now);
-      case HEARTBEATS ->
-          freshness.putHeartbeat(ObservedClaims.key(namespace, name), Heartbeat.fromTree(object));
+      case CSI_NODES -> pods.putNode(name, CsiNode.parse(object.toString()), delivery, now);
+      case HEARTBEATS -> freshness.putHeartbeat(key(namespace, name), Heartbeat.fromTree(object));
       case STATEFUL_SETS, DISRUPTION_BUDGETS -> {}
     }
   }
 
-  private void observe(Claim claim, JsonNode json, boolean isListed, Instant now) {
-    String key = ObservedClaims.key(claim);
+  private void observe(Claim claim, JsonNode json, Delivery delivery, Instant now) {
+    String key = key(claim);
     if (!claims.get(key).map(Claim::health).equals(Optional.of(claim.health()))) {
       earlierRenewals.remove(key);
       pods.claimHealthChanged(key);
@@ -256,10 +257,10 @@ public final class ClusterView {
     if (claims.isTerminating(claim)) {
       forgetFailure(claim, now);
     } else {
-      failures.observe(claim, now, isListed);
+      failures.observe(claim, now, delivery);
       claims.volumeOf(claim).ifPresent(failures::observe);
     }
-    pods.claimChanged(key, isListed, now);
+    pods.claimChanged(key, delivery, now);
   }
 
   /**
@@ -268,7 +269,7 @@ public final class ClusterView {
    */
   private void forgetFailure(Claim claim, Instant now) {
     if (records.isBeingReplaced(claim.volumeName())) {
-      failures.forgetReplaced(claim);
+      failures.forgetWithoutSettling(claim);
     } else {
       failures.forget(claim, now);
     }
@@ -287,21 +288,21 @@ public final class ClusterView {
   }
 
   private void remove(Resource resource, String namespace, String name, Instant now) {
-    String key = ObservedClaims.key(namespace, name);
+    String key = key(namespace, name);
     switch (resource) {
       case CLAIMS -> {
         claims.remove(key).ifPresent(claim -> forgetFailure(claim, now));
         earlierRenewals.remove(key);
         freshness.forget(key);
         pods.claimDeleted(key);
-        pods.claimChanged(key, false, now);
+        pods.claimChanged(key, Delivery.WATCH, now);
       }
       case VOLUMES -> {
         claims.removeVolume(name);
         records.volumeDeleted(name, now);
       }
       case PODS -> pods.remove(namespace, name);
-      case CSI_NODES -> pods.putNode(name, null, false, now);
+      case CSI_NODES -> pods.putNode(name, null, Delivery.WATCH, now);
       case HEARTBEATS -> freshness.putHeartbeat(key, Optional.empty());
       case STATEFUL_SETS, DISRUPTION_BUDGETS -> {}
     }
@@ -317,7 +318,7 @@ public final class ClusterView {
 
   /** Returns the last observed version of a PVC, or empty if the view does not have it. */
   public synchronized Optional<Claim> claim(@Nullable String namespace, @Nullable String name) {
-    return claims.get(ObservedClaims.key(nullToEmpty(namespace), nullToEmpty(name)));
+    return claims.get(key(nullToEmpty(namespace), nullToEmpty(name)));
   }
 
   /**
@@ -459,7 +460,7 @@ public final class ClusterView {
     requireNonNull(snapshot, "snapshot");
     requireNonNull(now, "now");
     requireCovered(namespace);
-    Claim claim = claims.get(ObservedClaims.key(namespace, name)).orElse(null);
+    Claim claim = claims.get(key(namespace, name)).orElse(null);
     if (!isSynced() || claim == null || claims.isTerminating(claim)) {
       return Optional.empty();
     }
@@ -475,7 +476,7 @@ public final class ClusterView {
   }
 
   private Optional<Objection> objection(ReplacementRule rule, Claim claim) {
-    Set<Instant> renewals = earlierRenewals.get(ObservedClaims.key(claim));
+    Set<Instant> renewals = earlierRenewals.get(key(claim));
     return rule.objection(pollStarts, Optional.ofNullable(renewals));
   }
 
@@ -486,7 +487,7 @@ public final class ClusterView {
       ClusterSnapshot snapshot,
       Instant now) {
     requireCovered(namespace);
-    String key = ObservedClaims.key(namespace, name);
+    String key = key(namespace, name);
     if (!areClaimsListed()) {
       Decision unsynced = withoutSync(key, policy, now);
       return () -> unsynced;
@@ -549,7 +550,7 @@ public final class ClusterView {
     requireCovered(namespace);
     Optional<String> volumeOfDeletedClaim =
         claims
-            .get(ObservedClaims.key(namespace, name))
+            .get(key(namespace, name))
             .filter(claims::isTerminating)
             .flatMap(claims::volumeOf)
             .map(PersistentVolume::name);

@@ -5,7 +5,8 @@ import static java.util.Objects.requireNonNull;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthStatusType;
-import io.github.csihealth.reconcile.internal.safety.AgeStore;
+import io.github.csihealth.reconcile.internal.safety.ClaimAges;
+import io.github.csihealth.reconcile.internal.safety.Delivery;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("exports") // Users need not have the annotation.
 public final class ConditionAges {
 
-  private final AgeStore ages = new AgeStore();
+  private final ClaimAges ages = new ClaimAges();
 
   /** Creates a tracker that has observed no PVC yet. */
   public ConditionAges() {}
@@ -64,7 +65,7 @@ public final class ConditionAges {
   public void observe(Claim claim, Instant now) {
     requireNonNull(claim, "claim");
     requireNonNull(now, "now");
-    ages.observe(claim, now, false);
+    ages.observe(claim, now, Delivery.WATCH);
   }
 
   /**
@@ -77,7 +78,7 @@ public final class ConditionAges {
   public void observeListed(Claim claim, Instant now) {
     requireNonNull(claim, "claim");
     requireNonNull(now, "now");
-    ages.observe(claim, now, true);
+    ages.observe(claim, now, Delivery.LIST);
   }
 
   /**
@@ -97,6 +98,6 @@ public final class ConditionAges {
   /** Forgets a PVC. Call this when it is deleted, to free its memory. */
   public void forget(Claim claim) {
     requireNonNull(claim, "claim");
-    ages.forget(claim.uid());
+    ages.forget(claim);
   }
 }

@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
+import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.model.PodStorageHealth.Finding;
 import io.github.csihealth.model.PodStorageHealth.Source;
@@ -10,10 +11,11 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.safety.AgeStore;
+import io.github.csihealth.reconcile.internal.safety.Delivery;
+import io.github.csihealth.reconcile.internal.safety.Findings;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
@@ -32,7 +34,17 @@ import java.util.stream.Collectors;
  */
 public final class PodStorageAges {
 
-  private final AgeStore ages = new AgeStore();
+  /** A key that is equal for the findings that share one stored transition time. */
+  private sealed interface Part {}
+
+  /** A storage condition of a CSINode, without its message. Each has its own transition time. */
+  private record StoragePart(String volume, HealthCondition<?> condition) implements Part {}
+
+  /** What one source reports about a volume. The reports of csi-addons have separate times. */
+  private record VolumePart(String volume, Source source, boolean isFromCsiAddons)
+      implements Part {}
+
+  private final AgeStore<Part> ages = new AgeStore<>();
 
   /** Creates a tracker that has observed no pod yet. */
   public PodStorageAges() {}
@@ -46,7 +58,7 @@ public final class PodStorageAges {
   public PodStorageHealth observe(PodStorageHealth storage, Instant now) {
     requireNonNull(storage, "storage");
     requireNonNull(now, "now");
-    return observe(storage, now, false);
+    return observe(storage, now, Delivery.WATCH);
   }
 
   /**
@@ -59,40 +71,38 @@ public final class PodStorageAges {
   public PodStorageHealth observeListed(PodStorageHealth storage, Instant now) {
     requireNonNull(storage, "storage");
     requireNonNull(now, "now");
-    return observe(storage, now, true);
+    return observe(storage, now, Delivery.LIST);
   }
 
-  private PodStorageHealth observe(PodStorageHealth storage, Instant now, boolean isListed) {
-    Map<Object, List<Finding>> parts =
-        storage.findings().stream().collect(Collectors.groupingBy(PodStorageAges::key));
-    var starts =
+  private PodStorageHealth observe(PodStorageHealth storage, Instant now, Delivery delivery) {
+    Map<Part, List<Finding>> findingsByPart =
+        storage.findings().stream().collect(Collectors.groupingBy(PodStorageAges::partOf));
+    Map<Part, Map<VolumeHealthStatusType, Instant>> startsByPart =
         ages.observe(
             storage.podUid(),
-            Maps.transformValues(parts, PodStorageAges::status),
-            false,
+            Maps.transformValues(findingsByPart, PodStorageAges::asHealth),
+            /* mayBeCopied= */ false,
             now,
-            isListed);
+            delivery);
     return new PodStorageHealth(
         storage.podUid(),
-        storage.findings().stream()
-            .map(finding -> aged(finding, Objects.requireNonNull(starts.get(key(finding)))))
-            .toList(),
+        storage.findings().stream().map(finding -> withStart(finding, startsByPart)).toList(),
         storage.isReportedHealthy(),
         storage.healthySince());
   }
 
-  /**
-   * Returns a key that is equal for findings that share one stored transition time. Each storage
-   * condition has its own.
-   */
-  private static List<?> key(Finding finding) {
-    return finding.source() == Source.NODE_STORAGE
-        ? List.<Object>of(
-            finding.volume(), finding.condition().with(finding.condition().reason(), ""))
-        : List.<Object>of(finding.volume(), finding.source(), finding.lastChecked() == null);
+  private static Part partOf(Finding finding) {
+    if (finding.source() == Source.NODE_STORAGE) {
+      HealthCondition<?> condition = finding.condition();
+      return new StoragePart(
+          finding.volume(), condition.with(condition.reason(), /* message= */ ""));
+    }
+    boolean isFromCsiAddons = finding.lastChecked() != null;
+    return new VolumePart(finding.volume(), finding.source(), isFromCsiAddons);
   }
 
-  private static VolumeHealthStatus status(List<Finding> findings) {
+  /** Returns the findings of one part as a health status, with the time that they share. */
+  private static VolumeHealthStatus asHealth(List<Finding> findings) {
     return new VolumeHealthStatus(
         findings.stream()
             .map(
@@ -105,15 +115,10 @@ public final class PodStorageAges {
         findings.get(0).since());
   }
 
-  private static Finding aged(Finding finding, Map<VolumeHealthStatusType, Instant> starts) {
-    return new Finding(
-        finding.volume(),
-        finding.claimName(),
-        finding.source(),
-        finding.severity(),
-        finding.condition(),
-        starts.get(finding.severity()),
-        finding.lastChecked());
+  private static Finding withStart(
+      Finding finding, Map<Part, Map<VolumeHealthStatusType, Instant>> startsByPart) {
+    Map<VolumeHealthStatusType, Instant> starts = requireNonNull(startsByPart.get(partOf(finding)));
+    return Findings.withSince(finding, starts.get(finding.severity()));
   }
 
   /** Forgets a pod. Call this when it is deleted, to free its memory. */

@@ -1,8 +1,8 @@
 package io.github.csihealth.reconcile.internal.safety;
 
+import static io.github.csihealth.reconcile.internal.safety.TransitionTimes.plausibleTime;
+
 import com.google.common.collect.Maps;
-import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -12,28 +12,22 @@ import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks since when objects have had each health status, by the rules that {@code ConditionAges}
- * states. An object can have several parts, each with its own transition time. This class is
- * thread-safe.
+ * states. An object can have several parts, each with its own transition time, as a pod has
+ * volumes. This class is thread-safe.
+ *
+ * @param <P> the key that identifies a part within its object
  */
-public final class AgeStore {
-  /**
-   * The earliest plausible transition time. An earlier one is an error, such as an unset clock.
-   * Kubernetes stores health since 2026; the year before is for tests, whose clocks often begin
-   * with that year.
-   */
-  private static final Instant EARLIEST = Instant.parse("2025-01-01T00:00:00Z");
-
+public final class AgeStore<P> {
   /**
    * The longest time that a working watch needs to show a transition. One that is seen later may
    * hide a recovery.
    */
-  private static final Duration LATE = Duration.ofMinutes(1);
+  private static final Duration MAX_WATCH_DELAY = Duration.ofMinutes(1);
 
   /**
    * The last health of one part of an object, and since when it has had each status.
@@ -41,41 +35,37 @@ public final class AgeStore {
    * @param mayBeCopied whether the health may describe another object, in which case different
    *     health does not inherit its age
    */
-  private record Observation(
+  record Observation(
       VolumeHealthStatus health,
       Map<VolumeHealthStatusType, Instant> starts,
       boolean mayBeCopied) {}
 
-  /** The only part of a PVC. */
-  private static final Object WHOLE = "";
-
   /** The last observations by UID and part, only for parts with conditions. */
-  private final Map<String, Map<Object, Observation>> observations = new ConcurrentHashMap<>();
+  private final Map<String, Map<P, Observation>> observations = new ConcurrentHashMap<>();
 
-  public void observe(Claim claim, Instant now, boolean isListed) {
-    boolean mayBeCopied = claim.place() == HealthPlace.VSPHERE || claim.mayHaveCopiedHealth();
-    observe(
-        claim.uid(),
-        claim.health().isHealthy() ? Map.of() : Map.of(WHOLE, claim.health()),
-        mayBeCopied,
-        now,
-        isListed);
-  }
-
-  /** Records the unhealthy parts of an object, and returns since when each has had its statuses. */
-  public synchronized Map<Object, Map<VolumeHealthStatusType, Instant>> observe(
+  /**
+   * Records the unhealthy parts of an object, and returns since when each has had its statuses. An
+   * object without a UID is not remembered.
+   *
+   * @param mayBeCopied whether the health may have come with a copy or a restore of the object
+   */
+  public synchronized Map<P, Map<VolumeHealthStatusType, Instant>> observe(
       String uid,
-      Map<Object, VolumeHealthStatus> parts,
+      Map<P, VolumeHealthStatus> parts,
       boolean mayBeCopied,
       Instant now,
-      boolean isListed) {
-    Map<Object, Observation> before = observations.getOrDefault(uid, Map.of());
-    Map<Object, Observation> after =
+      Delivery delivery) {
+    Map<P, Observation> before = observations.getOrDefault(uid, Map.of());
+    Map<P, Observation> after =
         Map.copyOf(
             Maps.transformEntries(
                 parts,
-                (part, health) -> next(before.get(part), health, mayBeCopied, now, isListed)));
-    observations.compute(uid, (key, old) -> after.isEmpty() || uid.isEmpty() ? null : after);
+                (part, health) -> next(before.get(part), health, mayBeCopied, now, delivery)));
+    if (after.isEmpty() || uid.isEmpty()) {
+      observations.remove(uid);
+    } else {
+      observations.put(uid, after);
+    }
     return Maps.transformValues(after, Observation::starts);
   }
 
@@ -83,66 +73,69 @@ public final class AgeStore {
     observations.remove(uid);
   }
 
+  /** Returns the last observation of a part; null if there is none, or it had no conditions. */
+  @Nullable Observation lastObservation(String uid, P part) {
+    return observations.getOrDefault(uid, Map.of()).get(part);
+  }
+
   private static Observation next(
       @Nullable Observation before,
       VolumeHealthStatus health,
       boolean mayBeCopied,
       Instant now,
-      boolean isListed) {
-    Instant stored = plausibleTime(health, now);
-    Instant storedBefore = before == null ? null : plausibleTime(before.health, now);
-    // A stored time that did not advance is not the start of a new condition.
-    boolean isNew = stored != null && (storedBefore == null || stored.isAfter(storedBefore));
-    Instant start = isNew ? stored : now;
-    Map<VolumeHealthStatusType, Instant> known =
-        before == null
-                || (before.mayBeCopied && !before.health.equals(health))
-                || mayHaveRecovered(before.health, health, now, isListed)
-            ? Map.of()
-            : before.starts;
+      Delivery delivery) {
+    Instant newStart = startOfNewStatus(before, health, now);
+    Map<VolumeHealthStatusType, Instant> inherited = Map.of();
+    if (before != null && inheritsAges(before, health, now, delivery)) {
+      inherited = before.starts;
+    }
     var starts = new EnumMap<VolumeHealthStatusType, Instant>(VolumeHealthStatusType.class);
     for (VolumeHealthCondition condition : health.conditions()) {
-      starts.put(condition.status(), known.getOrDefault(condition.status(), start));
+      starts.put(condition.status(), inherited.getOrDefault(condition.status(), newStart));
     }
     return new Observation(health, starts, mayBeCopied);
   }
 
+  /**
+   * Returns the start of a status that inherits no age. That is the stored transition time if it is
+   * plausible and has advanced since the previous observation, and otherwise now.
+   */
+  private static Instant startOfNewStatus(
+      @Nullable Observation before, VolumeHealthStatus health, Instant now) {
+    Instant stored = plausibleTime(health, now);
+    if (stored == null) {
+      return now;
+    }
+    Instant storedBefore = before == null ? null : plausibleTime(before.health, now);
+    boolean hasAdvanced = storedBefore == null || stored.isAfter(storedBefore);
+    return hasAdvanced ? stored : now;
+  }
+
+  /** Whether the statuses that the part had before keep their ages. */
+  private static boolean inheritsAges(
+      Observation before, VolumeHealthStatus health, Instant now, Delivery delivery) {
+    if (before.mayBeCopied && !before.health.equals(health)) {
+      return false;
+    }
+    return !mayHaveRecovered(before.health, health, now, delivery);
+  }
+
   /** Whether the volume may have recovered unobserved between the two versions of its health. */
   private static boolean mayHaveRecovered(
-      VolumeHealthStatus before, VolumeHealthStatus health, Instant now, boolean isListed) {
+      VolumeHealthStatus before, VolumeHealthStatus health, Instant now, Delivery delivery) {
     Instant stored = plausibleTime(health, now);
     if (Objects.equals(health.lastTransitionTime(), before.lastTransitionTime())) {
-      return isListed && stored == null;
+      // An unchanged time rules out a recovery before a list only if it is plausible.
+      return delivery == Delivery.LIST && stored == null;
     }
-    return isListed
-        || (stored != null && stored.isBefore(now.minus(LATE)))
-        // The same conditions with another time mean a recovery and a new failure. A new message
-        // explains the time, because upstream's sidecar updates it with each message.
-        || HealthChange.between(before, health) == HealthChange.NONE;
-  }
-
-  static @Nullable Instant plausibleTime(VolumeHealthStatus health, Instant now) {
-    Instant stored = health.lastTransitionTime();
-    return stored == null || stored.isBefore(EARLIEST) || stored.isAfter(now) ? null : stored;
-  }
-
-  public Optional<Instant> since(Claim claim, VolumeHealthStatusType status) {
-    Observation last = observations.getOrDefault(claim.uid(), Map.of()).get(WHOLE);
-    if (!claim.health().has(status) || last == null) {
-      return Optional.empty();
+    if (delivery == Delivery.LIST) {
+      return true;
     }
-    Instant observed = last.health.lastTransitionTime();
-    Instant given = claim.health().lastTransitionTime();
-    if (given == null && observed != null) {
-      return Optional.empty();
+    if (stored != null && stored.isBefore(now.minus(MAX_WATCH_DELAY))) {
+      return true;
     }
-    boolean isNewer = given != null && (observed == null || given.isAfter(observed));
-    return Optional.ofNullable(last.starts.get(status))
-        .map(start -> isNewer ? later(start, given) : start)
-        .map(start -> later(start, claim.healthNotBefore()));
-  }
-
-  static Instant later(Instant time, @Nullable Instant other) {
-    return other != null && other.isAfter(time) ? other : time;
+    // The same conditions with another time mean a recovery and a new failure. A new message
+    // explains the time, because Kubernetes' own sidecar updates the time with each message.
+    return HealthChange.between(before, health) == HealthChange.NONE;
   }
 }

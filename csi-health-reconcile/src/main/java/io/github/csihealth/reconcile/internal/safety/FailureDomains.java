@@ -1,9 +1,12 @@
 package io.github.csihealth.reconcile.internal.safety;
 
+import static io.github.csihealth.reconcile.internal.safety.ObjectKeys.key;
+
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.internal.objects.VolumeFields;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +22,17 @@ public final class FailureDomains {
   public static final FailureDomains NONE =
       new FailureDomains(claim -> Optional.empty(), List.of());
 
+  /** A failure domain. It is equal for the PVCs that fail together. */
+  public sealed interface Domain {}
+
+  private record PinnedToNode(String node) implements Domain {}
+
+  private record UsedByPods(List<String> podNames) implements Domain {}
+
+  private record SingleVolume(String claimUid) implements Domain {}
+
   private final Function<Claim, Optional<String>> nodeOf;
-  private final Map<String, String> podsByClaim = new HashMap<>();
+  private final Map<String, List<String>> podNamesByClaimKey = new HashMap<>();
 
   /**
    * Creates the domains. {@code nodeOf} returns the {@link VolumeFields#pinnedNode} of a PVC's
@@ -32,17 +44,21 @@ public final class FailureDomains {
     pods.forEach(pod -> pod.claims().forEach(claim -> byClaim.put(claim, pod)));
     for (String claim : byClaim.keySet()) {
       for (WorkloadPod user : WorkloadPod.usersOf(claim, byClaim.get(claim))) {
-        podsByClaim.merge(user.pod().namespace() + "/" + claim, " " + user.name(), String::concat);
+        String claimKey = key(user.pod().namespace(), claim);
+        podNamesByClaimKey.computeIfAbsent(claimKey, unused -> new ArrayList<>()).add(user.name());
       }
     }
   }
 
-  /** Returns a key that is equal for the PVCs of one failure domain. */
-  public String of(Claim claim) {
-    return nodeOf
-        .apply(claim)
-        .map(node -> "node " + node)
-        .orElseGet(
-            () -> podsByClaim.getOrDefault(claim.namespace() + "/" + claim.name(), claim.uid()));
+  public Domain domainOf(Claim claim) {
+    Optional<String> node = nodeOf.apply(claim);
+    if (node.isPresent()) {
+      return new PinnedToNode(node.get());
+    }
+    List<String> podNames = podNamesByClaimKey.get(key(claim));
+    if (podNames != null) {
+      return new UsedByPods(podNames);
+    }
+    return new SingleVolume(claim.uid());
   }
 }

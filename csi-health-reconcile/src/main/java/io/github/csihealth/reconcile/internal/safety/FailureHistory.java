@@ -1,6 +1,8 @@
 package io.github.csihealth.reconcile.internal.safety;
 
-import static io.github.csihealth.reconcile.internal.safety.AgeStore.later;
+import static io.github.csihealth.reconcile.internal.safety.TransitionTimes.later;
+import static io.github.csihealth.reconcile.internal.safety.TransitionTimes.plausibleTime;
+import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The failures of one PVC, as far as its observed versions prove them. */
 final class FailureHistory {
@@ -30,78 +33,144 @@ final class FailureHistory {
    */
   private static final Duration BRIEF_RECOVERY = Duration.ofMinutes(10);
 
-  private final AgeStore ages;
+  /** The time of something that has not happened. It is before every other time. */
+  private static final Instant NEVER = Instant.MIN;
+
+  /** The start of the failure of a PVC that has none. It is after every other time. */
+  private static final Instant NO_FAILURE = Instant.MAX;
+
+  private final ClaimAges ages;
 
   /** The latest period of each status. */
   private final Map<VolumeHealthStatusType, Period> periods =
       new EnumMap<>(VolumeHealthStatusType.class);
 
-  private Claim last;
-  private Instant lastObserved = Instant.MIN;
-  private Instant nodesNotBefore;
-  private Instant vsphereNotBefore = Instant.MIN;
-  private Instant unwatchedUntil = Instant.MIN;
-  private Instant unhealthySince = Instant.MAX;
+  private Claim lastVersion;
+  private Instant lastObserved = NEVER;
 
-  FailureHistory(AgeStore ages, Claim first) {
+  /**
+   * The earliest time from which node reports count. It excludes reports that may have come with a
+   * copy of the PVC, and the time before a gap in the nodes' checks.
+   */
+  private Instant nodesNotBefore;
+
+  /**
+   * The latest transition time that vSphere's annotations have had. Health with an earlier time is
+   * that of a backup, applied over the live PVC.
+   */
+  private Instant vsphereNotBefore = NEVER;
+
+  private Instant unwatchedUntil = NEVER;
+  private Instant unhealthySince = NO_FAILURE;
+
+  FailureHistory(ClaimAges ages, Claim firstVersion) {
     this.ages = ages;
-    last = first;
-    // Node reports that arrive later did not come with the object.
-    nodesNotBefore = later(Instant.MIN, first.healthNotBefore());
+    lastVersion = firstVersion;
+    // Only the first version counts here: node reports that arrive later did not come with a copy.
+    nodesNotBefore = requireNonNullElse(firstVersion.healthNotBefore(), NEVER);
+  }
+
+  /** Records a version of the PVC. Call this after {@link ClaimAges} has observed that version. */
+  void observe(Claim claim, Instant now, Delivery delivery) {
+    boolean isAfterGap = delivery == Delivery.LIST && !now.isBefore(lastObserved.plus(GAP));
+    // A status that is gone after a gap is known to have lasted only until the gap began.
+    Instant recoveredAt = isAfterGap ? lastObserved : now;
+    var nodes = NodeReports.of(claim);
+
+    resetAfterLongRecovery(now); // Reads the periods before they are updated.
+    noteNodeReportGap(nodes);
+    noteVsphereTime(claim, now); // Decides whether updatePeriod trusts the health.
+    for (VolumeHealthStatusType status : VolumeHealthStatusType.values()) {
+      updatePeriod(status, claim, nodes, recoveredAt, now);
+    }
+    if (isAfterGap) {
+      noteWatchGap(now); // Reads the updated periods.
+    }
+
+    lastObserved = now;
+    lastVersion = claim;
+  }
+
+  private void resetAfterLongRecovery(Instant now) {
+    if (!wasUnhealthyAfter(now.minus(BRIEF_RECOVERY))) {
+      unhealthySince = NO_FAILURE;
+    }
+  }
+
+  /** Restarts the age of the node reports if they had expired before they were renewed. */
+  private void noteNodeReportGap(NodeReports nodes) {
+    Instant renewalDue = NodeReports.of(lastVersion).lastCheck().plus(NodeReports.MAX_AGE);
+    if (!lastVersion.nodeHealth().isEmpty() && nodes.lastCheck().isAfter(renewalDue)) {
+      nodesNotBefore = later(nodesNotBefore, nodes.lastCheck());
+    }
+  }
+
+  private void noteVsphereTime(Claim claim, Instant now) {
+    vsphereNotBefore =
+        later(vsphereNotBefore, plausibleTime(claim.healthIn(HealthPlace.VSPHERE), now));
   }
 
   /**
-   * Records a version of the PVC. Call this after the {@link AgeStore} has observed that version.
+   * Starts or extends the period of a status that the PVC's health or a node reports. Otherwise
+   * ends its ongoing period at {@code recoveredAt}.
    */
-  void observe(Claim claim, Instant now, boolean isListed) {
-    boolean isAfterGap = isListed && !now.isBefore(lastObserved.plus(GAP));
-    if (!wasUnhealthyAfter(now.minus(BRIEF_RECOVERY))) {
-      unhealthySince = Instant.MAX;
+  private void updatePeriod(
+      VolumeHealthStatusType status,
+      Claim claim,
+      NodeReports nodes,
+      Instant recoveredAt,
+      Instant now) {
+    Optional<Instant> since = provenSince(claim, status);
+    Period ongoing = ongoingPeriod(status, now);
+    if (since.isPresent()) {
+      putFailure(status, Period.openEnded(since.get()));
+    } else if (nodes.has(status)) {
+      Instant firstSeen = ongoing == null ? now : ongoing.start();
+      putFailure(status, Period.expiring(firstSeen, nodes.expiry(status)));
+    } else if (ongoing != null) {
+      periods.put(status, Period.recovered(ongoing.start(), recoveredAt));
     }
-    var nodes = NodeReports.of(claim);
-    Instant renewalDue = NodeReports.of(last).lastCheck().plus(NodeReports.MAX_AGE);
-    if (!last.nodeHealth().isEmpty() && nodes.lastCheck().isAfter(renewalDue)) {
-      nodesNotBefore = later(nodesNotBefore, nodes.lastCheck());
-    }
-    // A time that goes back is that of a backup, applied over the live object.
-    vsphereNotBefore =
-        later(vsphereNotBefore, AgeStore.plausibleTime(claim.healthIn(HealthPlace.VSPHERE), now));
-    for (VolumeHealthStatusType status : VolumeHealthStatusType.values()) {
-      Optional<Instant> since = since(claim, status);
-      Instant end = since.isPresent() ? Instant.MAX : nodes.expiry(status);
-      Period before = periods.get(status);
-      if (!end.equals(Instant.MIN)) {
-        Instant firstSeen = before != null && before.isOngoing(now) ? before.start() : now;
-        Instant start = since.orElse(firstSeen);
-        periods.put(status, new Period(start, end, false));
-        unhealthySince = Comparators.min(unhealthySince, start);
-      } else if (before != null && before.isOngoing(now)) {
-        periods.put(status, new Period(before.start(), isAfterGap ? lastObserved : now, true));
-      }
-    }
-    boolean isRelisted = !lastObserved.equals(Instant.MIN);
-    if (isAfterGap
-        && (isRelisted || periods.values().stream().anyMatch(period -> period.isOngoing(now)))) {
-      unwatchedUntil = now;
-    }
-    lastObserved = now;
-    last = claim;
   }
 
-  Claim last() {
-    return last;
+  private @Nullable Period ongoingPeriod(VolumeHealthStatusType status, Instant now) {
+    Period period = periods.get(status);
+    return period != null && period.isOngoing(now) ? period : null;
+  }
+
+  private void putFailure(VolumeHealthStatusType status, Period period) {
+    periods.put(status, period);
+    unhealthySince = Comparators.min(unhealthySince, period.start());
+  }
+
+  /** Records that a list has ended a gap, unless it is the first list and shows no failure. */
+  private void noteWatchGap(Instant now) {
+    boolean isRelist = !lastObserved.equals(NEVER);
+    if (isRelist || periods.values().stream().anyMatch(period -> period.isOngoing(now))) {
+      unwatchedUntil = now;
+    }
+  }
+
+  Claim lastVersion() {
+    return lastVersion;
+  }
+
+  boolean isUnhealthy(Instant now) {
+    return wasUnhealthyAfter(now);
   }
 
   boolean wasUnhealthyAfter(Instant time) {
     return periods.values().stream().anyMatch(period -> period.end().isAfter(time));
   }
 
-  /** When the PVC's current failure began, whatever its status was then. */
+  /** When the PVC's current failure began, whatever its status was then; or {@link #NO_FAILURE}. */
   Instant unhealthySince() {
     return unhealthySince;
   }
 
-  /** When a list last ended a gap in the observations, or began them with a failure. */
+  /**
+   * When a list last ended a gap in the observations, or began them with a failure; or {@link
+   * #NEVER}.
+   */
   Instant unwatchedUntil() {
     return unwatchedUntil;
   }
@@ -112,55 +181,67 @@ final class FailureHistory {
         .max(Comparator.comparing(Period::end));
   }
 
+  /** The longest time for which the PVC has provably had one of the statuses. */
   Optional<Duration> age(Claim claim, Set<VolumeHealthStatusType> statuses, Instant now) {
     return statuses.stream()
-        .flatMap(status -> ages(claim, status, now))
+        .flatMap(status -> provenAges(claim, status, now))
         .max(Comparator.naturalOrder());
   }
 
+  /** Returns a decision that is safe if the {@link #age} is at least {@code minAge}. */
   Decision checkAge(
       Claim claim, Set<VolumeHealthStatusType> statuses, Duration minAge, Instant now) {
     Optional<Duration> age = age(claim, statuses, now);
     if (age.isEmpty()) {
-      return withoutAge(claim, statuses);
+      return explainMissingAge(claim, statuses);
     }
-    return age.get().compareTo(minAge) < 0
-        ? Decisions.waitFor(
-            minAge.minus(age.get()),
-            Reason.TOO_EARLY,
-            "The failure has not lasted " + minAge.toSeconds() + "s yet")
-        : Decisions.of(Reason.SAFE, "The failure has lasted at least " + minAge.toSeconds() + "s");
+    if (age.get().compareTo(minAge) < 0) {
+      return Decisions.waitFor(
+          minAge.minus(age.get()),
+          Reason.TOO_EARLY,
+          "The failure has not lasted " + minAge.toSeconds() + "s yet");
+    }
+    return Decisions.of(Reason.SAFE, "The failure has lasted at least " + minAge.toSeconds() + "s");
   }
 
-  private Decision withoutAge(Claim claim, Set<VolumeHealthStatusType> statuses) {
-    if (statuses.stream().anyMatch(claim.health()::has)) {
-      return mayBeCopied(claim)
-          ? Decisions.of(
-              Reason.UNPROVEN,
-              "The health may have come with a copy or a restore of the PVC. It counts once the health monitor confirms it, or if you remove it and it is reported again")
-          : Decisions.of(Reason.TOO_EARLY, "The failure has not been observed yet");
+  private Decision explainMissingAge(Claim claim, Set<VolumeHealthStatusType> statuses) {
+    boolean hasStatus = statuses.stream().anyMatch(claim.health()::has);
+    if (hasStatus && mayBeCopied(claim)) {
+      return Decisions.of(
+          Reason.UNPROVEN,
+          "The health may have come with a copy or a restore of the PVC. It counts once the health monitor confirms it, or if you remove it and it is reported again");
     }
-    return claim.nodeHealth().values().stream()
-            .anyMatch(node -> statuses.stream().anyMatch(node::has))
-        ? Decisions.of(
-            Reason.UNPROVEN,
-            "The node reports are stale, predate the PVC, or disagree. Waiting for all nodes to report the failure")
-        : Decisions.of(Reason.NOT_FAILED, "The PVC has no status to act on");
+    if (hasStatus) {
+      return Decisions.of(Reason.TOO_EARLY, "The failure has not been observed yet");
+    }
+    boolean isReportedByNode =
+        claim.nodeHealth().values().stream()
+            .anyMatch(node -> statuses.stream().anyMatch(node::has));
+    if (isReportedByNode) {
+      return Decisions.of(
+          Reason.UNPROVEN,
+          "The node reports are stale, predate the PVC, or disagree. Waiting for all nodes to report the failure");
+    }
+    return Decisions.of(Reason.NOT_FAILED, "The PVC has no status to act on");
   }
 
-  private Stream<Duration> ages(Claim claim, VolumeHealthStatusType status, Instant now) {
+  /** Up to two ages of a status: the one that the PVC's health proves, and that of the nodes. */
+  private Stream<Duration> provenAges(Claim claim, VolumeHealthStatusType status, Instant now) {
     return Stream.concat(
-        since(claim, status).map(since -> Duration.between(since, now)).stream(),
+        provenSince(claim, status).map(since -> Duration.between(since, now)).stream(),
         NodeReports.of(claim).age(status, nodesNotBefore, now).stream());
   }
 
-  private Optional<Instant> since(Claim claim, VolumeHealthStatusType status) {
+  /** Since when the PVC's health has had the status; empty if that health may be a copy. */
+  private Optional<Instant> provenSince(Claim claim, VolumeHealthStatusType status) {
     return mayBeCopied(claim) ? Optional.empty() : ages.since(claim, status);
   }
 
   private boolean mayBeCopied(Claim claim) {
-    return claim.mayHaveCopiedHealth()
-        || (claim.place() == HealthPlace.VSPHERE
-            && later(Instant.MIN, claim.health().lastTransitionTime()).isBefore(vsphereNotBefore));
+    if (claim.mayHaveCopiedHealth()) {
+      return true;
+    }
+    Instant transition = requireNonNullElse(claim.health().lastTransitionTime(), NEVER);
+    return claim.place() == HealthPlace.VSPHERE && transition.isBefore(vsphereNotBefore);
   }
 }

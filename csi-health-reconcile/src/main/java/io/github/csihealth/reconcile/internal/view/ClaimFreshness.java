@@ -1,6 +1,6 @@
 package io.github.csihealth.reconcile.internal.view;
 
-import static io.github.csihealth.reconcile.internal.view.ObservedClaims.key;
+import static io.github.csihealth.reconcile.internal.safety.ObjectKeys.key;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;

@@ -1,6 +1,6 @@
 package io.github.csihealth.reconcile.internal.view;
 
-import static io.github.csihealth.reconcile.internal.view.ObservedClaims.key;
+import static io.github.csihealth.reconcile.internal.safety.ObjectKeys.key;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.HashBasedTable;
@@ -15,6 +15,7 @@ import io.github.csihealth.model.PodStorageHealth.Finding;
 import io.github.csihealth.model.PodStorageHealth.Source;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.reconcile.PodStorageAges;
+import io.github.csihealth.reconcile.internal.safety.Delivery;
 import io.github.csihealth.reconcile.internal.safety.Owner;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ public final class ObservedPods {
     formerPods = new FormerPods(claims);
   }
 
-  public void put(Pod pod, Owner owner, boolean isListed, Instant now) {
+  public void put(Pod pod, Owner owner, Delivery delivery, Instant now) {
     Entry entry = byNamespaceAndName.get(pod.namespace(), pod.name());
     if (entry == null || !entry.pod.uid().equals(pod.uid())) {
       remove(pod.namespace(), pod.name());
@@ -78,7 +79,7 @@ public final class ObservedPods {
     for (Pod.Volume volume : pod.volumes()) {
       byClaim.put(key(pod.namespace(), volume.claimName()), entry);
     }
-    join(entry, isListed, now);
+    join(entry, delivery, now);
   }
 
   /** Records a pod that has succeeded, failed or was evicted. */
@@ -110,14 +111,14 @@ public final class ObservedPods {
         .forEach(volume -> byClaim.remove(key(entry.pod.namespace(), volume.claimName()), entry));
   }
 
-  public void claimChanged(String key, boolean isListed, Instant now) {
-    byClaim.get(key).forEach(entry -> join(entry, isListed, now));
+  public void claimChanged(String key, Delivery delivery, Instant now) {
+    byClaim.get(key).forEach(entry -> join(entry, delivery, now));
   }
 
   /** Records a node's CSINode, or with null its deletion. */
-  public void putNode(String name, @Nullable CsiNode node, boolean isListed, Instant now) {
+  public void putNode(String name, @Nullable CsiNode node, Delivery delivery, Instant now) {
     nodes.compute(name, (key, old) -> node);
-    byNode.get(name).forEach(entry -> join(entry, isListed, now));
+    byNode.get(name).forEach(entry -> join(entry, delivery, now));
   }
 
   /** Marks the former pods of a PVC as changed, so that their owners learn of its new health. */
@@ -130,9 +131,10 @@ public final class ObservedPods {
     formerPods.forgetClaim(key);
   }
 
-  private void join(Entry entry, boolean isListed, Instant now) {
+  private void join(Entry entry, Delivery delivery, Instant now) {
     PodStorageHealth storage = claims.storageOf(entry.pod, nodes.get(entry.pod.nodeName()));
-    entry.reported = isListed ? ages.observeListed(storage, now) : ages.observe(storage, now);
+    entry.reported =
+        delivery == Delivery.LIST ? ages.observeListed(storage, now) : ages.observe(storage, now);
     show(entry, now);
   }
 

@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile.internal.view;
 
 import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
 import io.github.csihealth.reconcile.internal.claims.LastPoll;
+import io.github.csihealth.reconcile.internal.safety.ObjectKeys;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +44,6 @@ public final class PollStarts {
   }
 
   private static String key(HeartbeatLease lease) {
-    return lease.namespace() + "/" + lease.name();
+    return ObjectKeys.key(lease.namespace(), lease.name());
   }
 }

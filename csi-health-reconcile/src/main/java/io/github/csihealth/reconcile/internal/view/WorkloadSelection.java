@@ -9,12 +9,14 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodStorageHealth;
 import io.github.csihealth.model.PodStorageHealth.Finding;
 import io.github.csihealth.model.WorkloadHealth;
+import io.github.csihealth.reconcile.internal.safety.Findings;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Finds the pods and PVCs of one workload, by their labels, and collects their health. */
@@ -116,14 +118,8 @@ public final class WorkloadSelection {
     if (!failures.hasObserved(claim)) {
       return stored;
     }
-    return new Finding(
-        stored.volume(),
-        stored.claimName(),
-        stored.source(),
-        stored.severity(),
-        stored.condition(),
-        failures.failedSince(claim, Set.of(stored.severity()), now).orElse(stored.since()),
-        stored.lastChecked());
+    Optional<Instant> start = failures.failedSince(claim, Set.of(stored.severity()), now);
+    return Findings.withSince(stored, start.orElse(stored.since()));
   }
 
   private static String nameOf(Claim claim) {
