@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     Make it a precondition of your request, so that the API server rejects the request if the PVC
  *     has changed since
  */
-@SuppressWarnings("NullableOptional") // Released programs pass null.
+@SuppressWarnings("NullableOptional") // Callers of earlier releases pass null for checkAgain.
 public record Decision(
     Reason reason,
     String message,
@@ -140,6 +140,7 @@ public record Decision(
     STALLED
   }
 
+  /** Returns a copy of this decision with the UID and the version of this PVC. */
   Decision about(Claim claim) {
     return new Decision(reason, message, checkAgain, claim.uid(), claim.resourceVersion());
   }

@@ -124,8 +124,9 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
             Reason.REPLICA_UNAVAILABLE, "Replica " + replica.name + " is not Ready");
       }
     }
-    return otherReplicas.isEmpty() || otherReplicas.stream().anyMatch(Replica::hasWorkingVolumes)
-        ? Decisions.of(Reason.SAFE, "The workload tolerates the disruption")
-        : Decisions.of(Reason.REPLICA_UNAVAILABLE, "No other replica has a working volume");
+    if (otherReplicas.isEmpty() || otherReplicas.stream().anyMatch(Replica::hasWorkingVolumes)) {
+      return Decisions.of(Reason.SAFE, "The workload tolerates the disruption");
+    }
+    return Decisions.of(Reason.REPLICA_UNAVAILABLE, "No other replica has a working volume");
   }
 }

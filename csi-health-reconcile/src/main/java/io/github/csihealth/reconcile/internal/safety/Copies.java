@@ -19,29 +19,35 @@ public record Copies(List<Replica> replicas, boolean mayBeOnlyCopy) {
   /**
    * Another replica.
    *
-   * @param fault why its storage is not known to work
-   * @param isOlderThanTrouble whether it had its PVC before the first sign of trouble
+   * @param fault why its storage is not known to work; empty if it works
+   * @param isOlderThanTrouble whether it had its PVC before the trouble began, which is when the
+   *     failed volume first reported a fault, or its pod turned unready
    */
-  public record Replica(Pod pod, Optional<String> fault, boolean isOlderThanTrouble) {}
+  public record Replica(Pod pod, Optional<String> fault, boolean isOlderThanTrouble) {
+    private boolean works() {
+      return fault.isEmpty();
+    }
+  }
 
   /**
    * Returns the objection for a policy that does not say which replicas have the data. A replica
    * then counts as a copy if its PVC is older than the first sign of trouble.
    */
-  public Optional<Decision> objectionByAge() {
-    return objection(replicas)
-        .or(
-            () -> {
-              if (replicas.isEmpty()
-                  || replicas.stream()
-                      .anyMatch(each -> each.fault.isEmpty() && each.isOlderThanTrouble)) {
-                return Optional.empty();
-              }
-              return Optional.of(
-                  Decisions.of(
-                      Reason.ONLY_COPY,
-                      "The working replicas got their PVCs after the first sign of trouble, so they may lack the data. Say which have it with ReplacementPolicy.withCopies"));
-            });
+  public Optional<Decision> objectionByClaimAge() {
+    Optional<Decision> objection = objectionUnlessOneWorks(replicas);
+    if (objection.isPresent()) {
+      return objection;
+    }
+    if (replicas.isEmpty()) {
+      return Optional.empty(); // The policy allows replacing the only copy.
+    }
+    if (replicas.stream().anyMatch(replica -> replica.works() && replica.isOlderThanTrouble)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Decisions.of(
+            Reason.ONLY_COPY,
+            "The working replicas got their PVCs after the first sign of trouble, so they may lack the data. Say which have it with ReplacementPolicy.withCopies"));
   }
 
   /**
@@ -49,18 +55,22 @@ public record Copies(List<Replica> replicas, boolean mayBeOnlyCopy) {
    * data.
    */
   public Optional<Decision> objectionGiven(Predicate<Pod> hasCopy) {
-    return objection(replicas.stream().filter(replica -> hasCopy.test(replica.pod)).toList());
+    return objectionUnlessOneWorks(
+        replicas.stream().filter(replica -> hasCopy.test(replica.pod)).toList());
   }
 
-  private Optional<Decision> objection(List<Replica> copies) {
+  /** Objects unless one of these replicas works, or there is none and the policy allows that. */
+  private Optional<Decision> objectionUnlessOneWorks(List<Replica> copies) {
+    if (copies.isEmpty() && mayBeOnlyCopy) {
+      return Optional.empty();
+    }
     if (copies.isEmpty()) {
-      return Decisions.unless(
-          mayBeOnlyCopy,
+      return Optional.of(
           Decisions.of(
               Reason.ONLY_COPY,
               "No other replica has a copy of the data. If you can restore it, set ReplacementPolicy.allowingOnlyCopy"));
     }
-    if (copies.stream().anyMatch(copy -> copy.fault.isEmpty())) {
+    if (copies.stream().anyMatch(Replica::works)) {
       return Optional.empty();
     }
     Replica first = copies.get(0);

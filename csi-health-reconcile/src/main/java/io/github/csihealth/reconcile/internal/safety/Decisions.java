@@ -6,22 +6,26 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** Builds decisions. */
+/** Builds decisions. An objection is a decision that is not safe. */
 public final class Decisions {
   /** The delay if an object has changed since it was read. Such a wait needs no attention. */
   public static final Duration AFTER_A_CONFLICT = Duration.ofSeconds(1);
 
+  private static final Duration SOON = Duration.ofSeconds(5);
+
   private Decisions() {}
 
+  /** Returns a decision without a time to check again, because waiting alone does not change it. */
   public static Decision of(Decision.Reason reason, String message) {
     return new Decision(reason, message, Optional.empty());
   }
 
   /** Returns a decision to check again in 5 seconds, for a cause that usually ends that soon. */
   public static Decision soon(Decision.Reason reason, String message) {
-    return waitFor(Duration.ofSeconds(5), reason, message);
+    return waitFor(SOON, reason, message);
   }
 
+  /** Returns the objection, or empty if what it asks for is proven. */
   public static Optional<Decision> unless(boolean isProven, Decision objection) {
     return isProven ? Optional.empty() : Optional.of(objection);
   }
@@ -30,12 +34,14 @@ public final class Decisions {
    * Returns a {@code SETTLING} decision that waits until {@code end}; empty once that is reached.
    */
   public static Optional<Decision> settling(String cause, Instant end, Instant now) {
+    if (!now.isBefore(end)) {
+      return Optional.empty();
+    }
     String message = cause + "; waiting until " + end.truncatedTo(ChronoUnit.SECONDS);
-    return now.isBefore(end)
-        ? Optional.of(waitFor(Duration.between(now, end), Decision.Reason.SETTLING, message))
-        : Optional.empty();
+    return Optional.of(waitFor(Duration.between(now, end), Decision.Reason.SETTLING, message));
   }
 
+  /** Returns a decision to check again after this delay. */
   public static Decision waitFor(Duration delay, Decision.Reason reason, String message) {
     return new Decision(reason, message, Optional.of(delay));
   }

@@ -29,7 +29,7 @@ public final class DisruptionBudgets {
     Multiset<JsonNode> disruptions = LinkedHashMultiset.create();
     for (WorkloadPod pod : pods) {
       if (pod.hasEnded() || pod.hasPhase("Pending") || pod.isTerminating()) {
-        continue;
+        continue; // The API server evicts such a pod without checking any budget.
       }
       List<JsonNode> selecting = budgets.stream().filter(budget -> selects(budget, pod)).toList();
       if (selecting.size() > 1) {
@@ -37,32 +37,39 @@ public final class DisruptionBudgets {
             Decisions.of(
                 Reason.DISRUPTION_BUDGET,
                 "Kubernetes cannot evict pod %s, because the PodDisruptionBudgets %s select it. Keep only one"
-                    .formatted(pod.name(), Lists.transform(selecting, DisruptionBudgets::name))));
+                    .formatted(pod.name(), Lists.transform(selecting, ObjectFields::name))));
       }
       selecting.stream()
           .filter(budget -> pod.isReady() || !exemptsUnreadyPods(budget))
           .forEach(disruptions::add);
     }
     return disruptions.entrySet().stream()
-        .flatMap(entry -> objection(entry.getElement(), entry.getCount()).stream())
+        .flatMap(entry -> objectionOfBudget(entry.getElement(), entry.getCount()).stream())
         .findFirst();
   }
 
+  /**
+   * Whether an unready pod can be evicted without using up a disruption. By default it can while
+   * the budget has enough healthy pods.
+   */
   private static boolean exemptsUnreadyPods(JsonNode budget) {
+    if (budget.at("/spec/unhealthyPodEvictionPolicy").asText().equals("AlwaysAllow")) {
+      return true;
+    }
     int desired = budget.at("/status/desiredHealthy").asInt();
-    return budget.at("/spec/unhealthyPodEvictionPolicy").asText().equals("AlwaysAllow")
-        || (desired > 0 && budget.at("/status/currentHealthy").asInt() >= desired);
+    return desired > 0 && budget.at("/status/currentHealthy").asInt() >= desired;
   }
 
-  private static Optional<Decision> objection(JsonNode budget, int disruptions) {
+  private static Optional<Decision> objectionOfBudget(JsonNode budget, int disruptions) {
     JsonNode status = budget.path("status");
-    if (status.path("observedGeneration").asLong() < budget.at("/metadata/generation").asLong()
-        || status.path("disruptedPods").size() > MAX_DISRUPTED_PODS) {
+    boolean isOutdated =
+        status.path("observedGeneration").asLong() < budget.at("/metadata/generation").asLong();
+    if (isOutdated || status.path("disruptedPods").size() > MAX_DISRUPTED_PODS) {
       return Optional.of(
           Decisions.soon(
               Reason.DISRUPTION_BUDGET,
               "PodDisruptionBudget %s has no current status. Waiting for Kubernetes to compute it"
-                  .formatted(name(budget))));
+                  .formatted(ObjectFields.name(budget))));
     }
     if (disruptions <= status.path("disruptionsAllowed").asInt()) {
       return Optional.empty();
@@ -72,13 +79,9 @@ public final class DisruptionBudgets {
             Reason.DISRUPTION_BUDGET,
             "PodDisruptionBudget %s does not allow the disruption: %s pods healthy, %s required. Relax it, or set its unhealthyPodEvictionPolicy to AlwaysAllow if the pod is unready"
                 .formatted(
-                    name(budget),
+                    ObjectFields.name(budget),
                     status.path("currentHealthy").asInt(),
                     status.path("desiredHealthy").asInt())));
-  }
-
-  private static String name(JsonNode budget) {
-    return ObjectFields.name(budget);
   }
 
   /**

@@ -11,26 +11,30 @@ import java.util.Set;
  */
 public record Owner(String kind, String name, String uid, boolean isCustom) {
 
-  /**
-   * The kinds of owner whose pods do not replicate each other's data. The empty kind stands for no
-   * owner.
-   */
-  private static final Set<String> WITHOUT_REPLICAS =
-      Set.of("", "ReplicaSet", "ReplicationController", "DaemonSet", "Job");
+  /** The kind of the owner of an object that has none. */
+  private static final String NO_OWNER = "";
 
-  /**
-   * The kinds of owner of the pods that an administrator starts to rescue or copy data. The empty
-   * kind stands for no owner.
-   */
-  private static final Set<String> ONE_OFF = Set.of("", "Job");
+  /** The kinds of owner whose pods do not replicate each other's data. */
+  private static final Set<String> WITHOUT_REPLICAS =
+      Set.of(NO_OWNER, "ReplicaSet", "ReplicationController", "DaemonSet", "Job");
+
+  /** The kinds of owner of the pods that an administrator starts to rescue or copy data. */
+  private static final Set<String> ONE_OFF = Set.of(NO_OWNER, "Job");
 
   public static Owner controllerOrFirst(JsonNode object) {
     JsonNode owner = ObjectFields.controllerOrFirstOwner(object);
+    // The API group of a CRD must have a dot, and those of the built-in workloads have none.
+    boolean isCustom = owner.path("apiVersion").asText().contains(".");
     return new Owner(
         owner.path("kind").asText(),
         owner.path("name").asText(),
         owner.path("uid").asText(),
-        owner.path("apiVersion").asText().contains(".")); // The group of a CRD must have a dot.
+        isCustom);
+  }
+
+  /** Whether the object has no owner. */
+  public boolean isAbsent() {
+    return kind.equals(NO_OWNER);
   }
 
   public boolean isStatefulSet() {

@@ -6,6 +6,7 @@ import io.github.csihealth.reconcile.internal.objects.TemplateFields;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Which pods and PVCs a StatefulSet has.
@@ -23,12 +24,20 @@ record StatefulSet(
     List<String> claimTemplates,
     boolean isOrdered) {
 
+  /** The ordinal of a name that this StatefulSet would not give to a pod or a PVC. */
+  private static final long NO_ORDINAL = -1;
+
+  /** A hyphen and an ordinal. Up to 18 digits always fit in a {@code long}. */
+  private static final String ORDINAL_SUFFIX = "-\\d{1,18}";
+
+  private static final long DEFAULT_REPLICAS = 1;
+
   static StatefulSet read(JsonNode json) {
     return new StatefulSet(
         ObjectFields.name(json),
         ObjectFields.uid(json),
         json.at("/spec/ordinals/start").asLong(0),
-        ObjectFields.isTerminating(json) ? 0 : json.at("/spec/replicas").asLong(1),
+        ObjectFields.isTerminating(json) ? 0 : json.at("/spec/replicas").asLong(DEFAULT_REPLICAS),
         TemplateFields.volumeClaimTemplates(json).stream().map(ObjectFields::name).toList(),
         !json.at("/spec/podManagementPolicy").asText().equals("Parallel"));
   }
@@ -39,8 +48,8 @@ record StatefulSet(
 
   /** Whether the pod is a replica of this StatefulSet that no scale-down is about to remove. */
   boolean wants(WorkloadPod pod) {
-    long ordinal = ordinal(pod.name(), name);
-    return isOwnerOf(pod) && ordinal >= firstOrdinal && ordinal < firstOrdinal + replicas;
+    long ordinal = ordinalOf(pod);
+    return isOwnerOf(pod) && ordinal >= firstOrdinal && ordinal < endOrdinal();
   }
 
   /**
@@ -49,36 +58,49 @@ record StatefulSet(
    */
   boolean isScalingUp(List<WorkloadPod> wantedPods, List<String> claims) {
     long firstMissing = firstOrdinal + wantedPods.size();
-    return wantedPods.stream().allMatch(pod -> ordinal(pod.name(), name) < firstMissing)
-        && claims.stream()
-            .flatMap(
-                claim ->
-                    claimTemplates.stream().map(template -> ordinal(claim, template + "-" + name)))
-            .noneMatch(ordinal -> ordinal >= firstMissing && ordinal < firstOrdinal + replicas);
+    if (wantedPods.stream().anyMatch(pod -> ordinalOf(pod) >= firstMissing)) {
+      return false;
+    }
+    return claims.stream()
+        .flatMap(this::ordinalsOfClaim)
+        .noneMatch(ordinal -> ordinal >= firstMissing && ordinal < endOrdinal());
   }
 
   /** Returns the pods that remain if the StatefulSet is scaled down until none is missing. */
   List<WorkloadPod> podsBeforeFirstMissing(List<WorkloadPod> wantedPods) {
     List<WorkloadPod> sorted =
-        wantedPods.stream()
-            .sorted(Comparator.comparingLong(pod -> ordinal(pod.name(), name)))
-            .toList();
+        wantedPods.stream().sorted(Comparator.comparingLong(this::ordinalOf)).toList();
     int count = 0;
-    while (count < sorted.size()
-        && ordinal(sorted.get(count).name(), name) == firstOrdinal + count) {
+    while (count < sorted.size() && ordinalOf(sorted.get(count)) == firstOrdinal + count) {
       count++;
     }
     return sorted.subList(0, count);
   }
 
+  /** Whether the PVC has a name that this StatefulSet gives to its PVCs. */
   boolean mayHaveCreated(String claim) {
-    return claimTemplates.stream().anyMatch(template -> ordinal(claim, template + "-" + name) >= 0);
+    return ordinalsOfClaim(claim).anyMatch(ordinal -> ordinal != NO_ORDINAL);
   }
 
-  /** The number after the prefix and a hyphen, or -1. */
-  private static long ordinal(String name, String prefix) {
-    return name.matches(Pattern.quote(prefix) + "-\\d{1,18}")
-        ? Long.parseLong(name.substring(prefix.length() + 1))
-        : -1;
+  /** The ordinal after that of the last desired replica. */
+  private long endOrdinal() {
+    return firstOrdinal + replicas;
+  }
+
+  private long ordinalOf(WorkloadPod pod) {
+    return ordinalAfter(name, pod.name());
+  }
+
+  /** The PVC's ordinal for each template. PVCs are named {@code template-statefulset-ordinal}. */
+  private Stream<Long> ordinalsOfClaim(String claim) {
+    return claimTemplates.stream().map(template -> ordinalAfter(template + "-" + name, claim));
+  }
+
+  /** The number in a name of the form {@code prefix-number}; otherwise {@link #NO_ORDINAL}. */
+  private static long ordinalAfter(String prefix, String objectName) {
+    if (!objectName.matches(Pattern.quote(prefix) + ORDINAL_SUFFIX)) {
+      return NO_ORDINAL;
+    }
+    return Long.parseLong(objectName.substring(prefix.length() + 1));
   }
 }

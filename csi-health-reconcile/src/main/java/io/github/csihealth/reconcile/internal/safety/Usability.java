@@ -13,7 +13,7 @@ public final class Usability {
   private Usability() {}
 
   public static boolean isUsable(VolumeHealthStatusType status) {
-    return switch (status) { // Without a default, so that each new status needs a decision.
+    return switch (status) { // No default, so that a new status causes a compile error here.
       case DEGRADED -> true;
       case DATA_LOSS, INACCESSIBLE, UNKNOWN -> false;
     };

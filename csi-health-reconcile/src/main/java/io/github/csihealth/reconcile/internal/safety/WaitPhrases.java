@@ -1,11 +1,13 @@
 package io.github.csihealth.reconcile.internal.safety;
 
 /**
- * The sentences that tell an ordinary wait from one that needs a person.
+ * The messages by which {@code ReplacementStep.needsAttention} distinguishes an ordinary wait from
+ * one that needs a person.
  *
- * <p>Some reasons cover both, and callers rely on the reasons and delays as they are, so only the
- * message differs. Each constant is a whole sentence, because a user's own decision may begin with
- * the same words.
+ * <p>The reason alone cannot show that: {@code STALE}, for example, covers both a wait for the next
+ * poll and a dead monitor. Callers rely on the existing reasons and delays, so only the message
+ * differs. Each constant is a whole sentence, so that it does not match a user's own message that
+ * begins with the same words.
  */
 public final class WaitPhrases {
   /** The monitor works, and its next poll ends the wait. */

@@ -64,14 +64,20 @@ public record WorkloadPod(Pod pod, Owner owner, JsonNode json) {
 
   /** Whether the pod's StatefulSet was deleted with {@code --cascade=orphan}. */
   boolean isOrphanOfStatefulSet() {
-    return owner.kind().isEmpty() && PodFields.hasStatefulSetLabel(json);
+    return owner.isAbsent() && PodFields.hasStatefulSetLabel(json);
   }
 
-  /** The pods that use the PVC. One that was evicted counts only until another has started. */
+  /**
+   * The pods that use the PVC and have not ended. If there are none, it returns the {@linkplain
+   * #isDisruptedReplica disrupted replicas} that used it.
+   */
   public static List<WorkloadPod> usersOf(String claim, List<WorkloadPod> pods) {
     List<WorkloadPod> all = pods.stream().filter(pod -> pod.uses(claim)).toList();
     List<WorkloadPod> live = all.stream().filter(pod -> !pod.hasEnded()).toList();
-    return live.isEmpty() ? all.stream().filter(WorkloadPod::isDisruptedReplica).toList() : live;
+    if (!live.isEmpty()) {
+      return live;
+    }
+    return all.stream().filter(WorkloadPod::isDisruptedReplica).toList();
   }
 
   /**
