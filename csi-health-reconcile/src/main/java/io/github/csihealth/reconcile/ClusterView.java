@@ -112,7 +112,7 @@ public final class ClusterView {
    */
   public synchronized void setNamespaces(Set<String> namespaces) {
     requireNonNull(namespaces, "namespaces");
-    options.namespaces = Set.copyOf(namespaces);
+    options.setWatchedNamespaces(namespaces);
   }
 
   /**
@@ -120,7 +120,7 @@ public final class ClusterView {
    * stands in for its driver, and no volume may be replaced.
    */
   public synchronized void setVolumesForbidden() {
-    options.areVolumesForbidden = true;
+    options.setVolumesForbidden();
   }
 
   /**
@@ -129,7 +129,7 @@ public final class ClusterView {
    */
   public synchronized void setDriversWithoutHeartbeat(Set<String> drivers) {
     requireNonNull(drivers, "drivers");
-    options.driversWithoutHeartbeat = Set.copyOf(drivers);
+    options.setDriversWithoutHeartbeat(drivers);
   }
 
   /**
@@ -140,7 +140,7 @@ public final class ClusterView {
    */
   public synchronized void setUnmonitoredDrivers(Set<String> drivers) {
     requireNonNull(drivers, "drivers");
-    options.unmonitoredDrivers = Set.copyOf(drivers);
+    options.setUnmonitoredDrivers(drivers);
   }
 
   /**
@@ -193,8 +193,8 @@ public final class ClusterView {
   private boolean areClaimsListed() {
     boolean hasClaims =
         includes(listed, Resource.CLAIMS, "")
-            || (!options.namespaces.isEmpty()
-                && options.namespaces.stream()
+            || (!options.watchedNamespaces().isEmpty()
+                && options.watchedNamespaces().stream()
                     .allMatch(namespace -> includes(listed, Resource.CLAIMS, namespace)));
     return hasClaims && listing.stream().noneMatch(each -> each.resource == Resource.CLAIMS);
   }
@@ -224,7 +224,7 @@ public final class ClusterView {
         claims.put(volume, object);
         records.observe(object, now);
         failures.observe(volume);
-        pods.claimChanged(
+        pods.recomputeUsersOf(
             key(VolumeFields.claimNamespace(object), VolumeFields.claimName(object)),
             Delivery.WATCH,
             now);
@@ -239,8 +239,17 @@ public final class ClusterView {
         }
       }
       case CSI_NODES -> pods.putNode(name, CsiNode.parse(object.toString()), delivery, now);
-      case HEARTBEATS -> freshness.putHeartbeat(key(namespace, name), Heartbeat.fromTree(object));
+      case HEARTBEATS -> observeLease(key(namespace, name), object);
       case STATEFUL_SETS, DISRUPTION_BUDGETS -> {}
+    }
+  }
+
+  private void observeLease(String key, JsonNode json) {
+    Optional<Heartbeat> heartbeat = Heartbeat.fromTree(json);
+    if (heartbeat.isPresent()) {
+      freshness.putHeartbeat(key, heartbeat.get());
+    } else {
+      freshness.removeHeartbeat(key); // An earlier version of the Lease may have been a heartbeat.
     }
   }
 
@@ -248,10 +257,10 @@ public final class ClusterView {
     String key = key(claim);
     if (!claims.get(key).map(Claim::health).equals(Optional.of(claim.health()))) {
       earlierRenewals.remove(key);
-      pods.claimHealthChanged(key);
+      pods.markFormerUsersChanged(key);
     }
     if (claims.get(key).filter(last -> !last.uid().equals(claim.uid())).isPresent()) {
-      freshness.forget(key);
+      freshness.endGracePeriod(key);
     }
     claims.put(claim, json);
     if (claims.isTerminating(claim)) {
@@ -260,7 +269,7 @@ public final class ClusterView {
       failures.observe(claim, now, delivery);
       claims.volumeOf(claim).ifPresent(failures::observe);
     }
-    pods.claimChanged(key, delivery, now);
+    pods.recomputeUsersOf(key, delivery, now);
   }
 
   /**
@@ -293,17 +302,17 @@ public final class ClusterView {
       case CLAIMS -> {
         claims.remove(key).ifPresent(claim -> forgetFailure(claim, now));
         earlierRenewals.remove(key);
-        freshness.forget(key);
-        pods.claimDeleted(key);
-        pods.claimChanged(key, Delivery.WATCH, now);
+        freshness.endGracePeriod(key);
+        pods.forgetFormerUsersOf(key);
+        pods.recomputeUsersOf(key, Delivery.WATCH, now);
       }
       case VOLUMES -> {
         claims.removeVolume(name);
         records.volumeDeleted(name, now);
       }
       case PODS -> pods.remove(namespace, name);
-      case CSI_NODES -> pods.putNode(name, null, Delivery.WATCH, now);
-      case HEARTBEATS -> freshness.putHeartbeat(key, Optional.empty());
+      case CSI_NODES -> pods.removeNode(name, now);
+      case HEARTBEATS -> freshness.removeHeartbeat(key);
       case STATEFUL_SETS, DISRUPTION_BUDGETS -> {}
     }
   }
@@ -313,7 +322,7 @@ public final class ClusterView {
    * PVCs counts as unknown instead of healthy.
    */
   public synchronized void setWatched(boolean isWatched) {
-    freshness.setWatched(isWatched);
+    freshness.setWatchesWorking(isWatched);
   }
 
   /** Returns the last observed version of a PVC, or empty if the view does not have it. */
@@ -356,16 +365,16 @@ public final class ClusterView {
   }
 
   private WorkloadSelection select(String namespace, LabelSelector selector, Instant now) {
-    requireCovered(namespace);
+    requireWatched(namespace);
     return new WorkloadSelection(claims, pods, failures, namespace, selector, now);
   }
 
-  private void requireCovered(String namespace) {
+  private void requireWatched(String namespace) {
     checkArgument(
-        options.covers(namespace),
+        options.isWatched(namespace),
         "namespace \"%s\" is not watched; add it to the watched namespaces %s",
         namespace,
-        options.namespaces);
+        options.watchedNamespaces());
   }
 
   /**
@@ -459,7 +468,7 @@ public final class ClusterView {
     requireNonNull(policy, "policy");
     requireNonNull(snapshot, "snapshot");
     requireNonNull(now, "now");
-    requireCovered(namespace);
+    requireWatched(namespace);
     Claim claim = claims.get(key(namespace, name)).orElse(null);
     if (!isSynced() || claim == null || claims.isTerminating(claim)) {
       return Optional.empty();
@@ -486,7 +495,7 @@ public final class ClusterView {
       ReplacementPolicy policy,
       ClusterSnapshot snapshot,
       Instant now) {
-    requireCovered(namespace);
+    requireWatched(namespace);
     String key = key(namespace, name);
     if (!areClaimsListed()) {
       Decision unsynced = withoutSync(key, policy, now);
@@ -535,7 +544,7 @@ public final class ClusterView {
       }
       mayBeDue = age.reason() != Reason.TOO_EARLY;
     }
-    if (options.areVolumesForbidden) {
+    if (options.areVolumesForbidden()) {
       return Decisions.of(
           Reason.INCOMPLETE_VIEW,
           "RBAC does not allow watching the PersistentVolumes. Allow it, and restart");
@@ -547,7 +556,7 @@ public final class ClusterView {
 
   /** Returns what this view knows about the unfinished replacements of a PVC. */
   synchronized ViewOfClaim viewOfClaim(String namespace, String name, Instant now) {
-    requireCovered(namespace);
+    requireWatched(namespace);
     Optional<String> volumeOfDeletedClaim =
         claims
             .get(key(namespace, name))

@@ -21,8 +21,8 @@ import java.util.Set;
 public final class ClaimFreshness {
 
   /**
-   * How long a PVC that was fresh still counts as healthy. Any change of a PVC, or of the monitor's
-   * leader, makes health stale for a shorter time.
+   * The grace period: how long a PVC that was fresh still counts as healthy. It bridges the brief
+   * staleness that follows any change of a PVC, or of the monitor's leader.
    */
   private static final Duration STALE_GRACE = Duration.ofSeconds(30);
 
@@ -39,11 +39,14 @@ public final class ClaimFreshness {
   private static final String PROVISIONER = "volume.kubernetes.io/storage-provisioner";
   private static final String MIGRATED_TO = "pv.kubernetes.io/migrated-to";
 
+  /** The driver of a {@link PersistentVolume} that is not a CSI volume. */
+  private static final String NO_CSI_DRIVER = "";
+
   private final ObservedClaims claims;
   private final ViewOptions options;
   private final Map<String, Heartbeat> heartbeats = new HashMap<>();
   private final Map<String, Instant> lastFreshByClaim = new HashMap<>();
-  private boolean isWatched = true;
+  private boolean areWatchesWorking = true;
 
   public ClaimFreshness(ObservedClaims claims, ViewOptions options) {
     this.claims = claims;
@@ -54,15 +57,19 @@ public final class ClaimFreshness {
     return new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, reason, message);
   }
 
-  public void putHeartbeat(String key, Optional<Heartbeat> heartbeat) {
-    heartbeats.compute(key, (name, old) -> heartbeat.orElse(null));
+  public void putHeartbeat(String leaseKey, Heartbeat heartbeat) {
+    heartbeats.put(leaseKey, heartbeat);
   }
 
-  public void setWatched(boolean value) {
-    isWatched = value;
+  public void removeHeartbeat(String leaseKey) {
+    heartbeats.remove(leaseKey);
   }
 
-  public void forget(String claimKey) {
+  public void setWatchesWorking(boolean areWorking) {
+    areWatchesWorking = areWorking;
+  }
+
+  public void endGracePeriod(String claimKey) {
     lastFreshByClaim.remove(claimKey);
   }
 
@@ -88,8 +95,8 @@ public final class ClaimFreshness {
     if (!needsMonitor(claim)) {
       return;
     }
-    if (!isWatched) {
-      forget(key(claim));
+    if (!areWatchesWorking) {
+      endGracePeriod(key(claim));
       return;
     }
     if (isDriverUnknown(claim)) {
@@ -98,7 +105,7 @@ public final class ClaimFreshness {
     if (freshness(claim, now) == Freshness.FRESH) {
       lastFreshByClaim.put(key(claim), now);
     } else if (!isInGracePeriod(claim, now)) {
-      forget(key(claim));
+      endGracePeriod(key(claim));
     }
   }
 
@@ -108,7 +115,7 @@ public final class ClaimFreshness {
   }
 
   private boolean hasUnmonitoredDriver(PersistentVolume volume) {
-    return options.unmonitoredDrivers.contains(volume.driver());
+    return options.isUnmonitored(volume.driver());
   }
 
   /** Returns why the stored health of a bound PVC may be outdated; empty if it can be trusted. */
@@ -116,7 +123,7 @@ public final class ClaimFreshness {
     if (!needsMonitor(claim)) {
       return Optional.empty();
     }
-    if (!isWatched) {
+    if (!areWatchesWorking) {
       return Optional.of(WATCH_DOWN);
     }
     if (isDriverUnknown(claim)) {
@@ -137,7 +144,7 @@ public final class ClaimFreshness {
   }
 
   private boolean isDriverUnknown(Claim claim) {
-    return options.areVolumesForbidden && volumeOf(claim).isEmpty();
+    return options.areVolumesForbidden() && volumeOf(claim).isEmpty();
   }
 
   private boolean isInGracePeriod(Claim claim, Instant now) {
@@ -151,9 +158,11 @@ public final class ClaimFreshness {
       return Freshness.STALE;
     }
     Freshness found =
-        Freshness.of(claim, volume, heartbeats.values(), options.trustedNamespaces, now);
-    boolean isTrusted = options.driversWithoutHeartbeat.contains(volume.driver());
-    return found == Freshness.NO_HEARTBEAT && isTrusted ? Freshness.FRESH : found;
+        Freshness.of(claim, volume, heartbeats.values(), options.trustedNamespaces(), now);
+    if (found == Freshness.NO_HEARTBEAT && options.mayLackHeartbeat(volume.driver())) {
+      return Freshness.FRESH;
+    }
+    return found;
   }
 
   /**
@@ -161,18 +170,24 @@ public final class ClaimFreshness {
    * PVC's provisioner; a statically provisioned volume has none.
    */
   private Optional<PersistentVolume> volumeOf(Claim claim) {
-    if (!options.areVolumesForbidden) {
+    if (!options.areVolumesForbidden()) {
       return claims.volumeOf(claim);
     }
     String provisioner = claim.annotations().get(PROVISIONER);
     if (provisioner == null) {
       return Optional.empty();
     }
-    // No CSI driver has a slash in its name.
+    // In-tree provisioners have a slash in their name, which no CSI driver has.
     boolean isInTree = provisioner.contains("/") || claim.annotations().containsKey(MIGRATED_TO);
-    String driver = isInTree ? "" : provisioner;
+    String driver = isInTree ? NO_CSI_DRIVER : provisioner;
     return Optional.of(
         new PersistentVolume(
-            claim.volumeName(), driver, "", claim.uid(), true, Set.of(), VolumeMode.FILESYSTEM));
+            claim.volumeName(),
+            driver,
+            /* volumeHandle= */ "",
+            claim.uid(),
+            /* isBound= */ true,
+            Set.of(),
+            VolumeMode.FILESYSTEM));
   }
 }

@@ -13,13 +13,17 @@ import java.util.List;
 final class FormerPods {
 
   /**
-   * How many pods to remember per PVC and kind of owner, so that the pods of a CronJob displace no
-   * replica.
+   * How many pods to remember per PVC and kind of owner. Each kind has its own limit, so that the
+   * many pods of a CronJob do not push out a StatefulSet's pod.
    */
   private static final int MAX_PODS = 8;
 
   private final ObservedClaims claims;
+
+  /** The former pods by the key of each of their PVCs, oldest first. */
   private final ListMultimap<String, OwnedPod> byClaim = ArrayListMultimap.create();
+
+  /** The reverse of {@link #byClaim}: the keys of PVCs by the key of a former pod. */
   private final SetMultimap<String, String> claimsByPod = HashMultimap.create();
 
   FormerPods(ObservedClaims claims) {
@@ -33,22 +37,27 @@ final class FormerPods {
   void add(OwnedPod former) {
     forgetPod(former.key());
     for (Pod.Volume volume : former.pod().volumes()) {
-      String claim = key(former.pod().namespace(), volume.claimName());
-      if (!volume.isEphemeral()
-          && claims.get(claim).isPresent()
-          && claimsByPod.put(former.key(), claim)) {
-        byClaim.put(claim, former);
-        dropOldest(claim, former.owner().kind());
+      String claimKey = key(former.pod().namespace(), volume.claimName());
+      if (volume.isEphemeral() || claims.get(claimKey).isEmpty()) {
+        continue;
+      }
+      // A pod can mount the same PVC in several volumes.
+      boolean isFirstUse = claimsByPod.put(former.key(), claimKey);
+      if (isFirstUse) {
+        byClaim.put(claimKey, former);
+        dropOldestIfFull(claimKey, former.owner().kind());
       }
     }
   }
 
-  private void dropOldest(String claim, String ownerKind) {
-    List<OwnedPod> alike =
-        byClaim.get(claim).stream().filter(each -> each.owner().kind().equals(ownerKind)).toList();
-    if (alike.size() > MAX_PODS) {
-      byClaim.remove(claim, alike.get(0));
-      claimsByPod.remove(alike.get(0).key(), claim);
+  private void dropOldestIfFull(String claimKey, String ownerKind) {
+    List<OwnedPod> ofSameKind =
+        byClaim.get(claimKey).stream()
+            .filter(each -> each.owner().kind().equals(ownerKind))
+            .toList();
+    if (ofSameKind.size() > MAX_PODS) {
+      byClaim.remove(claimKey, ofSameKind.get(0));
+      claimsByPod.remove(ofSameKind.get(0).key(), claimKey);
     }
   }
 
@@ -56,17 +65,17 @@ final class FormerPods {
    * Forgets a former pod. Call this when a new pod has its name, because only the new pod's volumes
    * count.
    */
-  void forgetPod(String pod) {
-    for (String claim : claimsByPod.removeAll(pod)) {
-      byClaim.get(claim).removeIf(former -> former.key().equals(pod));
+  void forgetPod(String podKey) {
+    for (String claimKey : claimsByPod.removeAll(podKey)) {
+      byClaim.get(claimKey).removeIf(former -> former.key().equals(podKey));
     }
   }
 
-  void forgetClaim(String claim) {
-    byClaim.removeAll(claim).forEach(former -> claimsByPod.remove(former.key(), claim));
+  void forgetClaim(String claimKey) {
+    byClaim.removeAll(claimKey).forEach(former -> claimsByPod.remove(former.key(), claimKey));
   }
 
-  List<OwnedPod> of(String claim) {
-    return byClaim.get(claim);
+  List<OwnedPod> usersOf(String claimKey) {
+    return byClaim.get(claimKey);
   }
 }

@@ -26,21 +26,35 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The storage health of the watched pods of a {@code ClusterView}, and which of it has changed. */
+/**
+ * The storage health of the watched pods of a {@code ClusterView}, and which of it has changed.
+ *
+ * <p>A pod's health is derived in two steps. {@link #recompute} collects what the pod, its PVCs and
+ * its CSINode store, whenever one of them changes. {@link #publish} then adds findings for outdated
+ * health, which also depend on the time, and marks the pod as changed if the result is new.
+ */
 public final class ObservedPods {
   /** A pod with what was last computed for it. */
   private static final class Entry {
     Pod pod;
     Owner owner;
-    PodStorageHealth reported;
-    @Nullable PodStorageHealth shown;
+
+    /** The result of the last {@link #recompute}. */
+    PodStorageHealth storedHealth;
+
+    /** The result of the last {@link #publish}; null if the next result counts as a change. */
+    @Nullable PodStorageHealth lastPublished;
 
     Entry(Pod pod, Owner owner) {
       this.pod = pod;
       this.owner = owner;
-      reported = new PodStorageHealth(pod.uid(), List.of(), false, null);
+      storedHealth =
+          new PodStorageHealth(
+              pod.uid(), List.of(), /* isReportedHealthy= */ false, /* healthySince= */ null);
     }
   }
+
+  private static final Predicate<String> ANY_CLAIM = name -> true;
 
   private final ObservedClaims claims;
   private final ClaimFreshness freshness;
@@ -58,9 +72,11 @@ public final class ObservedPods {
     formerPods = new FormerPods(claims);
   }
 
+  /** Records a pod that has not ended. A pod without volumes is not tracked. */
   public void put(Pod pod, Owner owner, Delivery delivery, Instant now) {
     Entry entry = byNamespaceAndName.get(pod.namespace(), pod.name());
     if (entry == null || !entry.pod.uid().equals(pod.uid())) {
+      // This pod is new, and replaces any earlier one of the same name.
       remove(pod.namespace(), pod.name());
       formerPods.forgetPod(key(pod.namespace(), pod.name()));
       entry = new Entry(pod, owner);
@@ -69,17 +85,14 @@ public final class ObservedPods {
       return;
     }
     if (!entry.pod.labels().equals(pod.labels()) || !entry.owner.equals(owner)) {
-      entry.shown = null; // The pod may belong to another workload.
+      entry.lastPublished = null; // Report a change: the pod may now be in another workload.
     }
     unindex(entry);
     entry.pod = pod;
     entry.owner = owner;
     byNamespaceAndName.put(pod.namespace(), pod.name(), entry);
-    byNode.put(pod.nodeName(), entry);
-    for (Pod.Volume volume : pod.volumes()) {
-      byClaim.put(key(pod.namespace(), volume.claimName()), entry);
-    }
-    join(entry, delivery, now);
+    index(entry);
+    recompute(entry, delivery, now);
   }
 
   /** Records a pod that has succeeded, failed or was evicted. */
@@ -95,105 +108,129 @@ public final class ObservedPods {
       ages.forget(entry.pod.uid());
       var former = new OwnedPod(entry.pod, entry.owner);
       formerPods.add(former);
-      changed(former);
+      markChanged(former);
     }
   }
 
-  private void changed(OwnedPod pod) {
+  private void markChanged(OwnedPod pod) {
     changedByUid.put(pod.pod().uid(), pod);
+  }
+
+  private void index(Entry entry) {
+    byNode.put(entry.pod.nodeName(), entry);
+    for (Pod.Volume volume : entry.pod.volumes()) {
+      byClaim.put(key(entry.pod.namespace(), volume.claimName()), entry);
+    }
   }
 
   private void unindex(Entry entry) {
     byNode.remove(entry.pod.nodeName(), entry);
-    entry
-        .pod
-        .volumes()
-        .forEach(volume -> byClaim.remove(key(entry.pod.namespace(), volume.claimName()), entry));
+    for (Pod.Volume volume : entry.pod.volumes()) {
+      byClaim.remove(key(entry.pod.namespace(), volume.claimName()), entry);
+    }
   }
 
-  public void claimChanged(String key, Delivery delivery, Instant now) {
-    byClaim.get(key).forEach(entry -> join(entry, delivery, now));
+  /** Recomputes the health of the pods that use a PVC, after the PVC or its PV has changed. */
+  public void recomputeUsersOf(String claimKey, Delivery delivery, Instant now) {
+    byClaim.get(claimKey).forEach(entry -> recompute(entry, delivery, now));
   }
 
-  /** Records a node's CSINode, or with null its deletion. */
-  public void putNode(String name, @Nullable CsiNode node, Delivery delivery, Instant now) {
-    nodes.compute(name, (key, old) -> node);
-    byNode.get(name).forEach(entry -> join(entry, delivery, now));
+  public void putNode(String name, CsiNode node, Delivery delivery, Instant now) {
+    nodes.put(name, node);
+    byNode.get(name).forEach(entry -> recompute(entry, delivery, now));
+  }
+
+  public void removeNode(String name, Instant now) {
+    nodes.remove(name);
+    byNode.get(name).forEach(entry -> recompute(entry, Delivery.WATCH, now));
   }
 
   /** Marks the former pods of a PVC as changed, so that their owners learn of its new health. */
-  public void claimHealthChanged(String key) {
-    formerPods.of(key).forEach(this::changed);
+  public void markFormerUsersChanged(String claimKey) {
+    formerPods.usersOf(claimKey).forEach(this::markChanged);
   }
 
-  public void claimDeleted(String key) {
-    claimHealthChanged(key);
-    formerPods.forgetClaim(key);
+  /** Forgets the former pods of a deleted PVC, and marks them as changed one last time. */
+  public void forgetFormerUsersOf(String claimKey) {
+    markFormerUsersChanged(claimKey);
+    formerPods.forgetClaim(claimKey);
   }
 
-  private void join(Entry entry, Delivery delivery, Instant now) {
+  private void recompute(Entry entry, Delivery delivery, Instant now) {
     PodStorageHealth storage = claims.storageOf(entry.pod, nodes.get(entry.pod.nodeName()));
-    entry.reported =
+    entry.storedHealth =
         delivery == Delivery.LIST ? ages.observeListed(storage, now) : ages.observe(storage, now);
-    show(entry, now);
+    publish(entry, now);
   }
 
-  private PodStorageHealth show(Entry entry, Instant now) {
+  private PodStorageHealth publish(Entry entry, Instant now) {
     updateGracePeriods(entry.pod, now);
-    PodStorageHealth health = withFreshness(entry.pod, entry.reported, now);
-    if (!health.equals(entry.shown)) {
-      entry.shown = health;
-      changed(new OwnedPod(entry.pod, entry.owner));
+    PodStorageHealth health = withFreshness(entry.pod, entry.storedHealth, now);
+    if (!health.equals(entry.lastPublished)) {
+      entry.lastPublished = health;
+      markChanged(new OwnedPod(entry.pod, entry.owner));
     }
     return health;
   }
 
   void updateGracePeriods(Pod pod, Instant now) {
-    claims.of(pod).forEach(claim -> freshness.updateGracePeriod(claim, now));
+    claims.usedBy(pod).forEach(claim -> freshness.updateGracePeriod(claim, now));
   }
 
   /**
-   * Returns the reported health, plus an unknown finding for each PVC whose health may be outdated.
+   * Returns the stored health, plus an unknown finding for each PVC whose health may be outdated.
    * Inline volumes count only if they have findings. Call {@link #updateGracePeriods} first.
    */
-  PodStorageHealth withFreshness(Pod pod, PodStorageHealth reported, Instant now) {
-    var findings = new ArrayList<>(reported.findings());
+  PodStorageHealth withFreshness(Pod pod, PodStorageHealth stored, Instant now) {
+    var findings = new ArrayList<>(stored.findings());
     for (Pod.Volume volume : pod.volumes()) {
       claims
           .get(key(pod.namespace(), volume.claimName()))
           .flatMap(claim -> freshness.unknownCondition(claim, now))
-          .ifPresent(doubt -> findings.add(finding(volume, doubt)));
+          .ifPresent(unknown -> findings.add(unknownFinding(volume, unknown)));
     }
-    boolean isHealthy = reported.isReportedHealthy() || hasMonitored(pod, name -> true);
-    return new PodStorageHealth(pod.uid(), findings, isHealthy, reported.healthySince());
+    // A monitored PVC without findings counts as healthy. Any finding overrides this flag.
+    boolean isReportedHealthy = stored.isReportedHealthy() || hasMonitoredClaim(pod, ANY_CLAIM);
+    return new PodStorageHealth(pod.uid(), findings, isReportedHealthy, stored.healthySince());
   }
 
-  private static Finding finding(Pod.Volume volume, VolumeHealthCondition doubt) {
+  private static Finding unknownFinding(Pod.Volume volume, VolumeHealthCondition unknown) {
     return new Finding(
-        volume.name(), volume.claimName(), Source.NONE, doubt.status(), doubt, null, null);
+        volume.name(),
+        volume.claimName(),
+        Source.NONE,
+        unknown.status(),
+        unknown,
+        /* since= */ null,
+        /* lastChecked= */ null);
   }
 
-  private boolean hasMonitored(Pod pod, Predicate<String> claimNames) {
-    return claims.of(pod).stream()
+  private boolean hasMonitoredClaim(Pod pod, Predicate<String> claimNames) {
+    return claims.usedBy(pod).stream()
         .anyMatch(claim -> claimNames.test(claim.name()) && !freshness.isUnmonitored(claim));
   }
 
-  /** The health of a pod from {@link #in} or {@link #usersOf}. */
-  PodStorageHealth healthOf(Pod pod, Instant now) {
-    return show(requireNonNull(byNamespaceAndName.get(pod.namespace(), pod.name())), now);
+  /**
+   * Brings the health of a pod up to date, and returns it. If the health has changed, this marks
+   * the pod as changed.
+   *
+   * @param pod a pod from {@link #inNamespace} or {@link #usersOf}
+   */
+  PodStorageHealth refreshHealth(Pod pod, Instant now) {
+    return publish(requireNonNull(byNamespaceAndName.get(pod.namespace(), pod.name())), now);
   }
 
-  /** The part of a pod's health that concerns the PVCs with these names. */
-  PodStorageHealth healthOf(Pod pod, Predicate<String> claimNames, Instant now) {
-    PodStorageHealth all = healthOf(pod, now);
+  /** Returns the part of a pod's health that concerns the PVCs with these names. */
+  PodStorageHealth restrictToClaims(
+      Pod pod, PodStorageHealth health, Predicate<String> claimNames) {
     return new PodStorageHealth(
         pod.uid(),
-        all.findings().stream().filter(each -> claimNames.test(each.claimName())).toList(),
-        hasMonitored(pod, claimNames),
-        all.healthySince());
+        health.findings().stream().filter(each -> claimNames.test(each.claimName())).toList(),
+        hasMonitoredClaim(pod, claimNames),
+        health.healthySince());
   }
 
-  List<Pod> in(String namespace) {
+  List<Pod> inNamespace(String namespace) {
     return byNamespaceAndName.row(namespace).values().stream().map(entry -> entry.pod).toList();
   }
 
@@ -202,14 +239,16 @@ public final class ObservedPods {
   }
 
   List<Pod> formerUsersOf(Claim claim) {
-    return formerPods.of(key(claim)).stream().map(OwnedPod::pod).toList();
+    return formerPods.usersOf(key(claim)).stream().map(OwnedPod::pod).toList();
   }
 
+  /** Brings the health of all pods, and the grace periods of all PVCs, up to date. */
   public void refresh(Instant now) {
-    freshness.refresh(byClaim.keySet(), now); // show() refreshes the PVCs that have a pod.
-    byNamespaceAndName.values().forEach(entry -> show(entry, now));
+    freshness.refresh(byClaim.keySet(), now); // publish() refreshes the PVCs that have a pod.
+    byNamespaceAndName.values().forEach(entry -> publish(entry, now));
   }
 
+  /** Returns the pods that are marked as changed, and clears the marks. */
   public List<OwnedPod> takeChanged() {
     List<OwnedPod> changed = List.copyOf(changedByUid.values());
     changedByUid.clear();

@@ -15,7 +15,11 @@ import java.util.Optional;
  * bound of the start.
  */
 public final class PollStarts {
+  /** The last two ends of a poll with a working volume that a Lease was seen to publish. */
   private record Contacts(Instant previous, Instant last) {}
+
+  /** A time before every poll, which therefore confirms no failure. */
+  private static final Instant UNKNOWN = Instant.EPOCH;
 
   private Map<String, Contacts> contactsByLease = Map.of();
 
@@ -24,8 +28,7 @@ public final class PollStarts {
     var next = new HashMap<String, Contacts>();
     for (HeartbeatLease lease : leases) {
       Instant contact = lease.contact().last();
-      Contacts known =
-          contactsByLease.getOrDefault(key(lease), new Contacts(Instant.EPOCH, contact));
+      Contacts known = contactsByLease.getOrDefault(key(lease), new Contacts(UNKNOWN, contact));
       if (contact.isAfter(known.last)) {
         known = new Contacts(known.last, contact);
       }
@@ -34,13 +37,14 @@ public final class PollStarts {
     contactsByLease = next;
   }
 
-  /** Returns a time no later than the start of the last poll; the epoch if that is not known. */
+  /** Returns a time no later than the start of the last poll; {@link #UNKNOWN} if there is none. */
   public Instant of(HeartbeatLease lease) {
-    return lease
-        .lastPoll()
-        .map(LastPoll::start)
-        .or(() -> Optional.ofNullable(contactsByLease.get(key(lease))).map(Contacts::previous))
-        .orElse(Instant.EPOCH);
+    Optional<LastPoll> lastPoll = lease.lastPoll();
+    if (lastPoll.isPresent()) {
+      return lastPoll.get().start();
+    }
+    Contacts contacts = contactsByLease.get(key(lease));
+    return contacts == null ? UNKNOWN : contacts.previous;
   }
 
   private static String key(HeartbeatLease lease) {

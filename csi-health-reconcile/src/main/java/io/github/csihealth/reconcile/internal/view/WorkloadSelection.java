@@ -19,7 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds the pods and PVCs of one workload, by their labels, and collects their health. */
+/**
+ * Finds the pods and PVCs of one workload, by their labels, and collects their health. Use an
+ * instance for one query. A query also {@linkplain ObservedPods#refreshHealth refreshes} the pods
+ * that it finds.
+ */
 public final class WorkloadSelection {
   private final ObservedClaims claims;
   private final ObservedPods pods;
@@ -27,7 +31,7 @@ public final class WorkloadSelection {
   private final String namespace;
   private final LabelSelector selector;
   private final Instant now;
-  private final Map<String, PodStorageHealth> found = new HashMap<>();
+  private final Map<String, PodStorageHealth> healthByName = new HashMap<>();
 
   public WorkloadSelection(
       ObservedClaims claims,
@@ -49,30 +53,33 @@ public final class WorkloadSelection {
    * uses.
    */
   public WorkloadHealth byPodLabels() {
-    var used = new HashSet<String>();
-    for (Pod pod : pods.in(namespace)) {
+    var usedClaims = new HashSet<String>();
+    for (Pod pod : pods.inNamespace(namespace)) {
       if (selector.matches(pod.labels())) {
-        add(pod.name(), pods.healthOf(pod, now));
-        pod.volumes().forEach(volume -> used.add(volume.claimName()));
+        addIfReported(pod.name(), pods.refreshHealth(pod, now));
+        pod.volumes().forEach(volume -> usedClaims.add(volume.claimName()));
       }
     }
-    for (Claim claim : claims.in(namespace)) {
+    for (Claim claim : claims.inNamespace(namespace)) {
       if (claim.isBound()
           && !claim.health().isHealthy()
-          && !used.contains(claim.name())
+          && !usedClaims.contains(claim.name())
           && belongsToWorkload(claim)) {
-        add(nameOf(claim), reportedOn(claim));
+        addIfReported(nameOf(claim), reportedOn(claim));
       }
     }
-    return new WorkloadHealth(found, now);
+    return new WorkloadHealth(healthByName, now);
   }
 
+  /** Whether a PVC that no matching pod uses belongs to the workload all the same. */
   private boolean belongsToWorkload(Claim claim) {
     if (pods.formerUsersOf(claim).stream().anyMatch(pod -> selector.matches(pod.labels()))) {
       return true;
     }
     // A selector such as "!canary" also matches the unlabeled PVCs of the pods that it excludes.
-    boolean isOfOtherPod = selector.matches(Map.of()) && !pods.usersOf(claim).isEmpty();
+    // With such a selector, a PVC that another pod uses does not count.
+    boolean matchesUnlabeled = selector.matches(Map.of());
+    boolean isOfOtherPod = matchesUnlabeled && !pods.usersOf(claim).isEmpty();
     boolean isEphemeral = !claim.ownerPodUid().isEmpty();
     return !isOfOtherPod && !isEphemeral && selector.matches(claims.labels(claim));
   }
@@ -80,7 +87,7 @@ public final class WorkloadSelection {
   /** The matching PVCs, each with what the pods that use it and their nodes report about it. */
   public WorkloadHealth byClaimLabels() {
     List<Claim> selected =
-        claims.in(namespace).stream()
+        claims.inNamespace(namespace).stream()
             .filter(claim -> selector.matches(claims.labels(claim)))
             .toList();
     Set<String> names = selected.stream().map(Claim::name).collect(toSet());
@@ -89,32 +96,35 @@ public final class WorkloadSelection {
       List<Pod> users = pods.usersOf(claim);
       for (Pod pod : users) {
         if (visitedPods.add(pod.name())) {
-          add(pod.name(), pods.healthOf(pod, names::contains, now));
+          PodStorageHealth health = pods.refreshHealth(pod, now);
+          addIfReported(pod.name(), pods.restrictToClaims(pod, health, names::contains));
         }
       }
       if (users.isEmpty()) {
         Pod standIn = standIn(claim);
         pods.updateGracePeriods(standIn, now);
-        add(nameOf(claim), pods.withFreshness(standIn, reportedOn(claim), now));
+        addIfReported(nameOf(claim), pods.withFreshness(standIn, reportedOn(claim), now));
       }
     }
-    return new WorkloadHealth(found, now);
+    return new WorkloadHealth(healthByName, now);
   }
 
-  private void add(String name, PodStorageHealth health) {
+  private void addIfReported(String name, PodStorageHealth health) {
     if (health.state() != HealthState.NOT_REPORTED) {
-      found.put(name, health);
+      healthByName.put(name, health);
     }
   }
 
   /** The findings on the PVC itself, with the ages that its watch has shown. */
   private PodStorageHealth reportedOn(Claim claim) {
-    PodStorageHealth stored = claims.storageOf(standIn(claim), null);
-    List<Finding> findings = stored.findings().stream().map(each -> aged(each, claim)).toList();
-    return new PodStorageHealth("", findings, stored.isReportedHealthy(), stored.healthySince());
+    PodStorageHealth stored = claims.storageOf(standIn(claim), /* node= */ null);
+    List<Finding> findings =
+        stored.findings().stream().map(each -> withObservedStart(each, claim)).toList();
+    return new PodStorageHealth(
+        /* podUid= */ "", findings, stored.isReportedHealthy(), stored.healthySince());
   }
 
-  private Finding aged(Finding stored, Claim claim) {
+  private Finding withObservedStart(Finding stored, Claim claim) {
     if (!failures.hasObserved(claim)) {
       return stored;
     }
@@ -128,7 +138,16 @@ public final class WorkloadSelection {
 
   /** Returns a placeholder pod with only this PVC, and no node. */
   private static Pod standIn(Claim claim) {
-    var volume = new Pod.Volume(claim.name(), claim.name(), false, "");
-    return new Pod(claim.namespace(), "", "", Map.of(), List.of(), "", List.of(volume));
+    var volume =
+        new Pod.Volume(
+            claim.name(), claim.name(), /* isEphemeral= */ false, /* inlineDriver= */ "");
+    return new Pod(
+        claim.namespace(),
+        /* name= */ "",
+        /* uid= */ "",
+        /* volumeHealth= */ Map.of(),
+        /* problems= */ List.of(),
+        /* nodeName= */ "",
+        List.of(volume));
   }
 }
