@@ -16,29 +16,24 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
-import io.github.csihealth.reconcile.ReplacementRule.Objection;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.VolumeFields;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
 import io.github.csihealth.reconcile.internal.replace.ObservedRecords;
 import io.github.csihealth.reconcile.internal.replace.ViewOfClaim;
-import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.Delivery;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.Owner;
-import io.github.csihealth.reconcile.internal.safety.WaitPhrases;
 import io.github.csihealth.reconcile.internal.view.ClaimFreshness;
+import io.github.csihealth.reconcile.internal.view.ListProgress;
 import io.github.csihealth.reconcile.internal.view.ObservedClaims;
 import io.github.csihealth.reconcile.internal.view.ObservedPods;
 import io.github.csihealth.reconcile.internal.view.OwnedPod;
-import io.github.csihealth.reconcile.internal.view.PollStarts;
 import io.github.csihealth.reconcile.internal.view.ViewOptions;
 import io.github.csihealth.reconcile.internal.view.WorkloadSelection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,9 +60,6 @@ import org.jspecify.annotations.Nullable;
 @CheckReturnValue
 @SuppressWarnings("exports") // Users need not have the annotation.
 public final class ClusterView {
-  /** One list and its watch. The namespace is empty for the whole cluster. */
-  private record Listing(Resource resource, String namespace) {}
-
   private final ViewOptions options;
   private final Duration settleTime;
   private final ObservedFailures failures;
@@ -75,15 +67,8 @@ public final class ClusterView {
   private final ClaimFreshness freshness;
   private final ObservedPods pods;
   private final ObservedRecords records = new ObservedRecords();
-  private final PollStarts pollStarts = new PollStarts();
-  private final Set<Listing> listing = new HashSet<>();
-  private final Set<Listing> listed = new HashSet<>();
-
-  /**
-   * By PVC key, the renewal times of the heartbeats when a decision last waited for a heartbeat. An
-   * entry is removed when the PVC's health changes.
-   */
-  private final Map<String, Set<Instant>> earlierRenewals = new HashMap<>();
+  private final ListProgress lists;
+  private final ReplacementDecider decider;
 
   /**
    * Creates an empty view.
@@ -104,6 +89,8 @@ public final class ClusterView {
     failures = new ObservedFailures(settleTime);
     freshness = new ClaimFreshness(claims, options);
     pods = new ObservedPods(claims, freshness);
+    lists = new ListProgress(options);
+    decider = new ReplacementDecider(options, lists, claims, failures, this.settleTime);
   }
 
   /**
@@ -148,7 +135,7 @@ public final class ClusterView {
    * because changes before a list may have been missed.
    */
   public void listStarted(Resource resource) {
-    listStarted(resource, "");
+    listStarted(resource, ListProgress.ALL_NAMESPACES);
   }
 
   /**
@@ -157,7 +144,7 @@ public final class ClusterView {
    */
   public synchronized void listStarted(Resource resource, @Nullable String namespace) {
     requireNonNull(resource, "resource");
-    listing.add(new Listing(resource, nullToEmpty(namespace)));
+    lists.start(resource, nullToEmpty(namespace));
   }
 
   /**
@@ -165,7 +152,7 @@ public final class ClusterView {
    * and have called {@link #forget forget} for the objects that it no longer has.
    */
   public void listEnded(Resource resource, Instant now) {
-    listEnded(resource, "", now);
+    listEnded(resource, ListProgress.ALL_NAMESPACES, now);
   }
 
   /**
@@ -175,9 +162,9 @@ public final class ClusterView {
   public synchronized void listEnded(Resource resource, @Nullable String namespace, Instant now) {
     requireNonNull(resource, "resource");
     requireNonNull(now, "now");
-    var list = new Listing(resource, nullToEmpty(namespace));
-    listing.remove(list);
-    if (!listed.add(list) && resource == Resource.CLAIMS) {
+    boolean isRelist = lists.hasCompleted(resource, nullToEmpty(namespace));
+    lists.complete(resource, nullToEmpty(namespace));
+    if (isRelist && resource == Resource.CLAIMS) {
       failures.recordRelist(now);
     }
   }
@@ -187,21 +174,7 @@ public final class ClusterView {
    * then no decision is safe, so reading a {@link ClusterSnapshot} would be wasted.
    */
   public synchronized boolean isSynced() {
-    return areClaimsListed() && includes(listed, Resource.VOLUMES, "");
-  }
-
-  private boolean areClaimsListed() {
-    boolean hasClaims =
-        includes(listed, Resource.CLAIMS, "")
-            || (!options.watchedNamespaces().isEmpty()
-                && options.watchedNamespaces().stream()
-                    .allMatch(namespace -> includes(listed, Resource.CLAIMS, namespace)));
-    return hasClaims && listing.stream().noneMatch(each -> each.resource == Resource.CLAIMS);
-  }
-
-  private static boolean includes(Set<Listing> lists, Resource resource, String namespace) {
-    return lists.contains(new Listing(resource, ""))
-        || lists.contains(new Listing(resource, namespace));
+    return lists.isSynced();
   }
 
   /**
@@ -215,29 +188,12 @@ public final class ClusterView {
     requireNonNull(object, "object");
     requireNonNull(now, "now");
     String namespace = ObjectFields.namespace(object);
-    Delivery delivery = includes(listing, resource, namespace) ? Delivery.LIST : Delivery.WATCH;
+    Delivery delivery = lists.isInProgress(resource, namespace) ? Delivery.LIST : Delivery.WATCH;
     String name = ObjectFields.name(object);
     switch (resource) {
-      case CLAIMS -> observe(Claim.fromTree(object), object, delivery, now);
-      case VOLUMES -> {
-        var volume = PersistentVolume.fromTree(object);
-        claims.put(volume, object);
-        records.observe(object, now);
-        failures.observe(volume);
-        pods.recomputeUsersOf(
-            key(VolumeFields.claimNamespace(object), VolumeFields.claimName(object)),
-            Delivery.WATCH,
-            now);
-      }
-      case PODS -> {
-        Pod pod = Pod.fromTree(object);
-        Owner owner = Owner.controllerOrFirst(object);
-        if (ObjectFields.hasEnded(object)) {
-          pods.putEnded(pod, owner);
-        } else {
-          pods.put(pod, owner, delivery, now);
-        }
-      }
+      case CLAIMS -> observeClaim(object, delivery, now);
+      case VOLUMES -> observeVolume(object, now);
+      case PODS -> observePod(object, delivery, now);
       case CSI_NODES -> pods.putNode(name, CsiNode.parse(object.toString()), delivery, now);
       case HEARTBEATS -> observeLease(key(namespace, name), object);
       case STATEFUL_SETS, DISRUPTION_BUDGETS -> {}
@@ -253,13 +209,17 @@ public final class ClusterView {
     }
   }
 
-  private void observe(Claim claim, JsonNode json, Delivery delivery, Instant now) {
+  private void observeClaim(JsonNode json, Delivery delivery, Instant now) {
+    Claim claim = Claim.fromTree(json);
     String key = key(claim);
-    if (!claims.get(key).map(Claim::health).equals(Optional.of(claim.health()))) {
-      earlierRenewals.remove(key);
+    Claim previous = claims.get(key).orElse(null);
+    boolean hasHealthChanged = previous == null || !previous.health().equals(claim.health());
+    if (hasHealthChanged) {
+      decider.forgetRenewals(key);
       pods.markFormerUsersChanged(key);
     }
-    if (claims.get(key).filter(last -> !last.uid().equals(claim.uid())).isPresent()) {
+    boolean isRecreated = previous != null && !previous.uid().equals(claim.uid());
+    if (isRecreated) {
       freshness.endGracePeriod(key);
     }
     claims.put(claim, json);
@@ -272,9 +232,30 @@ public final class ClusterView {
     pods.recomputeUsersOf(key, delivery, now);
   }
 
+  private void observeVolume(JsonNode json, Instant now) {
+    var volume = PersistentVolume.fromTree(json);
+    claims.put(volume, json);
+    records.observe(json, now);
+    failures.observe(volume);
+    // A PV stores no health, so even a list of PVs cannot have missed a recovery.
+    String claimKey = key(VolumeFields.claimNamespace(json), VolumeFields.claimName(json));
+    pods.recomputeUsersOf(claimKey, Delivery.WATCH, now);
+  }
+
+  private void observePod(JsonNode json, Delivery delivery, Instant now) {
+    Pod pod = Pod.fromTree(json);
+    Owner owner = Owner.controllerOrFirst(json);
+    if (ObjectFields.hasEnded(json)) {
+      pods.putEnded(pod, owner);
+    } else {
+      pods.put(pod, owner, delivery, now);
+    }
+  }
+
   /**
-   * Forgets the failure of a PVC that is Terminating or gone. The deletion may hide an outage,
-   * unless the PVC's volume is being replaced: the replacement has found that there is none.
+   * Forgets the failure of a PVC that is Terminating or gone. A deletion may hide an outage, so it
+   * can restart the settle time. That of a replacement does not, because the replacement has
+   * already ruled out an outage.
    */
   private void forgetFailure(Claim claim, Instant now) {
     if (records.isBeingReplaced(claim.volumeName())) {
@@ -301,7 +282,7 @@ public final class ClusterView {
     switch (resource) {
       case CLAIMS -> {
         claims.remove(key).ifPresent(claim -> forgetFailure(claim, now));
-        earlierRenewals.remove(key);
+        decider.forgetRenewals(key);
         freshness.endGracePeriod(key);
         pods.forgetFormerUsersOf(key);
         pods.recomputeUsersOf(key, Delivery.WATCH, now);
@@ -406,11 +387,18 @@ public final class ClusterView {
   public synchronized Map<Pod, Optional<PodOwner>> takeChangedPodsWithOwners() {
     var changed = new LinkedHashMap<Pod, Optional<PodOwner>>();
     for (OwnedPod each : pods.takeChanged()) {
-      Owner owner = each.owner();
-      var named = new PodOwner(owner.kind(), each.pod().namespace(), owner.name(), owner.uid());
-      changed.put(each.pod(), owner.kind().isEmpty() ? Optional.empty() : Optional.of(named));
+      changed.put(each.pod(), podOwner(each));
     }
     return Collections.unmodifiableMap(changed);
+  }
+
+  private static Optional<PodOwner> podOwner(OwnedPod owned) {
+    Owner owner = owned.owner();
+    if (owner.isAbsent()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new PodOwner(owner.kind(), owned.pod().namespace(), owner.name(), owner.uid()));
   }
 
   /**
@@ -444,8 +432,21 @@ public final class ClusterView {
     requireNonNull(policy, "policy");
     requireNonNull(snapshot, "snapshot");
     requireNonNull(now, "now");
-    // The last check may call the user's code, which must not block the watches.
-    return prepareDecision(nullToEmpty(namespace), nullToEmpty(name), policy, snapshot, now).get();
+    Supplier<Decision> lastCheck =
+        prepareDecision(nullToEmpty(namespace), nullToEmpty(name), policy, snapshot, now);
+    // This runs without the lock, because it may call the user's code, which must not block the
+    // watches.
+    return lastCheck.get();
+  }
+
+  private synchronized Supplier<Decision> prepareDecision(
+      String namespace,
+      String name,
+      ReplacementPolicy policy,
+      ClusterSnapshot snapshot,
+      Instant now) {
+    requireWatched(namespace);
+    return decider.prepareDecision(key(namespace, name), policy, snapshot, now);
   }
 
   /**
@@ -469,89 +470,7 @@ public final class ClusterView {
     requireNonNull(snapshot, "snapshot");
     requireNonNull(now, "now");
     requireWatched(namespace);
-    Claim claim = claims.get(key(namespace, name)).orElse(null);
-    if (!isSynced() || claim == null || claims.isTerminating(claim)) {
-      return Optional.empty();
-    }
-    return objection(rule(claim, policy, snapshot, now), claim).flatMap(Objection::neededList);
-  }
-
-  private ReplacementRule rule(
-      Claim claim, ReplacementPolicy policy, ClusterSnapshot snapshot, Instant now) {
-    var heartbeats = new HeartbeatEvidence(snapshot, options, claims, policy, now);
-    snapshot.list(Resource.HEARTBEATS).ifPresent(unused -> pollStarts.observe(heartbeats.leases()));
-    return new ReplacementRule(
-        claim, policy, claims, failures, snapshot, heartbeats, settleTime, now);
-  }
-
-  private Optional<Objection> objection(ReplacementRule rule, Claim claim) {
-    Set<Instant> renewals = earlierRenewals.get(key(claim));
-    return rule.objection(pollStarts, Optional.ofNullable(renewals));
-  }
-
-  private synchronized Supplier<Decision> prepareDecision(
-      String namespace,
-      String name,
-      ReplacementPolicy policy,
-      ClusterSnapshot snapshot,
-      Instant now) {
-    requireWatched(namespace);
-    String key = key(namespace, name);
-    if (!areClaimsListed()) {
-      Decision unsynced = withoutSync(key, policy, now);
-      return () -> unsynced;
-    }
-    Claim claim = claims.get(key).orElse(null);
-    if (claim == null) {
-      return () ->
-          Decisions.of(
-              Reason.NO_CLAIM, "There is no PVC " + key + ". Check its namespace and name");
-    }
-    if (claims.isTerminating(claim)) {
-      return () ->
-          Decisions.of(
-              Reason.NO_CLAIM,
-              "The PVC is being deleted. Waiting until it is gone and has been created again");
-    }
-    if (!isSynced()) {
-      Decision unsynced = withoutSync(key, policy, now);
-      return () -> unsynced;
-    }
-    ReplacementRule rule = rule(claim, policy, snapshot, now);
-    Optional<Objection> objection = objection(rule, claim);
-    if (objection.isEmpty()) {
-      Supplier<Decision> lastCheck = rule.lastCheck();
-      return () -> lastCheck.get().about(claim);
-    }
-    Decision decision = objection.get().decision();
-    if (decision.reason() == Reason.STALE || decision.reason() == Reason.NO_HEARTBEAT) {
-      earlierRenewals.put(key, rule.renewals());
-    }
-    return () -> decision.about(claim);
-  }
-
-  /**
-   * Decides while the view is not synced. The decision is never safe, but the last known version of
-   * a PVC can still show that it has not failed.
-   */
-  private Decision withoutSync(String key, ReplacementPolicy policy, Instant now) {
-    Claim claim = claims.get(key).orElse(null);
-    boolean mayBeDue = false;
-    if (claim != null && !claims.isTerminating(claim)) {
-      Decision age = failures.checkAge(claim, policy.statuses(), policy.minAge(), now);
-      if (age.reason() == Reason.NOT_FAILED) {
-        return age.about(claim);
-      }
-      mayBeDue = age.reason() != Reason.TOO_EARLY;
-    }
-    if (options.areVolumesForbidden()) {
-      return Decisions.of(
-          Reason.INCOMPLETE_VIEW,
-          "RBAC does not allow watching the PersistentVolumes. Allow it, and restart");
-    }
-    String message = "The PVCs and PersistentVolumes are being listed";
-    return Decisions.soon(
-        Reason.INCOMPLETE_VIEW, mayBeDue ? message : message + ". " + WaitPhrases.NOTHING_IS_DUE);
+    return decider.neededList(key(namespace, name), policy, snapshot, now);
   }
 
   /** Returns what this view knows about the unfinished replacements of a PVC. */
