@@ -32,11 +32,21 @@ public record ClusterRequests(
   private static final String APPS = "/apis/apps/v1";
   private static final String EVICTION_PERMISSION = "create on pods/eviction";
 
-  /** What must confirm a 404 that does not name its object. */
+  /**
+   * How to confirm that an object is gone, after a 404 that does not name the object and so may
+   * come from a gateway.
+   */
   private enum Proof {
-    /** For an object that was seen to exist, and that the replacer may list. */
+    /**
+     * A list must lack the object. This is for an object that was seen to exist, and that the
+     * replacer may list.
+     */
     LIST,
-    /** For any other object, because RBAC, a missing CRD or a mock may rule out a list. */
+
+    /**
+     * As {@link #LIST}, but if the list fails, a second 404 is enough. This is for any other
+     * object, because RBAC, a missing CRD or a mock may make its list fail.
+     */
     LIST_OR_SECOND_READ
   }
 
@@ -44,10 +54,10 @@ public record ClusterRequests(
   static final class Failure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    final int status;
-    final String permission;
-    final boolean isNamespaceDeleted;
-    final boolean isOutage;
+    private final int status;
+    private final String permission;
+    private final boolean isNamespaceDeleted;
+    private final boolean isOutage;
 
     Failure(Response response, String permission) {
       super(describe(response, permission));
@@ -65,13 +75,36 @@ public record ClusterRequests(
       return problem;
     }
 
-    /** Whether the object was changed or deleted since it was read. */
-    boolean isConflict() {
-      return status == 404 || status == 409;
+    /** The RBAC permission that the request needs, such as "list on pods". */
+    String permission() {
+      return permission;
     }
 
-    /** Whether the request certainly had no effect. */
-    boolean isRejection() {
+    boolean isNamespaceDeleted() {
+      return isNamespaceDeleted;
+    }
+
+    /** Whether the failure says nothing about the request; see {@link Response#isOutage}. */
+    boolean isOutage() {
+      return isOutage;
+    }
+
+    /** Whether the API server itself has forbidden the request. */
+    boolean isForbidden() {
+      return status == 403 && !isOutage;
+    }
+
+    boolean isConflict() {
+      return status == 409;
+    }
+
+    /** Whether the object was changed or deleted since it was read. */
+    boolean isObjectChangedOrGone() {
+      return status == 404 || isConflict();
+    }
+
+    /** Whether the request certainly had no effect, which any 4xx status shows. */
+    boolean hadNoEffect() {
       return status / 100 == 4;
     }
   }
@@ -110,7 +143,10 @@ public record ClusterRequests(
    * node.
    */
   JsonNode replicaSet(Owner owner) {
-    return switch (owner.isCustom() ? "" : owner.kind()) {
+    if (owner.isCustom()) {
+      return MissingNode.getInstance();
+    }
+    return switch (owner.kind()) {
       case "ReplicaSet" -> get(inNamespace(APPS, "replicasets"), owner.name());
       case "ReplicationController" -> get(inNamespace("replicationcontrollers"), owner.name());
       default -> MissingNode.getInstance();
@@ -156,8 +192,8 @@ public record ClusterRequests(
   }
 
   /**
-   * Checks that the deletion would succeed. If a request has a body, the API server reads the dry
-   * run only there.
+   * Checks that the deletion would succeed, and changes nothing. The body must request the dry run
+   * too, because the API server ignores the option in the URL if there is a body.
    */
   void dryRunDeletion(JsonNode claim) {
     ObjectNode options = object("v1", "DeleteOptions");
@@ -220,7 +256,10 @@ public record ClusterRequests(
     return send("GET", collection + "/" + escape(name), "");
   }
 
-  /** A 404 without the object's name comes from a gateway, a mock, or a cluster without the CRD. */
+  /**
+   * Whether the response is a 404 that may mean that the object is gone. Unless it names the
+   * object, it may also come from a gateway, a mock, or a cluster without the CRD.
+   */
   private static boolean mayBeNotFound(Response response) {
     return response.status() == 404 && !response.isWebPage();
   }
@@ -233,7 +272,8 @@ public record ClusterRequests(
       if (proof == Proof.LIST) {
         throw cannotBeListed;
       }
-      // The list of pods throws if a gateway still responds in the API server's place.
+      // List the pods only to test the connection: that throws if a gateway still responds in the
+      // API server's place.
       var unused = pods();
       return mayBeNotFound(read(collection, name));
     }
@@ -265,6 +305,7 @@ public record ClusterRequests(
     }
   }
 
+  /** Sends a request and waits for its response, so the request needs no callback. */
   private Response send(String method, String path, String body) {
     return sender.apply(new Request(method, path, body, unused -> {}));
   }

@@ -11,50 +11,62 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 
-/** Gives each wait of a replacement its age, and reports one that lasts too long as BLOCKED. */
+/** Reports a replacement as BLOCKED once it has made no progress for {@link #PROGRESS_DEADLINE}. */
 record Deadline(StepContext context, OldVolume volume) {
   static final Duration PROGRESS_DEADLINE = Duration.ofMinutes(10);
 
   private static final Set<Kind> WAITS = Set.of(Kind.WAITING, Kind.IN_PROGRESS, Kind.FAILED);
 
-  /** When the replacement last made progress. The records of earlier releases do not say that. */
-  Instant since() {
+  /**
+   * When the replacement last made progress. If the record has no such time, as in earlier
+   * releases, or has one in the future, this is when the watch first showed the record.
+   */
+  private Instant lastProgress() {
     Instant now = context.now();
     Instant firstSeen =
         context.view().entryOf(volume).map(ObservedRecords.Entry::firstSeen).orElse(now);
-    return volume.waitingSince().filter(time -> !time.isAfter(now)).orElse(firstSeen);
+    return volume.lastProgressAt().filter(time -> !time.isAfter(now)).orElse(firstSeen);
+  }
+
+  boolean hasPassed() {
+    return remaining().isZero();
   }
 
   /** The time until the deadline, which is zero once it has passed. */
-  Duration remaining() {
+  private Duration remaining() {
     return Comparators.max(
-        Duration.between(context.now(), since().plus(PROGRESS_DEADLINE)), Duration.ZERO);
+        Duration.between(context.now(), lastProgress().plus(PROGRESS_DEADLINE)), Duration.ZERO);
   }
 
+  /**
+   * Applies the deadline to a step. A wait is checked again no later than the deadline, and after
+   * that becomes BLOCKED. Waits and blocked steps get the time of the last progress.
+   */
   ReplacementStep limit(ReplacementStep step) {
     if (step.kind() == Kind.BLOCKED) {
-      return withAge(step, step.checkAgain());
+      return withLastProgress(step, step.checkAgain());
     }
     if (!isWait(step)) {
       return step;
     }
-    if (!remaining().isZero()) {
+    if (!hasPassed()) {
       Duration delay = Comparators.min(step.checkAgain().orElse(PROGRESS_DEADLINE), remaining());
-      return withAge(step, Optional.of(delay));
+      return withLastProgress(step, Optional.of(delay));
     }
     String message =
         "No progress for %d minutes. %s".formatted(PROGRESS_DEADLINE.toMinutes(), step.message());
-    ReplacementStep blocked = Steps.about(step.claimUid(), stalled(message, volume));
-    return withAge(blocked, blocked.checkAgain());
+    ReplacementStep blocked = Steps.withClaimUid(step.claimUid(), stalled(message, volume));
+    return withLastProgress(blocked, blocked.checkAgain());
   }
 
   /** Whether the step makes no progress. That includes setting {@code Retain} again. */
   private static boolean isWait(ReplacementStep step) {
-    return WAITS.contains(step.kind())
-        || (step.kind() == Kind.RETAINING_VOLUME && step.reason() == Reason.NOT_REVERSIBLE);
+    boolean retainsAgain =
+        step.kind() == Kind.RETAINING_VOLUME && step.reason() == Reason.NOT_REVERSIBLE;
+    return WAITS.contains(step.kind()) || retainsAgain;
   }
 
-  private ReplacementStep withAge(ReplacementStep step, Optional<Duration> checkAgain) {
+  private ReplacementStep withLastProgress(ReplacementStep step, Optional<Duration> checkAgain) {
     return new ReplacementStep(
         step.kind(),
         step.reason(),
@@ -62,6 +74,6 @@ record Deadline(StepContext context, OldVolume volume) {
         checkAgain,
         step.claimUid(),
         step.volumeName(),
-        Optional.of(since()));
+        Optional.of(lastProgress()));
   }
 }

@@ -1,6 +1,5 @@
 package io.github.csihealth.reconcile.internal.replace;
 
-import static io.github.csihealth.reconcile.internal.replace.Steps.declined;
 import static io.github.csihealth.reconcile.internal.replace.Steps.stalled;
 import static io.github.csihealth.reconcile.internal.replace.Steps.step;
 import static io.github.csihealth.reconcile.internal.replace.Steps.waiting;
@@ -32,7 +31,7 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
    * The objections that usually end by themselves. A replacement that has begun waits for them,
    * instead of being abandoned.
    */
-  private static final Set<Reason> MOMENTARY =
+  private static final Set<Reason> TRANSIENT_REASONS =
       Set.of(
           Reason.INCOMPLETE_VIEW,
           Reason.STALE,
@@ -46,11 +45,15 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
           Reason.INCOMPLETE_VIEW,
           "The PVC has changed, and is checked again");
 
+  /**
+   * Takes the first step, unless a check objects: sets {@code Retain} on the PV, and stores the
+   * record of the replacement there.
+   */
   ReplacementStep begin(Decision safe) {
     if (!volume.isBound() || !volume.belongsTo(claim) || !isAboutThisVersion(safe)) {
       return waiting(PVC_CHANGED);
     }
-    ClaimPods pods = context.pods();
+    ClaimPods pods = context.listPods();
     List<OldVolume> unfinished = context.api().unfinished();
     List<String> neverReady = volumesAwaitingReady(unfinished);
     if (neverReady.size() >= MAX_FAILED_REPLACEMENTS) {
@@ -60,12 +63,14 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
                   neverReady.size(), OldVolume.AWAITING_READY, String.join(" and ", neverReady)),
           volume);
     }
-    String workload = context.options().isOneAtATime() ? "" : pods.workload();
+    // A record without a workload takes turns with all other replacements in the namespace.
+    Optional<String> workload =
+        context.options().isOneAtATime() ? Optional.empty() : pods.workload();
     OldVolume begun = volume.begun(claim, workload, context.now());
-    var checks = PreflightChecks.of(context, claim, volume, pods, new OptionalReads());
+    var checks = PreflightChecks.prepare(context, claim, volume, pods, new OptionalReads());
     Optional<Decision> objection =
         begun
-            .objectionUnlessKept()
+            .objectionUnlessRetained()
             .or(() -> order(begun, unfinished, pods).objectionToBegin())
             .or(() -> obstacle(checks));
     if (objection.isPresent()) {
@@ -78,76 +83,82 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
   /** The names of the PVC's earlier PVs after which no pod became Ready. */
   private List<String> volumesAwaitingReady(List<OldVolume> unfinished) {
     return unfinished.stream()
-        .filter(other -> other.isAbout(volume.namespace(), volume.claimName()))
+        .filter(other -> other.refersTo(volume.namespace(), volume.claimName()))
         .filter(other -> other.stage() == Stage.AWAITING_READY)
         .map(OldVolume::name)
         .toList();
   }
 
   private String announcement(Claim failed) {
-    String fault;
+    String action = "Replacing volume %s; its PV and data are retained".formatted(volume.name());
     if (!failed.health().conditions().isEmpty()) {
-      fault = "%s, stored as %s".formatted(failed.health().conditions(), failed.place());
-    } else if (!failed.nodeHealth().isEmpty()) {
-      fault = "unhealthy on the nodes " + failed.nodeHealth().keySet();
-    } else {
-      return "Replacing volume %s; its PV and data are retained".formatted(volume.name());
+      return "%s. It does not recover: %s, stored as %s"
+          .formatted(action, failed.health().conditions(), failed.place());
     }
-    return "Replacing volume %s; its PV and data are retained. It does not recover: %s"
-        .formatted(volume.name(), fault);
+    if (!failed.nodeHealth().isEmpty()) {
+      return "%s. It does not recover: unhealthy on the nodes %s"
+          .formatted(action, failed.nodeHealth().keySet());
+    }
+    return action;
   }
 
+  /** Takes the second step: repeats all checks, and then deletes the PVC, waits or abandons. */
   ReplacementStep deleteIfStillSafe() {
-    Optional<ReplacementStep> hold = new RetainHold(context, claim, volume).remaining();
+    Optional<ReplacementStep> hold = new RetainHold(context, claim, volume).pauseIfTooRecent();
     if (hold.isPresent()) {
       return hold.get();
     }
-    Decision decision = context.decider().get();
-    if (MOMENTARY.contains(decision.reason())) {
+    Decision decision = context.decide();
+    if (TRANSIENT_REASONS.contains(decision.reason())) {
       return waiting(decision, volume);
     }
     if (!isAboutThisVersion(decision)) {
       return waiting(PVC_CHANGED, volume);
     }
     if (!decision.isSafe()) {
-      return abandonIfNotDeleted(decision);
+      return abandonUnlessClaimChanged(decision);
     }
-    Optional<Decision> notKept = volume.objectionUnlessKept();
-    if (notKept.isPresent()) {
-      return waiting(notKept.get(), volume);
+    Optional<Decision> notRetained = volume.objectionUnlessRetained();
+    if (notRetained.isPresent()) {
+      return waiting(notRetained.get(), volume);
     }
-    ClaimPods pods = context.pods();
+    ClaimPods pods = context.listPods();
     ReplacementOrder order = order(volume, context.api().unfinished(), pods);
-    var checks = PreflightChecks.of(context, claim, volume, pods, new OptionalReads());
+    var checks = PreflightChecks.prepare(context, claim, volume, pods, new OptionalReads());
     Optional<Decision> objection = order.objectionToDelete().or(() -> obstacle(checks));
     if (objection.isPresent()) {
-      return abandonIfNotDeleted(objection.get());
+      return abandonUnlessClaimChanged(objection.get());
     }
-    return delete(order.conflicting());
-  }
-
-  private ReplacementStep delete(List<OldVolume> conflicting) {
     ReplacementStep step =
         step(Kind.DELETING_CLAIM, "Deleting the PVC so that it can be recreated", volume);
-    if (!context.options().approval().test(step)) {
-      return declined(step);
-    }
+    return context.ifApproved(step, () -> delete(step, order.conflicting()));
+  }
+
+  /**
+   * Records the deletion on the PV, and then deletes the PVC.
+   *
+   * @param outranked the competing replacements, which all must give way to this one
+   * @return {@code step}, or a wait if the stored PV turns out not to be retained
+   */
+  private ReplacementStep delete(ReplacementStep step, List<OldVolume> outranked) {
     ClusterRequests api = context.api();
     if (volume.hasTriedDeletion()) {
-      api.dryRunDeletion(claim); // While it is rejected, each real attempt would write the PV.
+      // The dry run throws while the deletion is still rejected. That saves the updates of the PV
+      // that each real attempt makes.
+      api.dryRunDeletion(claim);
     }
-    conflicting.forEach(other -> api.update(other.abandoned()));
+    abandonOutranked(outranked);
     OldVolume deleting = api.update(volume.deleting(claim, context.now()));
-    Optional<Decision> notKept = deleting.objectionUnlessKept();
-    if (notKept.isPresent()) {
-      withdraw(deleting);
-      return waiting(notKept.get(), volume);
+    Optional<Decision> notRetained = deleting.objectionUnlessRetained();
+    if (notRetained.isPresent()) {
+      withdrawDeletion(deleting);
+      return waiting(notRetained.get(), volume);
     }
     try {
       api.deleteClaim(claim);
     } catch (Failure e) {
-      if (e.isRejection()) {
-        withdraw(deleting);
+      if (e.hadNoEffect()) {
+        withdrawDeletion(deleting);
       }
       throw e;
     }
@@ -155,11 +166,21 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
   }
 
   /**
-   * Records that the PVC was not deleted, so that the replacement does not finish a deletion by
-   * another client.
+   * Removes the records of competing replacements. If one of them has advanced since it was listed,
+   * its update conflicts and throws, so that this PVC is not deleted.
    */
-  private void withdraw(OldVolume deleting) {
-    if (volume.stage() == Stage.PENDING) {
+  private void abandonOutranked(List<OldVolume> outranked) {
+    outranked.forEach(other -> context.api().update(other.abandoned()));
+  }
+
+  /**
+   * Records that the PVC was not deleted, so that the replacement does not finish a deletion by
+   * another client. A deletion that an earlier step recorded stays recorded, because its request
+   * may still take effect.
+   */
+  private void withdrawDeletion(OldVolume deleting) {
+    boolean wasPendingBeforeThisStep = volume.stage() == Stage.PENDING;
+    if (wasPendingBeforeThisStep) {
       context.api().update(deleting.pendingAgain());
     }
   }
@@ -168,8 +189,8 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
    * Abandons the replacement, unless the PVC has changed since it was read. The objection may be
    * the effect of a deletion by another instance, which must be finished.
    */
-  private ReplacementStep abandonIfNotDeleted(Decision objection) {
-    if (!context.claim().equals(claim)) {
+  private ReplacementStep abandonUnlessClaimChanged(Decision objection) {
+    if (!context.readClaim().equals(claim)) {
       return waiting(PVC_CHANGED, volume);
     }
     return context.abandon(objection, volume);
@@ -184,12 +205,12 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
   private Optional<Decision> obstacle(PreflightChecks checks) {
     ClaimPods pods = checks.pods();
     return checks
-        .find()
+        .objection()
         .or(() -> new OtherClaims(context.api(), pods).objectionToPinning(context, checks.reads()))
         .or(() -> new PodEviction(context, claim, volume).objectionToEvictions(pods));
   }
 
-  /** Whether a decision that names a version of the PVC names this one. */
+  /** Whether the decision was made for this resourceVersion of the PVC, or names no version. */
   private boolean isAboutThisVersion(Decision decision) {
     return decision.claimVersion().isEmpty()
         || decision.claimVersion().equals(ObjectFields.resourceVersion(claim));

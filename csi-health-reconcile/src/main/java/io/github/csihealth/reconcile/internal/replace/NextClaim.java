@@ -16,13 +16,17 @@ import java.util.Optional;
  * The PVC that will take the place of a deleted one.
  *
  * @param creator who creates it, as the subject of a sentence
- * @param howToChange advice for a user who needs another PVC than this
+ * @param howToChange a sentence that tells the user how to get a different PVC
  */
 record NextClaim(JsonNode json, String creator, String howToChange) {
   private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
-  /** Works out the next PVC; empty if only its owner knows, who may also supply a volume. */
-  static Optional<NextClaim> after(
+  /**
+   * Predicts the next PVC from a StatefulSet's template, the replacer's own copy, or the last
+   * applied manifest, in that order. Returns empty if there is none of these, as when an operator
+   * creates the PVC.
+   */
+  static Optional<NextClaim> predict(
       JsonNode claim, ClaimPods pods, StepContext context, OptionalReads reads) {
     // A StatefulSet creates the PVC at once, before a replacer could.
     for (Owner owner : pods.owners()) {
@@ -49,6 +53,10 @@ record NextClaim(JsonNode json, String creator, String howToChange) {
         new NextClaim(manifest, "The last applied manifest", "Correct the manifest, and apply it"));
   }
 
+  /**
+   * Returns the PVC's volumeClaimTemplate, if the owner is a StatefulSet and RBAC allows listing
+   * those.
+   */
   private static Optional<JsonNode> templateOf(
       Owner owner, ClaimPods pods, ClusterRequests api, OptionalReads reads) {
     if (!owner.isStatefulSet()) {

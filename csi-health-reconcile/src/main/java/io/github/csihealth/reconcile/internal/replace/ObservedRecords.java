@@ -6,25 +6,28 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** The PVs with the record of an unfinished replacement, as a watch has shown them. */
 public final class ObservedRecords {
   /** How long a deleted PV is remembered, so that its loss is reported. */
-  private static final Duration MEMORY = Duration.ofHours(1);
+  private static final Duration DELETED_VOLUME_TTL = Duration.ofHours(1);
 
   /**
    * The last version of a PV, and its history.
    *
    * @param firstSeen when the watch first showed the PV with a record
-   * @param lastUndone when the watch last replaced a version whose {@code Retain} had been undone;
-   *     {@link Instant#MIN} if never
+   * @param retainRestoredAt when the watch last showed a version that followed one without {@code
+   *     Retain}; empty if it never has. If {@code volume} is retained, that is when {@code Retain}
+   *     came back
    */
-  public record Entry(OldVolume volume, Instant firstSeen, Instant lastUndone) {}
+  public record Entry(OldVolume volume, Instant firstSeen, Optional<Instant> retainRestoredAt) {}
 
   private final Map<String, Entry> entriesByVolume = new TreeMap<>();
   private final Map<String, Instant> deletionsByVolume = new TreeMap<>();
 
+  /** Notes a new version of a PV. A PV without a record is forgotten. */
   public void observe(JsonNode json, Instant now) {
     var volume = new OldVolume(json);
     deletionsByVolume.remove(volume.name());
@@ -34,13 +37,15 @@ public final class ObservedRecords {
     }
     var copy = new OldVolume(json.deepCopy());
     if (last == null) {
-      entriesByVolume.put(volume.name(), new Entry(copy, now, Instant.MIN));
+      entriesByVolume.put(volume.name(), new Entry(copy, now, Optional.empty()));
     } else {
-      Instant lastUndone = last.volume.isKept() ? last.lastUndone : now;
-      entriesByVolume.put(volume.name(), new Entry(copy, last.firstSeen, lastUndone));
+      Optional<Instant> restoredAt =
+          last.volume.isRetained() ? last.retainRestoredAt : Optional.of(now);
+      entriesByVolume.put(volume.name(), new Entry(copy, last.firstSeen, restoredAt));
     }
   }
 
+  /** Notes that a PV was deleted. Its entry stays for {@link #DELETED_VOLUME_TTL}. */
   public void volumeDeleted(String name, Instant now) {
     forgetOldDeletions(now);
     if (entriesByVolume.containsKey(name)) {
@@ -51,22 +56,27 @@ public final class ObservedRecords {
   /** Whether a replacement has deleted the PVC of this PV, or is about to. */
   public boolean isBeingReplaced(String name) {
     Entry entry = entriesByVolume.get(name);
-    return entry != null && entry.volume.isInProgress();
+    return entry != null && entry.volume.awaitsNewClaim();
   }
 
-  /** Returns what is known about the replacements of a PVC, including recently deleted PVs. */
+  /**
+   * Returns what is known about the replacements of a PVC, including recently deleted PVs. First
+   * forgets the PVs whose deletion is no longer recent.
+   */
   public List<Entry> of(String namespace, String claimName, Instant now) {
     forgetOldDeletions(now);
     return entriesByVolume.values().stream()
-        .filter(entry -> entry.volume.isAbout(namespace, claimName))
+        .filter(entry -> entry.volume.refersTo(namespace, claimName))
         .toList();
   }
 
   private void forgetOldDeletions(Instant now) {
-    for (String name : List.copyOf(deletionsByVolume.keySet())) {
-      if (now.minus(MEMORY).isAfter(deletionsByVolume.getOrDefault(name, now))) {
-        deletionsByVolume.remove(name);
-        entriesByVolume.remove(name);
+    var deletions = deletionsByVolume.entrySet().iterator();
+    while (deletions.hasNext()) {
+      Map.Entry<String, Instant> deletion = deletions.next();
+      if (now.minus(DELETED_VOLUME_TTL).isAfter(deletion.getValue())) {
+        entriesByVolume.remove(deletion.getKey());
+        deletions.remove();
       }
     }
   }

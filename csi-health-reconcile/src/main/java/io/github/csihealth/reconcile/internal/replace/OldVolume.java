@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.primitives.Ints;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
-import io.github.csihealth.reconcile.internal.objects.ClaimFields;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.VolumeFields;
 import io.github.csihealth.reconcile.internal.queue.Response;
@@ -17,8 +16,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A PV whose annotations record the progress of its replacement. A method that changes them returns
- * a copy with the same {@code resourceVersion}, which is the precondition of the update.
+ * A PV, and the record of its replacement. The record is a set of annotations that say how far the
+ * replacement has come. A method that changes the record returns a copy with the same {@code
+ * resourceVersion}, which is the precondition of the update.
+ *
+ * <p>Usually this is the PV that is being replaced. Any other PV that a replacement reads, such as
+ * a free or reserved one, is wrapped in this type too, and has the stage {@link Stage#NONE}.
  *
  * <p>The script {@code examples/remediator/go-back} repeats seven of these annotation names in its
  * variable {@code no_record}, so change both together.
@@ -33,6 +36,7 @@ public record OldVolume(JsonNode json) {
   /** The annotation that is set from when the new PVC exists until a pod that uses it is Ready. */
   static final String AWAITING_READY = "csihealth.github.io/awaiting-ready";
 
+  /** The annotation with the time at which the replacement began. */
   private static final String SINCE = "csihealth.github.io/replaced-since";
 
   /**
@@ -64,10 +68,19 @@ public record OldVolume(JsonNode json) {
    */
   private static final String DELETION_REJECTED = "csihealth.github.io/deletion-rejected";
 
-  private static final String REQUESTED = "requested-";
+  /** The value of {@link #DELETION} until the deletion is requested. */
   private static final String PENDING = "pending";
 
-  private static final String LABEL = "csihealth.github.io/replaced";
+  /** The start of the value of {@link #DELETION} afterwards. A resourceVersion follows it. */
+  private static final String REQUESTED_PREFIX = "requested-";
+
+  /** The label by which users find the PVs whose PVC a replacement has deleted. */
+  private static final String REPLACED_LABEL = "csihealth.github.io/replaced";
+
+  /**
+   * Stands for the UID of a missing PVC. An empty one would match the claimRef of a reserved PV.
+   */
+  private static final String UNMATCHABLE_UID = "none";
 
   /** The stage of a replacement, according to the annotations of its old PV. */
   enum Stage {
@@ -94,7 +107,11 @@ public record OldVolume(JsonNode json) {
     return annotations().has(AWAITING_READY) ? Stage.AWAITING_READY : Stage.NONE;
   }
 
-  boolean isInProgress() {
+  /**
+   * Whether the replacement has begun, and has not accepted a new PVC yet. That is so in the stages
+   * {@link Stage#PENDING} and {@link Stage#DELETING}.
+   */
+  boolean awaitsNewClaim() {
     return annotations().has(CLAIM);
   }
 
@@ -106,6 +123,7 @@ public record OldVolume(JsonNode json) {
     return ObjectFields.name(json);
   }
 
+  /** The namespace of the PVC in the PV's {@code claimRef}. */
   String namespace() {
     return VolumeFields.claimNamespace(json);
   }
@@ -119,7 +137,7 @@ public record OldVolume(JsonNode json) {
   }
 
   /** Whether this PV is or was bound to a PVC of this name, or is reserved for one. */
-  boolean isAbout(String namespace, String claimName) {
+  boolean refersTo(String namespace, String claimName) {
     return namespace().equals(namespace) && claimName().equals(claimName);
   }
 
@@ -128,36 +146,15 @@ public record OldVolume(JsonNode json) {
     return !claimName().isEmpty() && claimUid().isEmpty();
   }
 
-  boolean namesItsProvisioner() {
-    return annotations().has("pv.kubernetes.io/provisioned-by");
-  }
-
-  boolean wasProvisioned() {
-    return namesItsProvisioner()
-        || name().equals("pvc-" + claimUid())
-        || name().matches("pvc-[-0-9a-f]{36}"); // For an earlier PVC, as after going back.
-  }
-
-  /** Whether a user paired this PV with the PVC, and no provisioner or pool supplied it. */
-  boolean wasHandPickedFor(JsonNode claim) {
-    boolean showsItsBinding =
-        ObjectFields.annotations(claim).has(ClaimCopy.BIND_COMPLETED)
-            || ClaimFields.storageClass(claim).equals(Optional.of(""));
-    return !wasProvisioned()
-        && showsItsBinding
-        && (ClaimFields.namedItsVolume(claim)
-            || !annotations().has(ClaimFields.BOUND_BY_CONTROLLER));
-  }
-
   /** Whether an earlier step has tried to delete the PVC. */
   boolean hasTriedDeletion() {
     return annotations().has(DELETION_REJECTED)
-        || annotations().path(DELETION).asText().startsWith(REQUESTED);
+        || annotations().path(DELETION).asText().startsWith(REQUESTED_PREFIX);
   }
 
   /** Whether this PV is or was bound to the given PVC, and not to another of the same name. */
   boolean belongsTo(JsonNode claim) {
-    return ObjectFields.uidOr(claim, "none").equals(claimUid());
+    return ObjectFields.uidOr(claim, UNMATCHABLE_UID).equals(claimUid());
   }
 
   boolean isBound() {
@@ -171,7 +168,7 @@ public record OldVolume(JsonNode json) {
   /**
    * Whether this PV survives the deletion of its PVC: it has {@code Retain} and is not Terminating.
    */
-  boolean isKept() {
+  boolean isRetained() {
     return reclaimPolicy().equals("Retain") && !isTerminating();
   }
 
@@ -179,29 +176,41 @@ public record OldVolume(JsonNode json) {
     return VolumeFields.reclaimPolicy(json);
   }
 
-  Optional<Decision> objectionUnlessKept() {
+  /** Objects if deleting the PVC would destroy this PV. */
+  Optional<Decision> objectionUnlessRetained() {
+    if (isRetained()) {
+      return Optional.empty();
+    }
     String message =
         isTerminating()
             ? "PV %s is being deleted, so it cannot be kept. To keep its data, set it to Retain. Then replace the PVC by hand"
             : "The reclaim policy of PV %s was changed back. Stop whatever does that, and set it to Retain to proceed";
-    return Decisions.unless(
-        isKept(), Decisions.of(Reason.NOT_REVERSIBLE, message.formatted(name())));
+    return Optional.of(Decisions.of(Reason.NOT_REVERSIBLE, message.formatted(name())));
   }
 
-  Optional<Instant> waitingSince() {
+  /** When the replacement began; {@link Instant#MAX} if that is not recorded. */
+  Instant startedAt() {
+    return ObjectFields.time(annotations().path(SINCE));
+  }
+
+  /** When the replacement last made progress; empty if that is not recorded. */
+  Optional<Instant> lastProgressAt() {
     return ObjectFields.parseTime(annotations().path(WAITING_SINCE).asText());
   }
 
+  /** How many more pods may be evicted; empty before the first eviction. */
   Optional<Integer> evictionsLeft() {
     return Optional.ofNullable(Ints.tryParse(annotations().path(EVICTIONS_LEFT).asText()));
   }
 
-  /** When the replacement began; {@link Instant#MAX} if that is not recorded. */
-  Instant since() {
-    return ObjectFields.time(annotations().path(SINCE));
+  /** Whether both records name the same workload, or one of them names none. */
+  boolean mayShareWorkloadWith(OldVolume other) {
+    return workload().isEmpty()
+        || other.workload().isEmpty()
+        || workload().equals(other.workload());
   }
 
-  String workload() {
+  private String workload() {
     return annotations().path(WORKLOAD).asText();
   }
 
@@ -214,21 +223,28 @@ public record OldVolume(JsonNode json) {
     return ObjectFields.annotations(json);
   }
 
+  /** Returns a copy with the reclaim policy {@code Retain}. */
   OldVolume retained() {
     ObjectNode copy = json.deepCopy();
     objectAt(copy, "/spec").put("persistentVolumeReclaimPolicy", "Retain");
     return new OldVolume(copy);
   }
 
-  OldVolume begun(JsonNode claim, String workload, Instant now) {
+  /**
+   * Returns a copy with {@code Retain} and a new record in the stage {@link Stage#PENDING}.
+   *
+   * @param workload the workload whose replacements this one takes turns with; empty to take turns
+   *     with all in the namespace
+   */
+  OldVolume begun(JsonNode claim, Optional<String> workload, Instant now) {
     OldVolume begun =
         without(AWAITING_READY, WORKLOAD, EVICTIONS_LEFT)
             .retained()
             .with(CLAIM, ClaimCopy.toRecord(claim).toString())
             .with(SINCE, now.toString())
             .with(DELETION, PENDING)
-            .progressed(now);
-    return workload.isEmpty() ? begun : begun.with(WORKLOAD, workload);
+            .withProgressAt(now);
+    return workload.isEmpty() ? begun : begun.with(WORKLOAD, workload.get());
   }
 
   /**
@@ -240,9 +256,9 @@ public record OldVolume(JsonNode json) {
     OldVolume deleting =
         without(DELETION_REJECTED)
             .with(CLAIM, ClaimCopy.toRecord(claim).toString())
-            .with(DELETION, REQUESTED + ObjectFields.resourceVersion(json))
-            .labeled(true);
-    return stage() == Stage.PENDING ? deleting.progressed(now) : deleting;
+            .with(DELETION, REQUESTED_PREFIX + ObjectFields.resourceVersion(json))
+            .withReplacedLabel();
+    return stage() == Stage.PENDING ? deleting.withProgressAt(now) : deleting;
   }
 
   /**
@@ -252,37 +268,40 @@ public record OldVolume(JsonNode json) {
   OldVolume pendingAgain() {
     return with(DELETION, PENDING)
         .with(DELETION_REJECTED, "true")
-        .progressed(since())
-        .labeled(false);
+        .withProgressAt(startedAt())
+        .withoutReplacedLabel();
   }
 
+  /** Records that a pod was evicted. */
   OldVolume evicted(int evictionsLeft, Instant now) {
-    return with(EVICTIONS_LEFT, String.valueOf(evictionsLeft)).progressed(now);
+    return with(EVICTIONS_LEFT, String.valueOf(evictionsLeft)).withProgressAt(now);
   }
 
+  /** Records that the new PVC was accepted, which begins {@link Stage#AWAITING_READY}. */
   OldVolume awaitingReady(Instant now) {
     return without(CLAIM, DELETION, EVICTIONS_LEFT)
         .with(AWAITING_READY, "true")
-        .progressed(now)
+        .withProgressAt(now)
         .labeledIfReleased();
   }
 
+  /** Removes the record of a finished replacement. The time at which it began stays. */
   OldVolume finished() {
     return without(CLAIM, DELETION, AWAITING_READY, WORKLOAD, WAITING_SINCE, EVICTIONS_LEFT)
         .labeledIfReleased();
   }
 
   /**
-   * Removes the record of the replacement. The reclaim policy stays, because another instance may
-   * be about to delete the PVC.
+   * Removes the record of a replacement that is given up. The reclaim policy stays, because another
+   * instance may be about to delete the PVC.
    */
   OldVolume abandoned() {
     return without(
             CLAIM, DELETION, DELETION_REJECTED, WORKLOAD, SINCE, WAITING_SINCE, EVICTIONS_LEFT)
-        .labeled(false);
+        .withoutReplacedLabel();
   }
 
-  private OldVolume progressed(Instant now) {
+  private OldVolume withProgressAt(Instant now) {
     return with(WAITING_SINCE, now.toString());
   }
 
@@ -291,7 +310,7 @@ public record OldVolume(JsonNode json) {
    * PV that is bound or reserved again gets no label.
    */
   private OldVolume labeledIfReleased() {
-    return ObjectFields.hasPhase(json, "Released") && !isReserved() ? labeled(true) : this;
+    return ObjectFields.hasPhase(json, "Released") && !isReserved() ? withReplacedLabel() : this;
   }
 
   private OldVolume with(String annotation, String value) {
@@ -306,12 +325,15 @@ public record OldVolume(JsonNode json) {
     return new OldVolume(copy);
   }
 
-  private OldVolume labeled(boolean isReplaced) {
+  private OldVolume withReplacedLabel() {
+    OldVolume copy = withoutReplacedLabel();
+    objectAt(copy.json, "/metadata/labels").put(REPLACED_LABEL, "true");
+    return copy;
+  }
+
+  private OldVolume withoutReplacedLabel() {
     ObjectNode copy = json.deepCopy();
-    ObjectNode labels = objectAt(copy, "/metadata/labels").without(LABEL);
-    if (isReplaced) {
-      labels.put(LABEL, "true");
-    }
+    objectAt(copy, "/metadata/labels").remove(REPLACED_LABEL);
     return new OldVolume(copy);
   }
 }

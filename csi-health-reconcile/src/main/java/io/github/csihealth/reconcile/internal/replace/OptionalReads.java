@@ -13,15 +13,18 @@ import java.util.function.Supplier;
 final class OptionalReads {
   private final Set<String> missingPermissions = new TreeSet<>();
 
-  /** The result of the read, or empty if RBAC forbids it. */
+  /**
+   * Runs the read and returns its result. If RBAC forbids it, notes the permission and returns
+   * empty.
+   */
   <T> Optional<T> ifAllowed(Supplier<T> read) {
     try {
       return Optional.of(read.get());
     } catch (Failure e) {
-      if (e.status != 403 || e.isOutage) {
+      if (!e.isForbidden()) {
         throw e;
       }
-      missingPermissions.add(e.permission);
+      missingPermissions.add(e.permission());
       return Optional.empty();
     }
   }

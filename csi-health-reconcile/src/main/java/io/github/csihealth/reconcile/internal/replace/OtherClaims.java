@@ -35,9 +35,8 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
   }
 
   private boolean isDeletedByItsReplacement(JsonNode claim) {
-    return volumeOf(claim)
-        .filter(volume -> volume.stage() == Stage.DELETING && volume.isKept())
-        .isPresent();
+    OldVolume volume = volumeOf(claim).orElse(null);
+    return volume != null && volume.stage() == Stage.DELETING && volume.isRetained();
   }
 
   /**
@@ -65,13 +64,14 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
           || !Claim.fromTree(other).health().has(VolumeHealthStatusType.INACCESSIBLE)) {
         continue;
       }
-      StepContext ofOther = context.about(name);
-      Optional<Decision> obstacle =
-          volumeOf(other)
-              .filter(OtherClaims::isPinned)
-              .flatMap(
-                  volume ->
-                      PreflightChecks.of(ofOther, other, volume, ofOther.pods(), reads).find());
+      OldVolume volume = volumeOf(other).orElse(null);
+      if (volume == null || !isPinned(volume)) {
+        continue;
+      }
+      // Run the preflight checks as if the other PVC were the one to replace.
+      StepContext ofOther = context.forClaim(name);
+      var checks = PreflightChecks.prepare(ofOther, other, volume, ofOther.listPods(), reads);
+      Optional<Decision> obstacle = checks.objection();
       if (obstacle.isPresent()) {
         return Optional.of(
             Decisions.of(
@@ -83,6 +83,7 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
     return Optional.empty();
   }
 
+  /** Whether the node affinity of the PV allows only one node. */
   private static boolean isPinned(OldVolume volume) {
     return VolumeFields.pinnedNode(volume.json()).isPresent();
   }
@@ -95,15 +96,19 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
     if (volume == null) {
       return false;
     }
-    return volume.isInProgress() || (isPinned(volume) && shareAStatus(other, failed));
+    return volume.awaitsNewClaim() || (isPinned(volume) && shareAStatus(other, failed));
   }
 
+  /** Whether both PVCs have a health condition with the same status. */
   private static boolean shareAStatus(JsonNode first, JsonNode second) {
-    Claim other = Claim.fromTree(second);
+    Claim secondClaim = Claim.fromTree(second);
     return Claim.fromTree(first).health().conditions().stream()
-        .anyMatch(condition -> other.health().has(condition.status()));
+        .anyMatch(condition -> secondClaim.health().has(condition.status()));
   }
 
+  /**
+   * Reads the PV of a PVC; empty if the PVC is missing or unbound, or the PV is not bound to it.
+   */
   private Optional<OldVolume> volumeOf(JsonNode claim) {
     String name = ClaimFields.volumeName(claim);
     if (name.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.internal.replace;
 
+import static io.github.csihealth.reconcile.internal.replace.Steps.SHORT_PAUSE;
 import static io.github.csihealth.reconcile.internal.replace.Steps.blocked;
 import static io.github.csihealth.reconcile.internal.replace.Steps.pause;
 import static io.github.csihealth.reconcile.internal.replace.Steps.stalled;
@@ -29,12 +30,14 @@ record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
   private static final int SPARE_EVICTIONS = 2;
 
   ReplacementStep takeStep() {
-    if (!volume.isKept() && !volume.isTerminating()) {
+    boolean wasRetainReverted = !volume.isRetained() && !volume.isTerminating();
+    if (wasRetainReverted) {
       return retainAgain();
     }
-    ClaimPods pods = context.pods();
+    ClaimPods pods = context.listPods();
     var others = new OtherClaims(context.api(), pods);
-    Optional<Decision> objection = volume.objectionUnlessKept().or(others::objectionToEvictions);
+    Optional<Decision> objection =
+        volume.objectionUnlessRetained().or(others::objectionToEvictions);
     if (objection.isPresent()) {
       return blocked(objection.get(), volume);
     }
@@ -42,12 +45,14 @@ record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
       return awaitRelease(pods);
     }
     Optional<ReplacementStep> wait =
-        new RetainHold(context, claim, volume).remaining().or(() -> awaitOtherVolumes(others));
+        new RetainHold(context, claim, volume)
+            .pauseIfTooRecent()
+            .or(() -> awaitOtherVolumes(others));
     if (wait.isPresent()) {
       return wait.get();
     }
-    // If the old PVC is still there, no pod in the list can have had a new one.
-    if (!volume.belongsTo(context.claim())) {
+    // Read the PVC again after listing the pods, so that no pod that uses the new PVC is evicted.
+    if (!volume.belongsTo(context.readClaim())) {
       return pause("The PVC is gone", Duration.ZERO, volume);
     }
     return evictNext(pods.toEvict());
@@ -66,13 +71,14 @@ record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
    * them all. The wait ends at the {@link Deadline}.
    */
   private Optional<ReplacementStep> awaitOtherVolumes(OtherClaims others) {
-    if (volume.evictionsLeft().isPresent() || new Deadline(context, volume).remaining().isZero()) {
+    boolean hasEvicted = volume.evictionsLeft().isPresent();
+    if (hasEvicted || new Deadline(context, volume).hasPassed()) {
       return Optional.empty();
     }
     return others
         .toBeReplacedWith(claim)
         .map("Waiting for the replacement of PVC %s, which has failed in the same pod"::formatted)
-        .map(message -> pause(message, Duration.ofSeconds(2), volume));
+        .map(message -> pause(message, SHORT_PAUSE, volume));
   }
 
   private ReplacementStep evictNext(List<WorkloadPod> pods) {
@@ -90,7 +96,8 @@ record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
           step(Kind.EVICTING_POD, message, volume), () -> evict(pod, evictionsLeft));
     } catch (Failure e) {
       return blocked(
-          rejection("The eviction of pod %s was rejected, and is retried".formatted(pod.name()), e),
+          rejectionOrRethrow(
+              "The eviction of pod %s was rejected, and is retried".formatted(pod.name()), e),
           volume);
     }
   }
@@ -100,10 +107,12 @@ record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
     try {
       context.api().update(volume.evicted(evictionsLeft - 1, context.now()));
     } catch (Failure e) {
-      // Usually the PV has just been released. At worst, this eviction is not counted.
+      // Ignore a failure to count the eviction. Usually the update conflicts because the PV has
+      // just been released. At worst, one more eviction is allowed.
     }
   }
 
+  /** Waits for the Terminating pods, and then the finalizers, to release the PVC. */
   private ReplacementStep awaitRelease(ClaimPods pods) {
     for (WorkloadPod pod : pods.holders()) {
       if (pod.isOverdue(context.now())) {
@@ -122,17 +131,20 @@ record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
             ? "Waiting for the finalizers of the PVC to be removed: "
                 + String.join(", ", ClaimFields.finalizers(claim))
             : "Waiting for pod " + pods.holders().get(0).name() + " to terminate";
-    return pause(message, Duration.ofSeconds(2), volume);
+    return pause(message, SHORT_PAUSE, volume);
   }
 
-  /** Tries the evictions in a dry run, which includes PodDisruptionBudgets, RBAC and webhooks. */
+  /**
+   * Checks, before the PVC is deleted, that its pods can be evicted. A dry run of each eviction
+   * covers PodDisruptionBudgets, RBAC and webhooks. Then the pods' other PVCs are checked.
+   */
   Optional<Decision> objectionToEvictions(ClaimPods pods) {
     for (WorkloadPod pod : pods.toEvict()) {
       try {
         context.api().dryRunEviction(pod);
       } catch (Failure e) {
         return Optional.of(
-            rejection(
+            rejectionOrRethrow(
                 "A safety check failed: the API server would reject the eviction of pod "
                     + pod.name(),
                 e));
@@ -141,8 +153,12 @@ record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
     return new OtherClaims(context.api(), pods).objectionToEvictions();
   }
 
-  private static Decision rejection(String what, Failure failure) {
-    if (failure.isOutage || failure.isConflict()) {
+  /**
+   * Returns the objection for a rejected eviction. Rethrows a failure that does not show a
+   * rejection: an outage, or a pod that has changed or is gone.
+   */
+  private static Decision rejectionOrRethrow(String what, Failure failure) {
+    if (failure.isOutage() || failure.isObjectChangedOrGone()) {
       throw failure;
     }
     return Decisions.of(Reason.DISRUPTION_BUDGET, "%s (%s)".formatted(what, failure.getMessage()));

@@ -13,6 +13,8 @@ import java.util.Optional;
 /**
  * Checks, before a PVC is deleted, for known reasons why the deletion could not finish or no usable
  * PVC could follow. The {@link Deadline} catches the rest.
+ *
+ * @param next the PVC that will follow; empty if it cannot be predicted
  */
 record PreflightChecks(
     StepContext context,
@@ -31,10 +33,11 @@ record PreflightChecks(
           "snapshot.storage.kubernetes.io/pvc-as-source-protection", "VolumeSnapshot",
           "provisioner.storage.kubernetes.io/cloning-protection", "clone");
 
-  static PreflightChecks of(
+  /** Prepares the checks by predicting the next PVC, which may send requests. */
+  static PreflightChecks prepare(
       StepContext context, JsonNode claim, OldVolume volume, ClaimPods pods, OptionalReads reads) {
     return new PreflightChecks(
-        context, claim, volume, pods, NextClaim.after(claim, pods, context, reads), reads);
+        context, claim, volume, pods, NextClaim.predict(claim, pods, context, reads), reads);
   }
 
   /** Sentences to append to a step: how the next PVC differs, and which checks were skipped. */
@@ -43,17 +46,18 @@ record PreflightChecks(
         + reads.skippedChecks();
   }
 
-  Optional<Decision> find() {
-    Optional<String> obstacle = unfinishedCopy();
-    // An ephemeral volume is deleted with its pod, and the next pod gets a PVC from the same
-    // template.
+  /** Runs the checks, and returns the first objection. */
+  Optional<Decision> objection() {
+    Optional<String> obstacle = objectionToUnfinishedCopy();
+    // The other checks do not apply to an ephemeral volume. It is deleted with its pod, and the
+    // next pod gets a PVC from the same template.
     if (obstacle.isEmpty() && !ClaimFields.isEphemeral(claim)) {
-      obstacle = successorWithNode().or(() -> next.flatMap(this::objectionTo));
+      obstacle = objectionToNodeName().or(() -> next.flatMap(this::objectionToNextClaim));
     }
     return obstacle.map(message -> Decisions.of(Reason.CANNOT_FINISH, message));
   }
 
-  private Optional<String> unfinishedCopy() {
+  private Optional<String> objectionToUnfinishedCopy() {
     return ClaimFields.finalizers(claim).stream()
         .filter(COPIES_BY_FINALIZER::containsKey)
         .findFirst()
@@ -67,7 +71,7 @@ record PreflightChecks(
    * Objects if the workload creates its pods with a nodeName. The scheduler places no pod on a
    * Terminating PVC, but such a pod bypasses the scheduler.
    */
-  private Optional<String> successorWithNode() {
+  private Optional<String> objectionToNodeName() {
     for (Owner owner : pods.owners()) {
       Optional<JsonNode> workload = reads.ifAllowed(() -> context.api().replicaSet(owner));
       if (workload.isPresent() && !TemplateFields.nodeName(workload.get()).isEmpty()) {
@@ -79,13 +83,13 @@ record PreflightChecks(
     return Optional.empty();
   }
 
-  private Optional<String> objectionTo(NextClaim successor) {
-    Optional<String> shortfall = ClaimFields.shortfall(claim, successor.json());
+  private Optional<String> objectionToNextClaim(NextClaim nextClaim) {
+    Optional<String> shortfall = ClaimFields.shortfall(claim, nextClaim.json());
     if (shortfall.isPresent()) {
       return Optional.of(
           "%s would create the PVC with %s. %s"
-              .formatted(successor.creator(), shortfall.get(), successor.howToChange()));
+              .formatted(nextClaim.creator(), shortfall.get(), nextClaim.howToChange()));
     }
-    return new VolumeSupply(successor, claim, volume, context.api(), reads).objection();
+    return new VolumeSupply(nextClaim, claim, volume, context.api(), reads).objection();
   }
 }

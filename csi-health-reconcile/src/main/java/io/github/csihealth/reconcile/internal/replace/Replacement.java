@@ -23,24 +23,46 @@ import java.util.Optional;
  * from the {@link OldVolume}, as the API server has them now. The PVC is always read before the PV,
  * so that a deletion is never seen without the record that announced it.
  *
- * <p>This class finds the stage. {@link Deletion}, {@link PodEviction} and {@link ClaimRecreation}
- * take the steps, in that order, and the {@link Deadline} limits each wait.
+ * <p>A replacement is a state machine. Its state is the {@link Stage} that the old PV records,
+ * together with the state of the PVC. This class finds the state, and calls the method that handles
+ * it:
+ *
+ * <ol>
+ *   <li>{@code NONE}: nothing has begun. If the decision is safe, {@link Deletion#begin} retains
+ *       the PV and records {@code PENDING}.
+ *   <li>{@code PENDING}: {@link Deletion#deleteIfStillSafe} records {@code DELETING} and deletes
+ *       the PVC. If a lasting objection has come up, or another client has deleted the PVC, the
+ *       replacement is abandoned, and returns to {@code NONE}.
+ *   <li>{@code DELETING}, and the old PVC is not Terminating: the deletion has not taken effect, so
+ *       {@link Deletion#deleteIfStillSafe} runs again.
+ *   <li>{@code DELETING}, and the old PVC is Terminating: {@link PodEviction} evicts its pods.
+ *   <li>{@code DELETING}, and there is no PVC: {@link ClaimRecreation#recreate} creates the new
+ *       one, or waits for its owner to do so. For an ephemeral volume, it returns to {@code NONE}.
+ *   <li>{@code DELETING}, and the new PVC exists: {@link ClaimRecreation#accept} records {@code
+ *       AWAITING_READY}.
+ *   <li>{@code AWAITING_READY}: once a pod is Ready, {@link ClaimRecreation#awaitReadyPod} returns
+ *       to {@code NONE}.
+ * </ol>
+ *
+ * <p>Until the new PVC is accepted, an administrator can end the replacement by reserving the old
+ * PV for the PVC again. The {@link Deadline} limits each wait.
  */
 public record Replacement(StepContext context) {
 
   /**
    * Orders the records of a PVC from the latest to the earliest. A PVC has several if its new
-   * volumes have failed too.
+   * volumes have failed too. A record that still awaits its new PVC is the latest. The others
+   * follow by their last progress, and those without that time come last.
    */
   private static final Comparator<OldVolume> LATEST_FIRST =
-      Comparator.comparing((OldVolume volume) -> !volume.isInProgress())
+      Comparator.comparing((OldVolume volume) -> !volume.awaitsNewClaim())
           .thenComparing(
-              volume -> volume.waitingSince().orElse(Instant.MIN), Comparator.reverseOrder());
+              volume -> volume.lastProgressAt().orElse(Instant.MIN), Comparator.reverseOrder());
 
   public ReplacementStep takeStep() {
     try {
       if (context.view().volumeNames().isEmpty()) {
-        return beginIfSafe(context.decider().get());
+        return beginIfSafe(context.decide());
       }
       return resume();
     } catch (Failure e) {
@@ -52,8 +74,12 @@ public record Replacement(StepContext context) {
     }
   }
 
+  /**
+   * Reads the PVC and the PVs that may have a record about it, and continues the latest unfinished
+   * replacement. If there is none, it begins one or reports a deleted PV.
+   */
   private ReplacementStep resume() {
-    JsonNode claim = context.claim();
+    JsonNode claim = context.readClaim();
     List<OldVolume> existing =
         context.view().volumeNames().stream()
             .map(context.api()::volume)
@@ -61,23 +87,26 @@ public record Replacement(StepContext context) {
             .toList();
     Optional<OldVolume> unfinished =
         existing.stream()
-            .filter(volume -> volume.isAbout(context.api().namespace(), context.claimName()))
+            .filter(volume -> volume.refersTo(context.api().namespace(), context.claimName()))
             .filter(volume -> volume.stage() != Stage.NONE)
             .min(LATEST_FIRST);
     if (unfinished.isPresent()) {
       return proceedWithDeadline(claim, unfinished.get());
     }
-    ReplacementStep step = beginIfSafe(context.decider().get());
-    List<String> names = existing.stream().map(OldVolume::name).toList();
+    ReplacementStep step = beginIfSafe(context.decide());
+    if (step.kind() != Kind.WAITING) {
+      return step;
+    }
+    List<String> existingNames = existing.stream().map(OldVolume::name).toList();
     for (OldVolume lastSeen : context.view().volumes()) {
-      if (step.kind() == Kind.WAITING && !names.contains(lastSeen.name())) {
-        return vanished(lastSeen, claim);
+      if (!existingNames.contains(lastSeen.name())) {
+        return blockedByDeletedVolume(lastSeen, claim);
       }
     }
     return step;
   }
 
-  private ReplacementStep vanished(OldVolume volume, JsonNode claim) {
+  private ReplacementStep blockedByDeletedVolume(OldVolume volume, JsonNode claim) {
     String message =
         "PV %s was deleted during its replacement, so the old data may be lost. Check the storage backend"
             .formatted(volume.name());
@@ -87,21 +116,22 @@ public record Replacement(StepContext context) {
       message +=
           ", rescue what the PVC's pod can still read, and only then delete that pod, which can destroy the volume";
     }
-    return new Deadline(context, volume).limit(Steps.about(claim, stalled(message, volume)));
+    return new Deadline(context, volume).limit(Steps.withUidOf(claim, stalled(message, volume)));
   }
 
   private ReplacementStep beginIfSafe(Decision decision) {
     if (!decision.isSafe()) {
       return waiting(decision);
     }
-    JsonNode claim = context.claim();
+    JsonNode claim = context.readClaim();
     String volumeName = ClaimFields.volumeName(claim);
     if (volumeName.isEmpty() || isTerminating(claim)) {
       return waiting(
           Decisions.soon(Reason.NO_CLAIM, "The PVC is missing, unbound or being deleted"));
     }
     OldVolume volume = context.api().volume(volumeName);
-    if (volume.isInProgress()) {
+    if (volume.awaitsNewClaim()) {
+      // The replacement has already begun, but the watch has not shown its record yet.
       return proceedWithDeadline(claim, volume);
     }
     return new Deletion(context, claim, volume).begin(decision);
@@ -122,17 +152,20 @@ public record Replacement(StepContext context) {
     if (volume.stage() == Stage.AWAITING_READY) {
       return recreation.awaitReadyPod(claim, this::beginIfSafe);
     }
-    if (volume.belongsTo(claim) && !isTerminating(claim)) {
+    boolean isOldClaim = volume.belongsTo(claim);
+    boolean isOldClaimTerminating = isOldClaim && isTerminating(claim);
+    if (isOldClaim && !isOldClaimTerminating) {
       return new Deletion(context, claim, volume).deleteIfStillSafe();
     }
+    // From here on, the old PVC is Terminating, gone, or no longer bound to the PV.
     if (volume.isReserved() && !claim.isMissingNode()) {
-      return recreation.goBack(claim);
+      return recreation.abandonForReservedVolume(claim);
     }
     if (volume.stage() == Stage.PENDING) {
       return context.abandon(
           Decisions.of(Reason.NO_CLAIM, "Someone else has deleted the PVC"), volume);
     }
-    if (volume.belongsTo(claim)) {
+    if (isOldClaimTerminating) {
       return new PodEviction(context, claim, volume).takeStep();
     }
     return claim.isMissingNode() ? recreation.recreate() : recreation.accept(claim);

@@ -21,14 +21,16 @@ final class ReplacementOrder {
   private static final Duration MAX_CROSS_NAMESPACE_WAIT = Duration.ofMinutes(10);
 
   private static final Comparator<OldVolume> OLDEST_FIRST =
-      Comparator.comparing(OldVolume::since).thenComparing(OldVolume::name);
+      Comparator.comparing(OldVolume::startedAt).thenComparing(OldVolume::name);
 
   private final OldVolume own;
   private final Instant now;
+  private final ClaimPods pods;
+  private final boolean isOneAtATime;
   private final List<OldVolume> conflicting;
 
   /**
-   * Finds the other replacements that one must not overlap with.
+   * Finds the other replacements that must not overlap with that of {@code own}.
    *
    * @param unfinished the PVs of all unfinished replacements. Before a deletion, they must have
    *     been listed after the record on {@code own} was stored
@@ -42,32 +44,36 @@ final class ReplacementOrder {
       Instant now) {
     this.own = own;
     this.now = now;
-    conflicting =
-        unfinished.stream()
-            .filter(other -> !other.name().equals(own.name()))
-            .filter(
-                other ->
-                    other.namespace().equals(own.namespace())
-                        ? conflictsInNamespace(own, other, pods)
-                        : isOneAtATime
-                            && other.isInProgress()
-                            && other.since().isAfter(now.minus(MAX_CROSS_NAMESPACE_WAIT)))
-            .toList();
+    this.pods = pods;
+    this.isOneAtATime = isOneAtATime;
+    conflicting = unfinished.stream().filter(this::conflictsWith).toList();
   }
 
-  private static boolean conflictsInNamespace(OldVolume own, OldVolume other, ClaimPods pods) {
-    boolean mayBeSameWorkload =
-        own.workload().isEmpty()
-            || other.workload().isEmpty()
-            || own.workload().equals(other.workload());
-    if (!mayBeSameWorkload) {
+  private boolean conflictsWith(OldVolume other) {
+    if (other.name().equals(own.name())) {
+      return false;
+    }
+    return other.namespace().equals(own.namespace())
+        ? conflictsInNamespace(other)
+        : conflictsAcrossNamespaces(other);
+  }
+
+  private boolean conflictsAcrossNamespaces(OldVolume other) {
+    return isOneAtATime
+        && other.awaitsNewClaim()
+        && other.startedAt().isAfter(now.minus(MAX_CROSS_NAMESPACE_WAIT));
+  }
+
+  private boolean conflictsInNamespace(OldVolume other) {
+    if (!own.mayShareWorkloadWith(other)) {
       return false;
     }
     // The failed volumes of a pod are replaced together, because the pod cannot become Ready before
     // all of them are.
-    if (other.isInProgress()) {
+    if (other.awaitsNewClaim()) {
       return !pods.hasSamePods(other.claimName());
     }
+    // The other replacement only awaits a Ready pod. Wait for that too, if it is another replica's.
     return !pods.isOfSameReplica(other.claimName()) && !pods.hasReadyPod(other.claimName());
   }
 
@@ -89,6 +95,10 @@ final class ReplacementOrder {
     return conflicting;
   }
 
+  /**
+   * Whether this replacement goes first. The other must not have requested its deletion yet, and
+   * this one must have done so, or be older.
+   */
   private boolean outranks(OldVolume other) {
     return other.stage() == Stage.PENDING
         && (own.stage() == Stage.DELETING || OLDEST_FIRST.compare(own, other) < 0);
@@ -96,17 +106,23 @@ final class ReplacementOrder {
 
   private Decision waitFor(OldVolume other) {
     String message =
-        other.isInProgress()
-            ? "PV %1$s is being replaced. If that cannot finish, remove its annotation "
-                + OldVolume.CLAIM
-            : "PVC %2$s was replaced and has no Ready pod yet. To proceed anyway, remove the annotation "
-                + OldVolume.AWAITING_READY
-                + " from PV %1$s";
-    Instant lastProgress = other.waitingSince().orElse(Instant.MIN); // Old records lack the time.
-    if (!lastProgress.isAfter(now.minus(Deadline.PROGRESS_DEADLINE))) {
+        other.awaitsNewClaim()
+            ? "PV %s is being replaced. If that cannot finish, remove its annotation %s"
+                .formatted(other.name(), OldVolume.CLAIM)
+            : "PVC %s was replaced and has no Ready pod yet. To proceed anyway, remove the annotation %s from PV %s"
+                .formatted(other.claimName(), OldVolume.AWAITING_READY, other.name());
+    if (!hasRecentProgress(other)) {
       message += ". " + WaitPhrases.OTHER_IS_STALLED;
     }
-    return Decisions.of(
-        Reason.OTHER_REPLACEMENT, message.formatted(other.name(), other.claimName()));
+    return Decisions.of(Reason.OTHER_REPLACEMENT, message);
+  }
+
+  /**
+   * Whether a replacement is within its deadline. A record of an earlier release has no time of
+   * progress, and never is.
+   */
+  private boolean hasRecentProgress(OldVolume other) {
+    Instant earliest = now.minus(Deadline.PROGRESS_DEADLINE);
+    return other.lastProgressAt().filter(time -> time.isAfter(earliest)).isPresent();
   }
 }

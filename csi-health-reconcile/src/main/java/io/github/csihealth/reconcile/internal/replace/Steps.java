@@ -12,11 +12,16 @@ import java.util.Optional;
 
 /** Builds the results of a {@link Replacement}, each with the time until the next step. */
 final class Steps {
+  /** The delay in a wait that usually ends within seconds, such as for a pod to terminate. */
+  static final Duration SHORT_PAUSE = Duration.ofSeconds(2);
+
   private static final Optional<Duration> AT_ONCE = Optional.of(Duration.ZERO);
+  private static final Optional<Duration> AFTER_RETAINING = Optional.of(Duration.ofSeconds(1));
   private static final Optional<Duration> SOON = Optional.of(Duration.ofSeconds(5));
 
   private Steps() {}
 
+  /** Returns a step that makes progress, so that the next one follows at once. */
   static ReplacementStep step(Kind kind, String message, OldVolume volume) {
     return of(volume, kind, Reason.SAFE, message, AT_ONCE);
   }
@@ -26,8 +31,7 @@ final class Steps {
    * RetainHold} follows.
    */
   static ReplacementStep retained(String message, OldVolume volume) {
-    return of(
-        volume, Kind.RETAINING_VOLUME, Reason.SAFE, message, Optional.of(Duration.ofSeconds(1)));
+    return of(volume, Kind.RETAINING_VOLUME, Reason.SAFE, message, AFTER_RETAINING);
   }
 
   /**
@@ -47,19 +51,30 @@ final class Steps {
 
   static ReplacementStep waiting(Decision why) {
     return new ReplacementStep(
-        Kind.WAITING, why.reason(), why.message(), why.checkAgain(), why.claimUid(), "");
+        Kind.WAITING,
+        why.reason(),
+        why.message(),
+        why.checkAgain(),
+        why.claimUid(),
+        /* volumeName= */ "");
   }
 
   static ReplacementStep waiting(Decision why, String situation) {
     String message = situation + ". " + why.message();
     return new ReplacementStep(
-        Kind.WAITING, why.reason(), message, why.checkAgain(), why.claimUid(), "");
+        Kind.WAITING,
+        why.reason(),
+        message,
+        why.checkAgain(),
+        why.claimUid(),
+        /* volumeName= */ "");
   }
 
   static ReplacementStep waiting(Decision why, OldVolume volume) {
     return of(volume, Kind.WAITING, why.reason(), why.message(), why.checkAgain());
   }
 
+  /** Returns an {@code IN_PROGRESS} step: the replacement waits between two of its steps. */
   static ReplacementStep pause(String message, Duration time, OldVolume volume) {
     return of(volume, Kind.IN_PROGRESS, Reason.SAFE, message, Optional.of(time));
   }
@@ -68,16 +83,22 @@ final class Steps {
     return of(volume, Kind.BLOCKED, why.reason(), why.message(), SOON);
   }
 
+  /**
+   * Returns a {@code BLOCKED} step whose cause has no more specific reason than {@code STALLED}.
+   */
   static ReplacementStep stalled(String message, OldVolume volume) {
     return of(volume, Kind.BLOCKED, Reason.STALLED, message, SOON);
   }
 
-  /** Returns the step with the UID of this PVC, if it exists, instead of the old one's. */
-  static ReplacementStep about(JsonNode claim, ReplacementStep step) {
-    return about(ObjectFields.uidOr(claim, step.claimUid()), step);
+  /**
+   * Returns the step with the UID of this PVC instead of the old PVC's. If this PVC is missing, the
+   * UID stays.
+   */
+  static ReplacementStep withUidOf(JsonNode claim, ReplacementStep step) {
+    return withClaimUid(ObjectFields.uidOr(claim, step.claimUid()), step);
   }
 
-  static ReplacementStep about(String claimUid, ReplacementStep step) {
+  static ReplacementStep withClaimUid(String claimUid, ReplacementStep step) {
     return new ReplacementStep(
         step.kind(), step.reason(), step.message(), step.checkAgain(), claimUid, step.volumeName());
   }
@@ -95,8 +116,14 @@ final class Steps {
   static ReplacementStep failed(ClusterRequests.Failure failure) {
     String message = "A request failed, and is retried: " + failure.getMessage();
     Optional<Duration> delay =
-        failure.status == 409 ? Optional.of(Decisions.AFTER_A_CONFLICT) : SOON;
-    return new ReplacementStep(Kind.FAILED, Reason.INCOMPLETE_VIEW, message, delay, "", "");
+        failure.isConflict() ? Optional.of(Decisions.AFTER_A_CONFLICT) : SOON;
+    return new ReplacementStep(
+        Kind.FAILED,
+        Reason.INCOMPLETE_VIEW,
+        message,
+        delay,
+        /* claimUid= */ "",
+        /* volumeName= */ "");
   }
 
   static ReplacementStep failed(ClusterRequests.Failure failure, OldVolume volume) {

@@ -9,10 +9,13 @@ import java.util.Set;
 
 /**
  * What the watches have shown about the unfinished replacements of one PVC. It may be outdated, so
- * it only says which PVs to read, and how long they have been as they are.
+ * it only says which PVs to read, when their records appeared, and since when they have had {@code
+ * Retain}.
  *
+ * @param entries the PVs that were seen with a record about the PVC
  * @param volumeOfDeletedClaim the PV of the PVC, if the PVC is Terminating. The watch of PVs may
  *     not have shown its record yet
+ * @param settleTime the view's settle time, which limits the {@link RetainHold}
  */
 public record ViewOfClaim(
     List<Entry> entries, Optional<String> volumeOfDeletedClaim, Duration settleTime) {

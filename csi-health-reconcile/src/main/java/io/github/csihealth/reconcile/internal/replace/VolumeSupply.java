@@ -14,21 +14,25 @@ import java.util.function.Supplier;
  * Checks for the known ways in which the next PVC gets no volume, or an unrelated one. It does not
  * predict Kubernetes' binder, so a PVC that breaks no rule may still get none.
  *
- * @param old the PVC that is to be deleted
+ * @param oldClaim the PVC that is to be deleted
  */
 record VolumeSupply(
-    NextClaim next, JsonNode old, OldVolume volume, ClusterRequests api, OptionalReads reads) {
+    NextClaim next, JsonNode oldClaim, OldVolume volume, ClusterRequests api, OptionalReads reads) {
+  /** The {@code storageClassName} of a PVC or PV that has no StorageClass. */
+  private static final String NO_CLASS = "";
+
+  /** The provisioner of a StorageClass that does not exist, and of one that has only static PVs. */
   private static final Set<String> NO_PROVISIONER = Set.of("", "kubernetes.io/no-provisioner");
 
   /** Returns the objection of the first rule that has one, unless a PV is reserved for the PVC. */
   Optional<String> objection() {
     List<Supplier<Optional<String>>> rules =
         List.of(
-            this::namesTheOldVolume,
-            this::followsAHandPickedVolume,
-            this::movesToAClassWithoutVolumes,
-            this::namesADeletedClass,
-            this::namesADeletedDataSource);
+            this::objectionToOldVolumeName,
+            this::objectionToHandPickedVolume,
+            this::objectionToClassWithoutVolumes,
+            this::objectionToDeletedClass,
+            this::objectionToDeletedDataSource);
     for (Supplier<Optional<String>> rule : rules) {
       Optional<String> objection = rule.get();
       if (objection.isPresent()) {
@@ -38,53 +42,58 @@ record VolumeSupply(
     return Optional.empty();
   }
 
-  private Optional<String> namesTheOldVolume() {
+  private Optional<String> objectionToOldVolumeName() {
     if (!ClaimFields.volumeName(next.json()).equals(volume.name())) {
       return Optional.empty();
     }
     return adviseReserving(chosenByHand() + ", and its manifest must drop the volumeName");
   }
 
-  private Optional<String> followsAHandPickedVolume() {
-    if (!volume.wasHandPickedFor(old) || maySupplyAVolume()) {
+  private Optional<String> objectionToHandPickedVolume() {
+    if (!VolumeOrigin.wasHandPicked(volume, oldClaim) || nextClassMaySupplyAVolume()) {
       return Optional.empty();
     }
     return adviseReserving(chosenByHand());
   }
 
-  /** If the old class has no provisioner either, StorageClasses do not show how volumes come. */
-  private Optional<String> movesToAClassWithoutVolumes() {
-    String nextClass = ClaimFields.storageClass(next.json()).orElse(oldClass());
-    if (nextClass.equals(oldClass()) || maySupplyAVolume() || !mayProvision(oldClass())) {
+  /**
+   * Objects if the next PVC changes to a StorageClass that supplies no volume. There is no
+   * objection if the old class has no provisioner either, because something else may then supply
+   * the PVs.
+   */
+  private Optional<String> objectionToClassWithoutVolumes() {
+    Optional<String> namedClass = ClaimFields.storageClass(next.json());
+    boolean changesClass = namedClass.isPresent() && !namedClass.get().equals(oldClass());
+    if (!changesClass || nextClassMaySupplyAVolume() || !mayProvision(oldClass())) {
       return Optional.empty();
     }
     return adviseReserving(
         "%s would create the PVC with the StorageClass \"%s\", which has neither a provisioner nor a pool of free PVs"
-            .formatted(next.creator(), nextClass));
+            .formatted(next.creator(), namedClass.get()));
   }
 
-  private Optional<String> namesADeletedClass() {
-    String nextClass = ClaimFields.storageClass(next.json()).orElse("");
-    if (nextClass.isEmpty() || !volume.wasProvisioned()) {
+  private Optional<String> objectionToDeletedClass() {
+    String namedClass = ClaimFields.storageClass(next.json()).orElse(NO_CLASS);
+    if (namedClass.equals(NO_CLASS) || !VolumeOrigin.wasProvisioned(volume)) {
       return Optional.empty();
     }
     boolean isMissing =
-        reads.ifAllowed(() -> api.storageClass(nextClass).isMissingNode()).orElse(false);
-    if (!isMissing || hasFreeVolume(nextClass) || !usesStorageClasses()) {
+        reads.ifAllowed(() -> api.storageClass(namedClass).isMissingNode()).orElse(false);
+    if (!isMissing || hasFreeVolume(namedClass) || !usesStorageClasses()) {
       return Optional.empty();
     }
     return Optional.of(
         "%s would create the PVC with the StorageClass \"%s\", which does not exist. Create that StorageClass again"
-            .formatted(next.creator(), nextClass));
+            .formatted(next.creator(), namedClass));
   }
 
-  private Optional<String> namesADeletedDataSource() {
+  private Optional<String> objectionToDeletedDataSource() {
     JsonNode source = ClaimFields.dataSource(next.json());
     String description = ClaimFields.describeSource(source);
     boolean isTheOldClaim =
-        description.equals("PersistentVolumeClaim " + ObjectFields.name(old))
+        description.equals("PersistentVolumeClaim " + ObjectFields.name(oldClaim))
             && ClaimFields.sourceNamespace(source, api.namespace()).equals(api.namespace());
-    if (!isTheOldClaim && !reads.ifAllowed(() -> ClaimCopy.isGone(source, api)).orElse(false)) {
+    if (!isTheOldClaim && !ClaimCopy.isDataSourceGone(source, api, reads)) {
       return Optional.empty();
     }
     return Optional.of(
@@ -104,42 +113,55 @@ record VolumeSupply(
   }
 
   /** Whether the next class has a provisioner or a pool of PVs, or cannot be known. */
-  private boolean maySupplyAVolume() {
-    Optional<String> nextClass = classWithDefault();
+  private boolean nextClassMaySupplyAVolume() {
+    Optional<String> nextClass = nextClassOrDefault();
     if (nextClass.isEmpty() || mayProvision(nextClass.get())) {
       return true;
     }
     return isPool(nextClass.get()) && hasFreeVolume(nextClass.get());
   }
 
-  /** Beside a PV that was chosen by hand, free ones may hold other data, unless they are local. */
+  /**
+   * Whether any free PV of the next class can serve as an empty volume. In the old class, that is
+   * assumed only for local PVs, and only if the old PVC did not name its PV. Other free PVs there
+   * may hold unrelated data.
+   */
   private boolean isPool(String nextClass) {
-    boolean isLocal =
-        VolumeFields.pinnedNode(volume.json()).isPresent() && !ClaimFields.namedItsVolume(old);
-    return !nextClass.isEmpty() && (!nextClass.equals(oldClass()) || isLocal);
+    if (nextClass.equals(NO_CLASS)) {
+      return false;
+    }
+    boolean isFromLocalPool =
+        VolumeFields.pinnedNode(volume.json()).isPresent() && !ClaimFields.namedItsVolume(oldClaim);
+    return !nextClass.equals(oldClass()) || isFromLocalPool;
   }
 
-  /** Without any sign of them, volumes come from something else, such as a simulated cluster. */
+  /** Whether the cluster uses StorageClasses at all. A simulated cluster may have none. */
   private boolean usesStorageClasses() {
-    return volume.namesItsProvisioner() || reads.ifAllowed(api::hasStorageClasses).orElse(false);
+    return VolumeOrigin.namesItsProvisioner(volume)
+        || reads.ifAllowed(api::hasStorageClasses).orElse(false);
   }
 
   private String oldClass() {
-    return ClaimFields.storageClass(old).orElse("");
+    return ClaimFields.storageClass(oldClaim).orElse(NO_CLASS);
   }
 
-  /** The class that the PVC will have, or "" for none; empty if the default cannot be known. */
-  private Optional<String> classWithDefault() {
+  /**
+   * The class that the next PVC will have, which may be {@link #NO_CLASS}. It is empty if the PVC
+   * leaves that to the cluster's default, and RBAC forbids looking up the default.
+   */
+  private Optional<String> nextClassOrDefault() {
     Optional<String> name =
         ClaimFields.storageClass(next.json()).or(() -> reads.ifAllowed(api::defaultStorageClass));
-    if (name.isEmpty() && ClaimFields.storageClass(old).isEmpty()) {
-      return Optional.of(""); // There was no default when the old PVC was bound.
+    if (name.isEmpty() && ClaimFields.storageClass(oldClaim).isEmpty()) {
+      // The old PVC got no default class, so assume that the cluster still has none.
+      return Optional.of(NO_CLASS);
     }
     return name;
   }
 
+  /** Whether the StorageClass has a provisioner, or RBAC forbids finding out. */
   private boolean mayProvision(String storageClass) {
-    if (storageClass.isEmpty()) {
+    if (storageClass.equals(NO_CLASS)) {
       return false;
     }
     Optional<JsonNode> found = reads.ifAllowed(() -> api.storageClass(storageClass));
@@ -155,6 +177,6 @@ record VolumeSupply(
   }
 
   private boolean isReservedForTheClaim(OldVolume other) {
-    return other.isReserved() && other.isAbout(api.namespace(), ObjectFields.name(old));
+    return other.isReserved() && other.refersTo(api.namespace(), ObjectFields.name(oldClaim));
   }
 }
