@@ -46,8 +46,7 @@ public final class ReplacementEngine {
    * PersistentVolumes of this view.
    */
   public static ReplacementEngine on(ClusterView view) {
-    return new ReplacementEngine(
-        requireNonNull(view, "view"), new StepContext.Options(false, false, step -> true));
+    return new ReplacementEngine(requireNonNull(view, "view"), StepContext.Options.DEFAULT);
   }
 
   /**
@@ -55,14 +54,12 @@ public final class ReplacementEngine {
    * owner.
    */
   public ReplacementEngine recreatingClaims() {
-    return new ReplacementEngine(
-        view, new StepContext.Options(true, options.isOneAtATime(), options.approval()));
+    return new ReplacementEngine(view, options.withRecreatedClaims());
   }
 
   /** Returns a copy of this engine whose replacements also wait for those of other workloads. */
   public ReplacementEngine oneAtATime() {
-    return new ReplacementEngine(
-        view, new StepContext.Options(options.recreatesClaims(), true, options.approval()));
+    return new ReplacementEngine(view, options.withOneAtATime());
   }
 
   /**
@@ -73,8 +70,7 @@ public final class ReplacementEngine {
    */
   public ReplacementEngine beforeEachStep(Predicate<ReplacementStep> approval) {
     requireNonNull(approval, "approval");
-    return new ReplacementEngine(
-        view, new StepContext.Options(options.recreatesClaims(), options.isOneAtATime(), approval));
+    return new ReplacementEngine(view, options.withApproval(approval));
   }
 
   /**
@@ -115,7 +111,10 @@ public final class ReplacementEngine {
     return new Replacement(new StepContext(claimName, decider, options, api, seen, now)).takeStep();
   }
 
+  /** Wraps a request for the sender. It belongs to no queue, so it has no task and no deadline. */
   private static ControllerRequest toPublic(Request request) {
-    return new ControllerRequest(new RequestQueue.InFlight(Optional::empty, request, Instant.MAX));
+    return new ControllerRequest(
+        new RequestQueue.InFlight(
+            /* task= */ Optional::empty, request, /* deadline= */ Instant.MAX));
   }
 }
