@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param since when a waiting or blocked replacement last made progress. It is empty if no
  *     replacement has begun, or if this step made progress
  */
-@SuppressWarnings("NullableOptional") // Released programs pass null.
+@SuppressWarnings("NullableOptional") // Callers of earlier releases pass null for checkAgain.
 public record ReplacementStep(
     Kind kind,
     Decision.Reason reason,
@@ -81,25 +81,40 @@ public record ReplacementStep(
    */
   public boolean needsAttention() {
     boolean hasBegun = since.isPresent();
-    if (hasBegun || (kind != Kind.WAITING && kind != Kind.FAILED)) {
+    if (hasBegun) {
       return kind == Kind.BLOCKED;
     }
+    if (kind == Kind.WAITING || kind == Kind.FAILED) {
+      return !isOrdinaryWait();
+    }
+    return kind == Kind.BLOCKED;
+  }
+
+  /**
+   * Whether a wait before the start of a replacement ends by itself. Some reasons cover both such
+   * waits and lasting ones. Only the message or the delay tells those apart, as {@link WaitPhrases}
+   * explains.
+   */
+  private boolean isOrdinaryWait() {
     return switch (reason) {
-      case SAFE, NOT_FAILED, TOO_EARLY, SETTLING, NO_CLAIM -> false;
+      case SAFE, NOT_FAILED, TOO_EARLY, SETTLING, NO_CLAIM -> true;
       case STALE ->
-          !message.contains(WaitPhrases.AWAITS_POLL)
-              && !message.contains(WaitPhrases.AWAITS_HEARTBEAT);
+          message.contains(WaitPhrases.AWAITS_POLL)
+              || message.contains(WaitPhrases.AWAITS_HEARTBEAT);
       case INCOMPLETE_VIEW ->
-          !message.contains(WaitPhrases.AWAITS_WATCH)
-              && !message.contains(WaitPhrases.NOTHING_IS_DUE)
-              && !isRetriedAtOnce();
-      case OTHER_REPLACEMENT -> message.contains(WaitPhrases.OTHER_IS_STALLED);
-      default -> true;
+          message.contains(WaitPhrases.AWAITS_WATCH)
+              || message.contains(WaitPhrases.NOTHING_IS_DUE)
+              || isRetryAfterConflict();
+      case OTHER_REPLACEMENT -> !message.contains(WaitPhrases.OTHER_IS_STALLED);
+      default -> false;
     };
   }
 
-  /** Whether an object has merely changed since it was read. */
-  private boolean isRetriedAtOnce() {
+  /**
+   * Whether the delay is as short as after a conflict, where an object has merely changed since it
+   * was read.
+   */
+  private boolean isRetryAfterConflict() {
     return checkAgain
         .filter(delay -> delay.toSeconds() <= Decisions.AFTER_A_CONFLICT.toSeconds())
         .isPresent();
