@@ -29,6 +29,7 @@ import java.util.function.Predicate;
 @SuppressWarnings("exports") // Users need not have the annotation.
 public class ReplacementPolicy {
 
+  /** The requirements that the {@code allowing} methods waive. */
   enum Waiver {
     OTHER_COPY,
     HEARTBEAT,
@@ -164,10 +165,12 @@ public class ReplacementPolicy {
     return statuses;
   }
 
+  /** The test of owner kinds that was passed to {@link #withReplicaOwners}, if any. */
   Optional<Predicate<String>> replicaOwners() {
     return replicaOwners;
   }
 
+  /** The test of replicas that was passed to {@link #withCopies}, if any. */
   Optional<Predicate<Pod>> copies() {
     return copies;
   }
