@@ -27,11 +27,16 @@ public final class ProvenHealth {
   /** How many consecutive complete lists must lack a volume before it counts as healthy. */
   private static final int LISTS_AS_PROOF = 2;
 
-  /** The number of complete lists in a row that lack a volume, if the driver has no Get. */
+  /**
+   * The number of complete lists in a row that lack a volume, if the driver cannot be called for
+   * it.
+   */
   private final Map<String, Integer> absences = new HashMap<>();
 
   private Map<String, VolumeHealthReport> reports = ImmutableMap.of();
-  private Set<String> lastCompleted = Set.of();
+
+  /** The volumes that had a report after the last poll whose list was complete. */
+  private Set<String> volumesOfLastCompletePoll = Set.of();
 
   /** Creates an instance with no reports. */
   public ProvenHealth() {}
@@ -63,21 +68,13 @@ public final class ProvenHealth {
     absent.removeIf(volume -> list.containsKey(volume) || responses.containsKey(volume));
     absences.keySet().retainAll(absent);
     for (String volume : absent) {
-      if (absences.merge(volume, 1, Integer::sum) >= LISTS_AS_PROOF) {
+      int listsWithoutVolume = absences.merge(volume, 1, Integer::sum);
+      if (listsWithoutVolume >= LISTS_AS_PROOF) {
         proven.put(volume, VolumeHealthReport.HEALTHY);
       }
     }
-    Map<String, VolumeHealthReport> next =
-        proven.isEmpty()
-            ? list
-            : ImmutableMap.<String, VolumeHealthReport>builder()
-                .putAll(list)
-                .putAll(proven)
-                .buildKeepingLast();
-    if (!next.equals(reports)) {
-      reports = ImmutableMap.copyOf(next);
-    }
-    lastCompleted = reports.keySet();
+    setReports(overlay(list, proven));
+    volumesOfLastCompletePoll = reports.keySet();
     return reports;
   }
 
@@ -129,27 +126,48 @@ public final class ProvenHealth {
     requireNonNull(volumes, "volumes");
     requireNonNull(unhealthy, "unhealthy");
     absences.clear();
-    Set<String> stored = new HashSet<>(unhealthy);
+    Set<String> unhealthySet = new HashSet<>(unhealthy);
     var merged = new HashMap<>(reports);
     part.forEach(
         (volume, report) -> {
-          boolean isKnown = reports.containsKey(volume) || !stored.contains(volume);
-          if (isKnown && !report.conditions().isEmpty()) {
+          boolean hasStoredConditions = unhealthySet.contains(volume);
+          boolean mayMerge = !hasStoredConditions || reports.containsKey(volume);
+          if (mayMerge && !report.conditions().isEmpty()) {
             merged.merge(volume, report, VolumeHealthReport::plus);
           }
         });
     merged
         .keySet()
         .removeIf(
-            volume ->
-                !volumes.contains(volume)
-                    && !stored.contains(volume)
-                    && !part.containsKey(volume)
-                    && !lastCompleted.contains(volume));
+            volume -> {
+              boolean isStillNeeded =
+                  volumes.contains(volume)
+                      || unhealthySet.contains(volume)
+                      || part.containsKey(volume)
+                      || volumesOfLastCompletePoll.contains(volume);
+              return !isStillNeeded;
+            });
     merged.putAll(responses);
-    if (!merged.equals(reports)) {
-      reports = ImmutableMap.copyOf(merged);
-    }
+    setReports(merged);
     return reports;
+  }
+
+  /** Returns the entries of both maps. For a volume that is in both, {@code overrides} wins. */
+  private static Map<String, VolumeHealthReport> overlay(
+      Map<String, VolumeHealthReport> base, Map<String, VolumeHealthReport> overrides) {
+    if (overrides.isEmpty()) {
+      return base;
+    }
+    return ImmutableMap.<String, VolumeHealthReport>builder()
+        .putAll(base)
+        .putAll(overrides)
+        .buildKeepingLast();
+  }
+
+  /** Replaces the reports, but keeps the old instance if nothing has changed. */
+  private void setReports(Map<String, VolumeHealthReport> next) {
+    if (!next.equals(reports)) {
+      reports = ImmutableMap.copyOf(next);
+    }
   }
 }
