@@ -249,8 +249,7 @@ public final class ClaimHealthWriter {
   }
 
   synchronized void postponed(ClaimWrite sent) {
-    sent.writer.release(sent.write);
-    sent.writer.endTrial(sent.write);
+    sent.writer.cancel(sent.write);
   }
 
   private Plan toPlan(ClaimWriter writer, Step<ClaimPatch> step) {

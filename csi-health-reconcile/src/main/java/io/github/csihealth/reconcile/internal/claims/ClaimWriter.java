@@ -51,7 +51,12 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   private @Nullable VolumeHealthStatus lastSent;
 
   public ClaimWriter(ClaimStorage storage, String uid) {
-    super(uid, new Claim("", "", uid, "", "", false, NONE, List.of()), storage.time, MAX_CACHE_LAG);
+    super(
+        uid,
+        new Claim("", "", uid, "", "", false, NONE, List.of()),
+        storage.time,
+        MAX_CACHE_LAG,
+        ClaimWriter::isIncomplete);
     this.storage = storage;
   }
 
@@ -195,7 +200,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   }
 
   @Override
-  protected Step<ClaimPatch> admit(ClaimPatch write) {
+  protected Step<ClaimPatch> onReadyToSend(ClaimPatch write) {
     Duration delay = gateDelay(write);
     if (delay.isZero()) {
       if (!write.isRead()) {
@@ -223,7 +228,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   }
 
   @Override
-  protected Step<ClaimPatch> upToDate() {
+  protected Step<ClaimPatch> onUpToDate() {
     if (isCacheCurrent() && isIncomplete(observed(), newest())) {
       return withProblemOnce(Step.done(Reason.CLIENT_DROPS_HEALTH), CLIENT_PROBLEM, "");
     }
@@ -242,7 +247,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   }
 
   @Override
-  protected Step<ClaimPatch> accepted(ClaimPatch write, Claim response) {
+  protected Step<ClaimPatch> onAccepted(ClaimPatch write, Claim response) {
     respondedVersion = response.resourceVersion();
     if (write.isRead()) {
       return afterRead(write.claim(), response);
@@ -278,25 +283,25 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
 
   private Step<ClaimPatch> dropped(ClaimPatch write) {
     if (write.place() == HealthPlace.ANNOTATION) {
-      return backOff(write, Reason.REFUSED, Response.none(""), Duration.ZERO)
-          .because("the API server dropped the annotation " + HealthAnnotation.HEALTH);
+      return backOffAfterDrop(write)
+          .withProblem("the API server dropped the annotation " + HealthAnnotation.HEALTH);
     }
     storage.gate.dropped(write.claim());
     if (storage.annotates) {
       return Step.after(Duration.ZERO, Reason.GATE_CLOSED); // The annotation comes next.
     }
     return Step.<ClaimPatch>after(ClaimStorage.BETWEEN_TRIALS, Reason.GATE_CLOSED)
-        .because(
+        .withProblem(
             "the API server dropped the health: enable its feature gate CSIVolumeHealth (alpha), or look for a mutating admission webhook with older API types");
   }
 
   @Override
-  protected Step<ClaimPatch> failed(ClaimPatch write, Reason reason, Response response) {
+  protected Step<ClaimPatch> onFailed(ClaimPatch write, Reason reason, Response response) {
     endTrial(write);
     boolean isCleanup = write.place() == obsolete && !write.isRead();
     boolean isForbidden = reason == Reason.FORBIDDEN && (isCleanup || write.isExplicit());
     if (reason != Reason.REFUSED && !isForbidden) {
-      return super.failed(write, reason, response);
+      return super.onFailed(write, reason, response);
     }
     if (write.isExplicit()) {
       if (response.hasCause("reason", "FieldValueNotSupported")) {
@@ -308,7 +313,8 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     }
     Step<ClaimPatch> step = backOff(write, reason, response, ClaimStorage.AFTER_REJECTION);
     if (isCleanup) {
-      return step.because("cannot remove its unmaintained health: " + step.problem().orElseThrow());
+      return step.withProblem(
+          "cannot remove its unmaintained health: " + step.problem().orElseThrow());
     }
     return step;
   }
@@ -322,7 +328,13 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
 
   /** Adds a problem that concerns all PVCs to the step, unless it was reported before. */
   private Step<ClaimPatch> withProblemOnce(Step<ClaimPatch> step, String problem, String cause) {
-    return storage.reported.add(problem) ? step.because(problem + cause) : step;
+    return storage.reported.add(problem) ? step.withProblem(problem + cause) : step;
+  }
+
+  /** Takes back a patch that was planned, but will not be sent. */
+  public void cancel(ClaimPatch write) {
+    release(write);
+    endTrial(write);
   }
 
   /** Lets another PVC try the feature gate, because this write has failed or was not sent. */
@@ -359,8 +371,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     return lastSent != null && AdverseHealth.isSame(health, lastSent);
   }
 
-  @Override
-  protected boolean isIncomplete(Claim copy, Claim response) {
+  private static boolean isIncomplete(Claim copy, Claim response) {
     return !copy.resourceVersion().isEmpty()
         && ClaimStorage.hasStatus(response)
         && !ClaimStorage.hasStatus(copy);

@@ -9,15 +9,18 @@ import io.github.csihealth.reconcile.HealthChange;
 public final class AdverseHealth {
   private AdverseHealth() {}
 
+  /** Returns the status without its Healthy marker and its Unknown conditions. */
   public static VolumeHealthStatus of(VolumeHealthStatus status) {
     if (status.isHealthy()) {
       return VolumeHealthStatus.ABSENT;
     }
-    return Iterables.getLast(status.conditions()).isKnown()
-        ? status
-        : new VolumeHealthStatus(
-            status.conditions().stream().filter(VolumeHealthCondition::isKnown).toList(),
-            status.lastTransitionTime());
+    // Unknown conditions sort last, so a status whose last condition is known has none.
+    if (Iterables.getLast(status.conditions()).isKnown()) {
+      return status;
+    }
+    return new VolumeHealthStatus(
+        status.conditions().stream().filter(VolumeHealthCondition::isKnown).toList(),
+        status.lastTransitionTime());
   }
 
   /** Whether both have the same adverse statuses and reasons. Messages and times are ignored. */

@@ -4,7 +4,13 @@ import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.reconcile.Plan.Reason;
 import io.github.csihealth.reconcile.internal.queue.Response;
 
-/** Identifies an object, and interprets API errors about it. Messages use its kind, such as PVC. */
+/**
+ * Identifies an object, and interprets API errors about it.
+ *
+ * @param kind what messages call the object, such as {@code PVC}
+ * @param resource the resource in API paths and RBAC rules, such as {@code persistentvolumeclaims}
+ * @param namespace empty for a cluster-scoped object
+ */
 public record ObjectId(String kind, String resource, String namespace, String name) {
 
   /** Why a write was not applied. */
@@ -15,6 +21,7 @@ public record ObjectId(String kind, String resource, String namespace, String na
     return switch (response.status()) {
       case 404 -> response.isNotFound(resource, name) ? Reason.GONE : Reason.UNAVAILABLE;
       case 409 -> Reason.BUSY; // A conflict with another writer is normal.
+      // A patch carries the UID, so the API server rejects it if the object was recreated.
       case 422 -> response.hasCause("field", "metadata.uid") ? Reason.GONE : Reason.REFUSED;
       case 400, 413, 415 -> Reason.REFUSED;
       case 401, 403 -> Reason.FORBIDDEN;
@@ -24,15 +31,19 @@ public record ObjectId(String kind, String resource, String namespace, String na
 
   /** Describes a failed write, with advice. */
   public String problem(Write write, Response response) {
-    HealthPatch patch = write.patch();
-    String verb = patch.body().isEmpty() ? "get on " : "patch on ";
-    return response.problem(
-            verb + resource + (patch.path().endsWith("/" + name + "/status") ? "/status" : ""))
-        + switch (response.status()) {
-          case 200 -> "; the response is not the " + kind;
-          case 404 -> "; the error is not about the " + kind + ", so check the address";
-          default -> "";
-        };
+    String problem = response.problem(requiredPermission(write.patch()));
+    return switch (response.status()) {
+      case 200 -> problem + "; the response is not the " + kind;
+      case 404 -> problem + "; the error is not about the " + kind + ", so check the address";
+      default -> problem;
+    };
+  }
+
+  /** The RBAC permission that the request needs, such as {@code patch on pods/status}. */
+  private String requiredPermission(HealthPatch patch) {
+    boolean isGet = patch.body().isEmpty();
+    boolean isStatus = patch.path().endsWith("/" + name + "/status");
+    return (isGet ? "get on " : "patch on ") + resource + (isStatus ? "/status" : "");
   }
 
   @Override

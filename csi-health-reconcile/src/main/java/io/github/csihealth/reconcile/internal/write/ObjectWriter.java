@@ -1,9 +1,6 @@
 package io.github.csihealth.reconcile.internal.write;
 
-import static io.github.csihealth.reconcile.internal.objects.ResourceVersions.isOlder;
-
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Comparators;
 import io.github.csihealth.reconcile.HealthChange;
 import io.github.csihealth.reconcile.Plan.Reason;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
@@ -11,138 +8,118 @@ import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.queue.RateLimit;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import io.github.csihealth.reconcile.internal.queue.Response;
-import io.github.csihealth.reconcile.internal.queue.Retry;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine that patches one PVC, pod or CSINode until it stores its desired health. A
- * subclass says which writes are missing. This class knows the newest copy of the object, and holds
- * a write back while another is in flight, after a failure, if it changes only messages too often,
- * and if it keeps being undone.
+ * subclass says which writes are missing, and this class decides when each is sent. The caller gets
+ * a write from {@link #next}, sends it, and passes the response to {@link #completed}.
  *
- * <p>{@code ClaimWriter} extends it for PVCs, and {@code NodeObject} for pods and CSINodes. A
- * controller runs each writer in its queue, while {@code ClaimHealthWriter} returns each step as a
- * {@code Plan}.
+ * <p>A writer is in one of three states:
+ *
+ * <ul>
+ *   <li><b>Ready:</b> it returns the first missing write that need not wait. A write waits after a
+ *       failure ({@link WriteFailures}), if it keeps being undone ({@link RewriteBackoff}), and if
+ *       it changes only messages too often.
+ *   <li><b>Busy:</b> a write is in flight. This ends with its response or its timeout.
+ *   <li><b>Gone:</b> the API server said that the object was deleted. This ends when another
+ *       version of the object is observed.
+ * </ul>
+ *
+ * <p>{@code ClaimWriter} extends this class for PVCs, and {@code NodeObject} for pods and CSINodes.
+ * A controller runs each writer in its queue, while {@code ClaimHealthWriter} returns each step as
+ * a {@code Plan}.
  *
  * @param <T> the object
  * @param <W> its writes
  */
 public abstract class ObjectWriter<T, W extends Write> {
-  private static final Duration SECOND = Duration.ofSeconds(1);
-
-  /**
-   * How many writes of one part per transition start no backoff. The write after them is not
-   * delayed either, but it starts the backoff.
-   */
-  private static final int FREE_WRITES = 2;
-
-  private static final int BACKOFFS_UNTIL_WARNING = 5;
-  private static final Duration END_OF_CONFLICT = Duration.ofMinutes(15);
-
-  /** The key of failures that are not about one part, such as a timeout. */
-  private static final String ALL_PARTS = "";
-
-  private record Copy<T>(String version, T object) {}
-
-  /**
-   * The content and the resourceVersion of a rejected write. If either changes, the write may be
-   * retried early.
-   */
-  private record Rejection(Object content, String version, Instant time) {}
-
-  private record Failure(Retry retry, Reason reason, @Nullable Rejection rejection) {}
+  private static final Duration RECHECK_WHILE_BUSY = Duration.ofSeconds(1);
 
   protected final Timeline time;
   private final Duration maxCacheLag;
-  private final Map<String, Failure> failures = new HashMap<>();
-
-  /** The {@link Write#part} of the writes that were stored since the last transition. */
-  private final List<String> written = new ArrayList<>(0);
-
-  private final Retry rewrite;
-  private String uid;
-  private Copy<T> observed;
-  private Copy<T> newest;
+  private final ObjectCopies<T> copies;
+  private final WriteFailures failures;
+  private final RewriteBackoff rewrites;
   private @Nullable W inFlight;
   private Instant sentAt = Instant.MIN;
-  private Instant storedAt = Instant.MIN;
-  private Instant respondedAt = Instant.MIN;
-  private Instant nextMessages = Instant.MIN;
+
+  /** The earliest time for the next write that changes only messages. */
+  private Instant nextMessageUpdate = Instant.MIN;
+
   private boolean hasConflict;
   private boolean isGone;
 
+  /** Creates a writer for an object whose observed copies are always complete. */
+  protected ObjectWriter(String uid, T placeholder, Timeline time, Duration maxCacheLag) {
+    this(uid, placeholder, time, maxCacheLag, (observed, response) -> false);
+  }
+
   /**
-   * Creates a writer. For {@code maxCacheLag} after a response, the writer prefers that response to
-   * an observed copy whose resourceVersion went back.
+   * Creates a writer.
+   *
+   * @param placeholder stands for the object until it is observed
+   * @param maxCacheLag how long the writer prefers a response to an observed copy whose
+   *     resourceVersion went back
+   * @param isIncomplete tests whether an observed copy lacks something that a response of the same
+   *     version has
    */
-  protected ObjectWriter(String uid, T empty, Timeline time, Duration maxCacheLag) {
-    this.uid = uid;
+  protected ObjectWriter(
+      String uid,
+      T placeholder,
+      Timeline time,
+      Duration maxCacheLag,
+      BiPredicate<T, T> isIncomplete) {
     this.time = time;
     this.maxCacheLag = maxCacheLag;
-    rewrite = new Retry(time, uid);
-    observed = newest = new Copy<>("", empty);
+    copies = new ObjectCopies<>(uid, placeholder, time, maxCacheLag, isIncomplete);
+    failures = new WriteFailures(time, copies);
+    rewrites = new RewriteBackoff(time, uid);
   }
 
   protected abstract ObjectId id();
 
   protected abstract T read(JsonNode json);
 
-  /** The writes that {@link #newest} lacks. The first that is not held back is sent. */
+  /** Plans the writes that {@link #newest} lacks. The first that need not wait is sent. */
   protected abstract List<W> missingWrites();
 
-  /** Lets a subclass delay a write just before it is sent. */
-  protected Step<W> admit(W write) {
+  /** Handles a write that is about to be sent. A subclass may return a wait instead. */
+  protected Step<W> onReadyToSend(W write) {
     return Step.send(write);
   }
 
-  /** The step if no write is missing, or only an optional one. */
-  protected Step<W> upToDate() {
+  /** Handles the case that no write is missing, or only an optional one that has to wait. */
+  protected Step<W> onUpToDate() {
     return Step.done(Reason.UP_TO_DATE);
   }
 
-  /** Returns the step after a successful write, given the object in the response. */
-  protected Step<W> accepted(W write, T response) {
+  /** Handles a successful write, given the object in the response. */
+  protected Step<W> onAccepted(W write, T response) {
+    // A read stores nothing, and the write that waited for it is still to come.
     return Step.done(write.isRead() ? Reason.BUSY : Reason.STORED);
   }
 
-  /** Returns the step after a write that failed, or whose response is not the object. */
-  protected Step<W> failed(W write, Reason reason, Response response) {
+  /** Handles a write that failed, or whose response is not the object. */
+  protected Step<W> onFailed(W write, Reason reason, Response response) {
     return backOff(write, reason, response, response.retryAfter());
-  }
-
-  /** Whether an observed copy lacks something that a response of the same version has. */
-  protected boolean isIncomplete(T copy, T response) {
-    return false;
   }
 
   /** Records a copy from a watch or a list, which may lag behind a response. */
   protected final void observe(String uid, String version, T object) {
-    boolean isRestored = isOlder(version, observed.version) && cacheLagLeft().isZero();
-    boolean isSameVersion = version.equals(observed.version);
-    boolean isReplaced =
-        isRestored || !uid.equals(this.uid) || (isSameVersion && newest.equals(observed));
-    isGone &= isSameVersion;
-    hasConflict &= !isOlder(newest.version, version);
-    observed = new Copy<>(version, object);
-    useNewerOf(isReplaced ? observed : newest);
-    this.uid = uid;
-  }
-
-  private void useNewerOf(Copy<T> response) {
-    boolean isBetter =
-        isOlder(observed.version, response.version)
-            || (observed.version.equals(response.version)
-                && isIncomplete(observed.object, response.object));
-    newest = isBetter ? response : observed;
+    if (!version.equals(copies.observedVersion())) {
+      isGone = false; // The object may exist again, so the next write finds out.
+    }
+    if (copies.isNewVersion(version)) {
+      hasConflict = false; // The watch has delivered the change that caused the conflict.
+    }
+    copies.recordObserved(uid, version, object);
   }
 
   /**
@@ -150,111 +127,102 @@ public abstract class ObjectWriter<T, W extends Write> {
    * change.
    */
   protected final void transitioned() {
-    written.clear();
-    rewrite.reset();
+    rewrites.reset();
   }
 
   /**
-   * Returns the write to send now, or how long to wait. Report the outcome of each write to {@link
-   * #completed}.
+   * Returns the write to send now, or how long to wait. A returned write counts as in flight, so
+   * report its outcome to {@link #completed}.
    */
   public final Step<W> next() {
     if (isGone) {
       return Step.done(Reason.GONE);
-    } else if (isBusy()) {
-      return Step.after(SECOND, Reason.BUSY);
     }
-    Step<W> waiting = null;
+    if (isBusy()) {
+      return Step.after(RECHECK_WHILE_BUSY, Reason.BUSY);
+    }
+    Step<W> combinedWait = null;
     for (W write : missingWrites()) {
-      Step<W> step = hold(write).orElseGet(() -> admit(write));
+      Step<W> step = requiredWait(write).orElseGet(() -> onReadyToSend(write));
       if (step.write().isPresent()) {
         inFlight = write;
         sentAt = time.now();
         return step;
-      } else if (write.priority() == Priority.OPTIONAL) {
-        step = upToDate().or(Step.after(step.lookAgain().orElseThrow(), Reason.UP_TO_DATE));
       }
-      waiting = waiting == null ? step : waiting.or(step);
+      Step<W> wait = write.priority() == Priority.OPTIONAL ? waitForOptionalWrite(step) : step;
+      combinedWait = combinedWait == null ? wait : combinedWait.combinedWith(wait);
     }
-    return waiting == null ? upToDate() : waiting;
+    return combinedWait == null ? onUpToDate() : combinedWait;
   }
 
-  private Optional<Step<W>> hold(W write) {
-    for (String key : List.of(ALL_PARTS, write.part())) {
-      Failure failure = failures.get(key);
-      if (failure != null && !time.hasReached(retryTime(failure, write))) {
-        return Optional.of(Step.after(time.until(retryTime(failure, write)), failure.reason));
-      }
+  /** Returns the wait that must pass before this write is sent; empty if there is none. */
+  private Optional<Step<W>> requiredWait(W write) {
+    Optional<Step<W>> afterFailure = failures.requiredWait(write);
+    if (afterFailure.isPresent()) {
+      return afterFailure;
     }
-    boolean isMessages = write.change() == HealthChange.MESSAGES;
-    Instant due =
-        isMessages ? nextMessages : written.contains(write.part()) ? rewrite.due() : Instant.MIN;
-    return time.hasReached(due)
-        ? Optional.empty()
-        : Optional.of(Step.after(time.until(due), isMessages ? Reason.PACED : Reason.BUSY));
+    if (write.change() == HealthChange.MESSAGES) {
+      return waitUnlessZero(time.until(nextMessageUpdate), Reason.PACED);
+    }
+    return waitUnlessZero(rewrites.delay(write.part()), Reason.BUSY);
+  }
+
+  private Optional<Step<W>> waitUnlessZero(Duration delay, Reason reason) {
+    return delay.isZero() ? Optional.empty() : Optional.of(Step.after(delay, reason));
   }
 
   /**
-   * Returns when a failed write may be retried. A rejected write is retried early if its content or
-   * the object has changed, because a policy may then accept it.
+   * Keeps the delay of an optional write, but not its reason. The object counts as up to date
+   * without that write, so the wait must not look like a problem.
    */
-  private Instant retryTime(Failure failure, W write) {
-    Rejection last = failure.rejection;
-    return last == null
-            || (last.content.equals(write.content()) && last.version.equals(newest.version))
-        ? failure.retry.due()
-        : last.time.plus(SECOND);
+  private Step<W> waitForOptionalWrite(Step<W> wait) {
+    Duration delay = wait.lookAgain().orElseThrow();
+    return onUpToDate().combinedWith(Step.after(delay, Reason.UP_TO_DATE));
   }
 
   /** Records the outcome of a write, which may arrive after its timeout and after later writes. */
   public final Step<W> completed(W write, Response response) {
-    boolean isLatest = write == inFlight;
+    boolean isLatestWrite = write == inFlight;
     release(write);
     hasConflict = response.status() == 409;
     JsonNode json = response.object();
-    if (json.isMissingNode() || !ObjectFields.uid(json).equals(uid)) {
+    if (json.isMissingNode() || !ObjectFields.uid(json).equals(copies.uid())) {
       Reason reason = id().reasonOf(response);
       isGone = reason == Reason.GONE;
-      return failed(write, reason, response);
+      return onFailed(write, reason, response);
     }
-    var copy = new Copy<>(ObjectFields.resourceVersion(json), read(json));
-    if (isLatest || isOlder(newest.version, copy.version)) {
-      useNewerOf(copy);
-      respondedAt = time.now();
+    String version = ObjectFields.resourceVersion(json);
+    T object = read(json);
+    if (isLatestWrite || copies.isNewVersion(version)) {
+      copies.recordResponse(version, object);
     }
-    Step<W> step = accepted(write, copy.object);
+    Step<W> step = onAccepted(write, object);
+    // An accepted write has the reason REFUSED if the API server dropped its content.
     if (!write.isRead() && step.reason() != Reason.REFUSED) {
-      failures.remove(ALL_PARTS);
-      failures.remove(write.part());
+      failures.recordSuccess(write);
     }
-    return step.reason() == Reason.STORED ? stored(write, step) : step;
+    return step.reason() == Reason.STORED ? recordStored(write, step) : step;
   }
 
   /** Marks a write as no longer in flight, even if it was not sent. */
-  public final void release(W write) {
+  protected final void release(W write) {
     if (write == inFlight) {
       inFlight = null;
     }
   }
 
-  private Step<W> stored(W write, Step<W> step) {
+  /** Counts a stored write for the rate limits. Returns the step, with a warning if one is due. */
+  private Step<W> recordStored(W write, Step<W> step) {
     if (write.change() == HealthChange.MESSAGES) {
-      nextMessages = time.after(RateLimit.BETWEEN_MESSAGES);
+      nextMessageUpdate = time.after(RateLimit.BETWEEN_MESSAGES);
       return step;
     }
-    if (time.hasReached(Comparators.max(rewrite.due(), storedAt).plus(END_OF_CONFLICT))) {
-      transitioned();
+    boolean shouldWarn = rewrites.recordStored(write.part());
+    if (shouldWarn) {
+      return step.withProblem(
+          "its writes keep being undone by another writer or an admission webhook; backing off");
     }
-    storedAt = time.now();
-    if (Collections.frequency(written, write.part()) < FREE_WRITES) {
-      written.add(write.part());
-      return step;
-    }
-    rewrite.backOff(Duration.ZERO);
-    return rewrite.failures() == BACKOFFS_UNTIL_WARNING
-        ? step.because(
-            "its writes keep being undone by another writer or an admission webhook; backing off")
-        : step;
+    return step;
   }
 
   /**
@@ -264,15 +232,17 @@ public abstract class ObjectWriter<T, W extends Write> {
     if (reason == Reason.GONE) {
       return Step.done(reason);
     }
-    boolean isAboutWrite = reason == Reason.REFUSED || response.status() == 403;
-    String key = isAboutWrite || write.priority() == Priority.OPTIONAL ? write.part() : ALL_PARTS;
-    Retry retry = failures.containsKey(key) ? failures.get(key).retry : new Retry(time, uid);
-    retry.backOff(atLeast);
-    boolean mayHasten = isAboutWrite && response.isRejection() && response.retryAfter().isZero();
-    var rejection = new Rejection(write.content(), newest.version, time.now());
-    failures.put(key, new Failure(retry, reason, mayHasten ? rejection : null));
-    Step<W> step = Step.after(time.until(retry.due()), reason);
-    return reason == Reason.BUSY ? step : step.because(id().problem(write, response));
+    Duration delay = failures.recordFailure(write, reason, response, atLeast);
+    Step<W> wait = Step.after(delay, reason);
+    if (reason == Reason.BUSY) {
+      return wait; // A 409 Conflict is normal, and not worth a warning.
+    }
+    return wait.withProblem(id().problem(write, response));
+  }
+
+  /** Schedules the retry of a write that the API server accepted, but did not store. */
+  protected final Step<W> backOffAfterDrop(W write) {
+    return Step.after(failures.recordDropped(write), Reason.REFUSED);
   }
 
   private boolean isBusy() {
@@ -286,7 +256,7 @@ public abstract class ObjectWriter<T, W extends Write> {
 
   /** How much longer the last response takes precedence over an older observed copy. */
   protected final Duration cacheLagLeft() {
-    return time.until(respondedAt.plus(maxCacheLag));
+    return copies.cacheLagLeft();
   }
 
   /**
@@ -296,17 +266,18 @@ public abstract class ObjectWriter<T, W extends Write> {
   protected final boolean isAtRest() {
     return !isBusy()
         && cacheLagLeft().isZero()
-        && time.hasReached(nextMessages)
-        && failures.values().stream()
-            .allMatch(failure -> time.hasReached(failure.retry.due().plus(maxCacheLag)));
+        && time.hasReached(nextMessageUpdate)
+        && failures.areAllOverdueBy(maxCacheLag);
   }
 
+  /** The last copy from a watch or a list. */
   public final T observed() {
-    return observed.object;
+    return copies.observed();
   }
 
+  /** The observed copy, or the response to a write if the watch has not caught up with it. */
   public final T newest() {
-    return newest.object;
+    return copies.newest();
   }
 
   @Override

@@ -5,7 +5,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What an {@link ObjectWriter} wants done next. The components are those of a public Plan. */
+/**
+ * What an {@link ObjectWriter} wants done next. The components are those of a public {@code Plan}.
+ *
+ * @param write the write to send now
+ * @param lookAgain the delay after which to call the writer again
+ * @param problem what went wrong, for the log
+ */
 public record Step<W>(
     Reason reason, Optional<W> write, Optional<Duration> lookAgain, Optional<String> problem) {
 
@@ -21,15 +27,15 @@ public record Step<W>(
     return new Step<>(reason, Optional.empty(), Optional.of(delay), Optional.empty());
   }
 
-  public Step<W> because(String problem) {
+  public Step<W> withProblem(String problem) {
     return new Step<>(reason, write, lookAgain, Optional.of(problem));
   }
 
   /**
-   * Combines two waits into one with the shorter delay. Any other reason takes precedence over
-   * {@code UP_TO_DATE}.
+   * Combines two waits into one with the shorter delay. It has the reason of this step, unless that
+   * is {@code UP_TO_DATE}.
    */
-  Step<W> or(Step<W> other) {
+  Step<W> combinedWith(Step<W> other) {
     return new Step<>(
         reason == Reason.UP_TO_DATE ? other.reason : reason,
         write,

@@ -15,6 +15,7 @@ public interface Write {
   /** The conditions that the part gets, to recognize a write that was rejected before. */
   Object content();
 
+  /** How this write changes the stored conditions. */
   HealthChange change();
 
   /**

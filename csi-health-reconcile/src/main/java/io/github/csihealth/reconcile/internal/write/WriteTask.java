@@ -17,7 +17,7 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
   private final RequestQueue queue;
   private final Consumer<Reason> onResponse;
   private Priority priority = Priority.ROUTINE;
-  private Reason state = Reason.UP_TO_DATE;
+  private Reason lastOutcome = Reason.UP_TO_DATE;
 
   /** Creates a task. {@code onResponse} must call {@link #schedule} or {@link #cancel}. */
   public WriteTask(ObjectWriter<?, W> writer, RequestQueue queue, Consumer<Reason> onResponse) {
@@ -26,9 +26,13 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
     this.onResponse = onResponse;
   }
 
+  /**
+   * Queues the writer to run as soon as possible. After a rejection its priority is at best {@code
+   * ROUTINE}, so that the retries of writes that a policy rejects cannot crowd out other writes.
+   */
   public void schedule(Priority wanted) {
-    // However many writes a policy rejects, their retries must not crowd out the others.
-    boolean isRejected = state == Reason.REFUSED || state == Reason.FORBIDDEN;
+    boolean isRejected = lastOutcome == Reason.REFUSED || lastOutcome == Reason.FORBIDDEN;
+    // Less urgent priorities compare as greater.
     priority = isRejected ? Comparators.max(wanted, Priority.ROUTINE) : wanted;
     queue.schedule(this, priority, Instant.MIN);
   }
@@ -38,19 +42,19 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
   }
 
   /** The reason of the writer's last step, other than {@code WRITE} and {@code BUSY}. */
-  public Reason state() {
-    return state;
+  public Reason lastOutcome() {
+    return lastOutcome;
   }
 
   @Override
   public boolean isRetrying() {
-    return state == Reason.UNAVAILABLE;
+    return lastOutcome == Reason.UNAVAILABLE;
   }
 
   @Override
   public Optional<Request> nextRequest() {
     Step<W> step = writer.next();
-    log(step);
+    recordAndLog(step);
     step.lookAgain().ifPresent(delay -> queue.schedule(this, priority, queue.time.after(delay)));
     return step.write().map(this::request);
   }
@@ -63,31 +67,36 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
 
   private void completed(W write, Response response) {
     Step<W> step = writer.completed(write, response);
-    log(step);
+    recordAndLog(step);
     onResponse.accept(step.reason());
   }
 
-  private void log(Step<W> step) {
-    Reason reason = step.reason();
-    queue.log.debug(
-        () ->
-            writer
-                + ": "
-                + reason
-                + step.write().map(write -> " " + write.patch().body()).orElse("")
-                + step.lookAgain()
-                    .map(time -> ", next check in " + time.toSeconds() + " s")
-                    .orElse(""));
-    boolean isNewRefusal = reason == Reason.REFUSED && state != reason;
-    if (reason != Reason.WRITE && reason != Reason.BUSY) {
-      state = reason;
+  private void recordAndLog(Step<W> step) {
+    queue.log.debug(() -> describe(step));
+    Reason previousOutcome = lastOutcome;
+    if (step.reason() != Reason.WRITE && step.reason() != Reason.BUSY) {
+      lastOutcome = step.reason();
     }
-    String problem = step.problem().orElse("");
-    if (problem.isEmpty() || reason == Reason.GATE_CLOSED) {
-      return; // The controller explains the feature gate.
-    } else if (reason == Reason.STORED) {
+    if (step.problem().isPresent()) {
+      logProblem(step.problem().get(), step.reason(), previousOutcome);
+    }
+  }
+
+  private String describe(Step<W> step) {
+    String body = step.write().map(write -> " " + write.patch().body()).orElse("");
+    String nextCheck =
+        step.lookAgain().map(delay -> ", next check in " + delay.toSeconds() + " s").orElse("");
+    return writer + ": " + step.reason() + body + nextCheck;
+  }
+
+  private void logProblem(String problem, Reason reason, Reason previousOutcome) {
+    if (reason == Reason.GATE_CLOSED) {
+      return; // The controller logs the state of the feature gate itself, once for all objects.
+    }
+    if (reason == Reason.STORED) {
+      // The only problem of a stored write is that it keeps being undone.
       queue.log.warnPerObject("undone", "conflict: " + writer + ": " + problem);
-    } else if (isNewRefusal) {
+    } else if (reason == Reason.REFUSED && previousOutcome != Reason.REFUSED) {
       queue.log.warnPerObject("newly rejected", writer + " is not written: " + problem);
     } else {
       queue.log.warnThrottled(reason.name(), writer + " is not written: " + problem);
