@@ -387,7 +387,7 @@ public final class TrackedClaims {
   }
 
   private void apply(TrackedClaim claim, VolumeHealthReport report, Instant now) {
-    setup.hasWorked();
+    setup.markWorking();
     if (claim.hasReport(report)) {
       return;
     }
