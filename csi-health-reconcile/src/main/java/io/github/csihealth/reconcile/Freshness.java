@@ -8,7 +8,7 @@ import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.PersistentVolume;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Set;
 
 /**
@@ -61,22 +61,24 @@ public enum Freshness {
     requireNonNull(heartbeats, "heartbeats");
     requireNonNull(trustedNamespaces, "trustedNamespaces");
     requireNonNull(now, "now");
-    var vouchesByNamespace = new HashMap<String, Boolean>();
+    var namespacesWithHeartbeat = new HashSet<String>();
+    var namespacesThatConfirm = new HashSet<String>();
     for (Heartbeat heartbeat : heartbeats) {
-      if (heartbeat.driver().equals(volume.driver())
-          && (trustedNamespaces.isEmpty() || trustedNamespaces.contains(heartbeat.namespace()))) {
-        vouchesByNamespace.merge(
-            heartbeat.namespace(),
-            volume.isBoundTo(claim) && heartbeat.vouchesFor(claim, now),
-            Boolean::logicalOr);
+      if (heartbeat.driver().equals(volume.driver()) && !heartbeat.isIgnored(trustedNamespaces)) {
+        namespacesWithHeartbeat.add(heartbeat.namespace());
+        if (volume.isBoundTo(claim) && heartbeat.vouchesFor(claim, now)) {
+          namespacesThatConfirm.add(heartbeat.namespace());
+        }
       }
     }
-    if (vouchesByNamespace.isEmpty() || claim.place() == HealthPlace.VSPHERE) {
+    if (namespacesWithHeartbeat.isEmpty() || claim.place() == HealthPlace.VSPHERE) {
       return NO_HEARTBEAT;
     }
     if (trustedNamespaces.isEmpty()) {
-      return vouchesByNamespace.containsValue(false) ? STALE : NO_HEARTBEAT;
+      // Any of these heartbeats may be forged. So none can make the PVC fresh, and one that
+      // confirms it cannot outweigh a namespace that does not.
+      return namespacesThatConfirm.containsAll(namespacesWithHeartbeat) ? NO_HEARTBEAT : STALE;
     }
-    return vouchesByNamespace.containsValue(true) ? FRESH : STALE;
+    return namespacesThatConfirm.isEmpty() ? STALE : FRESH;
   }
 }

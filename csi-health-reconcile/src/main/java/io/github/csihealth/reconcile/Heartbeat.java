@@ -34,7 +34,10 @@ public final class Heartbeat {
   /** The key of the label that every heartbeat Lease has, for use as a label selector. */
   public static final String LABEL = HeartbeatLease.LABEL;
 
-  final HeartbeatLease lease;
+  /** The kind is empty in the items of a list, and is {@code List} in the output of kubectl. */
+  private static final Set<String> ACCEPTED_KINDS = Set.of("", "Lease", "LeaseList", "List");
+
+  private final HeartbeatLease lease;
 
   private Heartbeat(JsonNode json) {
     lease = HeartbeatLease.read(json);
@@ -50,20 +53,19 @@ public final class Heartbeat {
     requireNonNull(json, "json");
     JsonNode root = Response.parse(json);
     String kind = root.path("kind").asText();
+    boolean isListOrObject = root.has("items") || root.has("metadata");
     checkArgument(
-        Set.of("", "Lease", "LeaseList", "List").contains(kind)
-            && (root.has("items") || root.has("metadata")),
+        ACCEPTED_KINDS.contains(kind) && isListOrObject,
         "expected the JSON of a Lease or a list of Leases%s",
         kind.isEmpty() ? "" : ", not a " + kind);
-    return (root.has("items") ? elements(root.get("items")) : Stream.of(root))
-        .flatMap(lease -> fromTree(lease).stream())
-        .toList();
+    Stream<JsonNode> leases = root.has("items") ? elements(root.get("items")) : Stream.of(root);
+    return leases.flatMap(lease -> fromTree(lease).stream()).toList();
   }
 
+  /** Reads a Lease; empty if it is not a heartbeat. */
   static Optional<Heartbeat> fromTree(JsonNode lease) {
-    return Optional.of(lease)
-        .filter(json -> ObjectFields.annotations(json).has(HeartbeatLease.DRIVER))
-        .map(Heartbeat::new);
+    boolean isHeartbeat = ObjectFields.annotations(lease).has(HeartbeatLease.DRIVER);
+    return isHeartbeat ? Optional.of(new Heartbeat(lease)) : Optional.empty();
   }
 
   /**
@@ -74,7 +76,7 @@ public final class Heartbeat {
    */
   public static String leaseName(String driver, @Nullable String shard) {
     requireNonNull(driver, "driver");
-    return HeartbeatLease.name(driver, String.valueOf(shard));
+    return HeartbeatLease.name(driver, shard);
   }
 
   /** Returns the namespace of the Lease. */
@@ -104,6 +106,16 @@ public final class Heartbeat {
     return Duration.between(renewTime(), now).abs().compareTo(HeartbeatLease.DURATION) >= 0;
   }
 
+  HeartbeatLease lease() {
+    return lease;
+  }
+
+  /** Whether this heartbeat is outside the trusted namespaces. If there are none, all count. */
+  boolean isIgnored(Set<String> trustedNamespaces) {
+    return !trustedNamespaces.isEmpty() && !trustedNamespaces.contains(namespace());
+  }
+
+  /** Whether this heartbeat has not expired, and covers the PVC. */
   boolean vouchesFor(Claim claim, Instant now) {
     return !isExpired(now) && lease.covers(claim);
   }

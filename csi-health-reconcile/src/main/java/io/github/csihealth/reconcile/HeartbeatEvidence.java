@@ -7,6 +7,7 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy.Waiver;
+import io.github.csihealth.reconcile.internal.claims.BackendContact;
 import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
 import io.github.csihealth.reconcile.internal.claims.LastPoll;
 import io.github.csihealth.reconcile.internal.claims.UncheckedVolumes;
@@ -39,10 +40,12 @@ final class HeartbeatEvidence {
           Reason.NO_HEARTBEAT,
           "The heartbeat does not say when the volume was polled. Upgrade the health monitor, or set ReplacementPolicy.allowingMissingHeartbeat");
 
-  private final List<Heartbeat> all;
+  /** The heartbeats in the trusted namespaces, or all if none is trusted. */
+  private final List<Heartbeat> heartbeats;
+
   private final Set<String> trustedNamespaces;
   private final ObservedClaims claims;
-  private final boolean isForbidden;
+  private final boolean isListForbidden;
   private final Predicate<Claim> mayLackHeartbeat;
   private final Instant now;
 
@@ -55,31 +58,30 @@ final class HeartbeatEvidence {
     trustedNamespaces = options.trustedNamespaces;
     this.claims = claims;
     this.now = now;
-    isForbidden = snapshot.isForbidden(Resource.HEARTBEATS);
+    isListForbidden = snapshot.isForbidden(Resource.HEARTBEATS);
     mayLackHeartbeat =
         claim ->
             policy.waives(Waiver.HEARTBEAT)
                 || options.driversWithoutHeartbeat.contains(claims.driverOf(claim));
-    all =
+    heartbeats =
         snapshot.list(Resource.HEARTBEATS).orElse(List.of()).stream()
             .flatMap(lease -> Heartbeat.fromTree(lease).stream())
-            .filter(
-                each -> trustedNamespaces.isEmpty() || trustedNamespaces.contains(each.namespace()))
+            .filter(each -> !each.isIgnored(trustedNamespaces))
             .toList();
   }
 
   List<HeartbeatLease> leases() {
-    return all.stream().map(each -> each.lease).toList();
+    return heartbeats.stream().map(Heartbeat::lease).toList();
   }
 
   Set<Instant> renewals() {
-    return all.stream().map(Heartbeat::renewTime).collect(toSet());
+    return heartbeats.stream().map(Heartbeat::renewTime).collect(toSet());
   }
 
   private Freshness freshness(Claim claim) {
     return claims
         .volumeOf(claim)
-        .map(volume -> Freshness.of(claim, volume, all, trustedNamespaces, now))
+        .map(volume -> Freshness.of(claim, volume, heartbeats, trustedNamespaces, now))
         .orElse(Freshness.STALE);
   }
 
@@ -89,7 +91,7 @@ final class HeartbeatEvidence {
 
   private List<Heartbeat> ofDriver(Claim claim) {
     String driver = claims.driverOf(claim);
-    return all.stream().filter(each -> each.driver().equals(driver)).toList();
+    return heartbeats.stream().filter(each -> each.driver().equals(driver)).toList();
   }
 
   private List<Heartbeat> vouchingFor(Claim claim) {
@@ -101,7 +103,8 @@ final class HeartbeatEvidence {
    */
   boolean isFullyChecked(Claim claim) {
     return switch (freshness(claim)) {
-      case FRESH -> vouchingFor(claim).stream().anyMatch(each -> each.lease.coversAllChecks(claim));
+      case FRESH ->
+          vouchingFor(claim).stream().anyMatch(each -> each.lease().coversAllChecks(claim));
       case NO_HEARTBEAT -> mayLackHeartbeat.test(claim);
       case STALE -> false;
     };
@@ -128,11 +131,11 @@ final class HeartbeatEvidence {
             upstream's sidecar, set trustWithoutHeartbeat on the watcher, or \
             ReplacementPolicy.allowingMissingHeartbeat\
             """
-                .formatted(whyThereIsNone())));
+                .formatted(whyNoHeartbeatIsTrusted())));
   }
 
-  private String whyThereIsNone() {
-    if (isForbidden) {
+  private String whyNoHeartbeatIsTrusted() {
+    if (isListForbidden) {
       return "RBAC does not allow listing the Leases";
     }
     if (trustedNamespaces.isEmpty()) {
@@ -145,15 +148,19 @@ final class HeartbeatEvidence {
    * Whether a monitor whose heartbeat covers the PVC has found a working volume since this time.
    */
   boolean hasFoundWorkingVolumeSince(Claim claim, Instant time) {
-    return vouchingFor(claim).stream().anyMatch(each -> each.lease.contact().last().isAfter(time));
+    return vouchingFor(claim).stream()
+        .anyMatch(each -> each.lease().contact().last().isAfter(time));
   }
 
-  /** When the monitor of the PVC's driver last found a working volume after it had found none. */
+  /**
+   * When the monitor of the PVC's driver last found a working volume after it had found none. If no
+   * such gap is known, the result is before any real time.
+   */
   Instant contactRestored(Claim claim) {
     return ofDriver(claim).stream()
-        .map(each -> Comparators.min(each.lease.contact().gapEnd(), each.renewTime()))
+        .map(each -> Comparators.min(each.lease().contact().gapEnd(), each.renewTime()))
         .max(Comparator.naturalOrder())
-        .orElse(Instant.EPOCH);
+        .orElse(BackendContact.UNKNOWN_TIME);
   }
 
   /**
@@ -166,28 +173,37 @@ final class HeartbeatEvidence {
   Optional<Period> stalePeriod(Claim claim, Instant assumedStart) {
     boolean isStale = isStale(claim);
     return ofDriver(claim).stream()
-        .flatMap(each -> stalePeriod(claim, isStale, each, assumedStart).stream())
+        .flatMap(each -> gapAccordingTo(each, claim, isStale, assumedStart).stream())
         .max(Comparator.comparing(Period::end).thenComparing(Period::start));
   }
 
-  private Optional<Period> stalePeriod(
-      Claim claim, boolean isStale, Heartbeat heartbeat, Instant assumedStart) {
-    Optional<UncheckedVolumes> unchecked = heartbeat.lease.lastPoll().map(LastPoll::unchecked);
-    Optional<UncheckedVolumes.Gap> gap = unchecked.flatMap(volumes -> volumes.of(claim.uid()));
-    Optional<Period> listed = gap.map(each -> new Period(each.start(), each.end(), !each.isOpen()));
+  /** The latest period in which the monitor of one heartbeat could not check the volume. */
+  private Optional<Period> gapAccordingTo(
+      Heartbeat heartbeat, Claim claim, boolean isStale, Instant assumedStart) {
+    Optional<UncheckedVolumes> unchecked = heartbeat.lease().lastPoll().map(LastPoll::unchecked);
+    Optional<Period> listedGap =
+        unchecked
+            .flatMap(volumes -> volumes.gapOf(claim.uid()))
+            .map(gap -> new Period(gap.start(), gap.end(), /* hasRecovered= */ !gap.isOpen()));
+    boolean isListedAsOpen = listedGap.isPresent() && !listedGap.get().hasRecovered();
+    if (isListedAsOpen) {
+      // If the PVC is not stale, another monitor checks it now, and the open gap is outdated.
+      return isStale ? listedGap : Optional.empty();
+    }
     if (!isStale) {
-      return listed.filter(Period::hasRecovered); // Another monitor may have left an open gap.
+      return listedGap;
     }
-    if (gap.filter(UncheckedVolumes.Gap::isOpen).isPresent()) {
-      return listed;
+    boolean isMonitorDown = heartbeat.isExpired(now) || heartbeat.lease().coversNothing();
+    if (isMonitorDown) {
+      return Optional.of(openGapSince(heartbeat.renewTime()));
     }
-    if (heartbeat.isExpired(now) || heartbeat.lease.upToVersion().isEmpty()) {
-      return Optional.of(new Period(heartbeat.renewTime(), Instant.MAX, false));
-    }
-    if (unchecked.filter(UncheckedVolumes::isComplete).isPresent()) {
-      return listed;
-    }
-    return Optional.of(new Period(assumedStart, Instant.MAX, false));
+    // An incomplete list may lack the open gap of this volume, so one is assumed.
+    boolean listsAllOpenGaps = unchecked.isPresent() && unchecked.get().listsAllOpenGaps();
+    return listsAllOpenGaps ? listedGap : Optional.of(openGapSince(assumedStart));
+  }
+
+  private static Period openGapSince(Instant start) {
+    return new Period(start, Instant.MAX, /* hasRecovered= */ false);
   }
 
   /**
@@ -201,18 +217,28 @@ final class HeartbeatEvidence {
   Optional<Decision> objectionToAge(
       Claim claim, Instant due, PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
     List<Heartbeat> vouching = vouchingFor(claim);
-    Predicate<Heartbeat> hasPolled = each -> !pollStarts.of(each.lease).isBefore(due);
-    if (!holdsInEachNamespace(vouching, hasPolled.or(each -> !showsPolls(each.lease, claim)))) {
+    Predicate<Heartbeat> hasPolledSinceDue = each -> !pollStarts.of(each.lease()).isBefore(due);
+    Predicate<Heartbeat> hasPolledOrCannotShowIt =
+        each -> hasPolledSinceDue.test(each) || !showsPolls(each.lease(), claim);
+    if (!holdsInEachNamespace(vouching, hasPolledOrCannotShowIt)) {
       return Optional.of(AWAITS_POLL);
     }
-    if (!mayLackHeartbeat.test(claim) && !holdsInEachNamespace(vouching, hasPolled)) {
+    if (!mayLackHeartbeat.test(claim) && !holdsInEachNamespace(vouching, hasPolledSinceDue)) {
       return Optional.of(WITHOUT_POLL_TIME);
     }
-    Predicate<Heartbeat> isRenewed =
-        each -> earlierRenewals.filter(times -> !times.contains(each.renewTime())).isPresent();
-    return holdsInEachNamespace(vouching, isRenewed)
-        ? Optional.empty()
-        : Optional.of(AWAITS_RENEWAL);
+    if (!holdsInEachNamespace(vouching, each -> wasRenewedSinceLastWait(each, earlierRenewals))) {
+      return Optional.of(AWAITS_RENEWAL);
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Whether the heartbeat was renewed after an earlier decision waited, which proves that its
+   * monitor is running. False if no decision has waited yet, so the first one always waits.
+   */
+  private static boolean wasRenewedSinceLastWait(
+      Heartbeat heartbeat, Optional<Set<Instant>> earlierRenewals) {
+    return earlierRenewals.isPresent() && !earlierRenewals.get().contains(heartbeat.renewTime());
   }
 
   /**
@@ -223,11 +249,15 @@ final class HeartbeatEvidence {
     if (lease.lastPoll().isPresent()) {
       return true;
     }
-    return !lease.contact().last().equals(Instant.EPOCH)
+    return lease.contact().isKnown()
         && claims.peersOf(claim).stream()
             .anyMatch(other -> other.health().isHealthy() && lease.covers(other));
   }
 
+  /**
+   * Whether each namespace of these heartbeats has one that passes the test. A forged heartbeat in
+   * another namespace therefore cannot stand in for the real one.
+   */
   private static boolean holdsInEachNamespace(
       List<Heartbeat> heartbeats, Predicate<Heartbeat> test) {
     Set<String> namespaces =

@@ -11,10 +11,16 @@ import java.time.temporal.ChronoUnit;
  * Records when the monitors of a driver found a working volume, because an outage in which their
  * calls fail leaves no other trace. Each leader resumes this record from the heartbeat Lease.
  *
- * @param last when a poll last found a working volume
- * @param gapEnd when a poll first found a working volume after a gap; the epoch if no gap is known
+ * @param last when a poll last found a working volume; {@link #UNKNOWN_TIME} if that is not known
+ * @param gapEnd when a poll first found a working volume after a gap; {@link #UNKNOWN_TIME} if no
+ *     gap is known
  */
 public record BackendContact(Instant last, Instant gapEnd) {
+  /** Stands for a time that is not known. It is before any real one. */
+  public static final Instant UNKNOWN_TIME = Instant.EPOCH;
+
+  static final BackendContact UNKNOWN = new BackendContact(UNKNOWN_TIME, UNKNOWN_TIME);
+
   private static final String LAST = "csihealth.github.io/last-contact";
   private static final String GAP_END = "csihealth.github.io/contact-restored";
 
@@ -22,7 +28,7 @@ public record BackendContact(Instant last, Instant gapEnd) {
    * Reads the contact times from a Lease. If it has none, the last contact is {@code otherwise}.
    */
   static BackendContact read(JsonNode lease, Instant otherwise) {
-    return new BackendContact(time(lease, LAST, otherwise), time(lease, GAP_END, Instant.EPOCH));
+    return new BackendContact(time(lease, LAST, otherwise), time(lease, GAP_END, UNKNOWN_TIME));
   }
 
   private static Instant time(JsonNode lease, String annotation, Instant otherwise) {
@@ -31,17 +37,21 @@ public record BackendContact(Instant last, Instant gapEnd) {
   }
 
   /**
-   * Records the next contact. A difference of more than {@code maxPause} from the last contact
-   * counts as a gap, also if the clock was set back.
+   * Returns this record after another contact. A difference of more than {@code maxPause} from the
+   * last contact counts as a gap, also if the clock was set back.
    */
-  BackendContact then(Instant next, Duration maxPause) {
+  BackendContact withContactAt(Instant next, Duration maxPause) {
     boolean isAfterGap = Duration.between(last, next).abs().compareTo(maxPause) > 0;
     return new BackendContact(next, isAfterGap ? next : gapEnd);
   }
 
+  public boolean isKnown() {
+    return !last.equals(UNKNOWN_TIME);
+  }
+
   void writeTo(ObjectNode annotations) {
     annotations.put(LAST, last.truncatedTo(ChronoUnit.SECONDS).toString());
-    if (!gapEnd.equals(Instant.EPOCH)) {
+    if (!gapEnd.equals(UNKNOWN_TIME)) {
       annotations.put(GAP_END, gapEnd.truncatedTo(ChronoUnit.SECONDS).toString());
     }
   }

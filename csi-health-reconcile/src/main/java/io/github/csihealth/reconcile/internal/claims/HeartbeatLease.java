@@ -1,8 +1,8 @@
 package io.github.csihealth.reconcile.internal.claims;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -11,7 +11,6 @@ import com.google.common.base.Ascii;
 import com.google.common.hash.Hashing;
 import com.google.common.io.BaseEncoding;
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import java.time.DateTimeException;
@@ -22,13 +21,13 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.BitSet;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The stored form of a {@link Heartbeat}.
+ * The content of a heartbeat Lease, which says for which PVCs the stored health is up to date.
  *
- * @param upToVersion the newest resourceVersion of a PVC that the heartbeat covers; empty if it
- *     covers no PVC
+ * @param upToVersion the newest resourceVersion of a PVC that the heartbeat covers; {@link
+ *     #NO_VERSION} if it covers no PVC
  * @param exceptions a Bloom filter of the PVCs that are not covered. Do not modify it
  * @param lastPoll empty if an older monitor wrote the Lease
  */
@@ -45,27 +44,43 @@ public record HeartbeatLease(
   public static final String LABEL = "csihealth.github.io/heartbeat";
   public static final String DRIVER = "csihealth.github.io/driver";
 
+  /** The {@link #upToVersion} of a heartbeat that covers no PVC. It is older than any real one. */
+  static final String NO_VERSION = "";
+
   static final int FILTER_BITS = 1 << 16;
+
+  /** How many bits of the Bloom filter each PVC has. */
+  private static final int HASH_COUNT = 3;
+
+  /** The position of each of those bits comes from its own slice of one hash, of this width. */
+  private static final int BITS_PER_HASH = 16;
+
+  private static final int NAME_HASH_LENGTH = 8;
 
   private static final String UP_TO = "csihealth.github.io/claims-up-to";
   private static final String EXCEPT = "csihealth.github.io/claims-except";
+
+  /** The format of Kubernetes' MicroTime, which must have exactly six fractional digits. */
   private static final DateTimeFormatter MICRO_TIME =
       new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
 
   /** The name of the Lease of a driver's shard. */
-  public static String name(String driver, String shard) {
+  public static String name(String driver, @Nullable String shard) {
+    // Earlier releases named a null shard "null". Existing Leases and RBAC rules depend on that.
+    String identity = driver + "/" + requireNonNullElse(shard, "null");
     return "volume-health-"
         + Ascii.toLowerCase(driver).replaceAll("[^a-z0-9]", "-")
         + "-"
-        + Hashing.sha256().hashString(driver + "/" + shard, UTF_8).toString().substring(0, 8);
+        + Hashing.sha256().hashString(identity, UTF_8).toString().substring(0, NAME_HASH_LENGTH);
   }
 
+  /** Reads a Lease. If it is damaged, the result has expired and covers no PVC. */
   public static HeartbeatLease read(JsonNode lease) {
     JsonNode annotations = ObjectFields.annotations(lease);
     String namespace = ObjectFields.namespace(lease);
     String name = ObjectFields.name(lease);
     String driver = annotations.path(DRIVER).asText();
-    var contact = BackendContact.read(lease, Instant.EPOCH);
+    var contact = BackendContact.read(lease, BackendContact.UNKNOWN_TIME);
     try {
       return new HeartbeatLease(
           namespace,
@@ -77,9 +92,21 @@ public record HeartbeatLease(
           contact,
           LastPoll.read(lease));
     } catch (DateTimeException | IllegalArgumentException e) {
-      return new HeartbeatLease(
-          namespace, name, driver, Instant.EPOCH, "", new BitSet(), contact, Optional.empty());
+      return coveringNothing(namespace, name, driver, contact);
     }
+  }
+
+  private static HeartbeatLease coveringNothing(
+      String namespace, String name, String driver, BackendContact contact) {
+    return new HeartbeatLease(
+        namespace,
+        name,
+        driver,
+        /* renewTime= */ Instant.EPOCH,
+        NO_VERSION,
+        /* exceptions= */ new BitSet(),
+        contact,
+        /* lastPoll= */ Optional.empty());
   }
 
   /**
@@ -92,13 +119,22 @@ public record HeartbeatLease(
     return BitSet.valueOf(bytes);
   }
 
+  /** Whether the Lease is damaged, or its monitor has stopped or has no recent poll. */
+  public boolean coversNothing() {
+    return upToVersion.equals(NO_VERSION);
+  }
+
+  /** Whether the PVC's health was up to date at the last renewal. */
   public boolean covers(Claim claim) {
     return !claim.resourceVersion().isEmpty()
         && !ResourceVersions.isOlder(upToVersion, claim.resourceVersion())
         && !isExcepted(claim, FilterHalf.of(claim));
   }
 
-  /** Whether this heartbeat covers the PVC, and no check of the PVC's volume has failed. */
+  /**
+   * Whether this heartbeat covers the PVC, and no check of the PVC's volume has failed. A failed
+   * check is marked in the half of the filter for healthy PVCs.
+   */
   public boolean coversAllChecks(Claim claim) {
     return covers(claim) && !isExcepted(claim, FilterHalf.HEALTHY);
   }
@@ -114,7 +150,12 @@ public record HeartbeatLease(
   }
 
   private boolean isExcepted(Claim claim, FilterHalf half) {
-    return IntStream.of(filterBits(hash(claim.uid()), half)).allMatch(exceptions::get);
+    for (int bit : filterBits(hash(claim.uid()), half)) {
+      if (!exceptions.get(bit)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   static long hash(String uid) {
@@ -128,14 +169,16 @@ public record HeartbeatLease(
    * healthy PVCs.
    */
   static int[] filterBits(long hash, FilterHalf half) {
-    int size = FILTER_BITS / 2;
-    int[] bits = new int[3];
+    int halfSize = FILTER_BITS / 2;
+    int offset = half == FilterHalf.HEALTHY ? halfSize : 0;
+    int[] bits = new int[HASH_COUNT];
     for (int i = 0; i < bits.length; i++) {
-      bits[i] = Math.floorMod(hash >>> (16 * i), size) + (half == FilterHalf.HEALTHY ? size : 0);
+      bits[i] = offset + Math.floorMod(hash >>> (BITS_PER_HASH * i), halfSize);
     }
     return bits;
   }
 
+  /** Returns the Lease as JSON. Pass an empty resourceVersion for a Lease that is to be created. */
   String toJson(String resourceVersion) {
     ObjectNode lease =
         JsonNodeFactory.instance
@@ -147,13 +190,14 @@ public record HeartbeatLease(
       metadata.put("resourceVersion", resourceVersion);
     }
     metadata.putObject("labels").put(LABEL, "true");
-    metadata
-        .putObject("annotations")
-        .put(DRIVER, driver)
-        .put(UP_TO, upToVersion)
-        .put(EXCEPT, BaseEncoding.base64().encode(exceptions.toByteArray()));
-    contact.writeTo(objectAt(metadata, "/annotations"));
-    lastPoll.ifPresent(poll -> poll.writeTo(objectAt(metadata, "/annotations")));
+    ObjectNode annotations =
+        metadata
+            .putObject("annotations")
+            .put(DRIVER, driver)
+            .put(UP_TO, upToVersion)
+            .put(EXCEPT, BaseEncoding.base64().encode(exceptions.toByteArray()));
+    contact.writeTo(annotations);
+    lastPoll.ifPresent(poll -> poll.writeTo(annotations));
     lease
         .putObject("spec")
         .put("renewTime", MICRO_TIME.format(renewTime))

@@ -199,7 +199,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     sentAt = time.now();
     interval = RENEWAL;
     if (lastContact != null) {
-      contact = contact.then(lastContact, maxPollAge);
+      contact = contact.withContactAt(lastContact, maxPollAge);
     }
     Instant pollStart = Instant.EPOCH;
     if (lastPoll != null) {

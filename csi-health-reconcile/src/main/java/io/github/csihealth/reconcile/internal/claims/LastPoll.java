@@ -9,9 +9,14 @@ import java.util.Optional;
 /**
  * What a heartbeat says about the last poll that has ended.
  *
- * @param start a time no later than the start of the poll; the epoch before the first poll
+ * @param start a time no later than the start of the poll; {@link #NO_POLL_YET} before the first
+ *     poll
+ * @param unchecked the volumes that this poll or a recent one did not check
  */
 public record LastPoll(Instant start, UncheckedVolumes unchecked) {
+  /** The start that is published until a poll has ended. It is before any real one. */
+  static final Instant NO_POLL_YET = Instant.EPOCH;
+
   private static final String START = "csihealth.github.io/poll-start";
   private static final String UNCHECKED = "csihealth.github.io/unchecked";
 

@@ -25,11 +25,29 @@ import java.util.regex.Pattern;
 public record UncheckedVolumes(Map<String, Gap> gapsById) {
   static final UncheckedVolumes NONE = new UncheckedVolumes(Map.of());
 
+  /** Limits the size of the Lease. */
   private static final int MAX_ENTRIES = 32;
+
+  /** How long a gap stays listed after it has ended. */
   private static final Duration RETENTION = Duration.ofHours(1);
 
-  /** One stored gap: the PVC's ID, and the start and end in seconds since the epoch. */
-  private static final Pattern ENTRY = Pattern.compile("([0-9a-f]{8}):(\\d{1,12})-(\\d{1,12})?");
+  /**
+   * One stored gap, such as {@code 0badcafe:1700000000-1700000060}. Times are in seconds since the
+   * epoch, and an open gap has no end.
+   */
+  private static final Pattern ENTRY =
+      Pattern.compile("(?<id>[0-9a-f]{8}):(?<start>\\d{1,12})-(?<end>\\d{1,12})?");
+
+  /** The end of a gap that still lasts. It is after any real one. */
+  private static final Instant OPEN_END = Instant.MAX;
+
+  /**
+   * The order in which gaps are kept if there are too many: open gaps first, then those that ended
+   * last. Among open gaps the oldest stay, because a dropped one would come back with a later
+   * start.
+   */
+  private static final Comparator<Gap> KEEP_ORDER =
+      Comparator.comparing(Gap::end).reversed().thenComparing(Gap::start);
 
   /**
    * A period without a successful check of a volume.
@@ -38,10 +56,11 @@ public record UncheckedVolumes(Map<String, Gap> gapsById) {
    */
   public record Gap(Instant start, Instant end) {
     public boolean isOpen() {
-      return end.equals(Instant.MAX);
+      return end.equals(OPEN_END);
     }
   }
 
+  /** Returns the short ID under which a PVC is listed: 8 hex digits of the hash of its UID. */
   static String id(String uid) {
     return HexFormat.of().toHexDigits((int) HeartbeatLease.hash(uid));
   }
@@ -54,8 +73,8 @@ public record UncheckedVolumes(Map<String, Gap> gapsById) {
       if (!entry.matches()) {
         return Optional.empty();
       }
-      Instant end = entry.group(3) == null ? Instant.MAX : time(entry.group(3));
-      gaps.put(entry.group(1), new Gap(time(entry.group(2)), end));
+      Instant end = entry.group("end") == null ? OPEN_END : time(entry.group("end"));
+      gaps.put(entry.group("id"), new Gap(time(entry.group("start")), end));
     }
     return Optional.of(new UncheckedVolumes(Map.copyOf(gaps)));
   }
@@ -70,30 +89,33 @@ public record UncheckedVolumes(Map<String, Gap> gapsById) {
    */
   UncheckedVolumes afterPoll(Set<String> unchecked, Instant now) {
     var gaps = new HashMap<>(gapsById);
+    // Close the gaps of the volumes that were checked again.
     gaps.replaceAll(
         (id, gap) -> gap.isOpen() && !unchecked.contains(id) ? new Gap(gap.start, now) : gap);
     for (String id : unchecked) {
-      gaps.merge(id, new Gap(now, Instant.MAX), (old, next) -> old.isOpen() ? old : next);
+      Gap latest = gaps.get(id);
+      if (latest == null || !latest.isOpen()) {
+        gaps.put(id, new Gap(now, OPEN_END));
+      }
     }
-    // The oldest open gaps stay, because a dropped one would come back with a later start.
-    Comparator<Gap> order = Comparator.comparing(Gap::end).reversed().thenComparing(Gap::start);
     return new UncheckedVolumes(
         ImmutableMap.copyOf(
             gaps.entrySet().stream()
                 .filter(entry -> entry.getValue().end.isAfter(now.minus(RETENTION)))
                 .sorted(
-                    Map.Entry.<String, Gap>comparingByValue(order).thenComparing(Map.Entry::getKey))
+                    Map.Entry.<String, Gap>comparingByValue(KEEP_ORDER)
+                        .thenComparing(Map.Entry::getKey))
                 .limit(MAX_ENTRIES)
                 .toList()));
   }
 
   /** The latest gap of the PVC with this UID, if it is listed. */
-  public Optional<Gap> of(String uid) {
+  public Optional<Gap> gapOf(String uid) {
     return gapsById.isEmpty() ? Optional.empty() : Optional.ofNullable(gapsById.get(id(uid)));
   }
 
-  /** Whether every open gap is listed. */
-  public boolean isComplete() {
+  /** Whether every open gap is listed. If open gaps fill the list, others may have been dropped. */
+  public boolean listsAllOpenGaps() {
     return gapsById.values().stream().filter(Gap::isOpen).count() < MAX_ENTRIES;
   }
 
