@@ -8,9 +8,10 @@ import static java.util.Objects.requireNonNullElse;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.reconcile.internal.claims.ClaimStorage;
 import io.github.csihealth.reconcile.internal.claims.HeartbeatPublisher;
+import io.github.csihealth.reconcile.internal.claims.SharedWriterState;
 import io.github.csihealth.reconcile.internal.claims.TrackedClaims;
+import io.github.csihealth.reconcile.internal.claims.WriteOptions;
 import io.github.csihealth.reconcile.internal.events.EventRecorder;
 import io.github.csihealth.reconcile.internal.events.EventSubject;
 import io.github.csihealth.reconcile.internal.events.HealthEvent;
@@ -103,7 +104,8 @@ public final class ClaimHealthController extends HealthController {
                     new HeartbeatPublisher(
                         namespace, options.driver, options.shard, options.pollInterval, own));
     var storage =
-        new ClaimStorage(options.driver, options.annotations, options.explicitHealth, time);
+        new SharedWriterState(
+            new WriteOptions(options.driver, options.annotations, options.explicitHealth), time);
     claims = new TrackedClaims(storage, ofPatches, events, heartbeat);
   }
 

@@ -6,14 +6,15 @@ import com.google.common.annotations.VisibleForTesting;
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthAnnotation;
-import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.Plan.Reason;
 import io.github.csihealth.reconcile.internal.claims.ClaimPatch;
-import io.github.csihealth.reconcile.internal.claims.ClaimStorage;
 import io.github.csihealth.reconcile.internal.claims.ClaimWriter;
+import io.github.csihealth.reconcile.internal.claims.SharedWriterState;
+import io.github.csihealth.reconcile.internal.claims.StoredHealth;
 import io.github.csihealth.reconcile.internal.claims.TimedReport;
+import io.github.csihealth.reconcile.internal.claims.WriteOptions;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
 import io.github.csihealth.reconcile.internal.write.Step;
@@ -22,7 +23,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +67,14 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("exports") // Users need not have the annotation.
 public final class ClaimHealthWriter {
 
+  /** How often idle writers are discarded. */
   private static final Duration BETWEEN_SWEEPS = Duration.ofMinutes(1);
+
+  /**
+   * How far back a time may be without counting as a change of the clock. Threads that read the
+   * same clock can arrive out of order.
+   */
+  private static final Duration MAX_CLOCK_SETBACK = Duration.ofMinutes(1);
 
   /** How metadata.managedFields names the health that a client has written to the status. */
   private static final String OWNED_HEALTH = "\"f:healthStatus\"";
@@ -77,11 +84,17 @@ public final class ClaimHealthWriter {
    */
   @VisibleForTesting final Map<String, ClaimWriter> writers = new HashMap<>();
 
-  private ClaimStorage storage;
+  private final WriteOptions options;
+  private SharedWriterState shared;
   private Instant nextSweep = Instant.MIN;
 
-  ClaimHealthWriter(String driver, boolean annotates, boolean isExplicit) {
-    storage = new ClaimStorage(driver, annotates, isExplicit, new Timeline(false));
+  private ClaimHealthWriter(WriteOptions options) {
+    this.options = options;
+    shared = newSharedState(options);
+  }
+
+  private static SharedWriterState newSharedState(WriteOptions options) {
+    return new SharedWriterState(options, new Timeline(/* hasJitter= */ false));
   }
 
   /**
@@ -91,7 +104,7 @@ public final class ClaimHealthWriter {
    * @param name the {@code spec.csi.driver} of your PVs
    */
   public static ClaimHealthWriter forDriver(String name) {
-    return new ClaimHealthWriter(Objects.requireNonNull(name, "name"), false, false);
+    return new ClaimHealthWriter(WriteOptions.forDriver(requireNonNull(name, "name")));
   }
 
   /**
@@ -103,7 +116,7 @@ public final class ClaimHealthWriter {
    * <p>The new writer shares no state with this one, so call this once, at startup.
    */
   public ClaimHealthWriter withAnnotations() {
-    return new ClaimHealthWriter(storage.driver, true, storage.isExplicit);
+    return new ClaimHealthWriter(options.withAnnotations());
   }
 
   /**
@@ -118,7 +131,7 @@ public final class ClaimHealthWriter {
    * @see #awaitsHealthyReport
    */
   public ClaimHealthWriter withExplicitHealth() {
-    return new ClaimHealthWriter(storage.driver, storage.annotates, true);
+    return new ClaimHealthWriter(options.withExplicitHealth());
   }
 
   /**
@@ -129,8 +142,8 @@ public final class ClaimHealthWriter {
   public synchronized boolean awaitsHealthyReport(Claim claim, Instant now) {
     requireNonNull(claim, "claim");
     requireNonNull(now, "now");
-    advance(now);
-    return storage.awaitsHealthyReport(claim);
+    advanceTo(now);
+    return shared.awaitsHealthyReport(claim);
   }
 
   /**
@@ -158,7 +171,8 @@ public final class ClaimHealthWriter {
     requireNonNull(reports, "reports");
     requireNonNull(now, "now");
     Claim claim = Claim.parse(claimJson);
-    boolean mayLackHealth = !ClaimStorage.hasStatus(claim) && claimJson.contains(OWNED_HEALTH);
+    // If managedFields list health that the status lacks, the client may have dropped it.
+    boolean mayLackHealth = !StoredHealth.isInStatus(claim) && claimJson.contains(OWNED_HEALTH);
     return plan(claim, mayLackHealth, PersistentVolume.parse(volumeJson), reports, now);
   }
 
@@ -183,7 +197,7 @@ public final class ClaimHealthWriter {
     if (claim == null) {
       return Plan.done(Reason.NOT_BOUND);
     }
-    return plan(claim, false, volume, reports, now);
+    return plan(claim, /* mayLackHealth= */ false, volume, reports, now);
   }
 
   private synchronized Plan plan(
@@ -192,20 +206,19 @@ public final class ClaimHealthWriter {
       PersistentVolume volume,
       Map<String, VolumeHealthReport> reports,
       Instant now) {
-    Optional<Reason> mismatch = storage.mismatch(claim, volume);
+    Optional<Reason> mismatch = options.mismatch(claim, volume);
     if (mismatch.isPresent()) {
-      return new Plan(
-          Optional.empty(), Optional.empty(), unreadableObjects(claim, volume), mismatch.get());
+      return Plan.done(mismatch.get(), unreadableObjects(claim, volume));
     }
     VolumeHealthReport report = reports.get(volume.volumeHandle());
     if (report == null) {
       return Plan.done(Reason.NO_REPORT);
     }
-    advance(now);
-    ClaimWriter writer = writers.computeIfAbsent(claim.uid(), uid -> new ClaimWriter(storage, uid));
+    advanceTo(now);
+    ClaimWriter writer = writers.computeIfAbsent(claim.uid(), uid -> new ClaimWriter(shared, uid));
     writer.observe(claim, mayLackHealth);
-    writer.want(new TimedReport(report, now, false), HealthPlace.NONE);
-    return toPlan(writer, writer.next());
+    writer.setReport(TimedReport.of(report, now));
+    return finishStep(writer, writer.next());
   }
 
   /**
@@ -223,38 +236,44 @@ public final class ClaimHealthWriter {
     return problems.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", problems));
   }
 
-  private void advance(Instant now) {
-    if (now.plus(BETWEEN_SWEEPS).isBefore(storage.time.now())) {
-      // The clock was set back, so all recorded times are invalid.
-      writers.clear();
-      storage =
-          new ClaimStorage(
-              storage.driver, storage.annotates, storage.isExplicit, new Timeline(false));
-      nextSweep = Instant.MIN;
-    }
-    storage.time.advance(now);
-    if (storage.time.hasReached(nextSweep)) {
-      nextSweep = storage.time.after(BETWEEN_SWEEPS);
-      writers.values().stream().filter(ClaimWriter::isIdle).toList().forEach(this::forget);
+  /** Advances the time, and discards idle writers if that is due. */
+  private void advanceTo(Instant now) {
+    resetIfClockWentBack(now);
+    Timeline time = shared.time();
+    time.advance(now);
+    if (time.hasReached(nextSweep)) {
+      nextSweep = time.after(BETWEEN_SWEEPS);
+      writers.values().stream().filter(ClaimWriter::isIdle).toList().forEach(this::discard);
     }
   }
 
-  private void forget(ClaimWriter writer) {
-    writer.forget();
+  /** Discards all state if the clock was set back, because the recorded times are then invalid. */
+  private void resetIfClockWentBack(Instant now) {
+    if (now.plus(MAX_CLOCK_SETBACK).isBefore(shared.time().now())) {
+      writers.clear();
+      shared = newSharedState(options);
+      nextSweep = Instant.MIN;
+    }
+  }
+
+  private void discard(ClaimWriter writer) {
+    writer.withdrawGateEvidence();
     writers.remove(writer.observed().uid(), writer);
   }
 
-  synchronized Plan completed(ClaimWrite sent, Response response) {
-    return toPlan(sent.writer, sent.writer.completed(sent.write, response));
+  synchronized Plan completed(ClaimWriter writer, ClaimPatch patch, Response response) {
+    return finishStep(writer, writer.completed(patch, response));
   }
 
-  synchronized void postponed(ClaimWrite sent) {
-    sent.writer.cancel(sent.write);
+  synchronized void postponed(ClaimWriter writer, ClaimPatch patch) {
+    writer.cancel(patch);
   }
 
-  private Plan toPlan(ClaimWriter writer, Step<ClaimPatch> step) {
-    if (step.reason() == Reason.GONE || (step.reason() == Reason.UP_TO_DATE && writer.isIdle())) {
-      forget(writer);
+  /** Discards the writer if this step was its last, and returns the step as a plan. */
+  private Plan finishStep(ClaimWriter writer, Step<ClaimPatch> step) {
+    boolean hasNothingLeft = step.reason() == Reason.UP_TO_DATE && writer.isIdle();
+    if (step.reason() == Reason.GONE || hasNothingLeft) {
+      discard(writer);
     }
     var write = step.write().map(patch -> new ClaimWrite(this, writer, patch));
     return new Plan(write, step.lookAgain(), step.problem(), step.reason());

@@ -25,16 +25,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClaimWrite {
 
-  final ClaimWriter writer;
-  final ClaimPatch write;
-  private final HealthPatch patch;
   private final ClaimHealthWriter owner;
+  private final ClaimWriter writer;
+  private final ClaimPatch patch;
 
-  ClaimWrite(ClaimHealthWriter owner, ClaimWriter writer, ClaimPatch write) {
+  /** The path and body of the patch, which are built once. */
+  private final HealthPatch request;
+
+  ClaimWrite(ClaimHealthWriter owner, ClaimWriter writer, ClaimPatch patch) {
     this.owner = owner;
     this.writer = writer;
-    this.write = write;
-    patch = write.patch();
+    this.patch = patch;
+    request = patch.patch();
   }
 
   /**
@@ -42,12 +44,12 @@ public final class ClaimWrite {
    * subresource or, for an annotation, of the PVC itself.
    */
   public String path() {
-    return patch.path();
+    return request.path();
   }
 
   /** Returns the value for the Content-Type header, {@code application/merge-patch+json}. */
   public String contentType() {
-    return patch.contentType();
+    return request.contentType();
   }
 
   /**
@@ -55,7 +57,7 @@ public final class ClaimWrite {
    * rejects it if the PVC was deleted and recreated.
    */
   public String body() {
-    return patch.body();
+    return request.body();
   }
 
   /**
@@ -63,7 +65,7 @@ public final class ClaimWrite {
    * read the PVC, this is {@link VolumeHealthStatus#ABSENT}.
    */
   public VolumeHealthStatus stored() {
-    return write.stored();
+    return patch.stored();
   }
 
   /**
@@ -71,7 +73,7 @@ public final class ClaimWrite {
    * only to read the PVC, this is {@link VolumeHealthStatus#ABSENT}.
    */
   public VolumeHealthStatus health() {
-    return write.health();
+    return patch.health();
   }
 
   /**
@@ -83,7 +85,7 @@ public final class ClaimWrite {
    * that only reads the PVC.
    */
   public HealthChange change() {
-    return write.change();
+    return patch.change();
   }
 
   /**
@@ -101,7 +103,7 @@ public final class ClaimWrite {
   }
 
   Plan completed(Response response) {
-    return owner.completed(this, response);
+    return owner.completed(writer, patch, response);
   }
 
   /**
@@ -122,7 +124,7 @@ public final class ClaimWrite {
    * @see ClaimHealthWriter#withExplicitHealth
    */
   public boolean isLowPriority() {
-    return write.isExplicit();
+    return patch.storesHealthyOrUnknown();
   }
 
   /**
@@ -134,6 +136,6 @@ public final class ClaimWrite {
   public void postpone() {
     Preconditions.checkState(
         isLowPriority(), "only a low-priority write can be postponed; send this one");
-    owner.postponed(this);
+    owner.postponed(writer, patch);
   }
 }

@@ -7,7 +7,6 @@ import com.google.common.annotations.VisibleForTesting;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -39,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  *     problem has it; those that wait for the retry repeat just the reason
  * @param reason why there is a patch to send, or why there is none
  */
-@SuppressWarnings("NullableOptional") // Released programs pass null.
+@SuppressWarnings("NullableOptional") // Earlier releases accepted null, and callers rely on that.
 public record Plan(
     Optional<ClaimWrite> write,
     Optional<Duration> lookAgain,
@@ -187,7 +186,12 @@ public record Plan(
   }
 
   static Plan done(Reason reason) {
-    return new Plan(Optional.empty(), Optional.empty(), Optional.empty(), reason);
+    return done(reason, Optional.empty());
+  }
+
+  /** Returns a plan with no patch to send, and no need to plan again. */
+  static Plan done(Reason reason, Optional<String> problem) {
+    return new Plan(Optional.empty(), Optional.empty(), problem, reason);
   }
 
   /**
@@ -227,11 +231,11 @@ public record Plan(
 
   @VisibleForTesting
   Plan send(PatchSender sender, Duration limit) {
-    return write.map(patch -> send(patch, sender, limit)).orElse(this);
+    return write.map(patch -> sendOnNewThread(patch, sender, limit)).orElse(this);
   }
 
-  private static Plan send(ClaimWrite patch, PatchSender sender, Duration limit) {
-    var task = new FutureTask<>(() -> Objects.requireNonNull(sender.send(patch), "answer"));
+  private static Plan sendOnNewThread(ClaimWrite patch, PatchSender sender, Duration limit) {
+    var task = new FutureTask<>(() -> requireNonNull(sender.send(patch), "answer"));
     var thread = new Thread(task, "claim-health");
     thread.setDaemon(true);
     thread.start();

@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.internal.claims;
 
+import static io.github.csihealth.model.VolumeHealthStatus.ABSENT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -17,14 +18,13 @@ import java.util.HashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A merge patch for one of the places in which a PVC stores health. With {@link HealthPlace#NONE},
- * the patch is empty and serves as a read, which works even with a client that cannot parse the
- * health.
+ * A merge patch for one of the places in which a PVC stores health, or a {@link #read} of the PVC.
  *
  * @param stored the health that the PVC has
  * @param health the health that the PVC should have
- * @param value the value to write to this place: the health, or none if the health belongs in the
- *     other place
+ * @param place the place to write to; {@link HealthPlace#NONE} for a read
+ * @param value what to write to that place. It differs from {@code health} if the place is cleared
+ *     because the health belongs in the other one, or if messages do not fit in the annotation
  */
 public record ClaimPatch(
     Claim claim,
@@ -35,10 +35,23 @@ public record ClaimPatch(
     implements Write {
 
   /** Kubernetes' limit for the total size of an object's annotations, including their names. */
-  private static final int MAX_ANNOTATION_BYTES = 256 << 10;
+  private static final int MAX_ANNOTATION_BYTES = 256 * 1024;
 
   static ClaimPatch toStatus(Claim claim, VolumeHealthStatus stored, VolumeHealthStatus health) {
     return new ClaimPatch(claim, stored, health, HealthPlace.STATUS, health);
+  }
+
+  /**
+   * Returns an empty patch, whose response shows the PVC. Unlike a GET, this needs no further
+   * permission, and works even with a client that cannot parse the health.
+   */
+  static ClaimPatch read(Claim claim) {
+    return new ClaimPatch(claim, ABSENT, ABSENT, HealthPlace.NONE, ABSENT);
+  }
+
+  /** Returns a patch that removes health that is no longer maintained. */
+  static ClaimPatch removal(Claim claim, HealthPlace place) {
+    return new ClaimPatch(claim, StoredHealth.visible(claim), ABSENT, place, ABSENT);
   }
 
   /**
@@ -55,11 +68,13 @@ public record ClaimPatch(
     return new ClaimPatch(claim, stored, health, HealthPlace.ANNOTATION, fitting);
   }
 
-  ClaimPatch clearing(HealthPlace other) {
-    return new ClaimPatch(claim, stored, health, other, VolumeHealthStatus.ABSENT);
+  /** Returns a patch that clears a place, because this health belongs in the other one. */
+  ClaimPatch clearing(HealthPlace oldPlace) {
+    return new ClaimPatch(claim, stored, health, oldPlace, ABSENT);
   }
 
-  boolean isRemoval() {
+  /** Whether this patch clears its place, or stores only Healthy. */
+  boolean hasNoConditions() {
     return value.conditions().isEmpty();
   }
 
@@ -67,28 +82,33 @@ public record ClaimPatch(
    * Whether this patch adds health to a status that has none yet. A disabled feature gate drops
    * only such a patch.
    */
-  boolean isFirst() {
-    return place == HealthPlace.STATUS && !isRemoval() && !ClaimStorage.hasStatus(claim);
+  boolean addsFirstStatus() {
+    return place == HealthPlace.STATUS && !hasNoConditions() && !StoredHealth.isInStatus(claim);
   }
 
-  /** Whether this patch only stores Healthy or Unknown. */
-  public boolean isExplicit() {
+  /** Whether this patch stores explicit health, which is Healthy or Unknown, and nothing else. */
+  public boolean storesHealthyOrUnknown() {
     return place == HealthPlace.STATUS
         && !value.equals(stored)
         && (value.isReportedHealthy() || value.state() == HealthState.UNKNOWN);
   }
 
   boolean changesSomething() {
+    if (place == HealthPlace.ANNOTATION && hasNoConditions()) {
+      // An annotation that was copied from another PVC reads as absent, but must be removed too.
+      return claim.annotations().containsKey(HealthAnnotation.HEALTH);
+    }
     VolumeHealthStatus before = claim.healthIn(place);
-    // A removal also applies to an annotation that was copied from another PVC.
-    return (place == HealthPlace.ANNOTATION && isRemoval())
-        ? claim.annotations().containsKey(HealthAnnotation.HEALTH)
-        : before.state() != value.state() || (!isRemoval() && !before.equals(value));
+    if (before.state() != value.state()) {
+      return true;
+    }
+    return !hasNoConditions() && !before.equals(value);
   }
 
+  /** Healthy and Unknown are a part of their own, so that their rejection delays nothing else. */
   @Override
   public String part() {
-    return isExplicit() ? "explicit" : place.name();
+    return storesHealthyOrUnknown() ? "explicit" : place.name();
   }
 
   @Override
@@ -103,7 +123,7 @@ public record ClaimPatch(
 
   @Override
   public Priority priority() {
-    return isExplicit() ? Priority.OPTIONAL : Priority.of(health);
+    return storesHealthyOrUnknown() ? Priority.OPTIONAL : Priority.of(health);
   }
 
   @Override
@@ -116,13 +136,15 @@ public record ClaimPatch(
     if (place == HealthPlace.STATUS) {
       return HealthPatch.ofClaim(claim, value, KubernetesVersion.V1_38);
     }
+    // The UID makes the API server reject the patch if the PVC was recreated.
     var patch = JsonNodeFactory.instance.objectNode();
     var metadata = patch.putObject("metadata").put("uid", claim.uid());
-    if (!isRead()) {
-      HealthAnnotation.of(value, claim.uid()).forEach(metadata.putObject("annotations")::put);
-    }
     String path =
         "/api/v1/namespaces/" + claim.namespace() + "/persistentvolumeclaims/" + claim.name();
-    return new HealthPatch(isRead() ? path + "/status" : path, patch.toString());
+    if (isRead()) {
+      return new HealthPatch(path + "/status", patch.toString());
+    }
+    HealthAnnotation.of(value, claim.uid()).forEach(metadata.putObject("annotations")::put);
+    return new HealthPatch(path, patch.toString());
   }
 }

@@ -1,13 +1,10 @@
 package io.github.csihealth.reconcile.internal.claims;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.HealthPlace;
-import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthStatus;
-import io.github.csihealth.reconcile.HealthChange;
 import io.github.csihealth.reconcile.Plan.Reason;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.write.AdverseHealth;
@@ -20,7 +17,22 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which patches bring a report into the status or the annotation of one PVC. */
+/**
+ * Writes the reported health to one PVC. {@link PatchPlanner} computes the patches, and {@link
+ * ObjectWriter} paces and retries them. This class adds what is special about PVCs: the API server
+ * may accept a patch but drop its health. So it lets such a patch wait for the {@link FeatureGate},
+ * and checks in each response what was stored.
+ *
+ * <p>There are four kinds of patch:
+ *
+ * <ul>
+ *   <li>A <b>read</b> changes nothing. It comes first if the cached PVC cannot be trusted.
+ *   <li>An <b>adverse</b> patch stores or clears conditions, in the status or the annotation.
+ *   <li>An <b>explicit</b> patch stores Healthy or Unknown. It is optional: if the API server does
+ *       not store it, the PVC still counts as up to date.
+ *   <li>A <b>cleanup</b> removes health from a place that is no longer maintained.
+ * </ul>
+ */
 public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   /**
    * How long the cached PVC may be older than the last response. After this time the PVC is read,
@@ -34,30 +46,53 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
    */
   private static final Duration MAX_IDLE = Duration.ofDays(1);
 
-  private static final VolumeHealthStatus NONE = VolumeHealthStatus.ABSENT;
-
   private static final String CLIENT_PROBLEM =
       "the Kubernetes client drops status.healthStatus from PVCs, or its cache is stale: use an API that keeps the API server's JSON, such as DynamicKubernetesApi of the official client";
 
   private static final String EXPLICIT_PROBLEM =
       "cannot store Healthy or Unknown, which needs Kubernetes v1.38 with the CSIVolumeHealth feature gate; falling back to adverse conditions only, and retrying hourly: ";
 
-  private final ClaimStorage storage;
-  private @Nullable TimedReport report;
-  private HealthPlace obsolete = HealthPlace.NONE;
-  private boolean mayLackHealth;
-  private String respondedVersion = "";
-  private Instant observedAt = Instant.MIN;
-  private @Nullable VolumeHealthStatus lastSent;
+  private final SharedWriterState shared;
 
-  public ClaimWriter(ClaimStorage storage, String uid) {
-    super(
+  /** The report to store; null if there is none. */
+  private @Nullable TimedReport report;
+
+  /** The place to clean up; {@link HealthPlace#NONE} if there is none. */
+  private HealthPlace obsoletePlace = HealthPlace.NONE;
+
+  /** Whether the Kubernetes client may have dropped the health from the observed PVC. */
+  private boolean mayLackHealth;
+
+  private Instant observedAt = Instant.MIN;
+
+  /** The resourceVersion in the last response; null before the first. */
+  private @Nullable String respondedVersion;
+
+  private @Nullable VolumeHealthStatus lastSentHealth;
+
+  public ClaimWriter(SharedWriterState shared, String uid) {
+    super(uid, placeholder(uid), shared.time(), MAX_CACHE_LAG, ClaimWriter::lacksHealthOf);
+    this.shared = shared;
+  }
+
+  /** Returns a PVC of which only the UID is known. */
+  private static Claim placeholder(String uid) {
+    return new Claim(
+        /* namespace= */ "",
+        /* name= */ "",
         uid,
-        new Claim("", "", uid, "", "", false, NONE, List.of()),
-        storage.time,
-        MAX_CACHE_LAG,
-        ClaimWriter::isIncomplete);
-    this.storage = storage;
+        /* resourceVersion= */ "",
+        /* volumeName= */ "",
+        /* isBound= */ false,
+        VolumeHealthStatus.ABSENT,
+        /* problems= */ List.of());
+  }
+
+  /** Whether an observed PVC lacks the health status of a response with the same version. */
+  private static boolean lacksHealthOf(Claim observed, Claim response) {
+    return !observed.resourceVersion().isEmpty()
+        && StoredHealth.isInStatus(response)
+        && !StoredHealth.isInStatus(observed);
   }
 
   /**
@@ -70,29 +105,48 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     observedAt = time.now();
   }
 
-  /** Sets the report to store, if any, and a place whose health is no longer maintained. */
-  public void want(@Nullable TimedReport next, HealthPlace obsolete) {
+  /** Sets the report to store. With null, the stored health is left as it is. */
+  public void setReport(@Nullable TimedReport next) {
     if (next == null) {
-      forget();
-    } else if (report != null && next.isExplicitTransitionFrom(report)) {
+      withdrawGateEvidence();
+    } else if (report != null && next.flipsHealthyAndUnknown(report)) {
       transitioned();
     }
     report = next;
-    this.obsolete = obsolete;
   }
 
+  /** Sets the place whose health is to be removed, or {@link HealthPlace#NONE}. */
+  void setObsoletePlace(HealthPlace place) {
+    obsoletePlace = place;
+  }
+
+  /**
+   * Plans the patches for the report and the cleanup. Planning also calls {@link #onDesiredStatus}.
+   */
   @Override
   protected List<ClaimPatch> missingWrites() {
     var writes = new ArrayList<ClaimPatch>(2);
     if (report != null && mustRead()) {
-      writes.add(new ClaimPatch(observed(), NONE, NONE, HealthPlace.NONE, NONE));
+      writes.add(ClaimPatch.read(observed()));
     } else if (report != null) {
-      writes.addAll(writesFor(report));
+      ClaimPatch status = shared.planner().adverseStatusPatch(newest(), report);
+      onDesiredStatus(status);
+      writes.addAll(shared.planner().missingPatches(report, status));
     }
-    if (obsolete != HealthPlace.NONE) {
-      writes.add(new ClaimPatch(newest(), ClaimStorage.visible(newest()), NONE, obsolete, NONE));
+    if (obsoletePlace != HealthPlace.NONE) {
+      writes.add(ClaimPatch.removal(newest(), obsoletePlace));
     }
     return writes;
+  }
+
+  /** Discards the backoff and the evidence that no longer apply to the desired status. */
+  private void onDesiredStatus(ClaimPatch status) {
+    if (!hasSent(status.health())) {
+      transitioned();
+    }
+    if (!status.addsFirstStatus()) {
+      shared.statusGate().forget(status.claim());
+    }
   }
 
   /** Whether the PVC must be read first, because the cache is stale or may have dropped health. */
@@ -101,234 +155,194 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
       return cacheLagLeft().isZero();
     }
     String version = observed().resourceVersion();
-    return mayLackHealth && (version.isEmpty() || !version.equals(respondedVersion));
+    boolean isKnownFromResponse = !version.isEmpty() && version.equals(respondedVersion);
+    return mayLackHealth && !isKnownFromResponse;
   }
 
   private boolean isCacheCurrent() {
     return observed().resourceVersion().equals(newest().resourceVersion());
   }
 
-  /**
-   * Returns the patches that the report still needs. A patch of Healthy or Unknown comes only after
-   * all others.
-   */
-  private List<ClaimPatch> writesFor(TimedReport report) {
-    ClaimPatch status = adverseStatus(report);
-    if (!hasSent(status.health())) {
-      transitioned();
-    }
-    if (!status.isFirst()) {
-      storage.gate.forget(status.claim());
-    }
-    List<ClaimPatch> adverse = adverseWrites(status);
-    if (adverse.isEmpty() && storage.isExplicit) {
-      return explicitWrites(report, status.stored());
-    }
-    return adverse;
-  }
-
-  /** The patch that brings the report's adverse conditions into the status. It may be a no-op. */
-  private ClaimPatch adverseStatus(TimedReport report) {
-    Claim claim = newest();
-    VolumeHealthStatus stored = storage.maintained(claim);
-    VolumeHealthStatus next = report.applyTo(stored, KubernetesVersion.V1_37);
-    if (!report.report().isUnknown()) {
-      next = withoutRestoredTime(claim, next);
-    }
-    return ClaimPatch.toStatus(claim, stored, next);
-  }
-
-  /**
-   * Gives confirmed conditions a new transition time if the stored one came with a restore of the
-   * PVC, so that readers trust the health.
-   */
-  private VolumeHealthStatus withoutRestoredTime(Claim claim, VolumeHealthStatus confirmed) {
-    Instant created = claim.healthNotBefore();
-    if (created == null || !TimedReport.isOlder(confirmed, created)) {
-      return confirmed;
-    }
-    return confirmed.since(Comparators.max(time.wall(), created));
-  }
-
-  /** Chooses between the status and the annotation for the health of this status patch. */
-  private List<ClaimPatch> adverseWrites(ClaimPatch status) {
-    if (!storage.annotates) {
-      return status.health().equals(status.stored()) ? List.of() : List.of(status);
-    }
-    if (status.isFirst()) {
-      return firstWrites(status);
-    }
-    if (status.isRemoval() || !storage.gate.isPaused(status.claim())) {
-      return nextStepOfMove(status, status.clearing(HealthPlace.ANNOTATION));
-    }
-    return nextStepOfMove(status.toAnnotation(), status.clearing(HealthPlace.STATUS));
-  }
-
-  /**
-   * Returns the status patch, followed by a patch of the annotation if the feature gate is expected
-   * to drop the status.
-   */
-  private List<ClaimPatch> firstWrites(ClaimPatch status) {
-    if (storage.gate.drops(status.claim())) {
-      ClaimPatch annotation = status.toAnnotation();
-      if (annotation.changesSomething()) {
-        return List.of(status, annotation);
-      }
-    }
-    return List.of(status);
-  }
-
-  /** Writes health to its new place before it clears the old one, so readers always see it. */
-  private static List<ClaimPatch> nextStepOfMove(ClaimPatch writeNew, ClaimPatch clearOld) {
-    if (writeNew.changesSomething()) {
-      return List.of(writeNew);
-    }
-    if (clearOld.changesSomething()) {
-      return List.of(clearOld);
-    }
-    return List.of();
-  }
-
-  /** The patch that stores Healthy or Unknown, unless it would change no more than a message. */
-  private List<ClaimPatch> explicitWrites(TimedReport report, VolumeHealthStatus stored) {
-    VolumeHealthStatus next = report.applyTo(stored, KubernetesVersion.V1_38);
-    ClaimPatch patch = ClaimPatch.toStatus(newest(), stored, next);
-    if (patch.isExplicit() && patch.change() != HealthChange.MESSAGES) {
-      return List.of(patch);
-    }
-    return List.of();
-  }
-
+  /** Makes a patch that the feature gate may drop wait for its turn. */
   @Override
   protected Step<ClaimPatch> onReadyToSend(ClaimPatch write) {
-    Duration delay = gateDelay(write);
+    if (write.storesHealthyOrUnknown()) {
+      return trySendExplicit(write);
+    }
+    if (write.addsFirstStatus()) {
+      return trySendFirstStatus(write);
+    }
+    return send(write);
+  }
+
+  private Step<ClaimPatch> trySendExplicit(ClaimPatch write) {
+    Duration hold = shared.explicitHoldLeft();
+    if (!hold.isZero()) {
+      return waitForGate(hold);
+    }
+    Duration delay = shared.explicitGate().tryAcquireTrial(write.claim());
+    return delay.isZero() ? send(write) : waitForGate(delay);
+  }
+
+  private Step<ClaimPatch> trySendFirstStatus(ClaimPatch write) {
+    Duration delay = shared.statusGate().tryAcquireTrial(write.claim());
     if (delay.isZero()) {
-      if (!write.isRead()) {
-        lastSent = write.health();
-      }
-      return Step.send(write);
+      return send(write);
     }
-    if (write.isExplicit() || storage.gate.drops(write.claim())) {
-      return Step.after(delay, storage.annotates ? Reason.UP_TO_DATE : Reason.GATE_CLOSED);
+    if (shared.statusGate().isExpectedToDrop(write.claim())) {
+      return waitForGate(delay);
     }
-    storage.explicitWaitsUntil = time.after(delay.multipliedBy(2));
+    // The trial of another PVC is in flight, and this write will probably follow it soon.
+    shared.holdExplicitWritesBehind(delay);
     return Step.after(delay, Reason.BUSY);
   }
 
-  /** How long a write that the feature gate may drop must wait for its turn. */
-  private Duration gateDelay(ClaimPatch write) {
-    if (write.isExplicit()) {
-      Duration behindAdverse = time.until(storage.explicitWaitsUntil);
-      return behindAdverse.isZero() ? storage.explicitGate.delay(write.claim()) : behindAdverse;
+  private Step<ClaimPatch> send(ClaimPatch write) {
+    if (!write.isRead()) {
+      lastSentHealth = write.health();
     }
-    if (write.isFirst()) {
-      return storage.gate.delay(write.claim());
-    }
-    return Duration.ZERO;
+    return Step.send(write);
+  }
+
+  /** Waits for the next trial. That is no problem if the annotation holds the health meanwhile. */
+  private Step<ClaimPatch> waitForGate(Duration delay) {
+    return Step.after(delay, shared.options().annotates() ? Reason.UP_TO_DATE : Reason.GATE_CLOSED);
   }
 
   @Override
   protected Step<ClaimPatch> onUpToDate() {
-    if (isCacheCurrent() && isIncomplete(observed(), newest())) {
-      return withProblemOnce(Step.done(Reason.CLIENT_DROPS_HEALTH), CLIENT_PROBLEM, "");
+    if (isCacheCurrent() && lacksHealthOf(observed(), newest())) {
+      return reportClientProblemOnce(Step.done(Reason.CLIENT_DROPS_HEALTH));
     }
     if (report == null) {
       return Step.done(Reason.UP_TO_DATE);
     }
-    Reason reason = report.report().isUnknown() ? Reason.UNKNOWN_STATUS : Reason.UP_TO_DATE;
+    Reason reason = report.isUnknown() ? Reason.UNKNOWN_STATUS : Reason.UP_TO_DATE;
     if (hasSameHealth(newest(), observed())) {
       return Step.done(reason);
     }
+    // The cache does not show the last write yet. Check later that it has caught up.
     return Step.after(cacheLagLeft(), reason);
   }
 
   private boolean hasSameHealth(Claim one, Claim other) {
-    return storage.maintained(one).equals(storage.maintained(other));
+    WriteOptions options = shared.options();
+    return options.maintainedHealth(one).equals(options.maintainedHealth(other));
   }
 
   @Override
   protected Step<ClaimPatch> onAccepted(ClaimPatch write, Claim response) {
     respondedVersion = response.resourceVersion();
     if (write.isRead()) {
-      return afterRead(write.claim(), response);
+      return onReadAccepted(write.claim(), response);
     }
-    VolumeHealthStatus kept = response.healthIn(write.place());
-    if (write.isExplicit() && kept.state() != write.health().state()) {
-      storage.explicitGate.dropped(write.claim());
-      return fallBack(write, "the API server dropped it");
+    if (write.storesHealthyOrUnknown()) {
+      return onExplicitAccepted(write, response);
     }
-    if (!write.isRemoval() && kept.equals(NONE)) {
-      return dropped(write);
-    }
-    if (write.isExplicit() || write.isFirst()) {
-      gateOf(write).stored(response);
-    }
-    boolean needsMore =
-        (storage.isExplicit && write.isRemoval() && !write.isExplicit())
-            || (storage.annotates && response.annotations().containsKey(HealthAnnotation.HEALTH));
-    return needsMore ? Step.after(Duration.ZERO, Reason.STORED) : Step.done(Reason.STORED);
+    return onAdverseOrCleanupAccepted(write, response);
   }
 
   /**
    * Requests another plan at once. Reports a problem with the client if its cached PVC had other
    * health than the response.
    */
-  private Step<ClaimPatch> afterRead(Claim cached, Claim response) {
+  private Step<ClaimPatch> onReadAccepted(Claim cached, Claim response) {
     if (hasSameHealth(response, cached)) {
       return Step.after(Duration.ZERO, Reason.BUSY);
     }
-    return withProblemOnce(
-        Step.after(Duration.ZERO, Reason.CLIENT_DROPS_HEALTH), CLIENT_PROBLEM, "");
+    return reportClientProblemOnce(Step.after(Duration.ZERO, Reason.CLIENT_DROPS_HEALTH));
   }
 
-  private Step<ClaimPatch> dropped(ClaimPatch write) {
+  private Step<ClaimPatch> onExplicitAccepted(ClaimPatch write, Claim response) {
+    if (response.healthIn(write.place()).state() != write.health().state()) {
+      shared.explicitGate().recordDropped(write.claim());
+      return fallBackToAdverseOnly(write, "the API server dropped it");
+    }
+    shared.explicitGate().recordStored(response);
+    return stepAfterStored(hasAnnotationToClear(response));
+  }
+
+  private Step<ClaimPatch> onAdverseOrCleanupAccepted(ClaimPatch write, Claim response) {
+    boolean isPlaceEmpty = response.healthIn(write.place()).equals(VolumeHealthStatus.ABSENT);
+    if (isPlaceEmpty && !write.hasNoConditions()) {
+      return onConditionsDropped(write);
+    }
+    if (write.addsFirstStatus()) {
+      shared.statusGate().recordStored(response);
+    }
+    boolean awaitsHealthyWrite = shared.options().storesExplicitHealth() && write.hasNoConditions();
+    return stepAfterStored(awaitsHealthyWrite || hasAnnotationToClear(response));
+  }
+
+  /** Whether the PVC has the annotation, which the next plan clears if the status replaces it. */
+  private boolean hasAnnotationToClear(Claim response) {
+    return shared.options().annotates()
+        && response.annotations().containsKey(HealthAnnotation.HEALTH);
+  }
+
+  private static Step<ClaimPatch> stepAfterStored(boolean mayNeedAnotherPatch) {
+    return mayNeedAnotherPatch
+        ? Step.after(Duration.ZERO, Reason.STORED)
+        : Step.done(Reason.STORED);
+  }
+
+  private Step<ClaimPatch> onConditionsDropped(ClaimPatch write) {
     if (write.place() == HealthPlace.ANNOTATION) {
       return backOffAfterDrop(write)
           .withProblem("the API server dropped the annotation " + HealthAnnotation.HEALTH);
     }
-    storage.gate.dropped(write.claim());
-    if (storage.annotates) {
+    shared.statusGate().recordDropped(write.claim());
+    if (shared.options().annotates()) {
       return Step.after(Duration.ZERO, Reason.GATE_CLOSED); // The annotation comes next.
     }
-    return Step.<ClaimPatch>after(ClaimStorage.BETWEEN_TRIALS, Reason.GATE_CLOSED)
+    return Step.<ClaimPatch>after(SharedWriterState.BETWEEN_TRIALS, Reason.GATE_CLOSED)
         .withProblem(
             "the API server dropped the health: enable its feature gate CSIVolumeHealth (alpha), or look for a mutating admission webhook with older API types");
   }
 
+  /**
+   * Retries a rejected patch only after an hour. If a permission is missing, an adverse patch or a
+   * read gets the normal backoff, while the less important kinds wait an hour too.
+   */
   @Override
   protected Step<ClaimPatch> onFailed(ClaimPatch write, Reason reason, Response response) {
     endTrial(write);
-    boolean isCleanup = write.place() == obsolete && !write.isRead();
-    boolean isForbidden = reason == Reason.FORBIDDEN && (isCleanup || write.isExplicit());
-    if (reason != Reason.REFUSED && !isForbidden) {
-      return super.onFailed(write, reason, response);
+    boolean isDenied = reason == Reason.REFUSED || reason == Reason.FORBIDDEN;
+    boolean isCleanup = !write.isRead() && write.place() == obsoletePlace;
+    if (isDenied && write.storesHealthyOrUnknown()) {
+      return onExplicitDenied(write, response);
     }
-    if (write.isExplicit()) {
-      if (response.hasCause("reason", "FieldValueNotSupported")) {
-        storage.explicitGate.rejectedAsUnsupported(write.claim());
-      } else {
-        storage.explicitGate.dropped(write.claim());
-      }
-      return fallBack(write, id().problem(write, response));
+    if (isDenied && isCleanup) {
+      Step<ClaimPatch> wait = backOff(write, reason, response, SharedWriterState.AFTER_REJECTION);
+      return wait.withProblem(
+          "cannot remove its unmaintained health: " + wait.problem().orElseThrow());
     }
-    Step<ClaimPatch> step = backOff(write, reason, response, ClaimStorage.AFTER_REJECTION);
-    if (isCleanup) {
-      return step.withProblem(
-          "cannot remove its unmaintained health: " + step.problem().orElseThrow());
+    if (reason == Reason.REFUSED) {
+      return backOff(write, reason, response, SharedWriterState.AFTER_REJECTION);
     }
-    return step;
+    return super.onFailed(write, reason, response);
   }
 
-  /** Falls back to adverse conditions only, because Healthy or Unknown was not stored. */
-  private Step<ClaimPatch> fallBack(ClaimPatch write, String cause) {
+  private Step<ClaimPatch> onExplicitDenied(ClaimPatch write, Response response) {
+    if (response.hasCause("reason", "FieldValueNotSupported")) {
+      shared.explicitGate().recordUnsupported(write.claim());
+    } else {
+      shared.explicitGate().recordDropped(write.claim());
+    }
+    return fallBackToAdverseOnly(write, id().problem(write, response));
+  }
+
+  /** Counts the PVC as up to date although Healthy or Unknown was not stored. */
+  private Step<ClaimPatch> fallBackToAdverseOnly(ClaimPatch write, String cause) {
     Reason reason = write.health().isHealthy() ? Reason.UP_TO_DATE : Reason.UNKNOWN_STATUS;
-    return withProblemOnce(
-        Step.after(ClaimStorage.AFTER_REJECTION, reason), EXPLICIT_PROBLEM, cause);
+    Step<ClaimPatch> wait = Step.after(SharedWriterState.AFTER_REJECTION, reason);
+    boolean isNewProblem = shared.markReported(EXPLICIT_PROBLEM);
+    return isNewProblem ? wait.withProblem(EXPLICIT_PROBLEM + cause) : wait;
   }
 
-  /** Adds a problem that concerns all PVCs to the step, unless it was reported before. */
-  private Step<ClaimPatch> withProblemOnce(Step<ClaimPatch> step, String problem, String cause) {
-    return storage.reported.add(problem) ? step.withProblem(problem + cause) : step;
+  private Step<ClaimPatch> reportClientProblemOnce(Step<ClaimPatch> step) {
+    boolean isNewProblem = shared.markReported(CLIENT_PROBLEM);
+    return isNewProblem ? step.withProblem(CLIENT_PROBLEM) : step;
   }
 
   /** Takes back a patch that was planned, but will not be sent. */
@@ -338,43 +352,39 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   }
 
   /** Lets another PVC try the feature gate, because this write has failed or was not sent. */
-  public void endTrial(ClaimPatch write) {
-    if (write.isExplicit() || write.isFirst()) {
-      gateOf(write).failed(write.claim());
+  private void endTrial(ClaimPatch write) {
+    if (write.storesHealthyOrUnknown()) {
+      shared.explicitGate().endTrial(write.claim());
+    } else if (write.addsFirstStatus()) {
+      shared.statusGate().endTrial(write.claim());
     }
   }
 
-  private FeatureGate gateOf(ClaimPatch write) {
-    return write.isExplicit() ? storage.explicitGate : storage.gate;
-  }
-
   /** Removes the PVC from the evidence about the feature gate. */
-  public void forget() {
-    storage.gate.forget(observed());
-    storage.explicitGate.forget(observed());
+  public void withdrawGateEvidence() {
+    shared.statusGate().forget(observed());
+    shared.explicitGate().forget(observed());
   }
 
   /** Whether this writer can be discarded without losing state. */
   public boolean isIdle() {
-    boolean knowsMore =
-        mayLackHealth
-            || (ClaimStorage.hasStatus(newest()) && !newest().equals(observed()))
-            || storage.gate.hasDropped(observed())
-            || storage.explicitGate.hasDropped(observed());
-    return isAtRest() && (!knowsMore || time.hasReached(observedAt.plus(MAX_IDLE)));
+    return isAtRest() && (!knowsMoreThanCache() || time.hasReached(observedAt.plus(MAX_IDLE)));
+  }
+
+  private boolean knowsMoreThanCache() {
+    boolean hasStatusFromResponse =
+        StoredHealth.isInStatus(newest()) && !newest().equals(observed());
+    return mayLackHealth
+        || hasStatusFromResponse
+        || shared.statusGate().hasDroppedWriteTo(observed())
+        || shared.explicitGate().hasDroppedWriteTo(observed());
   }
 
   /**
    * Whether the last patch had these conditions, in which case they are not from another writer.
    */
   boolean hasSent(VolumeHealthStatus health) {
-    return lastSent != null && AdverseHealth.isSame(health, lastSent);
-  }
-
-  private static boolean isIncomplete(Claim copy, Claim response) {
-    return !copy.resourceVersion().isEmpty()
-        && ClaimStorage.hasStatus(response)
-        && !ClaimStorage.hasStatus(copy);
+    return lastSentHealth != null && AdverseHealth.isSame(health, lastSentHealth);
   }
 
   @Override

@@ -40,12 +40,12 @@ final class Cleanup {
     }
   }
 
-  private final ClaimStorage storage;
+  private final SharedWriterState storage;
   private final RequestQueue queue;
   private final Consumer<TrackedClaim> onDue;
   private final Map<TrackedClaim, Leftover> leftovers = new HashMap<>();
 
-  Cleanup(ClaimStorage storage, RequestQueue queue, Consumer<TrackedClaim> onDue) {
+  Cleanup(SharedWriterState storage, RequestQueue queue, Consumer<TrackedClaim> onDue) {
     this.storage = storage;
     this.queue = queue;
     this.onDue = onDue;
@@ -75,7 +75,8 @@ final class Cleanup {
    */
   private boolean isAnnotationObsolete(TrackedClaim claim) {
     boolean hasNoStatus =
-        storage.gate.drops(claim.newest()) && !ClaimStorage.hasStatus(claim.newest());
+        storage.statusGate().isExpectedToDrop(claim.newest())
+            && !StoredHealth.isInStatus(claim.newest());
     return claim.isReported()
         && (claim.isStored()
             || (hasNoStatus && !AdverseHealth.isSame(claim.visible(), claim.health())));
@@ -88,7 +89,8 @@ final class Cleanup {
     boolean wasMonitored = !claim.handle().isEmpty();
     return switch (claim.binding()) {
       case MONITORED ->
-          !storage.annotates && claim.newest().healthByPlace().containsKey(HealthPlace.ANNOTATION)
+          !storage.options().annotates()
+                  && claim.newest().healthByPlace().containsKey(HealthPlace.ANNOTATION)
               ? Cause.ANNOTATIONS_DISABLED
               : null;
       case BROKEN -> wasMonitored && !claim.newest().isBound() ? Cause.LOST : Cause.NO_VOLUME;

@@ -1,89 +1,100 @@
 package io.github.csihealth.reconcile.internal.claims;
 
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.reconcile.internal.claims.TrialSlot.Turn;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Detects for which PVCs the API server drops health. While the feature gate is disabled, the API
- * server responds with 200 to the first health of a PVC and drops it, but so does a mutating
- * webhook for the PVCs that it selects. Therefore one dropped write pauses only its PVC, two PVCs
- * pause their namespace, and three namespaces pause the cluster. While a scope is paused, its PVCs
- * take turns to send one trial write per interval. Once any write was stored, a webhook is the
- * likelier cause, and a PVC waits only if its own write was dropped.
+ * Detects for which PVCs the API server drops health, and limits the writes to them. Only a
+ * <em>first write</em> is affected, which adds health that the PVC's status does not have yet.
+ *
+ * <p>While the feature gate is disabled, the API server responds with 200 to a first write and
+ * drops it. But so does a mutating webhook for the PVCs that it selects. Therefore evidence is
+ * collected at three levels: one dropped write pauses only its PVC, two PVCs pause their namespace,
+ * and three namespaces pause the cluster.
+ *
+ * <p>A <em>trial</em> is a first write whose outcome other PVCs wait for. The cluster and each
+ * namespace are in one of three states:
+ *
+ * <ul>
+ *   <li><b>Untested:</b> no write was stored yet. PVCs send their trials one after the other.
+ *   <li><b>Paused:</b> enough writes were dropped. PVCs take turns to send one trial per interval,
+ *       until one is stored.
+ *   <li><b>Working:</b> a write was stored, so a webhook is the likelier cause of a drop. A PVC
+ *       waits only if its own write was dropped.
+ * </ul>
  */
 final class FeatureGate {
   private static final int PVCS_AS_EVIDENCE = 2;
   private static final int NAMESPACES_AS_EVIDENCE = 3;
+  private static final Duration RECHECK_DURING_TRIAL = Duration.ofSeconds(1);
 
-  /**
-   * How long other PVCs wait for the response to a trial write, and for the PVC whose turn it is.
-   */
-  private static final Duration TRIAL_TIMEOUT = Duration.ofSeconds(5);
-
-  private static final Duration DURING_TRIAL = Duration.ofSeconds(1);
-
-  /**
-   * A PVC's position in the order of trials: when a write was last dropped in its namespace, and
-   * for the PVC itself. The earliest goes first.
-   */
-  private record Turn(Instant ofNamespace, Instant ofClaim) {
-    boolean isBefore(Turn other) {
-      return ofNamespace.equals(other.ofNamespace)
-          ? ofClaim.isBefore(other.ofClaim)
-          : ofNamespace.isBefore(other.ofNamespace);
-    }
-  }
+  /** The time of the last drop if there was none. It is before all others. */
+  private static final Instant NEVER = Instant.MIN;
 
   private final Timeline time;
-  private final Duration interval;
-  private final Scope cluster = new Scope(NAMESPACES_AS_EVIDENCE);
+  private final Duration trialInterval;
+  private final Scope cluster;
 
   /** The namespaces in which a write was dropped. */
   private final Map<String, Scope> namespaces = new HashMap<>();
 
-  private boolean hasStored;
-  private boolean isDisabled;
+  private boolean hasEverStored;
+  private boolean seemsDisabled;
 
-  FeatureGate(Timeline time, Duration interval) {
+  FeatureGate(Timeline time, Duration trialInterval) {
     this.time = time;
-    this.interval = interval;
+    this.trialInterval = trialInterval;
+    cluster = new Scope(NAMESPACES_AS_EVIDENCE);
   }
 
   /**
-   * Returns how long the first write of health to a PVC must wait. If the result is zero, the
-   * caller must send the write, because it may be the trial that other PVCs wait for.
+   * Requests permission for a first write to this PVC.
+   *
+   * @return how long to wait before the next request. If that is zero, the caller must send the
+   *     write, because it may have become the trial that other PVCs wait for
    */
-  Duration delay(Claim claim) {
-    if (deservesOwnTrial(claim)) {
+  Duration tryAcquireTrial(Claim claim) {
+    if (mayWriteAtOnce(claim)) {
       return Duration.ZERO;
     }
-    Instant droppedAt = droppedAt(claim);
-    return time.hasReached(droppedAt.plus(interval))
-        ? scopeOf(claim)
-            .delay(claim.uid(), new Turn(cluster.droppedAt(claim.namespace()), droppedAt))
-        : time.until(droppedAt.plus(interval));
+    if (!time.hasReached(endOfOwnPause(claim))) {
+      return time.until(endOfOwnPause(claim));
+    }
+    var turn = new Turn(cluster.lastDrop(claim.namespace()), lastDrop(claim));
+    return scopeOf(claim).tryAcquireTrial(claim.uid(), turn);
   }
 
-  private boolean deservesOwnTrial(Claim claim) {
-    return hasStored && !cluster.isConclusive && !hasDropped(claim);
+  /**
+   * Whether the PVC need not wait even in a paused scope. Once any write was stored, the drops of
+   * other PVCs may be due to a webhook that does not select this one.
+   */
+  private boolean mayWriteAtOnce(Claim claim) {
+    return hasEverStored && !cluster.isPausedConclusively() && !hasDroppedWriteTo(claim);
   }
 
+  /** Until when the PVC must wait because its own write was dropped. */
+  private Instant endOfOwnPause(Claim claim) {
+    return lastDrop(claim).plus(trialInterval);
+  }
+
+  /**
+   * The PVC's namespace if a write was dropped there and the cluster is not paused, or else the
+   * cluster.
+   */
   private Scope scopeOf(Claim claim) {
     return cluster.isPaused() ? cluster : namespaces.getOrDefault(claim.namespace(), cluster);
   }
 
-  private Instant droppedAt(Claim claim) {
+  private Instant lastDrop(Claim claim) {
     Scope namespace = namespaces.get(claim.namespace());
-    return namespace == null ? Instant.MIN : namespace.droppedAt(claim.uid());
+    return namespace == null ? NEVER : namespace.lastDrop(claim.uid());
   }
 
   /** Whether the namespace of this PVC or the cluster is paused. */
@@ -91,41 +102,44 @@ final class FeatureGate {
     return scopeOf(claim).isPaused();
   }
 
-  /** Whether a first write to this PVC is expected to be dropped. */
-  boolean drops(Claim claim) {
-    return isPaused(claim) || hasDropped(claim);
+  boolean hasDroppedWriteTo(Claim claim) {
+    return !lastDrop(claim).equals(NEVER);
   }
 
-  boolean hasDropped(Claim claim) {
-    return !droppedAt(claim).equals(Instant.MIN);
+  /** Whether a first write to this PVC is expected to be dropped. */
+  boolean isExpectedToDrop(Claim claim) {
+    return isPaused(claim) || hasDroppedWriteTo(claim);
   }
 
   /** Whether a first write to this PVC is expected to be dropped, and no trial is due. */
-  boolean holdsBack(Claim claim) {
-    return !time.hasReached(droppedAt(claim).plus(interval))
-        || (isPaused(claim)
-            && !deservesOwnTrial(claim)
-            && !time.hasReached(scopeOf(claim).nextTrial));
+  boolean isWaitingForTrial(Claim claim) {
+    if (!time.hasReached(endOfOwnPause(claim))) {
+      return true;
+    }
+    return scopeOf(claim).isBetweenTrials() && !mayWriteAtOnce(claim);
   }
 
   /**
    * Whether the feature gate seems to be disabled. That begins when a write is dropped before any
    * was stored, or while the cluster is paused. It ends only when a write is stored.
    */
-  boolean isDisabled() {
-    return isDisabled;
+  boolean seemsDisabled() {
+    return seemsDisabled;
   }
 
   /** Whether at least one first write was dropped, and none was stored. */
-  boolean hasOnlyDropped() {
-    return isDisabled && !hasStored;
+  boolean hasDroppedEveryWrite() {
+    return seemsDisabled && !hasEverStored;
   }
 
-  void stored(Claim claim) {
-    hasStored = true;
-    isDisabled = false;
-    cluster.stored();
-    scopeOf(claim).stored();
+  /**
+   * Records that a first write was stored. That ends the pause of the cluster and the namespace.
+   */
+  void recordStored(Claim claim) {
+    hasEverStored = true;
+    seemsDisabled = false;
+    cluster.resume();
+    scopeOf(claim).resume();
     forget(claim);
   }
 
@@ -133,34 +147,39 @@ final class FeatureGate {
    * Records that the API server itself rejected a value as unsupported. That is conclusive, so the
    * whole cluster is paused at once.
    */
-  void rejectedAsUnsupported(Claim claim) {
-    cluster.isConclusive = true;
-    dropped(claim);
+  void recordUnsupported(Claim claim) {
+    cluster.pauseConclusively();
+    recordDropped(claim);
   }
 
   /** Records that a write to this PVC was not stored, which may be the work of a webhook. */
-  void dropped(Claim claim) {
+  void recordDropped(Claim claim) {
     namespaces
         .computeIfAbsent(claim.namespace(), name -> new Scope(PVCS_AS_EVIDENCE))
-        .dropped(claim.uid());
-    cluster.dropped(claim.namespace());
-    isDisabled |= !hasStored || cluster.isPaused();
+        .recordDropped(claim.uid());
+    cluster.recordDropped(claim.namespace());
+    if (!hasEverStored || cluster.isPaused()) {
+      seemsDisabled = true;
+    }
   }
 
   /**
    * Ends the trial of a PVC whose write has failed. A failure proves nothing about the feature
    * gate, so the next write becomes the trial.
    */
-  void failed(Claim claim) {
-    Stream.of(cluster, scopeOf(claim))
-        .filter(scope -> scope.onTrial.equals(claim.uid()))
-        .forEach(scope -> scope.onTrial = "");
+  void endTrial(Claim claim) {
+    cluster.endTrial(claim.uid());
+    scopeOf(claim).endTrial(claim.uid());
   }
 
   /** Removes the evidence about a PVC that is gone, or no longer needs a first write. */
   void forget(Claim claim) {
     Scope namespace = namespaces.get(claim.namespace());
-    if (namespace != null && namespace.forget(claim.uid())) {
+    if (namespace == null) {
+      return;
+    }
+    namespace.forget(claim.uid());
+    if (!namespace.hasDrops()) {
       namespaces.remove(claim.namespace());
       cluster.forget(claim.namespace());
     }
@@ -168,8 +187,10 @@ final class FeatureGate {
 
   /** A namespace, whose members are PVC UIDs, or the cluster, whose members are namespaces. */
   private final class Scope {
+    /** How many members must be in the evidence to pause this scope. */
     private final int quorum;
-    private final Map<String, Instant> droppedAt = new HashMap<>();
+
+    private final Map<String, Instant> lastDropByMember = new HashMap<>();
 
     /**
      * The members whose first dropped write came after the last stored write. Members that were
@@ -177,73 +198,88 @@ final class FeatureGate {
      */
     private final Set<String> evidence = new HashSet<>();
 
-    private boolean isConclusive;
-    private String onTrial = "";
-    private Instant trialEnds = Instant.MIN;
+    private final TrialSlot slot = new TrialSlot(time);
+    private boolean isPausedConclusively;
     private Instant nextTrial = Instant.MIN;
-    private @Nullable Turn firstInLine;
-    private @Nullable Instant reservedUntil;
 
     Scope(int quorum) {
       this.quorum = quorum;
     }
 
     boolean isPaused() {
-      return isConclusive || evidence.size() >= quorum;
+      return isPausedConclusively || evidence.size() >= quorum;
     }
 
-    Instant droppedAt(String member) {
-      return droppedAt.getOrDefault(member, Instant.MIN);
+    boolean isPausedConclusively() {
+      return isPausedConclusively;
     }
 
-    Duration delay(String uid, Turn turn) {
-      if (hasStored && !isPaused()) {
+    /** Whether this scope is paused, and its next trial is not due yet. */
+    boolean isBetweenTrials() {
+      return isPaused() && !time.hasReached(nextTrial);
+    }
+
+    boolean hasDrops() {
+      return !lastDropByMember.isEmpty();
+    }
+
+    Instant lastDrop(String member) {
+      return lastDropByMember.getOrDefault(member, NEVER);
+    }
+
+    Duration tryAcquireTrial(String uid, Turn turn) {
+      if (!isPaused() && hasEverStored) {
         return Duration.ZERO;
       }
-      if (!isPaused() && !onTrial.isEmpty() && time.hasReached(trialEnds)) {
-        // The trial hangs. If trials went on one by one, a working PVC could wait for thousands.
+      if (!isPaused() && slot.hasHung()) {
+        // All PVCs may write. If trials hung one after the other, a PVC whose write would work
+        // could wait behind thousands of them.
         return Duration.ZERO;
       }
-      Turn first = firstInLine == null || turn.isBefore(firstInLine) ? turn : firstInLine;
-      firstInLine = first;
-      if (isPaused() && !time.hasReached(nextTrial)) {
+      slot.joinLine(turn);
+      if (isBetweenTrials()) {
         return time.until(nextTrial);
-      } else if ((!onTrial.isEmpty() && !time.hasReached(trialEnds))
-          || (isPaused() && first.isBefore(turn) && isReserved())) {
-        return DURING_TRIAL;
       }
-      onTrial = uid;
-      trialEnds = time.after(TRIAL_TIMEOUT);
-      firstInLine = null;
-      reservedUntil = null;
+      if (slot.isRunning()) {
+        return RECHECK_DURING_TRIAL;
+      }
+      if (isPaused() && slot.isAnotherAheadOf(turn)) {
+        slot.reserveForFirstInLine();
+        if (slot.isReserved()) {
+          return RECHECK_DURING_TRIAL;
+        }
+      }
+      slot.start(uid);
       return Duration.ZERO;
     }
 
-    private boolean isReserved() {
-      reservedUntil = Objects.requireNonNullElse(reservedUntil, time.after(TRIAL_TIMEOUT));
-      return !time.hasReached(reservedUntil);
+    void endTrial(String uid) {
+      slot.releaseIfHeldBy(uid);
     }
 
-    void stored() {
+    void pauseConclusively() {
+      isPausedConclusively = true;
+    }
+
+    void resume() {
       evidence.clear();
-      isConclusive = false;
-      onTrial = "";
+      isPausedConclusively = false;
+      slot.release();
     }
 
-    void dropped(String member) {
-      if (droppedAt.put(member, time.now()) == null) {
+    void recordDropped(String member) {
+      if (!lastDropByMember.containsKey(member)) {
         evidence.add(member);
       }
-      onTrial = "";
-      nextTrial = time.after(interval);
-      firstInLine = null;
+      lastDropByMember.put(member, time.now());
+      nextTrial = time.after(trialInterval);
+      slot.release();
+      slot.clearLine();
     }
 
-    /** Removes a member, and returns whether none is left. */
-    boolean forget(String member) {
-      droppedAt.remove(member);
+    void forget(String member) {
+      lastDropByMember.remove(member);
       evidence.remove(member);
-      return droppedAt.isEmpty();
     }
   }
 }

@@ -11,24 +11,38 @@ import java.time.Instant;
  * A report that may be written long after it arrived.
  *
  * @param since when its conditions were first reported
- * @param isTransition whether the health is known to have been different before {@code since},
- *     whatever is stored
+ * @param isTransition whether the health is known to have been different before {@code since}. An
+ *     older stored transition time is then replaced, even if the conditions are the same
  */
 public record TimedReport(VolumeHealthReport report, Instant since, boolean isTransition) {
+
+  /** Returns a report about whose predecessors nothing is known. */
+  public static TimedReport of(VolumeHealthReport report, Instant now) {
+    return new TimedReport(report, now, /* isTransition= */ false);
+  }
+
+  boolean isUnknown() {
+    return report.isUnknown();
+  }
+
+  /** Returns the status that follows from this report, by the rules of this Kubernetes version. */
   VolumeHealthStatus applyTo(VolumeHealthStatus stored, KubernetesVersion version) {
     VolumeHealthStatus next = HealthReconciler.reconcile(stored, report, since, version);
-    return isTransition && isOlder(next, since) ? next.since(since) : next;
+    return isTransition && hasAdverseConditionsBefore(next, since) ? next.since(since) : next;
   }
 
   /** Whether the health went from healthy to unknown, or back. */
-  boolean isExplicitTransitionFrom(TimedReport last) {
+  boolean flipsHealthyAndUnknown(TimedReport previous) {
     return report.conditions().isEmpty()
-        && last.report.conditions().isEmpty()
-        && report.isUnknown() != last.report.isUnknown();
+        && previous.report.conditions().isEmpty()
+        && isUnknown() != previous.isUnknown();
   }
 
-  /** Whether the status has adverse conditions from before this time. */
-  static boolean isOlder(VolumeHealthStatus status, Instant time) {
+  /**
+   * Whether the status has adverse conditions from before this time. Only whole seconds are
+   * compared, because the API server stores no fractions.
+   */
+  static boolean hasAdverseConditionsBefore(VolumeHealthStatus status, Instant time) {
     Instant stored = status.lastTransitionTime();
     return stored != null
         && stored.getEpochSecond() < time.getEpochSecond()

@@ -42,7 +42,7 @@ public final class TrackedClaims {
   /** How long a report is kept for a PVC that is not bound yet. */
   private static final Duration MAX_REPORT_AGE = Duration.ofMinutes(10);
 
-  private final ClaimStorage storage;
+  private final SharedWriterState storage;
   private final RequestQueue queue;
   private final ControllerLog log;
   private final EventRecorder events;
@@ -70,7 +70,7 @@ public final class TrackedClaims {
   private boolean wasGateDisabled;
 
   public TrackedClaims(
-      ClaimStorage storage,
+      SharedWriterState storage,
       RequestQueue queue,
       EventRecorder events,
       Optional<HeartbeatPublisher> heartbeat) {
@@ -80,7 +80,7 @@ public final class TrackedClaims {
     this.heartbeat = heartbeat;
     log = queue.log;
     cleanup = new Cleanup(storage, queue, this::refresh);
-    setup = new SetupCheck(storage.driver, log);
+    setup = new SetupCheck(storage.options().driver(), log);
   }
 
   public void observeAll(Collection<Claim> claims, Collection<PersistentVolume> allVolumes) {
@@ -108,7 +108,8 @@ public final class TrackedClaims {
     if (ResourceVersions.isOlder(claim.resourceVersion(), tracked.observed().resourceVersion())) {
       heartbeat.ifPresent(HeartbeatPublisher::versionsMayHaveGoneBack);
     }
-    tracked.writer.observe(storage.annotates ? claim : withoutOtherAnnotations(claim), false);
+    tracked.writer.observe(
+        storage.options().annotates() ? claim : withoutOtherAnnotations(claim), false);
     String predecessor = uidByName.put(tracked.key(), tracked.uid());
     if (predecessor != null && !predecessor.equals(claim.uid())) {
       forgetClaim(predecessor);
@@ -212,7 +213,7 @@ public final class TrackedClaims {
   }
 
   private boolean reserves(PersistentVolume volume) {
-    return volume.isBound() && volume.driver().equals(storage.driver);
+    return volume.isBound() && volume.driver().equals(storage.options().driver());
   }
 
   private void rebindClaimOf(PersistentVolume volume) {
@@ -230,12 +231,12 @@ public final class TrackedClaims {
   /** Binds an observed PVC to the volume of its PV, or records why the PVC is not monitored. */
   private void rebindObserved(TrackedClaim claim) {
     PersistentVolume volume = volumes.get(claim.observed().volumeName());
-    if (volume != null && storage.mismatch(claim.observed(), volume).isEmpty()) {
+    if (volume != null && storage.options().mismatch(claim.observed(), volume).isEmpty()) {
       bind(claim, volume.volumeHandle());
       return;
     }
     detach(claim);
-    boolean isForeign = volume != null && !volume.driver().equals(storage.driver);
+    boolean isForeign = volume != null && !volume.driver().equals(storage.options().driver());
     claim.unbind(isForeign ? Binding.FOREIGN : Binding.BROKEN);
     refresh(claim);
   }
@@ -283,8 +284,8 @@ public final class TrackedClaims {
 
   private void responded(TrackedClaim claim, Reason reason) {
     storedWrites += reason == Reason.STORED ? 1 : 0;
-    droppedWrites += reason == Reason.GATE_CLOSED && !storage.annotates ? 1 : 0;
-    if (wasGateDisabled != storage.gate.isDisabled()) {
+    droppedWrites += reason == Reason.GATE_CLOSED && !storage.options().annotates() ? 1 : 0;
+    if (wasGateDisabled != storage.statusGate().seemsDisabled()) {
       wasGateDisabled = !wasGateDisabled;
       logFeatureGate();
     } else if (reason == Reason.GATE_CLOSED && !wasGateDisabled) {
@@ -303,7 +304,7 @@ public final class TrackedClaims {
   private void logFeatureGate() {
     if (!wasGateDisabled) {
       log.info("the API server stores health in the PVC status now");
-    } else if (storage.annotates) {
+    } else if (storage.options().annotates()) {
       log.info("the CSIVolumeHealth feature gate is disabled; storing health in PVC annotations");
     } else {
       log.warn(
@@ -450,7 +451,9 @@ public final class TrackedClaims {
   public List<String> unhealthyVolumes() {
     return handles(
         claim -> claim.isUnhealthy() || events.history.hasWarning(claim.reference()),
-        claim -> storage.isExplicit && storage.awaitsHealthyReport(claim.newest()));
+        claim ->
+            storage.options().storesExplicitHealth()
+                && storage.awaitsHealthyReport(claim.newest()));
   }
 
   /**
