@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.internal.claims;
 
+import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.HealthState;
@@ -15,7 +16,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Logs health that is no longer maintained, and decides where it is safe to remove. */
+/**
+ * Logs health that is no longer maintained, and decides where it is safe to remove. Health is
+ * removed only after it was logged.
+ */
 final class Cleanup {
   /**
    * How long to wait before health counts as unmaintained. The watches of PVCs and PVs are not
@@ -23,6 +27,7 @@ final class Cleanup {
    */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
+  /** Why health is no longer maintained, with the explanation for the log. */
   private enum Cause {
     ANNOTATIONS_DISABLED(
         "annotations are disabled. The annotation "
@@ -40,28 +45,45 @@ final class Cleanup {
     }
   }
 
-  private final SharedWriterState storage;
+  private final SharedWriterState shared;
   private final RequestQueue queue;
   private final Consumer<TrackedClaim> onDue;
   private final Map<TrackedClaim, Leftover> leftovers = new HashMap<>();
 
-  Cleanup(SharedWriterState storage, RequestQueue queue, Consumer<TrackedClaim> onDue) {
-    this.storage = storage;
+  /** Creates an instance that calls {@code onDue} once the health of a PVC may be removed. */
+  Cleanup(SharedWriterState shared, RequestQueue queue, Consumer<TrackedClaim> onDue) {
+    this.shared = shared;
     this.queue = queue;
     this.onDue = onDue;
   }
 
-  /** Handles a change of the PVC, and returns the place whose health is to be removed now. */
-  HealthPlace update(TrackedClaim claim) {
-    Cause cause = cause(claim);
-    if (leftovers.containsKey(claim) && leftovers.get(claim).cause != cause) {
-      queue.cancel(leftovers.remove(claim));
+  /** Starts, restarts or cancels the timer of a PVC that has changed. */
+  void update(TrackedClaim claim) {
+    Cause cause = causeOf(claim);
+    Leftover previous = leftovers.get(claim);
+    if (previous != null && previous.cause == cause) {
+      return;
     }
-    if (cause == null
-        || !leftovers.computeIfAbsent(claim, key -> new Leftover(claim, cause)).isLogged) {
+    if (previous != null) {
+      leftovers.remove(claim);
+      queue.cancel(previous);
+    }
+    if (cause != null) {
+      var leftover = new Leftover(claim, cause);
+      leftovers.put(claim, leftover);
+      // The grace period starts when the queue runs the task, because observing a PVC does not
+      // advance the time.
+      queue.schedule(leftover, Priority.ROUTINE, Instant.MIN);
+    }
+  }
+
+  /** Returns the place whose health is to be removed now, or {@link HealthPlace#NONE}. */
+  HealthPlace obsoletePlace(TrackedClaim claim) {
+    Leftover leftover = leftovers.get(claim);
+    if (leftover == null || !leftover.isDue) {
       return HealthPlace.NONE;
     }
-    return switch (cause) {
+    return switch (leftover.cause) {
       case LOST -> claim.newest().place();
       case ANNOTATIONS_DISABLED ->
           isAnnotationObsolete(claim) ? HealthPlace.ANNOTATION : HealthPlace.NONE;
@@ -74,29 +96,38 @@ final class Cleanup {
    * because removing the only record of a lasting fault would look like a recovery.
    */
   private boolean isAnnotationObsolete(TrackedClaim claim) {
-    boolean hasNoStatus =
-        storage.statusGate().isExpectedToDrop(claim.newest())
-            && !StoredHealth.isInStatus(claim.newest());
-    return claim.isReported()
-        && (claim.isStored()
-            || (hasNoStatus && !AdverseHealth.isSame(claim.visible(), claim.health())));
+    if (!claim.isReported()) {
+      return false;
+    }
+    if (claim.isStored()) {
+      return true;
+    }
+    Claim newest = claim.newest();
+    boolean cannotGetStatus =
+        shared.statusGate().isExpectedToDrop(newest) && !StoredHealth.isInStatus(newest);
+    return cannotGetStatus && !AdverseHealth.isSame(claim.visibleHealth(), claim.bestKnownHealth());
   }
 
-  private @Nullable Cause cause(TrackedClaim claim) {
-    if (claim.visible().state() == HealthState.NOT_REPORTED) {
+  /** Returns why the PVC's health is not maintained; null if it is, or was never ours. */
+  private @Nullable Cause causeOf(TrackedClaim claim) {
+    if (claim.visibleHealth().state() == HealthState.NOT_REPORTED) {
       return null;
     }
-    boolean wasMonitored = !claim.handle().isEmpty();
     return switch (claim.binding()) {
-      case MONITORED ->
-          !storage.options().annotates()
-                  && claim.newest().healthByPlace().containsKey(HealthPlace.ANNOTATION)
-              ? Cause.ANNOTATIONS_DISABLED
-              : null;
-      case BROKEN -> wasMonitored && !claim.newest().isBound() ? Cause.LOST : Cause.NO_VOLUME;
-      case UNOBSERVED -> wasMonitored ? Cause.UNOBSERVED : null;
+      case MONITORED -> hasUnmaintainedAnnotation(claim) ? Cause.ANNOTATIONS_DISABLED : null;
+      case BROKEN -> hasLostVolume(claim) ? Cause.LOST : Cause.NO_VOLUME;
+      case UNOBSERVED -> claim.wasEverMonitored() ? Cause.UNOBSERVED : null;
       case FOREIGN, GONE -> null;
     };
+  }
+
+  private boolean hasUnmaintainedAnnotation(TrackedClaim claim) {
+    return !shared.options().annotates()
+        && claim.newest().healthByPlace().containsKey(HealthPlace.ANNOTATION);
+  }
+
+  private static boolean hasLostVolume(TrackedClaim claim) {
+    return claim.wasEverMonitored() && !claim.newest().isBound();
   }
 
   /**
@@ -107,14 +138,12 @@ final class Cleanup {
     private final TrackedClaim claim;
     private final Cause cause;
     private boolean needsGrace;
-    private boolean isLogged;
+    private boolean isDue;
 
     Leftover(TrackedClaim claim, Cause cause) {
       this.claim = claim;
       this.cause = cause;
       needsGrace = !claim.isMonitored();
-      // The grace period starts in nextRequest, because observing a PVC does not advance the time.
-      queue.schedule(this, Priority.ROUTINE, Instant.MIN);
     }
 
     @Override
@@ -123,10 +152,10 @@ final class Cleanup {
         needsGrace = false;
         queue.schedule(this, Priority.ROUTINE, queue.time.after(GRACE));
       } else {
-        isLogged = true;
+        isDue = true;
         queue.log.warn(
             "the health of PVC %s %s is no longer maintained: %s"
-                .formatted(claim, claim.visible().conditions(), cause.text));
+                .formatted(claim, claim.visibleHealth().conditions(), cause.text));
         onDue.accept(claim);
       }
       return Optional.empty();

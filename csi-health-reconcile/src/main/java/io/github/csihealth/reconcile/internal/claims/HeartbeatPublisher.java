@@ -100,14 +100,17 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
    * Makes the next poll recompute the newest covered resourceVersion. A cluster that is restored
    * from a backup has older versions of PVCs, or lacks the newest.
    */
-  void versionsMayHaveGoneBack() {
+  void invalidateCoveredVersion() {
     mayHaveGoneBack = true;
   }
 
-  void polled(Collection<TrackedClaim> claims, Collection<TrackedClaim> changed, Instant start) {
+  void recordPoll(
+      Collection<TrackedClaim> claims, Collection<TrackedClaim> changed, Instant start) {
     Set<String> uncheckedIds =
         claims.stream()
-            .filter(claim -> !claim.works() && claim.wasMonitoredAt(start) && !claim.isCurrent())
+            .filter(
+                claim ->
+                    !claim.isConfirmedUsable() && claim.wasMonitoredAt(start) && !claim.isFresh())
             .map(claim -> UncheckedVolumes.id(claim.uid()))
             .collect(toSet());
     lastPoll = new Poll(start, time.wall(), uncheckedIds);
@@ -121,7 +124,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
       claims.forEach(this::raiseVersion);
     }
     changed.forEach(this::update);
-    if (claims.stream().anyMatch(TrackedClaim::works)
+    if (claims.stream().anyMatch(TrackedClaim::isConfirmedUsable)
         || claims.stream().noneMatch(TrackedClaim::isMonitored)) {
       lastContact = time.wall();
     }
@@ -175,7 +178,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   private static Set<FilterHalf> exceptedAs(TrackedClaim claim) {
     return switch (claim.binding()) {
       case MONITORED, BROKEN -> {
-        if (claim.isCurrent()) {
+        if (claim.isFresh()) {
           yield claim.isUnknown() ? Set.of(FilterHalf.HEALTHY) : Set.of();
         }
         yield claim.observed().isBound() ? Set.of(FilterHalf.of(claim.observed())) : Set.of();

@@ -1,0 +1,156 @@
+package io.github.csihealth.reconcile.internal.claims;
+
+import io.github.csihealth.model.HealthState;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.ControllerSnapshot;
+import io.github.csihealth.reconcile.HealthChange;
+import io.github.csihealth.reconcile.Plan.Reason;
+import io.github.csihealth.reconcile.internal.events.EventRecorder;
+import io.github.csihealth.reconcile.internal.queue.ControllerLog;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.stream.Stream;
+
+/** Logs and counts what happens to the PVCs of a controller. */
+final class ClaimTelemetry {
+  private final WriteOptions options;
+  private final FeatureGate statusGate;
+  private final EventRecorder events;
+  private final ControllerLog log;
+  private long unknownReports;
+  private long conflicts;
+  private long storedWrites;
+  private long droppedWrites;
+
+  /** The state of the feature gate after the previous response, to log only its changes. */
+  private boolean wasGateDisabled;
+
+  ClaimTelemetry(SharedWriterState shared, EventRecorder events, ControllerLog log) {
+    options = shared.options();
+    statusGate = shared.statusGate();
+    this.events = events;
+    this.log = log;
+  }
+
+  void recordBinding(TrackedClaim claim, String handle) {
+    log.debug(() -> "PVC " + claim + " is bound to volume " + handle);
+  }
+
+  /** Records the outcome of a write to this PVC. */
+  void recordResponse(TrackedClaim claim, Reason reason) {
+    boolean isDropped = reason == Reason.GATE_CLOSED;
+    if (reason == Reason.STORED) {
+      storedWrites++;
+    }
+    if (isDropped && !options.annotates()) {
+      droppedWrites++;
+    }
+    boolean isGateDisabled = statusGate.seemsDisabled();
+    if (isGateDisabled != wasGateDisabled) {
+      wasGateDisabled = isGateDisabled;
+      logFeatureGate();
+    } else if (isDropped && !isGateDisabled) {
+      log.warnThrottled(
+          "dropped",
+          """
+          the API server dropped the health status of PVC %s, although it has stored the health of \
+          other PVCs. Look for a mutating admission webhook with older API types, and check that \
+          the API server still has its feature gate CSIVolumeHealth enabled\
+          """
+              .formatted(claim));
+    }
+  }
+
+  private void logFeatureGate() {
+    if (!statusGate.seemsDisabled()) {
+      log.info("the API server stores health in the PVC status now");
+    } else if (options.annotates()) {
+      log.info("the CSIVolumeHealth feature gate is disabled; storing health in PVC annotations");
+    } else {
+      log.warn(
+          """
+          the API server does not store health in the PVC status, which needs Kubernetes v1.37 and \
+          its feature gate CSIVolumeHealth. Only Events, metrics and this log show health, unless \
+          you enable annotations (--annotate-claims in the health monitor). If the feature gate is \
+          enabled, look for a mutating admission webhook with older API types\
+          """);
+    }
+  }
+
+  void recordConflict(TrackedClaim claim) {
+    conflicts++;
+    log.warnPerObject(
+        "conflict",
+        "conflict: another writer removed or replaced the health of PVC "
+            + claim
+            + "; restoring it with backoff. Look for a second monitor, or an operator that rewrites the PVC");
+  }
+
+  void recordMissingVolume(TrackedClaim claim) {
+    log.warnPerObject(
+        "missing",
+        "the driver no longer finds the volume of PVC "
+            + claim
+            + "; check whether it was deleted on the storage backend");
+  }
+
+  /** Records a report that differs from the PVC's last. Call this before the PVC gets it. */
+  void recordNewReport(TrackedClaim claim, VolumeHealthReport report) {
+    if (!report.problems().isEmpty()) {
+      // Unknown reports are throttled separately, so that they do not hide invalid ones.
+      String throttleKey = "report " + report.isUnknown();
+      log.warnPerObject(throttleKey, "the report about PVC " + claim + " " + problemOf(report));
+    }
+    if (report.isUnknown() && !claim.isUnknown()) {
+      unknownReports++;
+    }
+  }
+
+  private static String problemOf(VolumeHealthReport report) {
+    if (report.state() == HealthState.UNKNOWN) {
+      // Lists the conditions instead of the problems. Those say that an unrecognized status is not
+      // written, which is wrong if Unknown is stored.
+      return "has only unrecognized statuses, or its check failed: " + report.unknownConditions();
+    }
+    return (report.isUnknown() ? "is incomplete: " : "is not valid: ") + report.problems();
+  }
+
+  /** Logs each transition. Messages can differ in every poll, so their changes are throttled. */
+  void recordChange(TrackedClaim claim, HealthChange change) {
+    if (change == HealthChange.NONE) {
+      return;
+    }
+    VolumeHealthStatus health = claim.bestKnownHealth();
+    String message =
+        "PVC " + claim + " has " + (health.isHealthy() ? "recovered" : health.conditions());
+    if (change == HealthChange.MESSAGES) {
+      log.infoPerObject("messages", message);
+    } else {
+      log.info(message);
+    }
+  }
+
+  ControllerSnapshot snapshot(Collection<TrackedClaim> claims) {
+    var unhealthy = new LinkedHashMap<String, VolumeHealthStatus>();
+    monitored(claims)
+        .filter(claim -> !claim.bestKnownHealth().isHealthy())
+        .forEach(claim -> unhealthy.put(claim.key(), claim.bestKnownHealth()));
+    return new ControllerSnapshot(
+        unhealthy,
+        monitored(claims).count(),
+        monitored(claims).filter(TrackedClaim::hasPendingWrite).count(),
+        monitored(claims).filter(TrackedClaim::hasFailingWrite).count(),
+        events.pending(),
+        storedWrites,
+        droppedWrites,
+        events.accepted(),
+        unknownReports,
+        conflicts,
+        monitored(claims).filter(TrackedClaim::isVolumeMissing).map(TrackedClaim::key).toList());
+  }
+
+  private static Stream<TrackedClaim> monitored(Collection<TrackedClaim> claims) {
+    return claims.stream().filter(TrackedClaim::isMonitored);
+  }
+}
