@@ -16,6 +16,7 @@ import io.github.csihealth.reconcile.internal.events.EventRecorder;
 import io.github.csihealth.reconcile.internal.events.EventSubject;
 import io.github.csihealth.reconcile.internal.events.HealthEvent;
 import io.github.csihealth.reconcile.internal.queue.RateLimit;
+import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -77,6 +78,12 @@ import org.jspecify.annotations.Nullable;
  * health, its last Warning gets no recovery Event, and expires.
  */
 public final class ClaimHealthController extends HealthController {
+  /** One request for the heartbeat, and one for the list of earlier Events. */
+  private static final int HOUSEKEEPING_CONCURRENCY = 2;
+
+  /** In the Kubernetes API, the empty namespace stands for all namespaces. */
+  private static final Set<String> ALL_NAMESPACES = Set.of("");
+
   private final TrackedClaims claims;
   private final EventRecorder events;
   private final Optional<HeartbeatPublisher> heartbeat;
@@ -85,28 +92,36 @@ public final class ClaimHealthController extends HealthController {
   private ClaimHealthController(Builder options) {
     super(options.log);
     missingVolumeCondition = options.missingVolumeCondition;
-    var own = addQueue(new RateLimit(Double.POSITIVE_INFINITY, 1), 2);
-    int factor = EventRecorder.RATE_FACTOR;
-    var ofEvents =
-        addQueue(
-            new RateLimit(factor * options.qps, (long) factor * options.burst),
-            options.maxConcurrent);
-    var ofPatches = addQueue(new RateLimit(options.qps, options.burst), options.maxConcurrent);
-    events = new EventRecorder(options.eventSource, ofEvents, own);
+    var unlimited = new RateLimit(Double.POSITIVE_INFINITY, /* burst= */ 1);
+    RequestQueue housekeepingQueue = addQueue(unlimited, HOUSEKEEPING_CONCURRENCY);
+    RequestQueue eventQueue = addQueue(eventRateLimit(options), options.maxConcurrent);
+    RequestQueue patchQueue =
+        addQueue(new RateLimit(options.qps, options.burst), options.maxConcurrent);
+    events = new EventRecorder(options.eventSource, eventQueue, housekeepingQueue);
     events.history.inherit(options.openWarnings);
     if (options.eventHistory) {
-      events.history.load(Set.of(""));
+      events.history.load(ALL_NAMESPACES);
     }
-    heartbeat =
-        Optional.ofNullable(options.heartbeatNamespace)
-            .map(
-                namespace ->
-                    new HeartbeatPublisher(
-                        namespace, options.driver, options.shard, options.pollInterval, own));
-    var storage =
-        new SharedWriterState(
-            new WriteOptions(options.driver, options.annotations, options.explicitHealth), time);
-    claims = new TrackedClaims(storage, ofPatches, events, heartbeat);
+    heartbeat = newHeartbeat(options, housekeepingQueue);
+    var writeOptions =
+        new WriteOptions(options.driver, options.annotations, options.explicitHealth);
+    claims =
+        new TrackedClaims(new SharedWriterState(writeOptions, time), patchQueue, events, heartbeat);
+  }
+
+  private static RateLimit eventRateLimit(Builder options) {
+    int factor = EventRecorder.RATE_FACTOR;
+    return new RateLimit(factor * options.qps, (long) factor * options.burst);
+  }
+
+  private static Optional<HeartbeatPublisher> newHeartbeat(Builder options, RequestQueue queue) {
+    String namespace = options.heartbeatNamespace;
+    if (namespace == null) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new HeartbeatPublisher(
+            namespace, options.driver, options.shard, options.pollInterval, queue));
   }
 
   /**
@@ -312,7 +327,7 @@ public final class ClaimHealthController extends HealthController {
    * heartbeat of a successor.
    */
   public synchronized Optional<ControllerRequest> withdrawHeartbeat() {
-    return heartbeat.flatMap(HeartbeatPublisher::withdrawal).map(ControllerRequest::new);
+    return heartbeat.flatMap(HeartbeatPublisher::withdraw).map(ControllerRequest::new);
   }
 
   /**
@@ -360,7 +375,7 @@ public final class ClaimHealthController extends HealthController {
     private Map<EventSubject, HealthEvent> openWarnings = Map.of();
     private @Nullable String heartbeatNamespace;
     private Duration pollInterval = Duration.ZERO;
-    private String shard = "";
+    private @Nullable String shard = "";
     private BiConsumer<Level, Supplier<String>> log = (level, message) -> {};
 
     private Builder(String driver) {
@@ -495,7 +510,7 @@ public final class ClaimHealthController extends HealthController {
      *     selector
      */
     public Builder shard(@Nullable String name) {
-      shard = String.valueOf(name); // Clusters hold the Lease of the shard "null".
+      shard = name;
       return this;
     }
 

@@ -3,12 +3,8 @@ package io.github.csihealth.reconcile.internal.claims;
 import static java.util.stream.Collectors.toSet;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.base.Strings;
 import com.google.common.collect.Comparators;
-import io.github.csihealth.reconcile.Heartbeat;
-import io.github.csihealth.reconcile.internal.claims.HeartbeatLease.FilterHalf;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
-import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.queue.Request;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
@@ -17,27 +13,40 @@ import io.github.csihealth.reconcile.internal.queue.Retry;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.BitSet;
 import java.util.Collection;
-import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the {@link Heartbeat} Lease up to date. It needs only the verbs of leader election: get,
- * create and update.
+ * Keeps the heartbeat Lease up to date with the {@link HeartbeatCoverage} and the last poll. It
+ * reads the Lease at the start and after each failure, and otherwise creates or updates it. So it
+ * needs only the verbs of leader election: get, create and update.
  */
 public final class HeartbeatPublisher implements RequestQueue.Task {
-  private static final Duration RENEWAL = HeartbeatLease.DURATION.dividedBy(3);
+  /** The time between two writes if nothing changes. */
+  private static final Duration RENEWAL_DELAY = HeartbeatLease.DURATION.dividedBy(3);
 
   /** The time between two writes if the heartbeat can cover more PVCs. */
-  private static final Duration EXTENSION = Duration.ofSeconds(5);
+  private static final Duration EXTENSION_DELAY = Duration.ofSeconds(5);
 
-  /** The time between two writes if the heartbeat must stop covering a PVC. */
-  private static final Duration WITHDRAWAL = Duration.ofSeconds(1);
+  /**
+   * The time between two writes if the heartbeat must stop covering a PVC, if polls have resumed,
+   * or if a request has failed.
+   */
+  private static final Duration URGENT_DELAY = Duration.ofSeconds(1);
+
+  /** What is known about the Lease, which determines the next request. */
+  private enum LeaseState {
+    /** The Lease must be read. */
+    UNREAD,
+
+    /** The Lease must be created. */
+    ABSENT,
+
+    /** The Lease can be updated. */
+    PRESENT
+  }
 
   /** A poll that has ended, with wall-clock times and the IDs of the PVCs that it did not check. */
   private record Poll(Instant start, Instant end, Set<String> uncheckedIds) {}
@@ -49,44 +58,49 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   private final RequestQueue queue;
   private final Timeline time;
   private final Retry retry;
-
-  private final Map<String, Set<FilterHalf>> halvesByUid = new HashMap<>();
-  private final int[] claimsPerBit = new int[HeartbeatLease.FILTER_BITS];
-  private final BitSet uncoveredFilter = new BitSet();
-  private String upToVersion = "";
-  private boolean mayHaveGoneBack;
-  private Instant pollExpires = Instant.MIN;
-
-  /**
-   * The resourceVersion of the Lease: null if the Lease must be read, empty if it does not exist.
-   */
-  private @Nullable String resourceVersion;
-
-  /** The contact times that were last read from the Lease, or sent to it. */
-  private BackendContact contact = new BackendContact(Instant.EPOCH, Instant.EPOCH);
-
-  /** The wall-clock time at which a poll last found a working volume; null until one has. */
-  private @Nullable Instant lastContact;
-
-  /** The unchecked volumes that were last read from the Lease, or sent to it. */
-  private UncheckedVolumes unchecked = UncheckedVolumes.NONE;
+  private final HeartbeatCoverage coverage = new HeartbeatCoverage();
+  private boolean isCoveredVersionInvalid;
 
   /** The last poll; null until one has ended. */
   private @Nullable Poll lastPoll;
 
-  private Instant sentAt = Instant.MIN;
-  private Duration interval = RENEWAL;
+  /** From this time on the heartbeat covers no PVC, unless another poll ends. */
+  private Instant pollExpires = Instant.MIN;
+
+  /** The wall-clock time at which a poll last found a working volume; null until one has. */
+  private @Nullable Instant lastContact;
+
+  private LeaseState leaseState = LeaseState.UNREAD;
+
+  /** The resourceVersion that was last read or written; empty if the Lease does not exist. */
+  private String leaseVersion = "";
+
+  /** The contact times that were last read from the Lease, or sent to it. */
+  private BackendContact leaseContact = BackendContact.UNKNOWN;
+
+  /** The unchecked volumes that were last read from the Lease, or sent to it. */
+  private UncheckedVolumes leaseUnchecked = UncheckedVolumes.NONE;
+
+  private Instant lastWriteAt = Instant.MIN;
+
+  /** The time from the last write to the next. */
+  private Duration writeDelay = RENEWAL_DELAY;
 
   public HeartbeatPublisher(
-      String namespace, String driver, String shard, Duration pollInterval, RequestQueue queue) {
+      String namespace,
+      String driver,
+      @Nullable String shard,
+      Duration pollInterval,
+      RequestQueue queue) {
     this.namespace = namespace;
     this.driver = driver;
     this.queue = queue;
     time = queue.time;
     name = HeartbeatLease.name(driver, shard);
     retry = new Retry(time, name);
+    // Allows for one missed poll, and for a minute that the next one takes.
     maxPollAge = pollInterval.multipliedBy(2).plusMinutes(1);
-    sendWithin(RENEWAL);
+    sendWithin(RENEWAL_DELAY);
   }
 
   /**
@@ -101,153 +115,152 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
    * from a backup has older versions of PVCs, or lacks the newest.
    */
   void invalidateCoveredVersion() {
-    mayHaveGoneBack = true;
+    isCoveredVersionInvalid = true;
   }
 
+  /**
+   * Records a poll that has just ended.
+   *
+   * @param changed the PVCs that this poll confirmed and the previous one did not, or the reverse
+   */
   void recordPoll(
       Collection<TrackedClaim> claims, Collection<TrackedClaim> changed, Instant start) {
     Set<String> uncheckedIds =
         claims.stream()
-            .filter(
-                claim ->
-                    !claim.isConfirmedUsable() && claim.wasMonitoredAt(start) && !claim.isFresh())
+            .filter(claim -> isUnchecked(claim, start))
             .map(claim -> UncheckedVolumes.id(claim.uid()))
             .collect(toSet());
     lastPoll = new Poll(start, time.wall(), uncheckedIds);
     if (time.hasReached(pollExpires)) {
-      sendWithin(WITHDRAWAL);
+      sendWithin(URGENT_DELAY);
     }
     pollExpires = time.after(maxPollAge);
-    if (mayHaveGoneBack) {
-      mayHaveGoneBack = false;
-      upToVersion = "";
-      claims.forEach(this::raiseVersion);
+    if (isCoveredVersionInvalid) {
+      isCoveredVersionInvalid = false;
+      coverage.recomputeVersion(claims);
     }
     changed.forEach(this::update);
-    if (claims.stream().anyMatch(TrackedClaim::isConfirmedUsable)
-        || claims.stream().noneMatch(TrackedClaim::isMonitored)) {
+    if (hasReachedBackend(claims)) {
       lastContact = time.wall();
     }
   }
 
-  public Optional<RequestQueue.InFlight> withdrawal() {
-    pollExpires = Instant.MIN;
-    return Strings.isNullOrEmpty(resourceVersion)
-        ? Optional.empty()
-        : nextRequest().map(last -> new RequestQueue.InFlight(this, last, Instant.MAX));
+  /** Whether a poll should have checked the volume, which may have a fault that the PVC lacks. */
+  private static boolean isUnchecked(TrackedClaim claim, Instant pollStart) {
+    return !claim.isConfirmedUsable() && claim.wasMonitoredAt(pollStart) && !claim.isFresh();
   }
 
-  private boolean raiseVersion(TrackedClaim claim) {
-    String version = claim.observed().resourceVersion();
-    boolean isNewer = claim.isObserved() && ResourceVersions.isOlder(upToVersion, version);
-    if (isNewer) {
-      upToVersion = version;
-    }
-    return isNewer;
+  /** Whether the last poll found a working volume. Having none to poll is no outage either. */
+  private static boolean hasReachedBackend(Collection<TrackedClaim> claims) {
+    return claims.stream().anyMatch(TrackedClaim::isConfirmedUsable)
+        || claims.stream().noneMatch(TrackedClaim::isMonitored);
   }
 
+  /** Records a change of a PVC, and brings the next write forward if the coverage has changed. */
   void update(TrackedClaim claim) {
-    if (raiseVersion(claim) && claim.isMonitored()) {
-      sendWithin(EXTENSION);
-    }
-    Set<FilterHalf> halves = exceptedAs(claim);
-    Set<FilterHalf> before = halvesByUid.getOrDefault(claim.uid(), Set.of());
-    if (!halves.equals(before)) {
-      halvesByUid.compute(claim.uid(), (uid, old) -> halves.isEmpty() ? null : halves);
-      long hash = HeartbeatLease.hash(claim.uid());
-      count(hash, halves, 1);
-      count(hash, before, -1);
+    HeartbeatCoverage.Change change = coverage.update(claim);
+    if (change == HeartbeatCoverage.Change.SHRANK) {
+      sendWithin(URGENT_DELAY);
+    } else if (change == HeartbeatCoverage.Change.GREW) {
+      sendWithin(EXTENSION_DELAY);
     }
   }
 
-  private void count(long hash, Set<FilterHalf> halves, int change) {
-    boolean hasFlipped = false;
-    for (FilterHalf half : halves) {
-      for (int bit : HeartbeatLease.filterBits(hash, half)) {
-        claimsPerBit[bit] += change;
-        hasFlipped |= uncoveredFilter.get(bit) != (claimsPerBit[bit] > 0);
-        uncoveredFilter.set(bit, claimsPerBit[bit] > 0);
-      }
+  /**
+   * Stops covering any PVC, and returns the request that publishes that; empty if there is no Lease
+   * to update. The request bypasses the queue, so it has no deadline and its response is ignored.
+   */
+  public Optional<RequestQueue.InFlight> withdraw() {
+    pollExpires = Instant.MIN;
+    if (leaseState != LeaseState.PRESENT) {
+      return Optional.empty();
     }
-    if (hasFlipped) {
-      sendWithin(change > 0 ? WITHDRAWAL : EXTENSION);
-    }
+    return nextRequest().map(update -> new RequestQueue.InFlight(this, update, Instant.MAX));
   }
 
-  /** Returns the halves of the Bloom filter that must hold the PVC. */
-  private static Set<FilterHalf> exceptedAs(TrackedClaim claim) {
-    return switch (claim.binding()) {
-      case MONITORED, BROKEN -> {
-        if (claim.isFresh()) {
-          yield claim.isUnknown() ? Set.of(FilterHalf.HEALTHY) : Set.of();
-        }
-        yield claim.observed().isBound() ? Set.of(FilterHalf.of(claim.observed())) : Set.of();
-      }
-      case UNOBSERVED -> EnumSet.allOf(FilterHalf.class);
-      case FOREIGN, GONE -> Set.of();
-    };
-  }
-
+  /** Schedules the next request for at most this long after the last write, or for the retry. */
   private void sendWithin(Duration limit) {
-    interval = Comparators.min(interval, limit);
-    queue.schedule(this, Priority.ROUTINE, Comparators.max(sentAt.plus(interval), retry.due()));
+    writeDelay = Comparators.min(writeDelay, limit);
+    Instant due = Comparators.max(lastWriteAt.plus(writeDelay), retry.due());
+    queue.schedule(this, Priority.ROUTINE, due);
   }
 
   @Override
   public Optional<Request> nextRequest() {
     String leases = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
-    if (resourceVersion == null) {
-      return Optional.of(new Request("GET", leases + "/" + name, "", this::completed));
+    if (leaseState == LeaseState.UNREAD) {
+      return Optional.of(new Request("GET", leases + "/" + name, "", this::onReadResponse));
     }
-    sentAt = time.now();
-    interval = RENEWAL;
-    if (lastContact != null) {
-      contact = contact.withContactAt(lastContact, maxPollAge);
+    lastWriteAt = time.now();
+    writeDelay = RENEWAL_DELAY;
+    mergeLastPoll();
+    String body = currentLease().toJson(leaseVersion);
+    if (leaseState == LeaseState.ABSENT) {
+      return Optional.of(new Request("POST", leases, body, this::onWriteResponse));
     }
-    Instant pollStart = Instant.EPOCH;
-    if (lastPoll != null) {
-      pollStart = lastPoll.start;
-      unchecked = unchecked.afterPoll(lastPoll.uncheckedIds, lastPoll.end);
-    }
-    String lease =
-        new HeartbeatLease(
-                namespace,
-                name,
-                driver,
-                time.wall(),
-                time.hasReached(pollExpires) ? "" : upToVersion,
-                uncoveredFilter,
-                contact,
-                Optional.of(new LastPoll(pollStart, unchecked)))
-            .toJson(resourceVersion);
-    return Optional.of(
-        resourceVersion.isEmpty()
-            ? new Request("POST", leases, lease, this::completed)
-            : new Request("PUT", leases + "/" + name, lease, this::completed));
+    return Optional.of(new Request("PUT", leases + "/" + name, body, this::onWriteResponse));
   }
 
-  private void completed(Response response) {
-    boolean wasRead = resourceVersion == null;
+  /** Adds the last poll to the history in the Lease, which an earlier leader may have begun. */
+  private void mergeLastPoll() {
+    if (lastContact != null) {
+      leaseContact = leaseContact.withContactAt(lastContact, maxPollAge);
+    }
+    if (lastPoll != null) {
+      leaseUnchecked = leaseUnchecked.afterPoll(lastPoll.uncheckedIds, lastPoll.end);
+    }
+  }
+
+  private HeartbeatLease currentLease() {
+    String upToVersion =
+        time.hasReached(pollExpires) ? HeartbeatLease.NO_VERSION : coverage.upToVersion();
+    Instant pollStart = lastPoll == null ? LastPoll.NO_POLL_YET : lastPoll.start;
+    return new HeartbeatLease(
+        namespace,
+        name,
+        driver,
+        time.wall(),
+        upToVersion,
+        coverage.exceptions(),
+        leaseContact,
+        Optional.of(new LastPoll(pollStart, leaseUnchecked)));
+  }
+
+  private void onReadResponse(Response response) {
     JsonNode lease = response.object();
     String version = ObjectFields.resourceVersion(lease);
-    // Any 404 will do: if the Lease exists after all, its creation fails, and it is read again.
-    if (!version.isEmpty() || (wasRead && response.status() == 404)) {
-      resourceVersion = version;
-      if (wasRead) {
-        contact = BackendContact.read(lease, time.wall());
-        unchecked = LastPoll.read(lease).map(LastPoll::unchecked).orElse(unchecked);
-      } else {
-        retry.reset();
-      }
-      sendWithin(RENEWAL);
+    boolean exists = !version.isEmpty();
+    // A 404 from a gateway does no harm: if the Lease exists, creating it fails, and it is reread.
+    if (!exists && response.status() != 404) {
+      onFailure(response);
       return;
     }
+    leaseState = exists ? LeaseState.PRESENT : LeaseState.ABSENT;
+    leaseVersion = version;
+    leaseContact = BackendContact.read(lease, time.wall());
+    leaseUnchecked = LastPoll.read(lease).map(LastPoll::unchecked).orElse(leaseUnchecked);
+    sendWithin(RENEWAL_DELAY);
+  }
+
+  private void onWriteResponse(Response response) {
+    String version = ObjectFields.resourceVersion(response.object());
+    if (version.isEmpty()) {
+      onFailure(response);
+      return;
+    }
+    leaseState = LeaseState.PRESENT;
+    leaseVersion = version;
+    retry.reset();
+    sendWithin(RENEWAL_DELAY);
+  }
+
+  private void onFailure(Response response) {
     queue.log.warnThrottled(
         "heartbeat",
         "cannot publish the heartbeat Lease %s/%s, so readers cannot tell that health is fresh: %s"
             .formatted(namespace, name, response.problem("get, create and update on leases")));
-    resourceVersion = null;
+    leaseState = LeaseState.UNREAD;
     retry.backOff(response.retryAfter());
-    sendWithin(WITHDRAWAL);
+    sendWithin(URGENT_DELAY);
   }
 }
