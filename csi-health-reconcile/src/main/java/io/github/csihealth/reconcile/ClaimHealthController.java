@@ -98,9 +98,9 @@ public final class ClaimHealthController extends HealthController {
     RequestQueue patchQueue =
         addQueue(new RateLimit(options.qps, options.burst), options.maxConcurrent);
     events = new EventRecorder(options.eventSource, eventQueue, housekeepingQueue);
-    events.history.inherit(options.openWarnings);
+    events.history().inherit(options.openWarnings);
     if (options.eventHistory) {
-      events.history.load(ALL_NAMESPACES);
+      events.history().load(ALL_NAMESPACES);
     }
     heartbeat = newHeartbeat(options, housekeepingQueue);
     var writeOptions =
@@ -149,7 +149,7 @@ public final class ClaimHealthController extends HealthController {
   @Override
   void tidyUp() {
     claims.tidyUp();
-    events.history.tidyUp();
+    events.history().tidyUp();
   }
 
   /**
@@ -317,7 +317,7 @@ public final class ClaimHealthController extends HealthController {
    * poll late. Keep sending requests meanwhile, because the list is one of them.
    */
   public synchronized boolean isReadyToPoll() {
-    return !events.history.isLoading();
+    return !events.history().isLoading();
   }
 
   /**

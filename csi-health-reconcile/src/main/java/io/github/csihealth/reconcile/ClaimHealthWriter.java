@@ -94,7 +94,7 @@ public final class ClaimHealthWriter {
   }
 
   private static SharedWriterState newSharedState(WriteOptions options) {
-    return new SharedWriterState(options, new Timeline(/* hasJitter= */ false));
+    return new SharedWriterState(options, Timeline.withoutJitter());
   }
 
   /**

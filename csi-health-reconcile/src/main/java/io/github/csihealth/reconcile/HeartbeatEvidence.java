@@ -55,14 +55,13 @@ final class HeartbeatEvidence {
       ObservedClaims claims,
       ReplacementPolicy policy,
       Instant now) {
-    trustedNamespaces = options.trustedNamespaces;
+    trustedNamespaces = options.trustedNamespaces();
     this.claims = claims;
     this.now = now;
     isListForbidden = snapshot.isForbidden(Resource.HEARTBEATS);
     mayLackHeartbeat =
         claim ->
-            policy.waives(Waiver.HEARTBEAT)
-                || options.driversWithoutHeartbeat.contains(claims.driverOf(claim));
+            policy.waives(Waiver.HEARTBEAT) || options.mayLackHeartbeat(claims.driverOf(claim));
     heartbeats =
         snapshot.list(Resource.HEARTBEATS).orElse(List.of()).stream()
             .flatMap(lease -> Heartbeat.fromTree(lease).stream())
@@ -203,7 +202,7 @@ final class HeartbeatEvidence {
   }
 
   private static Period openGapSince(Instant start) {
-    return new Period(start, Instant.MAX, /* hasRecovered= */ false);
+    return Period.openEnded(start);
   }
 
   /**

@@ -150,12 +150,14 @@ final class Cleanup {
     public Optional<Request> nextRequest() {
       if (needsGrace) {
         needsGrace = false;
-        queue.schedule(this, Priority.ROUTINE, queue.time.after(GRACE));
+        queue.schedule(this, Priority.ROUTINE, queue.time().after(GRACE));
       } else {
         isDue = true;
-        queue.log.warn(
-            "the health of PVC %s %s is no longer maintained: %s"
-                .formatted(claim, claim.visibleHealth().conditions(), cause.text));
+        queue
+            .log()
+            .warn(
+                "the health of PVC %s %s is no longer maintained: %s"
+                    .formatted(claim, claim.visibleHealth().conditions(), cause.text));
         onDue.accept(claim);
       }
       return Optional.empty();

@@ -95,7 +95,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     this.namespace = namespace;
     this.driver = driver;
     this.queue = queue;
-    time = queue.time;
+    time = queue.time();
     name = HeartbeatLease.name(driver, shard);
     retry = new Retry(time, name);
     // Allows for one missed poll, and for a minute that the next one takes.
@@ -255,10 +255,12 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   }
 
   private void onFailure(Response response) {
-    queue.log.warnThrottled(
-        "heartbeat",
-        "cannot publish the heartbeat Lease %s/%s, so readers cannot tell that health is fresh: %s"
-            .formatted(namespace, name, response.problem("get, create and update on leases")));
+    queue
+        .log()
+        .warnThrottled(
+            "heartbeat",
+            "cannot publish the heartbeat Lease %s/%s, so readers cannot tell that health is fresh: %s"
+                .formatted(namespace, name, response.problem("get, create and update on leases")));
     leaseState = LeaseState.UNREAD;
     retry.backOff(response.retryAfter());
     sendWithin(URGENT_DELAY);

@@ -68,8 +68,8 @@ public final class TrackedClaims {
     this.heartbeat = heartbeat;
     options = shared.options();
     cleanup = new Cleanup(shared, queue, this::refresh);
-    setup = new SetupCheck(options.driver(), queue.log);
-    telemetry = new ClaimTelemetry(shared, events, queue.log);
+    setup = new SetupCheck(options.driver(), queue.log());
+    telemetry = new ClaimTelemetry(shared, events, queue.log());
   }
 
   public void observeAll(Collection<Claim> claims, Collection<PersistentVolume> pvs) {
@@ -347,7 +347,7 @@ public final class TrackedClaims {
   /** The handles of the volumes that may be unhealthy, and then of those to be marked Healthy. */
   public List<String> unhealthyVolumes() {
     return volumes.handles(
-        claim -> claim.isUnhealthyOrUnknown() || events.history.hasWarning(claim.eventSubject()),
+        claim -> claim.isUnhealthyOrUnknown() || events.history().hasWarning(claim.eventSubject()),
         claim -> options.storesExplicitHealth() && shared.awaitsHealthyReport(claim.newest()));
   }
 

@@ -18,7 +18,7 @@ public final class EventRecorder {
    */
   public static final int RATE_FACTOR = 10;
 
-  public final EventHistory history;
+  private final EventHistory history;
   private final EventSender sender;
   private final Map<EventSubject, Announcer> announcers = new LinkedHashMap<>();
 

@@ -40,8 +40,8 @@ public final class RequestQueue {
   /** A request that awaits its response. */
   public record InFlight(Task task, Request request, Instant deadline) {}
 
-  public final Timeline time;
-  public final ControllerLog log;
+  private final Timeline time;
+  private final ControllerLog log;
   private final RateLimit rate;
   private final int maxConcurrent;
   private final WorkQueue<Task> tasks = new WorkQueue<>();

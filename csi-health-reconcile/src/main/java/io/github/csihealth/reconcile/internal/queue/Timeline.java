@@ -37,7 +37,7 @@ public final class Timeline {
   /** How far the caller's clock has been set back in total. */
   private Duration setBack = Duration.ZERO;
 
-  public Timeline(boolean hasJitter) {
+  private Timeline(boolean hasJitter) {
     this.hasJitter = hasJitter;
   }
 

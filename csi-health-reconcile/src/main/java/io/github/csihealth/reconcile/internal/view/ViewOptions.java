@@ -7,8 +7,8 @@ import java.util.Set;
  * query them at each use. The view's lock guards them.
  */
 public final class ViewOptions {
-  public final Set<String> trustedNamespaces;
-  public Set<String> driversWithoutHeartbeat = Set.of();
+  private final Set<String> trustedNamespaces;
+  private Set<String> driversWithoutHeartbeat = Set.of();
   private Set<String> watchedNamespaces = Set.of();
   private Set<String> unmonitoredDrivers = Set.of();
   private boolean areVolumesForbidden;

@@ -55,7 +55,7 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
   public Optional<Request> nextRequest() {
     Step<W> step = writer.next();
     recordAndLog(step);
-    step.lookAgain().ifPresent(delay -> queue.schedule(this, priority, queue.time.after(delay)));
+    step.lookAgain().ifPresent(delay -> queue.schedule(this, priority, queue.time().after(delay)));
     return step.write().map(this::request);
   }
 
@@ -72,7 +72,7 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
   }
 
   private void recordAndLog(Step<W> step) {
-    queue.log.debug(() -> describe(step));
+    queue.log().debug(() -> describe(step));
     Reason previousOutcome = lastOutcome;
     if (step.reason() != Reason.WRITE && step.reason() != Reason.BUSY) {
       lastOutcome = step.reason();
@@ -95,11 +95,11 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
     }
     if (reason == Reason.STORED) {
       // The only problem of a stored write is that it keeps being undone.
-      queue.log.warnPerObject("undone", "conflict: " + writer + ": " + problem);
+      queue.log().warnPerObject("undone", "conflict: " + writer + ": " + problem);
     } else if (reason == Reason.REFUSED && previousOutcome != Reason.REFUSED) {
-      queue.log.warnPerObject("newly rejected", writer + " is not written: " + problem);
+      queue.log().warnPerObject("newly rejected", writer + " is not written: " + problem);
     } else {
-      queue.log.warnThrottled(reason.name(), writer + " is not written: " + problem);
+      queue.log().warnThrottled(reason.name(), writer + " is not written: " + problem);
     }
   }
 }
