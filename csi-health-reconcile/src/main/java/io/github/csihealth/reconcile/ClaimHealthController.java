@@ -12,6 +12,7 @@ import io.github.csihealth.reconcile.internal.claims.HeartbeatPublisher;
 import io.github.csihealth.reconcile.internal.claims.SharedWriterState;
 import io.github.csihealth.reconcile.internal.claims.TrackedClaims;
 import io.github.csihealth.reconcile.internal.claims.WriteOptions;
+import io.github.csihealth.reconcile.internal.events.EventHistory;
 import io.github.csihealth.reconcile.internal.events.EventRecorder;
 import io.github.csihealth.reconcile.internal.events.EventSubject;
 import io.github.csihealth.reconcile.internal.events.HealthEvent;
@@ -81,9 +82,6 @@ public final class ClaimHealthController extends HealthController {
   /** One request for the heartbeat, and one for the list of earlier Events. */
   private static final int HOUSEKEEPING_CONCURRENCY = 2;
 
-  /** In the Kubernetes API, the empty namespace stands for all namespaces. */
-  private static final Set<String> ALL_NAMESPACES = Set.of("");
-
   private final TrackedClaims claims;
   private final EventRecorder events;
   private final Optional<HeartbeatPublisher> heartbeat;
@@ -100,7 +98,7 @@ public final class ClaimHealthController extends HealthController {
     events = new EventRecorder(options.eventSource, eventQueue, housekeepingQueue);
     events.history().inherit(options.openWarnings);
     if (options.eventHistory) {
-      events.history().load(ALL_NAMESPACES);
+      events.history().load(Set.of(EventHistory.ALL_NAMESPACES));
     }
     heartbeat = newHeartbeat(options, housekeepingQueue);
     var writeOptions =

@@ -2,7 +2,7 @@ package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Strings.nullToEmpty;
-import static io.github.csihealth.reconcile.internal.safety.ObjectKeys.key;
+import static io.github.csihealth.reconcile.internal.objects.ObjectKeys.key;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -482,6 +482,7 @@ public final class ClusterView {
             .filter(claims::isTerminating)
             .flatMap(claims::volumeOf)
             .map(PersistentVolume::name);
-    return new ViewOfClaim(records.of(namespace, name, now), volumeOfDeletedClaim, settleTime);
+    return new ViewOfClaim(
+        records.entriesOf(namespace, name, now), volumeOfDeletedClaim, settleTime);
   }
 }

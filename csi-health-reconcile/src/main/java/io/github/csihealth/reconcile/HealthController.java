@@ -136,7 +136,7 @@ public abstract sealed class HealthController permits ClaimHealthController, Nod
       if (request == null) {
         return;
       }
-      recordOutcome(request, Response.from(() -> sender.send(request)), clock.get());
+      recordOutcome(request, Response.send(() -> sender.send(request)), clock.get());
     }
   }
 }

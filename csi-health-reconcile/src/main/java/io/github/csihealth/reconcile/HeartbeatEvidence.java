@@ -216,7 +216,8 @@ final class HeartbeatEvidence {
   Optional<Decision> objectionToAge(
       Claim claim, Instant due, PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
     List<Heartbeat> vouching = vouchingFor(claim);
-    Predicate<Heartbeat> hasPolledSinceDue = each -> !pollStarts.of(each.lease()).isBefore(due);
+    Predicate<Heartbeat> hasPolledSinceDue =
+        each -> !pollStarts.lastPollStart(each.lease()).isBefore(due);
     Predicate<Heartbeat> hasPolledOrCannotShowIt =
         each -> hasPolledSinceDue.test(each) || !showsPolls(each.lease(), claim);
     if (!holdsInEachNamespace(vouching, hasPolledOrCannotShowIt)) {

@@ -23,6 +23,7 @@ import io.github.csihealth.reconcile.internal.node.NodeObject;
 import io.github.csihealth.reconcile.internal.node.TrackedPod;
 import io.github.csihealth.reconcile.internal.node.TrackedStorage;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
+import io.github.csihealth.reconcile.internal.objects.ObjectKeys;
 import io.github.csihealth.reconcile.internal.objects.PodFields;
 import io.github.csihealth.reconcile.internal.queue.RateLimit;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
@@ -121,7 +122,7 @@ public final class NodeHealthController extends HealthController {
       return;
     }
     String uid = ObjectFields.uid(pod);
-    String name = qualifiedName(ObjectFields.namespace(pod), ObjectFields.name(pod));
+    String name = ObjectKeys.key(ObjectFields.namespace(pod), ObjectFields.name(pod));
     String previousUid = uidByQualifiedName.get(name);
     if (previousUid != null && !previousUid.equals(uid)) {
       forgetPod(previousUid);
@@ -137,13 +138,9 @@ public final class NodeHealthController extends HealthController {
   public synchronized void forgetPod(@Nullable String uid) {
     TrackedPod gone = podsByUid.remove(nullToEmpty(uid));
     if (gone != null) {
-      uidByQualifiedName.remove(qualifiedName(gone.pod().namespace(), gone.pod().name()));
+      uidByQualifiedName.remove(ObjectKeys.key(gone.pod().namespace(), gone.pod().name()));
       gone.forget();
     }
-  }
-
-  private static String qualifiedName(String namespace, String name) {
-    return namespace + "/" + name;
   }
 
   /**

@@ -206,7 +206,7 @@ public record Plan(
   public Plan sendInline(PatchSender sender) {
     requireNonNull(sender, "sender");
     return write
-        .map(patch -> patch.completed(Response.from(() -> sender.send(patch))))
+        .map(patch -> patch.completed(Response.send(() -> sender.send(patch))))
         .orElse(this);
   }
 

@@ -105,7 +105,7 @@ public final class ReplacementEngine {
     var api =
         new ClusterRequests(
             namespace,
-            request -> Response.from(() -> sender.send(toPublic(request))),
+            request -> Response.send(() -> sender.send(toPublic(request))),
             name -> view.claim(namespace, name).isPresent());
     ViewOfClaim seen = view.viewOfClaim(namespace, claimName, now);
     return new Replacement(new StepContext(claimName, decider, options, api, seen, now)).takeStep();

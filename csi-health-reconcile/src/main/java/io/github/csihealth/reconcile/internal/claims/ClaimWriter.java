@@ -124,7 +124,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
    * Plans the patches for the report and the cleanup. Planning also calls {@link #onDesiredStatus}.
    */
   @Override
-  protected List<ClaimPatch> missingWrites() {
+  protected List<ClaimPatch> planWrites() {
     var writes = new ArrayList<ClaimPatch>(2);
     if (report != null && mustRead()) {
       writes.add(ClaimPatch.read(observed()));

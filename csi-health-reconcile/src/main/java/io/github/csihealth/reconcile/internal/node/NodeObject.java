@@ -30,7 +30,7 @@ public abstract class NodeObject<T> extends ObjectWriter<T, NodePatch> {
 
   /** Schedules or cancels the next write, after a change of the object or of its desired health. */
   void refresh() {
-    List<NodePatch> mostUrgentFirst = missingWrites();
+    List<NodePatch> mostUrgentFirst = planWrites();
     if (mostUrgentFirst.isEmpty()) {
       task.cancel();
     } else {
@@ -40,6 +40,6 @@ public abstract class NodeObject<T> extends ObjectWriter<T, NodePatch> {
 
   /** Whether a transition is not stored yet. A change of messages alone does not count. */
   public boolean hasPendingWrite() {
-    return missingWrites().stream().anyMatch(write -> write.change() != HealthChange.MESSAGES);
+    return planWrites().stream().anyMatch(write -> write.change() != HealthChange.MESSAGES);
   }
 }

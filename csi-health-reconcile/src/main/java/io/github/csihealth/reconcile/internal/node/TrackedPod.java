@@ -169,7 +169,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
   }
 
   @Override
-  protected List<NodePatch> missingWrites() {
+  protected List<NodePatch> planWrites() {
     if (isForgotten || context.place() == HealthPlace.NONE) {
       return List.of();
     }

@@ -62,7 +62,7 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
   }
 
   @Override
-  protected List<NodePatch> missingWrites() {
+  protected List<NodePatch> planWrites() {
     return NodePatch.neededByUrgency(byDriver.keySet().stream().map(this::patchFor));
   }
 

@@ -56,7 +56,7 @@ public final class ClaimFields {
    * Whether a bound PVC was created with a {@code volumeName}, so that Kubernetes did not choose
    * its PV.
    */
-  public static boolean namedItsVolume(JsonNode claim) {
+  public static boolean wasPreBound(JsonNode claim) {
     return !ObjectFields.annotations(claim).has(BOUND_BY_CONTROLLER);
   }
 
@@ -84,7 +84,7 @@ public final class ClaimFields {
    * Describes why the application could not work on the next PVC, such as "1Gi instead of 500Gi";
    * empty if it can.
    */
-  public static Optional<String> shortfall(JsonNode old, JsonNode next) {
+  public static Optional<String> incompatibility(JsonNode old, JsonNode next) {
     if (Quantities.isLess(size(next), size(old))) {
       return Optional.of("%s instead of %s".formatted(size(next), size(old)));
     }
@@ -115,8 +115,8 @@ public final class ClaimFields {
   }
 
   /**
-   * Describes how the next PVC differs from the old one, given that it has no {@link #shortfall}.
-   * Returns a sentence to append to a message; empty if nothing differs.
+   * Describes how the next PVC differs from the old one, given that it has no {@link
+   * #incompatibility}. Returns a sentence to append to a message; empty if nothing differs.
    */
   public static String harmlessChanges(JsonNode old, JsonNode next) {
     var changes = new ArrayList<String>();

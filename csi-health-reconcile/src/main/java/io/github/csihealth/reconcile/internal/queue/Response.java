@@ -50,7 +50,7 @@ public record Response(int status, Map<String, List<String>> headers, String bod
    * Sends a request by calling the sender on this thread. An exception counts as no response. After
    * an {@link InterruptedException}, the thread's interrupt status is restored.
    */
-  public static Response from(Callable<ApiAnswer> sender) {
+  public static Response send(Callable<ApiAnswer> sender) {
     try {
       return of(Objects.requireNonNull(sender.call(), "the sender returned null"));
     } catch (InterruptedException e) {

@@ -58,12 +58,12 @@ record ClaimRecreation(StepContext context, OldVolume volume) {
       return unacceptable(
           claim, "names the old PV, and cannot be bound. Create it with another PV");
     }
-    Optional<String> shortfall = ClaimFields.shortfall(volume.recordedClaim(), claim);
-    if (shortfall.isPresent()) {
+    Optional<String> incompatibility = ClaimFields.incompatibility(volume.recordedClaim(), claim);
+    if (incompatibility.isPresent()) {
       return unacceptable(
           claim,
           "has %s. If it is too small, expand it. Deleting it destroys the data written to it, unless you first set its own PV to Retain"
-              .formatted(shortfall.get()));
+              .formatted(incompatibility.get()));
     }
     String message =
         "The PVC gets a new volume. The old data is on volume "

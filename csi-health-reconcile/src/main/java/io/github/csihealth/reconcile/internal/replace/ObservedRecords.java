@@ -63,7 +63,7 @@ public final class ObservedRecords {
    * Returns what is known about the replacements of a PVC, including recently deleted PVs. First
    * forgets the PVs whose deletion is no longer recent.
    */
-  public List<Entry> of(String namespace, String claimName, Instant now) {
+  public List<Entry> entriesOf(String namespace, String claimName, Instant now) {
     forgetOldDeletions(now);
     return entriesByVolume.values().stream()
         .filter(entry -> entry.volume.refersTo(namespace, claimName))

@@ -84,11 +84,11 @@ record PreflightChecks(
   }
 
   private Optional<String> objectionToNextClaim(NextClaim nextClaim) {
-    Optional<String> shortfall = ClaimFields.shortfall(claim, nextClaim.json());
-    if (shortfall.isPresent()) {
+    Optional<String> incompatibility = ClaimFields.incompatibility(claim, nextClaim.json());
+    if (incompatibility.isPresent()) {
       return Optional.of(
           "%s would create the PVC with %s. %s"
-              .formatted(nextClaim.creator(), shortfall.get(), nextClaim.howToChange()));
+              .formatted(nextClaim.creator(), incompatibility.get(), nextClaim.howToChange()));
     }
     return new VolumeSupply(nextClaim, claim, volume, context.api(), reads).objection();
   }

@@ -29,7 +29,7 @@ final class VolumeOrigin {
       return false;
     }
     // Kubernetes sets bound-by-controller on each object whose reference it has filled in itself.
-    boolean claimNamedVolume = ClaimFields.namedItsVolume(claim);
+    boolean claimNamedVolume = ClaimFields.wasPreBound(claim);
     boolean volumeNamedClaim =
         !ObjectFields.annotations(volume.json()).has(ClaimFields.BOUND_BY_CONTROLLER);
     return claimNamedVolume || volumeNamedClaim;

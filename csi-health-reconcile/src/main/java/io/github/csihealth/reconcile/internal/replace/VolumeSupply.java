@@ -131,7 +131,7 @@ record VolumeSupply(
       return false;
     }
     boolean isFromLocalPool =
-        VolumeFields.pinnedNode(volume.json()).isPresent() && !ClaimFields.namedItsVolume(oldClaim);
+        VolumeFields.pinnedNode(volume.json()).isPresent() && !ClaimFields.wasPreBound(oldClaim);
     return !nextClass.equals(oldClass()) || isFromLocalPool;
   }
 

@@ -25,11 +25,6 @@ public final class Decisions {
     return waitFor(SOON, reason, message);
   }
 
-  /** Returns the objection, or empty if what it asks for is proven. */
-  public static Optional<Decision> unless(boolean isProven, Decision objection) {
-    return isProven ? Optional.empty() : Optional.of(objection);
-  }
-
   /**
    * Returns a {@code SETTLING} decision that waits until {@code end}; empty once that is reached.
    */

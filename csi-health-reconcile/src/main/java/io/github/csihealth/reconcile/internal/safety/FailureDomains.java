@@ -1,6 +1,6 @@
 package io.github.csihealth.reconcile.internal.safety;
 
-import static io.github.csihealth.reconcile.internal.safety.ObjectKeys.key;
+import static io.github.csihealth.reconcile.internal.objects.ObjectKeys.key;
 
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;

@@ -1,6 +1,6 @@
 package io.github.csihealth.reconcile.internal.view;
 
-import static io.github.csihealth.reconcile.internal.safety.ObjectKeys.key;
+import static io.github.csihealth.reconcile.internal.objects.ObjectKeys.key;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;

@@ -1,6 +1,6 @@
 package io.github.csihealth.reconcile.internal.view;
 
-import static io.github.csihealth.reconcile.internal.safety.ObjectKeys.key;
+import static io.github.csihealth.reconcile.internal.objects.ObjectKeys.key;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.HashBasedTable;

@@ -1,7 +1,7 @@
 package io.github.csihealth.reconcile.internal.view;
 
 import io.github.csihealth.model.Pod;
-import io.github.csihealth.reconcile.internal.safety.ObjectKeys;
+import io.github.csihealth.reconcile.internal.objects.ObjectKeys;
 import io.github.csihealth.reconcile.internal.safety.Owner;
 
 /** A pod and its owner. */

@@ -2,7 +2,7 @@ package io.github.csihealth.reconcile.internal.view;
 
 import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
 import io.github.csihealth.reconcile.internal.claims.LastPoll;
-import io.github.csihealth.reconcile.internal.safety.ObjectKeys;
+import io.github.csihealth.reconcile.internal.objects.ObjectKeys;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class PollStarts {
   }
 
   /** Returns a time no later than the start of the last poll; {@link #UNKNOWN} if there is none. */
-  public Instant of(HeartbeatLease lease) {
+  public Instant lastPollStart(HeartbeatLease lease) {
     Optional<LastPoll> lastPoll = lease.lastPoll();
     if (lastPoll.isPresent()) {
       return lastPoll.get().start();

@@ -88,7 +88,7 @@ public abstract class ObjectWriter<T, W extends Write> {
   protected abstract T read(JsonNode json);
 
   /** Plans the writes that {@link #newest} lacks. The first that need not wait is sent. */
-  protected abstract List<W> missingWrites();
+  protected abstract List<W> planWrites();
 
   /** Handles a write that is about to be sent. A subclass may return a wait instead. */
   protected Step<W> onReadyToSend(W write) {
@@ -142,7 +142,7 @@ public abstract class ObjectWriter<T, W extends Write> {
       return Step.after(RECHECK_WHILE_BUSY, Reason.BUSY);
     }
     Step<W> combinedWait = null;
-    for (W write : missingWrites()) {
+    for (W write : planWrites()) {
       Step<W> step = requiredWait(write).orElseGet(() -> onReadyToSend(write));
       if (step.write().isPresent()) {
         inFlight = write;

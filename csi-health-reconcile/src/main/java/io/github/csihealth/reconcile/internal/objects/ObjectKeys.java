@@ -1,4 +1,4 @@
-package io.github.csihealth.reconcile.internal.safety;
+package io.github.csihealth.reconcile.internal.objects;
 
 import io.github.csihealth.model.Claim;
 
