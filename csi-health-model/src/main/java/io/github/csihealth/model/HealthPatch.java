@@ -47,6 +47,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record HealthPatch(String path, String body) {
 
+  /** The fields that hold health in a list entry of a pod or a CSINode, in any version. */
+  private static final List<String> HEALTH_FIELDS =
+      List.of("healthStatus", "healthConditions", "lastTransitionTime");
+
   /** Creates a patch. A null string becomes empty. */
   public HealthPatch(@Nullable String path, @Nullable String body) {
     this.path = nullToEmpty(path);
@@ -169,7 +173,8 @@ public record HealthPatch(String path, String body) {
 
   /**
    * Returns the body of a patch that changes the health in one entry of a list in the object's
-   * status. The other entries are repeated, and so are the other fields of that entry.
+   * status. The other entries are repeated, and so are the other fields of that entry. An entry
+   * that is left with only its name is removed.
    *
    * @param newHealth the health fields for the entry with this name, or null to clear its health
    */
@@ -184,11 +189,14 @@ public record HealthPatch(String path, String body) {
       entries.put(stored.path("name").asText(), stored);
     }
     ObjectNode entry = entries.get(name) instanceof ObjectNode stored ? stored : patch.objectNode();
-    entry.remove(List.of("healthStatus", "healthConditions", "lastTransitionTime"));
+    entry.remove(HEALTH_FIELDS);
+    boolean hasFieldsBesidesName = entry.size() > 1;
     if (newHealth != null) {
       entry.setAll(newHealth);
       entries.put(name, entry);
-    } else if (entry.size() <= 1) { // At most the entry's name is left.
+    } else if (hasFieldsBesidesName) {
+      entries.put(name, entry);
+    } else {
       entries.remove(name);
     }
 
