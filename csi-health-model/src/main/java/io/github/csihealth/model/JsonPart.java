@@ -41,7 +41,7 @@ record JsonPart(JsonNode node, String path, JsonProblems sharedProblems) {
   private static final int MAX_PROBLEM_LENGTH = 200;
 
   /** Go's zero time, which Kubernetes' Go types can write for a time that is not set. */
-  private static final Instant UNSET_TIME = Instant.parse("0001-01-01T00:00:00Z");
+  private static final Instant GO_ZERO_TIME = Instant.parse("0001-01-01T00:00:00Z");
 
   private static final Pattern WHOLE_SECONDS_IN_UTC =
       Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\dZ");
@@ -180,28 +180,35 @@ record JsonPart(JsonNode node, String path, JsonProblems sharedProblems) {
     return fallback;
   }
 
-  /** Returns the time in a field, or null if it is not set or is unreadable. */
+  /**
+   * Returns the time in a field, or null if it is unreadable or not set. A time is not set if it is
+   * absent, empty or Go's zero time.
+   */
   @Nullable Instant time(String field) {
-    Instant time = readTime(field);
-    return UNSET_TIME.equals(time) ? null : time;
-  }
-
-  /** Reads a field as {@link #time} does, with its problem, and returns whether that failed. */
-  boolean failsToReadTime(String field) {
-    return readTime(field) == null;
-  }
-
-  /** Returns the time in a field, {@link #UNSET_TIME} if it is not set, or null if unreadable. */
-  private @Nullable Instant readTime(String field) {
     String text = text(field);
     if (text.isEmpty()) {
-      return hasUnreadableText(field) ? null : UNSET_TIME;
+      return null;
     }
     try {
-      return parseTime(text);
+      Instant time = parseTime(text);
+      return time.equals(GO_ZERO_TIME) ? null : time;
     } catch (DateTimeException e) {
       part(field).addProblem("\"" + text + "\" is not an RFC 3339 time");
       return null;
+    }
+  }
+
+  /** Returns whether a field has a value that {@link #time} cannot read. Records no problem. */
+  boolean hasUnreadableTime(String field) {
+    String text = peekText(field);
+    if (text.isEmpty()) {
+      return hasUnreadableText(field);
+    }
+    try {
+      Instant unused = parseTime(text);
+      return false;
+    } catch (DateTimeException e) {
+      return true;
     }
   }
 
