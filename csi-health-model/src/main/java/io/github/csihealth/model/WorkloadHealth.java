@@ -24,13 +24,19 @@ import org.jspecify.annotations.Nullable;
  * StatusCondition condition = health.toCondition("StorageHealthy", generation, previous);
  * }</pre>
  *
- * @param pods the health of each pod, by pod name. A PersistentVolumeClaim (PVC) that none of the
- *     pods uses has the key {@code pvc/NAME}, and an empty pod UID
+ * <p>The group can also include PersistentVolumeClaims (PVCs) that none of its pods uses. Each has
+ * an entry of its own in {@link #pods}, and counts as a pod in all methods of this class.
+ *
+ * @param pods the health of each pod, by pod name. A PVC that none of the pods uses has the key
+ *     {@code pvc/NAME}, and an empty pod UID
  * @param observedAt when the health was read
  */
 public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observedAt) {
   /** The syntax of the reason of a {@code metav1.Condition}, with its limit of 1,024 characters. */
   private static final Pattern VALID_REASON = Pattern.compile("[A-Za-z]([\\w,:]{0,1022}\\w)?");
+
+  /** Starts the key of an unused PVC in {@link #pods}. A pod's name cannot contain a slash. */
+  private static final String UNUSED_CLAIM_PREFIX = "pvc/";
 
   private static final int MAX_FINDINGS_IN_MESSAGE = 3;
   private static final int MAX_FINDING_CODE_POINTS = 400;
@@ -41,7 +47,7 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
   private record KeyedFinding(String key, Finding finding) {
 
     private boolean isUnusedClaim() {
-      return key.startsWith("pvc/");
+      return key.startsWith(UNUSED_CLAIM_PREFIX);
     }
 
     /** Returns the text of this finding in the message of a condition. */
@@ -68,7 +74,8 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
   }
 
   /**
-   * Returns the worst state of any pod, or {@link HealthState#NOT_REPORTED} if there are no pods.
+   * Returns the worst state of any pod or unused PVC, or {@link HealthState#NOT_REPORTED} if there
+   * are none.
    */
   public HealthState state() {
     return pods.values().stream()
@@ -78,8 +85,8 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
   }
 
   /**
-   * Returns the most severe finding of any pod, or the oldest of several such. The result is empty
-   * if there are no findings.
+   * Returns the most severe finding of any pod or unused PVC, or the oldest of several such. The
+   * result is empty if there are no findings.
    */
   public Optional<Finding> worst() {
     return findingsWorstFirst().stream().findFirst().map(KeyedFinding::finding);
@@ -135,6 +142,10 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
         type, status, generation, transitionTime(previous, status), reason(), message());
   }
 
+  /**
+   * Returns when the condition got this status. A first condition is dated by the stored health,
+   * and a change of status by {@link #observedAt}.
+   */
   private String transitionTime(@Nullable StatusCondition previous, String status) {
     if (previous == null) {
       return inWholeSeconds(since().orElse(observedAt));
@@ -159,7 +170,7 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
     if (state() == HealthState.REPORTED_HEALTHY) {
       return "Healthy";
     }
-    return pods.isEmpty() ? "NoVolumes" : "NotReported";
+    return hasNoPodsOrClaims() ? "NoVolumes" : "NotReported";
   }
 
   private String message() {
@@ -170,7 +181,13 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
     if (state() == HealthState.REPORTED_HEALTHY) {
       return "All volumes are healthy";
     }
-    return pods.isEmpty() ? "No pod has a monitored volume" : "Nothing reports on some volumes";
+    return hasNoPodsOrClaims()
+        ? "No pod has a monitored volume"
+        : "Nothing reports on some volumes";
+  }
+
+  private boolean hasNoPodsOrClaims() {
+    return pods.isEmpty();
   }
 
   private static String summarize(List<KeyedFinding> findings) {
