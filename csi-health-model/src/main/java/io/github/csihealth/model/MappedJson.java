@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -25,18 +24,7 @@ final class MappedJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
   /** A timestamp from this value on is in milliseconds. In seconds, it would be the year 5138. */
-  private static final long MAX_SECONDS = 100_000_000_000L;
-
-  /** The fields that a status has beside its list, or had when an earlier release wrote it. */
-  private static final Set<String> STATUS_FIELDS =
-      Set.of(
-          "name",
-          "lastTransitionTime",
-          "podUid",
-          "healthySince",
-          "reportedHealthy",
-          "isReportedHealthy",
-          "healthy");
+  private static final long MIN_TIMESTAMP_IN_MILLIS = 100_000_000_000L;
 
   private MappedJson() {}
 
@@ -46,6 +34,14 @@ final class MappedJson {
         toNode(
             json,
             name -> toApiName(VolumeHealthStatusType.class, name, VolumeHealthStatusType::value)));
+  }
+
+  /**
+   * Converts JSON with findings, whose conditions can be of either kind. The two kinds differ only
+   * in which Java names of statuses are translated, and no release wrote those in a finding.
+   */
+  static JsonPart findings(Map<String, Object> json) {
+    return volume(json);
   }
 
   /** Converts JSON whose conditions are those of a storage backend. */
@@ -97,7 +93,7 @@ final class MappedJson {
 
   /** Formats a timestamp, which is in seconds or in milliseconds since the epoch. */
   private static String toRfc3339(long timestamp) {
-    boolean isSeconds = timestamp >= 0 && timestamp < MAX_SECONDS;
+    boolean isSeconds = timestamp >= 0 && timestamp < MIN_TIMESTAMP_IN_MILLIS;
     Instant time = isSeconds ? Instant.ofEpochSecond(timestamp) : Instant.ofEpochMilli(timestamp);
     return time.toString();
   }
@@ -111,50 +107,5 @@ final class MappedJson {
       }
     }
     return name;
-  }
-
-  /**
-   * Returns the JSON if it can be a status, and an unreadable part otherwise. A healthy status may
-   * lack its list, so without this check any other object would read as healthy.
-   *
-   * @param listField the field with the conditions or findings
-   */
-  static JsonPart asStatus(JsonPart json, String listField) {
-    return isStatus(json.node(), listField) ? json : json.asUnreadable();
-  }
-
-  private static boolean isStatus(JsonNode json, String listField) {
-    if (json.has(listField)) {
-      return true;
-    }
-    if (json.findValue("healthConditions") != null || json.findValue("findings") != null) {
-      return false; // The JSON wraps a status, or is a status of another type.
-    }
-    if (listField.equals("healthConditions") && json.has("conditions")) {
-      return true; // Earlier releases named the list "conditions".
-    }
-    // Without a list, the status would read as healthy, so nothing in it may suggest otherwise.
-    boolean saysUnhealthy = !json.path("healthy").asBoolean(/* defaultValue= */ true);
-    return !saysUnhealthy && !hasConditionsUnderAnotherName(json) && hasOnlyStatusFields(json);
-  }
-
-  private static boolean hasConditionsUnderAnotherName(JsonNode json) {
-    for (JsonNode value : json) {
-      JsonNode firstItem = value.path(0);
-      if (firstItem.has("status")) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /**
-   * Returns whether all fields are {@link #STATUS_FIELDS}. Beside a known field, one unrecognized
-   * field is tolerated, because a later version may have added it.
-   */
-  private static boolean hasOnlyStatusFields(JsonNode json) {
-    long knownFields = STATUS_FIELDS.stream().filter(json::has).count();
-    long unrecognizedFields = json.size() - knownFields;
-    return unrecognizedFields == 0 || (unrecognizedFields == 1 && knownFields > 0);
   }
 }

@@ -139,7 +139,7 @@ public record PodStorageHealth(
 
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     static Finding fromJackson(Map<String, Object> json) {
-      return read(MappedJson.volume(json));
+      return read(MappedJson.findings(json));
     }
 
     private static Finding read(JsonPart json) {
@@ -170,6 +170,7 @@ public record PodStorageHealth(
           JsonShapes.timeText(lastChecked));
     }
 
+    /** Returns either kind of condition in the storage shape, which has the fields of both. */
     private JsonShapes.StorageCondition conditionShape() {
       if (condition instanceof VolumeHealthCondition ofVolume) {
         return JsonShapes.StorageCondition.from(ofVolume.shape());
@@ -251,7 +252,7 @@ public record PodStorageHealth(
     var claimsByName = Multimaps.index(claims, claim -> claim.namespace() + "/" + claim.name());
     var volumesByName = Multimaps.index(volumes, PersistentVolume::name);
     var nodesByName = Multimaps.index(csiNodes, CsiNode::name);
-    // A CSINode with an unreadable name may belong to any node that has no other CSINode.
+    // A CSINode with a malformed name may belong to any node that has no other CSINode.
     CsiNode ofAnyNode =
         csiNodes.stream().filter(CsiNode::hasUnreadableName).findFirst().orElse(null);
     var results = new ArrayList<PodStorageHealth>(pods.size());
@@ -310,7 +311,7 @@ public record PodStorageHealth(
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static PodStorageHealth fromJackson(Map<String, Object> fields) {
-    JsonPart json = MappedJson.asStatus(MappedJson.volume(fields), "findings");
+    JsonPart json = StatusCheck.asPodStorageHealth(MappedJson.findings(fields));
     return new PodStorageHealth(
         json.text("podUid"),
         json.objects("findings").stream().map(Finding::read).toList(),
@@ -320,10 +321,13 @@ public record PodStorageHealth(
 
   @JsonValue
   JsonShapes.PodStorage shape() {
+    // Write a missing time as "". If the field were omitted, a merge patch would keep the stored
+    // time during a fault.
+    String healthySinceText = Objects.toString(healthySince, "");
     return new JsonShapes.PodStorage(
         podUid,
         findings.stream().map(Finding::shape).toList(),
         isReportedHealthy,
-        Objects.toString(healthySince, ""));
+        healthySinceText);
   }
 }

@@ -49,7 +49,8 @@ public record VolumeHealthStatus(
    * The status of a volume for which no health is stored. Its state is {@link
    * HealthState#NOT_REPORTED}.
    */
-  public static final VolumeHealthStatus ABSENT = new VolumeHealthStatus(List.of(), null);
+  public static final VolumeHealthStatus ABSENT =
+      new VolumeHealthStatus(List.of(), /* lastTransitionTime= */ null);
 
   /** The status for health that cannot be read: one unknown condition, without a reason. */
   static final VolumeHealthStatus UNREADABLE =
@@ -107,7 +108,10 @@ public record VolumeHealthStatus(
     return health;
   }
 
-  /** Combines two entries for one volume, so that neither hides a condition of the other. */
+  /**
+   * Combines two entries for one volume, so that neither hides a condition of the other. If both
+   * have a condition with the same key, that of the second entry is kept.
+   */
   static VolumeHealthStatus union(VolumeHealthStatus first, VolumeHealthStatus second) {
     if (first.isHealthy()) {
       return second;
@@ -115,8 +119,7 @@ public record VolumeHealthStatus(
     if (second.isHealthy()) {
       return first;
     }
-    // Use the later time, or none if either is missing, so that no condition looks older than it
-    // is.
+    // No condition may look older than it is, so use the later time, or none if either is missing.
     Instant since = null;
     if (first.lastTransitionTime != null && second.lastTransitionTime != null) {
       since = Comparators.max(first.lastTransitionTime, second.lastTransitionTime);
@@ -246,7 +249,7 @@ public record VolumeHealthStatus(
       // The JSON wraps the health, as a PVC's status does, and a pod's entry on v1.38.
       status = status.object("healthStatus");
     }
-    return read(MappedJson.asStatus(status, "healthConditions"));
+    return read(StatusCheck.asHealthStatus(status));
   }
 
   @JsonValue

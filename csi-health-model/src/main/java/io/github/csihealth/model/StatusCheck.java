@@ -1,0 +1,90 @@
+package io.github.csihealth.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Set;
+
+/**
+ * Checks that the JSON from a user's Jackson mapper is a status, and not some other object. A
+ * healthy status may lack its list of conditions or findings, so without this check any other
+ * object would read as healthy.
+ */
+final class StatusCheck {
+
+  /** The fields that a status has beside its list, or had when an earlier release wrote it. */
+  private static final Set<String> STATUS_FIELDS =
+      Set.of(
+          "name",
+          "lastTransitionTime",
+          "podUid",
+          "healthySince",
+          "reportedHealthy",
+          "isReportedHealthy",
+          "healthy");
+
+  private StatusCheck() {}
+
+  /**
+   * Returns the JSON if it can be a {@link VolumeHealthStatus} or a {@link StorageHealthStatus},
+   * and an unreadable part otherwise.
+   */
+  static JsonPart asHealthStatus(JsonPart json) {
+    return isHealthStatus(json.node()) ? json : json.asUnreadable();
+  }
+
+  /** Returns the JSON if it can be a {@link PodStorageHealth}, and an unreadable part otherwise. */
+  static JsonPart asPodStorageHealth(JsonPart json) {
+    return isPodStorageHealth(json.node()) ? json : json.asUnreadable();
+  }
+
+  private static boolean isHealthStatus(JsonNode json) {
+    if (json.has("healthConditions")) {
+      return true;
+    }
+    if (containsListAtAnyDepth(json)) {
+      return false; // The JSON wraps a status, or is a PodStorageHealth.
+    }
+    // Earlier releases named the list "conditions".
+    return json.has("conditions") || isHealthyStatusWithoutList(json);
+  }
+
+  private static boolean isPodStorageHealth(JsonNode json) {
+    if (json.has("findings")) {
+      return true;
+    }
+    if (containsListAtAnyDepth(json)) {
+      return false; // The JSON wraps a status, or is the status of a volume or a backend.
+    }
+    return isHealthyStatusWithoutList(json);
+  }
+
+  private static boolean containsListAtAnyDepth(JsonNode json) {
+    return json.findValue("healthConditions") != null || json.findValue("findings") != null;
+  }
+
+  /** Returns whether JSON without a list may read as healthy: nothing in it suggests otherwise. */
+  private static boolean isHealthyStatusWithoutList(JsonNode json) {
+    boolean saysUnhealthy = !json.path("healthy").asBoolean(/* defaultValue= */ true);
+    return !saysUnhealthy && !hasConditionsUnderAnotherName(json) && hasOnlyStatusFields(json);
+  }
+
+  /** Returns whether any field holds a list whose first item looks like a condition. */
+  private static boolean hasConditionsUnderAnotherName(JsonNode json) {
+    for (JsonNode value : json) {
+      JsonNode firstItem = value.path(0);
+      if (firstItem.has("status")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns whether all fields are {@link #STATUS_FIELDS}. Beside a known field, one unrecognized
+   * field is tolerated, because a later version may have added it.
+   */
+  private static boolean hasOnlyStatusFields(JsonNode json) {
+    long knownFields = STATUS_FIELDS.stream().filter(json::has).count();
+    long unrecognizedFields = json.size() - knownFields;
+    return unrecognizedFields == 0 || (unrecognizedFields == 1 && knownFields > 0);
+  }
+}
