@@ -98,7 +98,7 @@ public record CsiNode(
     if (storageHealth.containsKey(driver) || drivers.contains(driver)) {
       return storageHealth.getOrDefault(driver, StorageHealthStatus.ABSENT);
     }
-    if (drivers.contains(UNREADABLE_NAME) && !problems.isEmpty()) {
+    if (drivers.contains(UNREADABLE_NAME) && mayHaveMalformedNames()) {
       return unknown("UnreadableEntry", "the node's drivers cannot be read: " + problems);
     }
     return unknown("NoSuchDriver", "the node's drivers are " + drivers);
@@ -120,11 +120,11 @@ public record CsiNode(
     for (JsonPart entry : node.object("status").namedEntries("storageHealth")) {
       health.merge(entry.text("name"), StorageHealthStatus.read(entry), StorageHealthStatus::union);
     }
-    // If a driver's name is unreadable, any driver with stored health may be registered.
+    // If a driver's name is missing or malformed, any driver with stored health may be registered.
     if (drivers.contains(UNREADABLE_NAME)) {
       drivers.addAll(health.keySet());
     }
-    // If the name of a health entry is unreadable, the entry may be about any driver.
+    // If the name of a health entry is missing or malformed, the entry may be about any driver.
     if (health.containsKey(UNREADABLE_NAME)) {
       for (String driver : drivers) {
         markUnknownIfHealthy(health, driver, StorageHealthStatus.UNREADABLE);
@@ -135,8 +135,16 @@ public record CsiNode(
   }
 
   /** Returns whether the name could not be parsed, so that this may be the CSINode of any node. */
-  boolean hasUnreadableName() {
-    return name.equals(UNREADABLE_NAME) && !problems.isEmpty();
+  boolean hasMalformedName() {
+    return name.equals(UNREADABLE_NAME) && mayHaveMalformedNames();
+  }
+
+  /**
+   * Returns whether an empty name in this CSINode may stand for a value that could not be parsed. A
+   * name that is merely missing reads as empty too, but only a malformed one records a problem.
+   */
+  private boolean mayHaveMalformedNames() {
+    return !problems.isEmpty();
   }
 
   /**

@@ -3,12 +3,12 @@ package io.github.csihealth.model;
 import java.util.Map;
 
 /**
- * The rule for a health entry whose name is missing or unreadable. Such an entry may be about any
- * volume or driver of its object, so none of them counts as healthy.
+ * The rule for a health entry whose name is unreadable: missing, or malformed. Such an entry may be
+ * about any volume or driver of its object, so none of them counts as healthy.
  */
 final class UnreadableNames {
 
-  /** What {@link JsonPart#text} returns for a missing or unreadable name. */
+  /** What {@link JsonPart#text} returns for a name that is missing or malformed. */
   static final String UNREADABLE_NAME = "";
 
   private UnreadableNames() {}
