@@ -22,8 +22,8 @@ final class BoundedTrees extends JsonDeserializer<JsonNode> {
   private static final int MAX_DEPTH = 1000;
 
   /**
-   * The lower limit within a {@code fieldsV1}, which is the only free-form part of PVCs, PVs and
-   * pods. Those objects can then be copied and printed even on a thread with a small stack.
+   * The stricter depth limit within a {@code fieldsV1}, which is the only free-form part of PVCs,
+   * PVs and pods. Those objects can then be copied and printed even on a thread with a small stack.
    */
   private static final int MAX_DEPTH_OF_MANAGED_FIELDS = 100;
 

@@ -206,6 +206,7 @@ public record Claim(
     Map<HealthPlace, VolumeHealthStatus> healthByPlace =
         readHealthByPlace(status, metadata, annotations);
     Map<String, VolumeHealthStatus> nodeHealth = ForeignAnnotations.csiAddonsHealth(annotations);
+    // Third-party annotations name no UID, so they may have been copied from another PVC.
     boolean mayBeCopied =
         healthByPlace.containsKey(HealthPlace.VSPHERE)
             || !nodeHealth.isEmpty()

@@ -36,7 +36,8 @@ final class JsonShapes {
       @JsonProperty("reason") String reason,
       @JsonProperty("message") @JsonInclude(NON_EMPTY) String message) {
 
-    static final VolumeCondition HEALTHY = new VolumeCondition("Healthy", "VolumeHealthy", "");
+    static final VolumeCondition HEALTHY =
+        new VolumeCondition("Healthy", "VolumeHealthy", /* message= */ "");
 
     /** Appends this condition to a JSON list. */
     void appendTo(ArrayNode list) {

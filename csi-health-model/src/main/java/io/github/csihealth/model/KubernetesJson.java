@@ -31,8 +31,8 @@ public final class KubernetesJson {
    * characters becomes a string.
    */
   public static ObjectMapper newMapper() {
-    // Disable Jackson's cache of field names, which would retain long names, and reject an object
-    // in which many names have the same hash.
+    // Disable Jackson's cache of field names. That cache retains long names, and it makes the
+    // parser throw on an object in which many names have the same hash.
     JsonFactoryBuilder factory =
         new JsonFactoryBuilder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES);
     JacksonVersions.setLimits(factory, MAX_DEPTH, MAX_TOKEN_LENGTH);

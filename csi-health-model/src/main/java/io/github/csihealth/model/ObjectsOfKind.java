@@ -18,7 +18,10 @@ record ObjectsOfKind(String kind) {
   private static final Set<String> STANDARD_FIELDS =
       Set.of("apiVersion", "kind", "metadata", "spec", "status");
 
-  /** The kind of JSON that names none. Typed clients omit it, as does the API server in lists. */
+  /**
+   * What {@link #kindOf} returns for JSON without a {@code kind}. Typed clients omit that field,
+   * and so does the API server in the items of a list.
+   */
   private static final String NO_KIND = "";
 
   private static final String ROOT_PATH = "";
@@ -56,14 +59,15 @@ record ObjectsOfKind(String kind) {
     }
   }
 
+  /** Returns whether this is a JSON array, or a Kubernetes list that can hold this kind. */
   private boolean isList(JsonNode node) {
     if (node.isArray()) {
       return true;
     }
     boolean hasListKind = Set.of(NO_KIND, "List", kind + "List").contains(kindOf(node));
     JsonNode items = node.path("items");
-    return hasListKind
-        && (items.isArray() || items.isNull()); // Go can write an empty list as null.
+    // Go can write an empty list as null.
+    return hasListKind && (items.isArray() || items.isNull());
   }
 
   /** Returns whether to skip the item. An error response has no name, so it is never skipped. */

@@ -197,6 +197,7 @@ public record Pod(
     if (stored != null && !stored.isHealthy()) {
       return stored;
     }
+    // An entry whose name is unreadable may be about this volume, so it overrides a healthy entry.
     VolumeHealthStatus ofAnyVolume =
         volumeHealth.getOrDefault(UNREADABLE_NAME, VolumeHealthStatus.ABSENT);
     if (!ofAnyVolume.isHealthy()) {

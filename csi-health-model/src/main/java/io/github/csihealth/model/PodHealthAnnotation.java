@@ -67,6 +67,7 @@ public final class PodHealthAnnotation {
         .put("uid", pod.uid())
         .putObject("annotations")
         .put(NAME, stored.isEmpty() ? null : toJson(pod.uid(), stored));
+    // The status subresource accepts annotations too, so patch permission on pods/status suffices.
     return new HealthPatch(
         HealthPatch.statusPath(pod.namespace(), "pods", pod.name()), patch.toString());
   }

@@ -46,7 +46,9 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    * adverse conditions stay.
    */
   public static final StorageHealthReport UNKNOWN =
-      of(new StorageHealthCondition(StorageHealthStatusType.UNKNOWN, "HealthUnknown", ""));
+      of(
+          new StorageHealthCondition(
+              StorageHealthStatusType.UNKNOWN, "HealthUnknown", /* message= */ ""));
 
   private StorageHealthReport(List<StorageHealthCondition> conditions) {
     super(conditions);

@@ -54,7 +54,9 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    * adverse conditions stay.
    */
   public static final VolumeHealthReport UNKNOWN =
-      of(new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "HealthUnknown", ""));
+      of(
+          new VolumeHealthCondition(
+              VolumeHealthStatusType.UNKNOWN, "HealthUnknown", /* message= */ ""));
 
   private VolumeHealthReport(List<VolumeHealthCondition> conditions) {
     super(conditions);
