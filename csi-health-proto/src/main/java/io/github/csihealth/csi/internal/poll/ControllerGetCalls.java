@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Makes the per-volume calls to a controller plugin, and publishes each outcome as it arrives. It
+ * Makes the per-volume calls to a controller plugin, and passes on each outcome as it arrives. It
  * runs one {@link GetCalls} per poll, and keeps the volumes' backoff from one poll to the next.
  */
 final class ControllerGetCalls {
@@ -17,55 +17,51 @@ final class ControllerGetCalls {
   private final Channel channel;
   private final Options options;
   private final Problems problems;
-  private final ReportPublisher publisher;
-  private final MissingVolumes missing;
+  private final BiConsumer<String, VolumeHealthReport> onReport;
+  private final Consumer<String> onFailure;
   private final PollOrder<String> order = PollOrder.ofController();
 
   ControllerGetCalls(
       Channel channel,
       Options options,
       Problems problems,
-      ReportPublisher publisher,
-      MissingVolumes missing) {
+      BiConsumer<String, VolumeHealthReport> onReport,
+      Consumer<String> onFailure) {
     this.channel = channel;
     this.options = options;
     this.problems = problems;
-    this.publisher = publisher;
-    this.missing = missing;
+    this.onReport = onReport;
+    this.onFailure = onFailure;
   }
 
   /**
-   * Calls the driver for both sets of volumes, and records which of them it found.
+   * Calls the driver for both sets of volumes.
    *
    * @param volumes the volumes whose health is needed
    * @param audited the volumes that are called only to check that they exist; see {@link Audit}.
    *     The list already implies that they are healthy, so neither a healthy report nor a failure
-   *     is published for them
+   *     is passed on for them
    * @param spread the time over which the calls are spread
    */
   GetResults<String> callVolumes(
       ControllerFeatures driver, Set<String> volumes, Set<String> audited, Duration spread) {
-    BiConsumer<String, VolumeHealthReport> onReport =
+    BiConsumer<String, VolumeHealthReport> filteredOnReport =
         (volume, report) -> {
           if (!audited.contains(volume) || !report.isHealthy()) {
-            publisher.recordAndPublish(volume, report);
+            onReport.accept(volume, report);
           }
         };
-    Consumer<String> onFailure =
+    Consumer<String> filteredOnFailure =
         volume -> {
           if (!audited.contains(volume)) {
-            publisher.publishFailure(volume);
+            onFailure.accept(volume);
           }
         };
     VolumeRpc<String> rpc = driver.rpcs().volumeRpc(channel, options);
-    GetResults<String> responses =
-        new GetCalls<>(rpc, options, order, problems, onReport, onFailure)
-            .callAll(Sets.union(volumes, audited), spread, /* isNormalLoad= */ !driver.canList());
-    // Found volumes matter only for judging what a list omits.
-    if (driver.canList()) {
-      missing.recordFound(responses.reports().keySet(), driver);
-    }
-    return responses;
+    // For a driver that cannot list, a call per volume is the normal load.
+    boolean firstCallsIgnoreBudget = !driver.canList();
+    return new GetCalls<>(rpc, options, order, problems, filteredOnReport, filteredOnFailure)
+        .callAll(Sets.union(volumes, audited), spread, firstCallsIgnoreBudget);
   }
 
   /** Forgets the outcomes of all earlier calls, which ends every volume's backoff. */

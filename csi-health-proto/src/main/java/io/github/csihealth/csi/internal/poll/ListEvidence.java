@@ -14,6 +14,7 @@ import java.util.function.Predicate;
  *
  * @param driver what the driver supports
  * @param list the complete list
+ * @param isListMainSource whether the poll's health comes mainly from the list, not from the calls
  * @param inDoubt the volumes that have no report in the list, and cannot be assumed healthy
  * @param audited a sample of the other unlisted volumes, called to check that they exist
  * @param responses the results of the calls for both sets of volumes
@@ -21,6 +22,7 @@ import java.util.function.Predicate;
 record ListEvidence(
     ControllerFeatures driver,
     ListResult list,
+    boolean isListMainSource,
     Set<String> inDoubt,
     Set<String> audited,
     GetResults<String> responses) {
@@ -75,7 +77,8 @@ record ListEvidence(
    */
   boolean backendFindsVolumes() {
     if (driver.isCentralWithoutFullList()) {
-      // A list of only unhealthy volumes does not show that the backend can find the audited ones.
+      // Only a healthy list entry counts. A driver whose backend is down may still list volumes,
+      // with a condition that reports the outage.
       return responses.hasReports() || list.reports().containsValue(VolumeHealthReport.HEALTHY);
     }
     return foundAnyVolume();

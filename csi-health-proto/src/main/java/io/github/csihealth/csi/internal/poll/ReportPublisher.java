@@ -1,7 +1,6 @@
 package io.github.csihealth.csi.internal.poll;
 
 import io.github.csihealth.model.VolumeHealthReport;
-import java.util.Map;
 
 /**
  * Passes reports and failed calls to the user's callbacks. An exception from a callback becomes a
@@ -11,25 +10,14 @@ final class ReportPublisher {
 
   private final Options options;
   private final Problems problems;
-  private final MissingVolumes missing;
 
-  ReportPublisher(Options options, Problems problems, MissingVolumes missing) {
+  ReportPublisher(Options options, Problems problems) {
     this.options = options;
     this.problems = problems;
-    this.missing = missing;
   }
 
-  /** Calls {@link #recordAndPublish} for each report. */
-  void recordAndPublishAll(Map<String, VolumeHealthReport> reports) {
-    reports.forEach(this::recordAndPublish);
-  }
-
-  /**
-   * Records that the volume is not missing, and passes its report to {@code onReport}. The two go
-   * together, so that a volume never stays missing after the user has received a report for it.
-   */
-  void recordAndPublish(String volume, VolumeHealthReport report) {
-    missing.recordReport(volume);
+  /** Passes a volume's report to {@code onReport}. */
+  void publishReport(String volume, VolumeHealthReport report) {
     try {
       options.onReport().accept(volume, report);
     } catch (RuntimeException e) {
