@@ -24,12 +24,15 @@ final class ExpectedVolumes {
    */
   private final Set<String> neverListed = new HashSet<>();
 
-  /** Whether the last list came from a central controller, and seems to use the volume handles. */
-  private boolean listCoversAllVolumes;
+  /**
+   * Whether the driver is expected to know every polled volume. That holds if the last list came
+   * from a central controller, unless that list seems to use IDs other than the volume handles.
+   */
+  private boolean driverKnowsAllVolumes;
 
   /** Returns whether the driver has had this volume, or is expected to know every volume. */
   boolean shouldExist(String volume) {
-    return wasSeen(volume) || (listCoversAllVolumes && neverListed.isEmpty());
+    return wasSeen(volume) || (driverKnowsAllVolumes && neverListed.isEmpty());
   }
 
   private boolean wasSeen(String volume) {
@@ -60,7 +63,7 @@ final class ExpectedVolumes {
     lastList = list;
     seen.removeIf(list::includes);
     neverListed.removeIf(list::includes);
-    listCoversAllVolumes = driver.isCentral() && !usesOtherIds(list, polled, driver);
+    driverKnowsAllVolumes = driver.isCentral() && !usesOtherIds(list, polled, driver);
     return dropped;
   }
 
@@ -84,10 +87,18 @@ final class ExpectedVolumes {
   }
 
   /**
-   * Records the volumes whose own call succeeded. Two kinds of driver need no such record. A
-   * central controller with a health list is expected to know every volume anyway. For a per-node
-   * controller with {@code ListVolumes}, a volume counts as seen only once it has been listed,
-   * because otherwise its omission from the list would prove nothing.
+   * Records the volumes whose own call succeeded. For a volume that was not seen before, the effect
+   * depends on the driver:
+   *
+   * <ul>
+   *   <li>Central, with {@code ListVolumes}: the volume is recorded as never listed, because the
+   *       list should have included it.
+   *   <li>Central, with a health list: none. The driver is expected to know every volume anyway.
+   *   <li>Per node, with {@code ListVolumes}: none. The volume counts as seen only once it has been
+   *       listed, because otherwise its omission from the list would prove nothing.
+   *   <li>Per node, with a health list: the volume counts as seen. That list omits healthy volumes,
+   *       so only the call shows that this controller has the volume.
+   * </ul>
    */
   void recordFound(Set<String> volumes, ControllerFeatures driver) {
     for (String volume : volumes) {
@@ -95,10 +106,8 @@ final class ExpectedVolumes {
         continue;
       }
       if (driver.isCentral() && driver.listsAllVolumes()) {
-        // The list should have included this volume.
         neverListed.add(volume);
       } else if (!driver.isCentral() && !driver.listsAllVolumes()) {
-        // A health list omits healthy volumes, so only the call shows that this controller has it.
         seen.add(volume);
       }
     }

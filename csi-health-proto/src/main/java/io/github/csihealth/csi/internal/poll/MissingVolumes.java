@@ -83,7 +83,9 @@ final class MissingVolumes {
   }
 
   /**
-   * Records the {@code NOT_FOUND} responses of a poll.
+   * Records the {@code NOT_FOUND} responses of a driver for which the proof of a deletion includes
+   * a list. A poll that looks like an outage marks no volume as missing. Its responses still count,
+   * so the next {@code NOT_FOUND} in a poll that finds another volume can complete the proof.
    *
    * @param foundOthers whether the poll found any volume
    * @return whether a list is needed to complete a proof, because a volume has just had enough
@@ -104,6 +106,8 @@ final class MissingVolumes {
       if (evidence.notFoundCount >= NOT_FOUND_AS_PROOF && evidence.isUnlisted && !isOutage) {
         evidence.isMissing = true;
       }
+      // Request a list only once, so that a listed volume that is never found does not cause a list
+      // after each of its calls.
       if (evidence.notFoundCount == NOT_FOUND_AS_PROOF && !evidence.isUnlisted) {
         needsList = true;
       }
@@ -114,7 +118,7 @@ final class MissingVolumes {
   /**
    * Records the {@code NOT_FOUND} responses of a central controller that has no health list. Here
    * the responses alone prove a deletion. A health list would add little evidence, because it omits
-   * healthy volumes too.
+   * healthy volumes too. A poll that looks like an outage discards all responses so far.
    *
    * @param foundOthers whether the poll found any volume
    */

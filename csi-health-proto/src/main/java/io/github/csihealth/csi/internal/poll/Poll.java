@@ -22,7 +22,11 @@ record Poll(
     Collection<String> unhealthy,
     Duration spread) {
 
-  /** Returns a poll of the bound volumes and, if the driver can list, of the unhealthy ones too. */
+  /**
+   * Returns a poll of the bound volumes. If the driver can list, the unhealthy volumes count as
+   * polled too, because each one that a list omits gets a call, whether or not it is bound. A
+   * driver without a list is called only for the bound volumes.
+   */
   static Poll of(
       ControllerFeatures driver,
       Collection<String> bound,
