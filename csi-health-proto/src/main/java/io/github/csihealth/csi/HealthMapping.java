@@ -48,13 +48,15 @@ import org.jspecify.annotations.Nullable;
 @CheckReturnValue
 public final class HealthMapping {
 
+  private static final int CACHE_SLOTS = 256;
+
   /**
    * A cache of recent reports, so that equal ones share one object, as is common for volumes on one
    * unhealthy backend. Each report has one slot, chosen by its hash code, and replaces the report
    * that was there. A hash table could be slowed by collisions, since drivers control the texts.
    */
   private static final AtomicReferenceArray<@Nullable VolumeHealthReport> RECENT =
-      new AtomicReferenceArray<>(256);
+      new AtomicReferenceArray<>(CACHE_SLOTS);
 
   /** The most entries that kubelet accepts in a {@code NodeGetStorageHealth} response. */
   private static final int MAX_BACKENDS = 16;

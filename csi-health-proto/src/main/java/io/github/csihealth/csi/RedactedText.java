@@ -108,6 +108,7 @@ public final class RedactedText {
       }
       separator = ", ";
     }
+    // Unknown fields are only counted, because any of them may be a secret.
     int unknown = message.getUnknownFields().asMap().size();
     if (unknown > 0) {
       text.append(separator).append(unknown).append(" unknown fields");
@@ -137,7 +138,7 @@ public final class RedactedText {
   private static boolean isSecret(FieldDescriptor field) {
     FieldOptions options = field.getOptions();
     if (options.getSerializedSize() == 0) {
-      return false;
+      return false; // The field has no options.
     }
     try {
       // Parse the bytes, because another copy of csi.proto has its own class for this option.

@@ -64,8 +64,7 @@ enum HealthRpcs {
         ControllerListVolumeHealthRequest request,
         Consumer<String> withoutHealth) {
       // Let the driver choose the page size, as the Kubernetes CSI sidecars do, because some
-      // drivers
-      // fail if a large one is requested. Send a size only after a page has been too large.
+      // drivers fail if a large one is requested. Send a size only after a page was too large.
       boolean isPageSizeReduced = request.getMaxEntries() != ListCalls.MAX_PAGE_SIZE;
       int maxEntries = isPageSizeReduced ? request.getMaxEntries() : DRIVER_CHOOSES_PAGE_SIZE;
       var response =
