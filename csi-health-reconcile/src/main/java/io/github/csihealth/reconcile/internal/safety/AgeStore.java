@@ -125,14 +125,15 @@ public final class AgeStore<P> {
       VolumeHealthStatus before, VolumeHealthStatus health, Instant now, Delivery delivery) {
     Instant stored = plausibleTime(health, now);
     if (Objects.equals(health.lastTransitionTime(), before.lastTransitionTime())) {
-      // An unchanged time rules out a recovery before a list only if it is plausible.
+      // A recovery would have changed the time. But a missing or implausible time proves nothing,
+      // so a list may still hide a recovery.
       return delivery == Delivery.LIST && stored == null;
     }
     if (delivery == Delivery.LIST) {
-      return true;
+      return true; // The health has changed, and a list does not show the versions in between.
     }
     if (stored != null && stored.isBefore(now.minus(MAX_WATCH_DELAY))) {
-      return true;
+      return true; // The change arrives so late that the watch may have skipped versions.
     }
     // The same conditions with another time mean a recovery and a new failure. A new message
     // explains the time, because Kubernetes' own sidecar updates the time with each message.

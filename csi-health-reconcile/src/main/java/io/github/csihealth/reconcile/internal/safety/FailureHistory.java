@@ -72,7 +72,9 @@ final class FailureHistory {
 
   /** Records a version of the PVC. Call this after {@link ClaimAges} has observed that version. */
   void observe(Claim claim, Instant now, Delivery delivery) {
-    boolean isAfterGap = delivery == Delivery.LIST && !now.isBefore(lastObserved.plus(GAP));
+    boolean isFirstObservation = lastObserved.equals(NEVER);
+    boolean isAfterGap =
+        delivery == Delivery.LIST && (isFirstObservation || !now.isBefore(lastObserved.plus(GAP)));
     // A status that is gone after a gap is known to have lasted only until the gap began.
     Instant recoveredAt = isAfterGap ? lastObserved : now;
     var nodes = NodeReports.of(claim);
@@ -83,8 +85,9 @@ final class FailureHistory {
     for (VolumeHealthStatusType status : VolumeHealthStatusType.values()) {
       updatePeriod(status, claim, nodes, recoveredAt, now);
     }
-    if (isAfterGap) {
-      noteWatchGap(now); // Reads the updated periods.
+    // The time before the first list counts as unwatched only if that list shows a failure.
+    if (isAfterGap && (!isFirstObservation || hasOngoingPeriod(now))) {
+      unwatchedUntil = now;
     }
 
     lastObserved = now;
@@ -142,12 +145,8 @@ final class FailureHistory {
     unhealthySince = Comparators.min(unhealthySince, period.start());
   }
 
-  /** Records that a list has ended a gap, unless it is the first list and shows no failure. */
-  private void noteWatchGap(Instant now) {
-    boolean isRelist = !lastObserved.equals(NEVER);
-    if (isRelist || periods.values().stream().anyMatch(period -> period.isOngoing(now))) {
-      unwatchedUntil = now;
-    }
+  private boolean hasOngoingPeriod(Instant now) {
+    return periods.values().stream().anyMatch(period -> period.isOngoing(now));
   }
 
   Claim lastVersion() {
@@ -162,7 +161,11 @@ final class FailureHistory {
     return periods.values().stream().anyMatch(period -> period.end().isAfter(time));
   }
 
-  /** When the PVC's current failure began, whatever its status was then; or {@link #NO_FAILURE}. */
+  /**
+   * When the PVC's latest failure began, whatever its status was then; {@link #NO_FAILURE} if it
+   * never failed. The time stays after a recovery. It returns to {@code NO_FAILURE} only when the
+   * PVC is observed again after it has been healthy for {@link #BRIEF_RECOVERY}.
+   */
   Instant unhealthySince() {
     return unhealthySince;
   }
