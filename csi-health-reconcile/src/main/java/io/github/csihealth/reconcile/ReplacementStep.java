@@ -111,8 +111,10 @@ public record ReplacementStep(
   }
 
   /**
-   * Whether the delay is as short as after a conflict, where an object has merely changed since it
-   * was read.
+   * Whether the step is retried because an object has merely changed since it was read. That is
+   * recognized by a delay of under 2 seconds. The engine gives an {@code INCOMPLETE_VIEW} such a
+   * delay, {@link Decisions#AFTER_A_CONFLICT}, in two cases: a request failed with 409 Conflict, or
+   * the PVC is no longer the one that was checked.
    */
   private boolean isRetryAfterConflict() {
     return checkAgain

@@ -8,7 +8,11 @@ import java.util.Optional;
 
 /** Builds decisions. An objection is a decision that is not safe. */
 public final class Decisions {
-  /** The delay if an object has changed since it was read. Such a wait needs no attention. */
+  /**
+   * The delay if an object has changed since it was read. {@code ReplacementStep.needsAttention}
+   * recognizes such a wait by this delay, so give any other {@code INCOMPLETE_VIEW} a delay of at
+   * least 2 seconds, or none.
+   */
   public static final Duration AFTER_A_CONFLICT = Duration.ofSeconds(1);
 
   private static final Duration SOON = Duration.ofSeconds(5);

@@ -8,6 +8,9 @@ package io.github.csihealth.reconcile.internal.safety;
  * poll and a dead monitor. Callers rely on the existing reasons and delays, so only the message
  * differs. Each constant is a whole sentence, so that it does not match a user's own message that
  * begins with the same words.
+ *
+ * <p>One ordinary wait has no phrase: the retry after a conflict is recognized by its delay, {@link
+ * Decisions#AFTER_A_CONFLICT}.
  */
 public final class WaitPhrases {
   /** The monitor works, and its next poll ends the wait. */
