@@ -18,9 +18,8 @@ public final class ObservedRecords {
    * The last version of a PV, and its history.
    *
    * @param firstSeen when the watch first showed the PV with a record
-   * @param retainRestoredAt when the watch last showed a version that followed one without {@code
-   *     Retain}; empty if it never has. If {@code volume} is retained, that is when {@code Retain}
-   *     came back
+   * @param retainRestoredAt when the watch last showed that {@code Retain} was back, after a
+   *     version without it; empty if that never happened
    */
   public record Entry(OldVolume volume, Instant firstSeen, Optional<Instant> retainRestoredAt) {}
 
@@ -39,8 +38,8 @@ public final class ObservedRecords {
     if (last == null) {
       entriesByVolume.put(volume.name(), new Entry(copy, now, Optional.empty()));
     } else {
-      Optional<Instant> restoredAt =
-          last.volume.isRetained() ? last.retainRestoredAt : Optional.of(now);
+      boolean isRetainRestored = !last.volume.isRetained() && copy.isRetained();
+      Optional<Instant> restoredAt = isRetainRestored ? Optional.of(now) : last.retainRestoredAt;
       entriesByVolume.put(volume.name(), new Entry(copy, last.firstSeen, restoredAt));
     }
   }
