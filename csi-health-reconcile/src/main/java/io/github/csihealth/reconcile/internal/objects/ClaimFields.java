@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile.internal.objects;
 
 import static io.github.csihealth.reconcile.internal.objects.ObjectFields.elements;
+import static io.github.csihealth.reconcile.internal.objects.StorageClassFields.NO_CLASS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
@@ -72,12 +73,20 @@ public final class ClaimFields {
     return ObjectFields.controllerOrFirstOwner(claim).path("kind").asText().equals("Pod");
   }
 
-  /** The name of the PVC's StorageClass; empty if the PVC leaves that to the cluster's default. */
+  /**
+   * The name of the PVC's StorageClass, which may be {@link StorageClassFields#NO_CLASS}. It is
+   * absent if the PVC {@linkplain #leavesClassUnset leaves its class unset}.
+   */
   public static Optional<String> storageClass(JsonNode claim) {
     JsonNode annotation =
         ObjectFields.annotations(claim).path("volume.beta.kubernetes.io/storage-class");
     JsonNode name = annotation.isTextual() ? annotation : claim.at("/spec/storageClassName");
     return Optional.ofNullable(name.textValue());
+  }
+
+  /** Whether the PVC leaves its StorageClass unset, and so gets the cluster's default, if any. */
+  public static boolean leavesClassUnset(JsonNode claim) {
+    return storageClass(claim).isEmpty();
   }
 
   /**
@@ -120,7 +129,7 @@ public final class ClaimFields {
    */
   public static String harmlessChanges(JsonNode old, JsonNode next) {
     var changes = new ArrayList<String>();
-    String oldClass = storageClass(old).orElse("");
+    String oldClass = storageClass(old).orElse(NO_CLASS);
     String nextClass = storageClass(next).orElse(oldClass);
     if (!nextClass.equals(oldClass)) {
       changes.add("the StorageClass \"%s\" instead of \"%s\"".formatted(nextClass, oldClass));

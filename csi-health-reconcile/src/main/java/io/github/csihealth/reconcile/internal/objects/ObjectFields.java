@@ -126,6 +126,6 @@ public final class ObjectFields {
 
   /** The elements of an array; none if the node is missing. */
   public static Stream<JsonNode> elements(JsonNode array) {
-    return StreamSupport.stream(array.spliterator(), false);
+    return StreamSupport.stream(array.spliterator(), /* parallel= */ false);
   }
 }

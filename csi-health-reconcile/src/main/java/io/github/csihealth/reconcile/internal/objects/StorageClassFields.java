@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 
 /** Reads the fields of a StorageClass. */
 public final class StorageClassFields {
+  /** The {@code storageClassName} of a PVC or PV that has no StorageClass. */
+  public static final String NO_CLASS = "";
+
   private StorageClassFields() {}
 
   public static String provisioner(JsonNode storageClass) {

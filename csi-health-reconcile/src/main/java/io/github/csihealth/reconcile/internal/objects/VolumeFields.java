@@ -33,8 +33,23 @@ public final class VolumeFields {
     return claimRef(volume).path("uid").asText("");
   }
 
+  /** Whether the PV is or was bound to a PVC of this name, or is reserved for one. */
+  public static boolean refersTo(JsonNode volume, String namespace, String claimName) {
+    return claimNamespace(volume).equals(namespace) && claimName(volume).equals(claimName);
+  }
+
+  /** Whether the PV is reserved for the next PVC of a name: its {@code claimRef} has no UID. */
+  public static boolean isReserved(JsonNode volume) {
+    return !claimName(volume).isEmpty() && claimUid(volume).isEmpty();
+  }
+
   private static JsonNode claimRef(JsonNode volume) {
     return volume.at("/spec/claimRef");
+  }
+
+  public static boolean hasStorageClass(JsonNode volume, String name) {
+    // A PV names its StorageClass in the same field and annotation as a PVC.
+    return ClaimFields.storageClass(volume).equals(Optional.of(name));
   }
 
   public static String reclaimPolicy(JsonNode volume) {

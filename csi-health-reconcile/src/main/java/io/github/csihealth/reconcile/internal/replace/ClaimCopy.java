@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile.internal.replace;
 import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
 import static io.github.csihealth.reconcile.internal.objects.JsonTrees.properties;
 import static io.github.csihealth.reconcile.internal.objects.ObjectFields.isTerminating;
+import static io.github.csihealth.reconcile.internal.objects.StorageClassFields.NO_CLASS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -67,7 +68,8 @@ record ClaimCopy(JsonNode json, String remarks) {
   static ClaimCopy toCreate(OldVolume volume, ClusterRequests api) {
     JsonNode claim = volume.recordedClaim();
     if (!(claim.path("spec") instanceof ObjectNode spec)) {
-      return new ClaimCopy(claim, ""); // The API server will reject it with a reason.
+      // The record is damaged. The API server will reject the PVC, and say why.
+      return new ClaimCopy(claim, /* remarks= */ "");
     }
     useClassOfTemplate(claim, api);
     String selectorRemark = dropObsoleteSelector(spec, volume);
@@ -125,9 +127,9 @@ record ClaimCopy(JsonNode json, String remarks) {
     String storageClass =
         ClaimFields.storageClass(template.get())
             .or(() -> reads.ifAllowed(api::defaultStorageClass))
-            .orElse("");
+            .orElse(NO_CLASS);
     boolean hasThatClass = ClaimFields.storageClass(claim).equals(Optional.of(storageClass));
-    if (!storageClass.isEmpty() && !hasThatClass) {
+    if (!storageClass.equals(NO_CLASS) && !hasThatClass) {
       objectAt(claim, "/metadata/annotations").remove(STORAGE_CLASS_ANNOTATIONS);
       objectAt(claim, "/spec").put("storageClassName", storageClass);
     }

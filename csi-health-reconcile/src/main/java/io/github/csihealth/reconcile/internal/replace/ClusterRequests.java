@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile.internal.replace;
 
 import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
+import static io.github.csihealth.reconcile.internal.objects.StorageClassFields.NO_CLASS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -31,6 +32,7 @@ public record ClusterRequests(
   private static final String STORAGE_CLASSES = "/apis/storage.k8s.io/v1/storageclasses";
   private static final String APPS = "/apis/apps/v1";
   private static final String EVICTION_PERMISSION = "create on pods/eviction";
+  private static final int PAGE_SIZE = 500;
 
   /**
    * How to confirm that an object is gone, after a 404 that does not name the object and so may
@@ -115,7 +117,10 @@ public record ClusterRequests(
     return get(inNamespace("persistentvolumeclaims"), name, proof);
   }
 
-  /** Reads a PV. If it does not exist, the result wraps a missing node. */
+  /**
+   * Reads a PV that is being replaced, or may be next. Check {@link OldVolume#exists} to see
+   * whether it was deleted.
+   */
   OldVolume volume(String name) {
     return new OldVolume(get(VOLUMES, name, Proof.LIST));
   }
@@ -130,8 +135,9 @@ public record ClusterRequests(
     return list(VOLUMES, isUnfinished).stream().map(OldVolume::new).toList();
   }
 
-  boolean hasVolume(Predicate<OldVolume> isWanted) {
-    return !list(VOLUMES, json -> isWanted.test(new OldVolume(json))).isEmpty();
+  /** Whether any PV of the cluster passes the test. */
+  boolean hasVolume(Predicate<JsonNode> isWanted) {
+    return !list(VOLUMES, isWanted).isEmpty();
   }
 
   List<JsonNode> statefulSets() {
@@ -162,12 +168,15 @@ public record ClusterRequests(
     return !list(STORAGE_CLASSES, any -> true).isEmpty();
   }
 
-  /** The name of the default StorageClass, or of the newest of several; empty if there is none. */
+  /**
+   * The name of the default StorageClass, or of the newest of several; {@link
+   * StorageClassFields#NO_CLASS} if there is none.
+   */
   String defaultStorageClass() {
     return list(STORAGE_CLASSES, StorageClassFields::isDefault).stream()
         .max(Comparator.comparing(ObjectFields::creationTime))
         .map(ObjectFields::name)
-        .orElse("");
+        .orElse(NO_CLASS);
   }
 
   /** Reads a VolumeSnapshot, and returns a missing node if it does not exist. */
@@ -188,7 +197,7 @@ public record ClusterRequests(
 
   /** Deletes exactly this version of a PVC. */
   void deleteClaim(JsonNode claim) {
-    sendDeletion(claim, object("v1", "DeleteOptions"), "");
+    sendDeletion(claim, object("v1", "DeleteOptions"), /* query= */ "");
   }
 
   /**
@@ -253,7 +262,7 @@ public record ClusterRequests(
   }
 
   private Response read(String collection, String name) {
-    return send("GET", collection + "/" + escape(name), "");
+    return send("GET", collection + "/" + escape(name), /* body= */ "");
   }
 
   /**
@@ -284,7 +293,8 @@ public record ClusterRequests(
     var objects = new ArrayList<JsonNode>();
     String query = "";
     while (true) {
-      JsonNode page = objectIn(send("GET", collection + "?limit=500" + query, ""), permission);
+      String path = collection + "?limit=" + PAGE_SIZE + query;
+      JsonNode page = objectIn(send("GET", path, /* body= */ ""), permission);
       for (JsonNode item : page.path("items")) {
         if (isWanted.test(item)) {
           objects.add(item);

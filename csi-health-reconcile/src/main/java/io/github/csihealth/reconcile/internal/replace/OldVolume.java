@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A PV, and the record of its replacement. The record is a set of annotations that say how far the
- * replacement has come. A method that changes the record returns a copy with the same {@code
+ * The PV that a replacement replaces or would replace, and the record of that replacement. The
+ * record is a set of annotations that say how far the replacement has come; until it begins, the
+ * stage is {@link Stage#NONE}. A method that changes the record returns a copy with the same {@code
  * resourceVersion}, which is the precondition of the update.
- *
- * <p>Usually this is the PV that is being replaced. Any other PV that a replacement reads, such as
- * a free or reserved one, is wrapped in this type too, and has the stage {@link Stage#NONE}.
  *
  * <p>The script {@code examples/remediator/go-back} repeats seven of these annotation names in its
  * variable {@code no_record}, so change both together.
+ *
+ * @param json the PV; a missing node if it was deleted, as {@link #exists} shows
  */
 public record OldVolume(JsonNode json) {
   /**
@@ -138,12 +138,12 @@ public record OldVolume(JsonNode json) {
 
   /** Whether this PV is or was bound to a PVC of this name, or is reserved for one. */
   boolean refersTo(String namespace, String claimName) {
-    return namespace().equals(namespace) && claimName().equals(claimName);
+    return VolumeFields.refersTo(json, namespace, claimName);
   }
 
   /** Whether this PV is reserved for the next PVC of a name: its {@code claimRef} has no UID. */
   boolean isReserved() {
-    return !claimName().isEmpty() && claimUid().isEmpty();
+    return VolumeFields.isReserved(json);
   }
 
   /** Whether an earlier step has tried to delete the PVC. */

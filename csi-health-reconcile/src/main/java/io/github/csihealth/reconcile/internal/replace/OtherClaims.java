@@ -35,7 +35,7 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
   }
 
   private boolean isDeletedByItsReplacement(JsonNode claim) {
-    OldVolume volume = volumeOf(claim).orElse(null);
+    OldVolume volume = oldVolumeOf(claim).orElse(null);
     return volume != null && volume.stage() == Stage.DELETING && volume.isRetained();
   }
 
@@ -64,7 +64,7 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
           || !Claim.fromTree(other).health().has(VolumeHealthStatusType.INACCESSIBLE)) {
         continue;
       }
-      OldVolume volume = volumeOf(other).orElse(null);
+      OldVolume volume = oldVolumeOf(other).orElse(null);
       if (volume == null || !isPinned(volume)) {
         continue;
       }
@@ -92,7 +92,7 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
     if (isTerminating(other) || ClaimFields.isEphemeral(other)) {
       return false;
     }
-    OldVolume volume = volumeOf(other).orElse(null);
+    OldVolume volume = oldVolumeOf(other).orElse(null);
     if (volume == null) {
       return false;
     }
@@ -107,9 +107,10 @@ record OtherClaims(ClusterRequests api, ClaimPods pods) {
   }
 
   /**
-   * Reads the PV of a PVC; empty if the PVC is missing or unbound, or the PV is not bound to it.
+   * Reads the PV that the other PVC's own replacement replaces, or would replace. Returns empty if
+   * that PVC is missing or unbound, or the PV is not bound to it.
    */
-  private Optional<OldVolume> volumeOf(JsonNode claim) {
+  private Optional<OldVolume> oldVolumeOf(JsonNode claim) {
     String name = ClaimFields.volumeName(claim);
     if (name.isEmpty()) {
       return Optional.empty();

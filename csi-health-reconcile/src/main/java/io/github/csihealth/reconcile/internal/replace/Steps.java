@@ -49,6 +49,7 @@ final class Steps {
     return of(volume, Kind.ABANDONED, why.reason(), message, why.checkAgain());
   }
 
+  /** Returns a {@code WAITING} step that names no PV. */
   static ReplacementStep waiting(Decision why) {
     return new ReplacementStep(
         Kind.WAITING,
@@ -59,6 +60,7 @@ final class Steps {
         /* volumeName= */ "");
   }
 
+  /** Returns a {@code WAITING} step whose message begins with the sentence {@code situation}. */
   static ReplacementStep waiting(Decision why, String situation) {
     String message = situation + ". " + why.message();
     return new ReplacementStep(

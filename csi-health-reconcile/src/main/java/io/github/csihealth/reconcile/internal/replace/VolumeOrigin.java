@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile.internal.replace;
 
+import static io.github.csihealth.reconcile.internal.objects.StorageClassFields.NO_CLASS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.internal.objects.ClaimFields;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
@@ -41,6 +43,6 @@ final class VolumeOrigin {
    */
   private static boolean showsHowItWasBound(JsonNode claim) {
     return ObjectFields.annotations(claim).has(ClaimCopy.BIND_COMPLETED)
-        || ClaimFields.storageClass(claim).equals(Optional.of(""));
+        || ClaimFields.storageClass(claim).equals(Optional.of(NO_CLASS));
   }
 }

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile.internal.replace;
 
+import static io.github.csihealth.reconcile.internal.objects.StorageClassFields.NO_CLASS;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.internal.objects.ClaimFields;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
@@ -18,9 +20,6 @@ import java.util.function.Supplier;
  */
 record VolumeSupply(
     NextClaim next, JsonNode oldClaim, OldVolume volume, ClusterRequests api, OptionalReads reads) {
-  /** The {@code storageClassName} of a PVC or PV that has no StorageClass. */
-  private static final String NO_CLASS = "";
-
   /** The provisioner of a StorageClass that does not exist, and of one that has only static PVs. */
   private static final Set<String> NO_PROVISIONER = Set.of("", "kubernetes.io/no-provisioner");
 
@@ -42,6 +41,7 @@ record VolumeSupply(
     return Optional.empty();
   }
 
+  /** Objects if the next PVC names the old PV, which stays Released and so cannot be bound. */
   private Optional<String> objectionToOldVolumeName() {
     if (!ClaimFields.volumeName(next.json()).equals(volume.name())) {
       return Optional.empty();
@@ -62,18 +62,19 @@ record VolumeSupply(
    * the PVs.
    */
   private Optional<String> objectionToClassWithoutVolumes() {
-    Optional<String> namedClass = ClaimFields.storageClass(next.json());
-    boolean changesClass = namedClass.isPresent() && !namedClass.get().equals(oldClass());
+    String namedClass = classNamedBy(next.json());
+    boolean changesClass =
+        !ClaimFields.leavesClassUnset(next.json()) && !namedClass.equals(oldClass());
     if (!changesClass || nextClassMaySupplyAVolume() || !mayProvision(oldClass())) {
       return Optional.empty();
     }
     return adviseReserving(
         "%s would create the PVC with the StorageClass \"%s\", which has neither a provisioner nor a pool of free PVs"
-            .formatted(next.creator(), namedClass.get()));
+            .formatted(next.creator(), namedClass));
   }
 
   private Optional<String> objectionToDeletedClass() {
-    String namedClass = ClaimFields.storageClass(next.json()).orElse(NO_CLASS);
+    String namedClass = classNamedBy(next.json());
     if (namedClass.equals(NO_CLASS) || !VolumeOrigin.wasProvisioned(volume)) {
       return Optional.empty();
     }
@@ -112,13 +113,23 @@ record VolumeSupply(
             + ". Create the next PV with a claimRef that has this PVC's namespace and name, and no uid");
   }
 
-  /** Whether the next class has a provisioner or a pool of PVs, or cannot be known. */
+  /** Whether the class that the next PVC will have may supply a volume. */
   private boolean nextClassMaySupplyAVolume() {
-    Optional<String> nextClass = nextClassOrDefault();
-    if (nextClass.isEmpty() || mayProvision(nextClass.get())) {
-      return true;
+    if (!ClaimFields.leavesClassUnset(next.json())) {
+      return maySupplyAVolume(classNamedBy(next.json()));
     }
-    return isPool(nextClass.get()) && hasFreeVolume(nextClass.get());
+    Optional<String> defaultClass = reads.ifAllowed(api::defaultStorageClass);
+    if (defaultClass.isPresent()) {
+      return maySupplyAVolume(defaultClass.get());
+    }
+    // RBAC forbids looking up the default class. If the old PVC got none, assume that the cluster
+    // still has none. Otherwise assume that the default class supplies a volume.
+    return !ClaimFields.leavesClassUnset(oldClaim);
+  }
+
+  /** Whether the class may have a provisioner, or has a pool with a free PV. */
+  private boolean maySupplyAVolume(String nextClass) {
+    return mayProvision(nextClass) || (isPool(nextClass) && hasFreeVolume(nextClass));
   }
 
   /**
@@ -135,28 +146,23 @@ record VolumeSupply(
     return !nextClass.equals(oldClass()) || isFromLocalPool;
   }
 
-  /** Whether the cluster uses StorageClasses at all. A simulated cluster may have none. */
+  /**
+   * Whether the cluster uses StorageClasses at all. A simulated cluster may have none, so a missing
+   * class means nothing there. A real provisioner puts its name on each PV, so that annotation
+   * shows that the cluster uses classes, even if its last one was deleted.
+   */
   private boolean usesStorageClasses() {
     return VolumeOrigin.namesItsProvisioner(volume)
         || reads.ifAllowed(api::hasStorageClasses).orElse(false);
   }
 
   private String oldClass() {
-    return ClaimFields.storageClass(oldClaim).orElse(NO_CLASS);
+    return classNamedBy(oldClaim);
   }
 
-  /**
-   * The class that the next PVC will have, which may be {@link #NO_CLASS}. It is empty if the PVC
-   * leaves that to the cluster's default, and RBAC forbids looking up the default.
-   */
-  private Optional<String> nextClassOrDefault() {
-    Optional<String> name =
-        ClaimFields.storageClass(next.json()).or(() -> reads.ifAllowed(api::defaultStorageClass));
-    if (name.isEmpty() && ClaimFields.storageClass(oldClaim).isEmpty()) {
-      // The old PVC got no default class, so assume that the cluster still has none.
-      return Optional.of(NO_CLASS);
-    }
-    return name;
+  /** The StorageClass that a PVC names; {@code NO_CLASS} if it names none. */
+  private static String classNamedBy(JsonNode claim) {
+    return ClaimFields.storageClass(claim).orElse(NO_CLASS);
   }
 
   /** Whether the StorageClass has a provisioner, or RBAC forbids finding out. */
@@ -171,12 +177,13 @@ record VolumeSupply(
   private boolean hasFreeVolume(String storageClass) {
     return api.hasVolume(
         other ->
-            !VolumeFields.hasClaimRef(other.json())
-                && !ObjectFields.isTerminating(other.json())
-                && ClaimFields.storageClass(other.json()).equals(Optional.of(storageClass)));
+            !VolumeFields.hasClaimRef(other)
+                && !ObjectFields.isTerminating(other)
+                && VolumeFields.hasStorageClass(other, storageClass));
   }
 
-  private boolean isReservedForTheClaim(OldVolume other) {
-    return other.isReserved() && other.refersTo(api.namespace(), ObjectFields.name(oldClaim));
+  private boolean isReservedForTheClaim(JsonNode other) {
+    return VolumeFields.isReserved(other)
+        && VolumeFields.refersTo(other, api.namespace(), ObjectFields.name(oldClaim));
   }
 }
