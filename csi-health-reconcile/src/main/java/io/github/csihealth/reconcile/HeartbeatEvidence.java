@@ -73,6 +73,7 @@ final class HeartbeatEvidence {
     return heartbeats.stream().map(Heartbeat::lease).toList();
   }
 
+  /** When each heartbeat was last renewed. */
   Set<Instant> renewals() {
     return heartbeats.stream().map(Heartbeat::renewTime).collect(toSet());
   }
@@ -93,6 +94,7 @@ final class HeartbeatEvidence {
     return heartbeats.stream().filter(each -> each.driver().equals(driver)).toList();
   }
 
+  /** The heartbeats that say that the stored health of this PVC is current. */
   private List<Heartbeat> vouchingFor(Claim claim) {
     return ofDriver(claim).stream().filter(each -> each.vouchesFor(claim, now)).toList();
   }
@@ -153,7 +155,8 @@ final class HeartbeatEvidence {
 
   /**
    * When the monitor of the PVC's driver last found a working volume after it had found none. If no
-   * such gap is known, the result is before any real time.
+   * such gap is known, the result is before any real time. A gap cannot have ended after the Lease
+   * that records it was written, so a later time is capped at the Lease's renewal time.
    */
   Instant contactRestored(Claim claim) {
     return ofDriver(claim).stream()
@@ -194,15 +197,11 @@ final class HeartbeatEvidence {
     }
     boolean isMonitorDown = heartbeat.isExpired(now) || heartbeat.lease().coversNothing();
     if (isMonitorDown) {
-      return Optional.of(openGapSince(heartbeat.renewTime()));
+      return Optional.of(Period.openEnded(heartbeat.renewTime()));
     }
     // An incomplete list may lack the open gap of this volume, so one is assumed.
     boolean listsAllOpenGaps = unchecked.isPresent() && unchecked.get().listsAllOpenGaps();
-    return listsAllOpenGaps ? listedGap : Optional.of(openGapSince(assumedStart));
-  }
-
-  private static Period openGapSince(Instant start) {
-    return Period.openEnded(start);
+    return listsAllOpenGaps ? listedGap : Optional.of(Period.openEnded(assumedStart));
   }
 
   /**
@@ -213,16 +212,19 @@ final class HeartbeatEvidence {
    * @param earlierRenewals the renewal times of the heartbeats when an earlier decision waited;
    *     empty if none has
    */
-  Optional<Decision> objectionToAge(
+  Optional<Decision> objectionUnlessConfirmed(
       Claim claim, Instant due, PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
     List<Heartbeat> vouching = vouchingFor(claim);
     Predicate<Heartbeat> hasPolledSinceDue =
         each -> !pollStarts.lastPollStart(each.lease()).isBefore(due);
     Predicate<Heartbeat> hasPolledOrCannotShowIt =
         each -> hasPolledSinceDue.test(each) || !showsPolls(each.lease(), claim);
+    // If a Lease can show polls, wait for one that began after the due time.
     if (!holdsInEachNamespace(vouching, hasPolledOrCannotShowIt)) {
       return Optional.of(AWAITS_POLL);
     }
+    // From here on, a poll can be missing only because a Lease cannot show polls. Waiting would not
+    // help, so such a Lease is treated like a missing heartbeat.
     if (!mayLackHeartbeat.test(claim) && !holdsInEachNamespace(vouching, hasPolledSinceDue)) {
       return Optional.of(WITHOUT_POLL_TIME);
     }
@@ -242,16 +244,21 @@ final class HeartbeatEvidence {
   }
 
   /**
-   * Whether the Lease can show when the PVC's volume was polled. The Lease of an older monitor
-   * shows only the polls that find a working volume, and that of the oldest shows none.
+   * Whether the Lease can show when the PVC's volume was polled. A current monitor publishes each
+   * poll. An older one publishes only the polls that find a working volume, so it needs such a
+   * volume besides the failed one. The oldest monitors publish no polls.
    */
   private boolean showsPolls(HeartbeatLease lease, Claim claim) {
     if (lease.lastPoll().isPresent()) {
       return true;
     }
-    return lease.contact().isKnown()
-        && claims.peersOf(claim).stream()
-            .anyMatch(other -> other.health().isHealthy() && lease.covers(other));
+    return lease.contact().isKnown() && coversHealthyPeer(lease, claim);
+  }
+
+  /** Whether the monitor of this Lease polls another volume of the driver that is healthy. */
+  private boolean coversHealthyPeer(HeartbeatLease lease, Claim claim) {
+    return claims.peersOf(claim).stream()
+        .anyMatch(other -> other.health().isHealthy() && lease.covers(other));
   }
 
   /**

@@ -25,6 +25,18 @@ import org.jspecify.annotations.Nullable;
  * earlier decisions saw of the heartbeats. Call it only while holding the view's lock.
  */
 final class ReplacementDecider {
+  private static final String LISTING = "The PVCs and PersistentVolumes are being listed";
+
+  /** The decision during a list that may hold up a replacement. Its step needs attention. */
+  private static final Decision LISTING_WHILE_DUE = Decisions.soon(Reason.INCOMPLETE_VIEW, LISTING);
+
+  /**
+   * The decision during a list if no replacement is known to be due. The added phrase makes {@link
+   * ReplacementStep#needsAttention} false.
+   */
+  private static final Decision LISTING_NOTHING_DUE =
+      Decisions.soon(Reason.INCOMPLETE_VIEW, LISTING + ". " + WaitPhrases.NOTHING_IS_DUE);
+
   private final ViewOptions options;
   private final ListProgress lists;
   private final ObservedClaims claims;
@@ -32,7 +44,11 @@ final class ReplacementDecider {
   private final Duration settleTime;
   private final PollStarts pollStarts = new PollStarts();
 
-  /** By PVC key, the renewal times of the heartbeats when a decision last waited for one. */
+  /**
+   * By PVC key, the renewal times of the heartbeats when a decision last {@linkplain
+   * #waitsForMonitor waited for the monitor}. A decision is safe only after a further renewal,
+   * which shows that the monitor was running after that wait.
+   */
   private final Map<String, Set<Instant>> earlierRenewals = new HashMap<>();
 
   ReplacementDecider(
@@ -108,12 +124,18 @@ final class ReplacementDecider {
       return () -> lastCheck.get().about(claim);
     }
     Decision decision = objection.get().decision();
-    boolean waitsForHeartbeat =
-        decision.reason() == Reason.STALE || decision.reason() == Reason.NO_HEARTBEAT;
-    if (waitsForHeartbeat) {
+    if (waitsForMonitor(decision)) {
       earlierRenewals.put(claimKey, heartbeats.renewals());
     }
     return decided(decision.about(claim));
+  }
+
+  /**
+   * Whether the decision lacks evidence from the monitor. Every such decision restarts the wait for
+   * a renewal, whatever is lacking: fresh health of this PVC or its peers, a poll, or a heartbeat.
+   */
+  private static boolean waitsForMonitor(Decision decision) {
+    return decision.reason() == Reason.STALE || decision.reason() == Reason.NO_HEARTBEAT;
   }
 
   private static Supplier<Decision> decided(Decision decision) {
@@ -147,15 +169,13 @@ final class ReplacementDecider {
       if (age.reason() == Reason.NOT_FAILED) {
         return age.about(claim);
       }
-      mayBeDue = age.reason() != Reason.TOO_EARLY;
+      mayBeDue = age.isSafe() || age.reason() == Reason.UNPROVEN;
     }
     if (options.areVolumesForbidden()) {
       return Decisions.of(
           Reason.INCOMPLETE_VIEW,
           "RBAC does not allow watching the PersistentVolumes. Allow it, and restart");
     }
-    String message = "The PVCs and PersistentVolumes are being listed";
-    return Decisions.soon(
-        Reason.INCOMPLETE_VIEW, mayBeDue ? message : message + ". " + WaitPhrases.NOTHING_IS_DUE);
+    return mayBeDue ? LISTING_WHILE_DUE : LISTING_NOTHING_DUE;
   }
 }
