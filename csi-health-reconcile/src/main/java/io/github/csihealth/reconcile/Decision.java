@@ -48,7 +48,7 @@ public record Decision(
   /** Creates a decision with an empty {@link #claimUid} and {@link #claimVersion}. */
   public Decision(
       Reason reason, @Nullable String message, @Nullable Optional<Duration> checkAgain) {
-    this(reason, message, checkAgain, "", "");
+    this(reason, message, checkAgain, /* claimUid= */ "", /* claimVersion= */ "");
   }
 
   /** Why it is or is not safe to act. Later versions may add reasons not to act. */

@@ -86,6 +86,10 @@ public record Disruption(List<Replica> otherReplicas, List<Budget> budgets) {
       this.readyPodsToEvict = readyPodsToEvict;
     }
 
+    /**
+     * Whether the budget allows a disruption for each Ready pod, and keeps its desired healthy pods
+     * afterwards. So a budget that already lacks healthy pods blocks even an unready pod.
+     */
     private boolean allowsEviction() {
       return readyPodsToEvict <= Math.min(disruptionsAllowed, currentHealthy - desiredHealthy);
     }

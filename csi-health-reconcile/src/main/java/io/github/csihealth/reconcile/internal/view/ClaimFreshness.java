@@ -187,7 +187,7 @@ public final class ClaimFreshness {
             /* volumeHandle= */ "",
             claim.uid(),
             /* isBound= */ true,
-            Set.of(),
+            /* accessModes= */ Set.of(),
             VolumeMode.FILESYSTEM));
   }
 }

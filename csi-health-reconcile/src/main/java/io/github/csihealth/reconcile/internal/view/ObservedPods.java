@@ -156,6 +156,7 @@ public final class ObservedPods {
     formerPods.forgetClaim(claimKey);
   }
 
+  /** Collects the stored health of a pod again, and then publishes it. */
   private void recompute(Entry entry, Delivery delivery, Instant now) {
     PodStorageHealth storage = claims.storageOf(entry.pod, nodes.get(entry.pod.nodeName()));
     entry.storedHealth =
@@ -163,6 +164,10 @@ public final class ObservedPods {
     publish(entry, now);
   }
 
+  /**
+   * Updates the grace periods of the pod's PVCs, and returns the pod's current health. Marks the
+   * pod as changed if that health is new.
+   */
   private PodStorageHealth publish(Entry entry, Instant now) {
     updateGracePeriods(entry.pod, now);
     PodStorageHealth health = withFreshness(entry.pod, entry.storedHealth, now);
