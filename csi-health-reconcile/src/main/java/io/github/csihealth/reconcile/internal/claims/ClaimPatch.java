@@ -34,6 +34,24 @@ public record ClaimPatch(
     VolumeHealthStatus value)
     implements Write {
 
+  /** The kinds of patch, by what can keep the API server from storing them. */
+  enum Kind {
+    /** Changes nothing, and is sent only to get the PVC in the response. */
+    READ,
+
+    /**
+     * Stores Healthy or Unknown, which needs Kubernetes v1.38. It is optional: if the API server
+     * does not store it, the PVC still counts as up to date.
+     */
+    EXPLICIT,
+
+    /** Adds adverse conditions to a status without health. A disabled feature gate drops it. */
+    FIRST_STATUS,
+
+    /** Changes or removes the health in the status, or patches the annotation. */
+    ORDINARY
+  }
+
   /** Kubernetes' limit for the total size of an object's annotations, including their names. */
   private static final int MAX_ANNOTATION_BYTES = 256 * 1024;
 
@@ -73,6 +91,16 @@ public record ClaimPatch(
     return new ClaimPatch(claim, stored, health, oldPlace, ABSENT);
   }
 
+  Kind kind() {
+    if (isRead()) {
+      return Kind.READ;
+    }
+    if (storesHealthyOrUnknown()) {
+      return Kind.EXPLICIT;
+    }
+    return addsFirstStatus() ? Kind.FIRST_STATUS : Kind.ORDINARY;
+  }
+
   /** Whether this patch clears its place, or stores only Healthy. */
   boolean hasNoConditions() {
     return value.conditions().isEmpty();
@@ -86,11 +114,24 @@ public record ClaimPatch(
     return place == HealthPlace.STATUS && !hasNoConditions() && !StoredHealth.isInStatus(claim);
   }
 
-  /** Whether this patch stores explicit health, which is Healthy or Unknown, and nothing else. */
+  /**
+   * Whether this patch changes the health to Healthy or Unknown, without any adverse condition. A
+   * patch that only repeats the stored value does not count: it is a no-op, or moves that value
+   * from the annotation to the status.
+   */
   public boolean storesHealthyOrUnknown() {
     return place == HealthPlace.STATUS
         && !value.equals(stored)
         && (value.isReportedHealthy() || value.state() == HealthState.UNKNOWN);
+  }
+
+  /** Whether the API server has accepted this patch, but its response lacks what was written. */
+  boolean isDroppedFrom(Claim response) {
+    VolumeHealthStatus result = response.healthIn(place);
+    if (storesHealthyOrUnknown()) {
+      return result.state() != value.state();
+    }
+    return result.equals(ABSENT) && !hasNoConditions();
   }
 
   boolean changesSomething() {
@@ -134,6 +175,8 @@ public record ClaimPatch(
   @Override
   public HealthPatch patch() {
     if (place == HealthPlace.STATUS) {
+      // V1_38 writes the value as it is. For adverse conditions and for a removal, that gives the
+      // same patch as V1_37.
       return HealthPatch.ofClaim(claim, value, KubernetesVersion.V1_38);
     }
     // The UID makes the API server reject the patch if the PVC was recreated.

@@ -6,53 +6,39 @@ import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Plan.Reason;
+import io.github.csihealth.reconcile.internal.claims.ClaimPatch.Kind;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.write.AdverseHealth;
 import io.github.csihealth.reconcile.internal.write.ObjectId;
 import io.github.csihealth.reconcile.internal.write.ObjectWriter;
 import io.github.csihealth.reconcile.internal.write.Step;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the reported health to one PVC. {@link PatchPlanner} computes the patches, and {@link
- * ObjectWriter} paces and retries them. This class adds what is special about PVCs: the API server
- * may accept a patch but drop its health. So it lets such a patch wait for the {@link FeatureGate},
- * and checks in each response what was stored.
+ * The {@link ObjectWriter} of one PVC. It stores a {@linkplain #setReport report}, and removes the
+ * health from an {@linkplain #setObsoletePlace obsolete place}.
  *
- * <p>There are four kinds of patch:
+ * <p>Each patch goes through these steps:
  *
- * <ul>
- *   <li>A <b>read</b> changes nothing. It comes first if the cached PVC cannot be trusted.
- *   <li>An <b>adverse</b> patch stores or clears conditions, in the status or the annotation.
- *   <li>An <b>explicit</b> patch stores Healthy or Unknown. It is optional: if the API server does
- *       not store it, the PVC still counts as up to date.
- *   <li>A <b>cleanup</b> removes health from a place that is no longer maintained.
- * </ul>
+ * <ol>
+ *   <li>{@link #prepareWrites} gets it from the {@link PatchPlanner}. If the {@link CacheCheck}
+ *       distrusts the cached PVC, a read comes first.
+ *   <li>{@link #onReadyToSend} lets {@link GatedPatches} delay it, if the cluster may drop it.
+ *   <li>{@link #onAccepted} or {@link #onFailed} turns the response into the next step.
+ * </ol>
  */
 public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
-  /**
-   * How long the cached PVC may be older than the last response. After this time the PVC is read,
-   * because the cluster was restored from a backup or the cache is stale.
-   */
-  private static final Duration MAX_CACHE_LAG = Duration.ofMinutes(1);
-
-  /**
-   * How long to keep the writer of a PVC that is no longer planned, if the writer knows something
-   * that the cached PVC does not show.
-   */
-  private static final Duration MAX_IDLE = Duration.ofDays(1);
+  /** The time until a patch is retried that the API server has rejected. */
+  private static final Duration AFTER_REJECTION = Duration.ofHours(1);
 
   private static final String CLIENT_PROBLEM =
       "the Kubernetes client drops status.healthStatus from PVCs, or its cache is stale: use an API that keeps the API server's JSON, such as DynamicKubernetesApi of the official client";
 
-  private static final String EXPLICIT_PROBLEM =
-      "cannot store Healthy or Unknown, which needs Kubernetes v1.38 with the CSIVolumeHealth feature gate; falling back to adverse conditions only, and retrying hourly: ";
-
   private final SharedWriterState shared;
+  private final CacheCheck cache;
 
   /** The report to store; null if there is none. */
   private @Nullable TimedReport report;
@@ -60,19 +46,16 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   /** The place to clean up; {@link HealthPlace#NONE} if there is none. */
   private HealthPlace obsoletePlace = HealthPlace.NONE;
 
-  /** Whether the Kubernetes client may have dropped the health from the observed PVC. */
-  private boolean mayLackHealth;
-
-  private Instant observedAt = Instant.MIN;
-
-  /** The resourceVersion in the last response; null before the first. */
-  private @Nullable String respondedVersion;
-
+  /**
+   * The {@link ClaimPatch#health} of the last patch that was sent, whatever its outcome; null
+   * before the first. Reads do not count. The removal of obsolete health does, as {@code ABSENT}.
+   */
   private @Nullable VolumeHealthStatus lastSentHealth;
 
   public ClaimWriter(SharedWriterState shared, String uid) {
-    super(uid, placeholder(uid), shared.time(), MAX_CACHE_LAG, ClaimWriter::lacksHealthOf);
+    super(uid, placeholder(uid), shared.time(), CacheCheck.MAX_LAG, CacheCheck::lacksHealthOf);
     this.shared = shared;
+    cache = new CacheCheck(copies(), time);
   }
 
   /** Returns a PVC of which only the UID is known. */
@@ -88,29 +71,25 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
         /* problems= */ List.of());
   }
 
-  /** Whether an observed PVC lacks the health status of a response with the same version. */
-  private static boolean lacksHealthOf(Claim observed, Claim response) {
-    return !observed.resourceVersion().isEmpty()
-        && StoredHealth.isInStatus(response)
-        && !StoredHealth.isInStatus(observed);
-  }
-
   /**
    * Records a copy of the PVC. Set {@code mayLackHealth} if the copy has no health, although its
    * managedFields say that some was written.
    */
   public void observe(Claim claim, boolean mayLackHealth) {
     observe(claim.uid(), claim.resourceVersion(), claim);
-    this.mayLackHealth = mayLackHealth;
-    observedAt = time.now();
+    cache.recordObserved(mayLackHealth);
   }
 
-  /** Sets the report to store. With null, the stored health is left as it is. */
+  /**
+   * Sets the report to store. With null, the stored health is left as it is, and the PVC no longer
+   * counts as evidence about the feature gate.
+   */
   public void setReport(@Nullable TimedReport next) {
     if (next == null) {
       withdrawGateEvidence();
     } else if (report != null && next.flipsHealthyAndUnknown(report)) {
-      transitioned();
+      // prepareWrites compares only adverse conditions, so it would miss this transition.
+      resetRewriteBackoff();
     }
     report = next;
   }
@@ -121,16 +100,23 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   }
 
   /**
-   * Plans the patches for the report and the cleanup. Planning also calls {@link #onDesiredStatus}.
+   * Discards the backoff and the evidence that the report has made obsolete, and returns the
+   * patches for the report and the cleanup.
    */
   @Override
-  protected List<ClaimPatch> planWrites() {
+  protected List<ClaimPatch> prepareWrites() {
     var writes = new ArrayList<ClaimPatch>(2);
-    if (report != null && mustRead()) {
+    if (report != null && cache.mustRead()) {
       writes.add(ClaimPatch.read(observed()));
     } else if (report != null) {
       ClaimPatch status = shared.planner().adverseStatusPatch(newest(), report);
-      onDesiredStatus(status);
+      if (!hasSent(status.health())) {
+        resetRewriteBackoff(); // These conditions are new, so nobody has undone them.
+      }
+      if (!status.addsFirstStatus()) {
+        // The PVC needs no further trial, so its dropped patches must not keep other PVCs paused.
+        shared.statusGate().forget(newest());
+      }
       writes.addAll(shared.planner().missingPatches(report, status));
     }
     if (obsoletePlace != HealthPlace.NONE) {
@@ -139,252 +125,127 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     return writes;
   }
 
-  /** Discards the backoff and the evidence that no longer apply to the desired status. */
-  private void onDesiredStatus(ClaimPatch status) {
-    if (!hasSent(status.health())) {
-      transitioned();
-    }
-    if (!status.addsFirstStatus()) {
-      shared.statusGate().forget(status.claim());
-    }
+  /** Whether the last patch, other than a read, was for these adverse conditions. */
+  boolean hasSent(VolumeHealthStatus health) {
+    return lastSentHealth != null && AdverseHealth.isSame(health, lastSentHealth);
   }
 
-  /** Whether the PVC must be read first, because the cache is stale or may have dropped health. */
-  private boolean mustRead() {
-    if (!isCacheCurrent()) {
-      return cacheLagLeft().isZero();
-    }
-    String version = observed().resourceVersion();
-    boolean isKnownFromResponse = !version.isEmpty() && version.equals(respondedVersion);
-    return mayLackHealth && !isKnownFromResponse;
-  }
-
-  private boolean isCacheCurrent() {
-    return observed().resourceVersion().equals(newest().resourceVersion());
-  }
-
-  /** Makes a patch that the feature gate may drop wait for its turn. */
   @Override
   protected Step<ClaimPatch> onReadyToSend(ClaimPatch write) {
-    if (write.storesHealthyOrUnknown()) {
-      return trySendExplicit(write);
-    }
-    if (write.addsFirstStatus()) {
-      return trySendFirstStatus(write);
-    }
-    return send(write);
-  }
-
-  private Step<ClaimPatch> trySendExplicit(ClaimPatch write) {
-    Duration hold = shared.explicitHoldLeft();
-    if (!hold.isZero()) {
-      return waitForGate(hold);
-    }
-    Duration delay = shared.explicitGate().tryAcquireTrial(write.claim());
-    return delay.isZero() ? send(write) : waitForGate(delay);
-  }
-
-  private Step<ClaimPatch> trySendFirstStatus(ClaimPatch write) {
-    Duration delay = shared.statusGate().tryAcquireTrial(write.claim());
-    if (delay.isZero()) {
-      return send(write);
-    }
-    if (shared.statusGate().isExpectedToDrop(write.claim())) {
-      return waitForGate(delay);
-    }
-    // The trial of another PVC is in flight, and this write will probably follow it soon.
-    shared.holdExplicitWritesBehind(delay);
-    return Step.after(delay, Reason.BUSY);
-  }
-
-  private Step<ClaimPatch> send(ClaimPatch write) {
-    if (!write.isRead()) {
+    Step<ClaimPatch> step = shared.gates().trySend(write);
+    if (step.write().isPresent() && write.kind() != Kind.READ) {
       lastSentHealth = write.health();
     }
-    return Step.send(write);
-  }
-
-  /** Waits for the next trial. That is no problem if the annotation holds the health meanwhile. */
-  private Step<ClaimPatch> waitForGate(Duration delay) {
-    return Step.after(delay, shared.options().annotates() ? Reason.UP_TO_DATE : Reason.GATE_CLOSED);
+    return step;
   }
 
   @Override
   protected Step<ClaimPatch> onUpToDate() {
-    if (isCacheCurrent() && lacksHealthOf(observed(), newest())) {
+    if (cache.isHealthDroppedByClient()) {
       return reportClientProblemOnce(Step.done(Reason.CLIENT_DROPS_HEALTH));
     }
     if (report == null) {
       return Step.done(Reason.UP_TO_DATE);
     }
     Reason reason = report.isUnknown() ? Reason.UNKNOWN_STATUS : Reason.UP_TO_DATE;
-    if (hasSameHealth(newest(), observed())) {
+    if (shared.options().haveSameHealth(newest(), observed())) {
       return Step.done(reason);
     }
     // The cache does not show the last write yet. Check later that it has caught up.
-    return Step.after(cacheLagLeft(), reason);
-  }
-
-  private boolean hasSameHealth(Claim one, Claim other) {
-    WriteOptions options = shared.options();
-    return options.maintainedHealth(one).equals(options.maintainedHealth(other));
+    return Step.after(cache.lagLeft(), reason);
   }
 
   @Override
   protected Step<ClaimPatch> onAccepted(ClaimPatch write, Claim response) {
-    respondedVersion = response.resourceVersion();
-    if (write.isRead()) {
-      return onReadAccepted(write.claim(), response);
+    cache.recordResponse(response);
+    if (write.kind() == Kind.READ) {
+      return onRead(write.claim(), response);
     }
-    if (write.storesHealthyOrUnknown()) {
-      return onExplicitAccepted(write, response);
-    }
-    return onAdverseOrCleanupAccepted(write, response);
+    return write.isDroppedFrom(response) ? onDropped(write) : onStored(write, response);
   }
 
   /**
    * Requests another plan at once. Reports a problem with the client if its cached PVC had other
    * health than the response.
    */
-  private Step<ClaimPatch> onReadAccepted(Claim cached, Claim response) {
-    if (hasSameHealth(response, cached)) {
+  private Step<ClaimPatch> onRead(Claim cached, Claim response) {
+    if (shared.options().haveSameHealth(response, cached)) {
       return Step.after(Duration.ZERO, Reason.BUSY);
     }
     return reportClientProblemOnce(Step.after(Duration.ZERO, Reason.CLIENT_DROPS_HEALTH));
   }
 
-  private Step<ClaimPatch> onExplicitAccepted(ClaimPatch write, Claim response) {
-    if (response.healthIn(write.place()).state() != write.health().state()) {
-      shared.explicitGate().recordDropped(write.claim());
-      return fallBackToAdverseOnly(write, "the API server dropped it");
-    }
-    shared.explicitGate().recordStored(response);
-    return stepAfterStored(hasAnnotationToClear(response));
+  private Step<ClaimPatch> reportClientProblemOnce(Step<ClaimPatch> step) {
+    boolean isFirstReport = shared.markClientProblemReported();
+    return isFirstReport ? step.withProblem(CLIENT_PROBLEM) : step;
   }
 
-  private Step<ClaimPatch> onAdverseOrCleanupAccepted(ClaimPatch write, Claim response) {
-    boolean isPlaceEmpty = response.healthIn(write.place()).equals(VolumeHealthStatus.ABSENT);
-    if (isPlaceEmpty && !write.hasNoConditions()) {
-      return onConditionsDropped(write);
+  private Step<ClaimPatch> onDropped(ClaimPatch write) {
+    if (write.kind() == Kind.EXPLICIT) {
+      return shared.gates().onExplicitDropped(write);
     }
-    if (write.addsFirstStatus()) {
-      shared.statusGate().recordStored(response);
+    if (write.place() == HealthPlace.STATUS) {
+      return shared.gates().onStatusDropped(write);
     }
-    boolean awaitsHealthyWrite = shared.options().storesExplicitHealth() && write.hasNoConditions();
-    return stepAfterStored(awaitsHealthyWrite || hasAnnotationToClear(response));
+    return backOffAfterDrop(write)
+        .withProblem("the API server dropped the annotation " + HealthAnnotation.HEALTH);
   }
 
-  /** Whether the PVC has the annotation, which the next plan clears if the status replaces it. */
-  private boolean hasAnnotationToClear(Claim response) {
-    return shared.options().annotates()
-        && response.annotations().containsKey(HealthAnnotation.HEALTH);
-  }
-
-  private static Step<ClaimPatch> stepAfterStored(boolean mayNeedAnotherPatch) {
-    return mayNeedAnotherPatch
-        ? Step.after(Duration.ZERO, Reason.STORED)
-        : Step.done(Reason.STORED);
-  }
-
-  private Step<ClaimPatch> onConditionsDropped(ClaimPatch write) {
-    if (write.place() == HealthPlace.ANNOTATION) {
-      return backOffAfterDrop(write)
-          .withProblem("the API server dropped the annotation " + HealthAnnotation.HEALTH);
+  /** Requests another plan at once if a further patch may follow the stored one. */
+  private Step<ClaimPatch> onStored(ClaimPatch write, Claim response) {
+    shared.gates().recordStored(write, response);
+    if (shared.planner().mayNeedPatchAfter(write, response)) {
+      return Step.after(Duration.ZERO, Reason.STORED);
     }
-    shared.statusGate().recordDropped(write.claim());
-    if (shared.options().annotates()) {
-      return Step.after(Duration.ZERO, Reason.GATE_CLOSED); // The annotation comes next.
-    }
-    return Step.<ClaimPatch>after(SharedWriterState.BETWEEN_TRIALS, Reason.GATE_CLOSED)
-        .withProblem(
-            "the API server dropped the health: enable its feature gate CSIVolumeHealth (alpha), or look for a mutating admission webhook with older API types");
+    return Step.done(Reason.STORED);
   }
 
   /**
-   * Retries a rejected patch only after an hour. If a permission is missing, an adverse patch or a
-   * read gets the normal backoff, while the less important kinds wait an hour too.
+   * Retries a rejected patch only after an hour. A missing permission gets the normal backoff,
+   * except that explicit patches and cleanups, which matter less, then wait an hour too.
    */
   @Override
   protected Step<ClaimPatch> onFailed(ClaimPatch write, Reason reason, Response response) {
-    endTrial(write);
+    shared.gates().endTrial(write);
     boolean isDenied = reason == Reason.REFUSED || reason == Reason.FORBIDDEN;
-    boolean isCleanup = !write.isRead() && write.place() == obsoletePlace;
-    if (isDenied && write.storesHealthyOrUnknown()) {
-      return onExplicitDenied(write, response);
+    if (isDenied && write.kind() == Kind.EXPLICIT) {
+      return shared.gates().onExplicitDenied(write, response, id().problem(write, response));
     }
-    if (isDenied && isCleanup) {
-      Step<ClaimPatch> wait = backOff(write, reason, response, SharedWriterState.AFTER_REJECTION);
+    if (isDenied && isObsolete(write.place())) {
+      Step<ClaimPatch> wait = backOff(write, reason, response, AFTER_REJECTION);
       return wait.withProblem(
           "cannot remove its unmaintained health: " + wait.problem().orElseThrow());
     }
     if (reason == Reason.REFUSED) {
-      return backOff(write, reason, response, SharedWriterState.AFTER_REJECTION);
+      return backOff(write, reason, response, AFTER_REJECTION);
     }
     return super.onFailed(write, reason, response);
   }
 
-  private Step<ClaimPatch> onExplicitDenied(ClaimPatch write, Response response) {
-    if (response.hasCause("reason", "FieldValueNotSupported")) {
-      shared.explicitGate().recordUnsupported(write.claim());
-    } else {
-      shared.explicitGate().recordDropped(write.claim());
-    }
-    return fallBackToAdverseOnly(write, id().problem(write, response));
-  }
-
-  /** Counts the PVC as up to date although Healthy or Unknown was not stored. */
-  private Step<ClaimPatch> fallBackToAdverseOnly(ClaimPatch write, String cause) {
-    Reason reason = write.health().isHealthy() ? Reason.UP_TO_DATE : Reason.UNKNOWN_STATUS;
-    Step<ClaimPatch> wait = Step.after(SharedWriterState.AFTER_REJECTION, reason);
-    boolean isNewProblem = shared.markReported(EXPLICIT_PROBLEM);
-    return isNewProblem ? wait.withProblem(EXPLICIT_PROBLEM + cause) : wait;
-  }
-
-  private Step<ClaimPatch> reportClientProblemOnce(Step<ClaimPatch> step) {
-    boolean isNewProblem = shared.markReported(CLIENT_PROBLEM);
-    return isNewProblem ? step.withProblem(CLIENT_PROBLEM) : step;
+  /** Whether the place is to be cleaned up now, so that the retry of a patch to it is a cleanup. */
+  private boolean isObsolete(HealthPlace place) {
+    return obsoletePlace != HealthPlace.NONE && place == obsoletePlace;
   }
 
   /** Takes back a patch that was planned, but will not be sent. */
   public void cancel(ClaimPatch write) {
     release(write);
-    endTrial(write);
-  }
-
-  /** Lets another PVC try the feature gate, because this write has failed or was not sent. */
-  private void endTrial(ClaimPatch write) {
-    if (write.storesHealthyOrUnknown()) {
-      shared.explicitGate().endTrial(write.claim());
-    } else if (write.addsFirstStatus()) {
-      shared.statusGate().endTrial(write.claim());
-    }
+    shared.gates().endTrial(write);
   }
 
   /** Removes the PVC from the evidence about the feature gate. */
   public void withdrawGateEvidence() {
-    shared.statusGate().forget(observed());
-    shared.explicitGate().forget(observed());
+    shared.gates().forget(observed());
   }
 
-  /** Whether this writer can be discarded without losing state. */
+  /** Whether this writer can be discarded, because it holds no state that is still needed. */
   public boolean isIdle() {
-    return isAtRest() && (!knowsMoreThanCache() || time.hasReached(observedAt.plus(MAX_IDLE)));
-  }
-
-  private boolean knowsMoreThanCache() {
-    boolean hasStatusFromResponse =
-        StoredHealth.isInStatus(newest()) && !newest().equals(observed());
-    return mayLackHealth
-        || hasStatusFromResponse
-        || shared.statusGate().hasDroppedWriteTo(observed())
-        || shared.explicitGate().hasDroppedWriteTo(observed());
-  }
-
-  /**
-   * Whether the last patch had these conditions, in which case they are not from another writer.
-   */
-  boolean hasSent(VolumeHealthStatus health) {
-    return lastSentHealth != null && AdverseHealth.isSame(health, lastSentHealth);
+    if (!isAtRest()) {
+      return false;
+    }
+    boolean knowsMoreThanCache =
+        cache.dependsOnResponse() || shared.gates().hasEvidenceFrom(observed());
+    return !knowsMoreThanCache || cache.isAbandoned();
   }
 
   @Override

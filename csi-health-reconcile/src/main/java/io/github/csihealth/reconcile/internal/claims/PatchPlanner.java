@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile.internal.claims;
 
 import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -33,22 +34,24 @@ final class PatchPlanner {
     VolumeHealthStatus stored = options.maintainedHealth(claim);
     // The rules of v1.37 never add Healthy or Unknown.
     VolumeHealthStatus next = report.applyTo(stored, KubernetesVersion.V1_37);
-    if (!report.isUnknown()) {
-      next = withoutRestoredTime(claim, next);
+    boolean confirmsAllConditions = !report.isUnknown();
+    if (confirmsAllConditions) {
+      next = withTimeAfterCreation(claim, next);
     }
     return ClaimPatch.toStatus(claim, stored, next);
   }
 
   /**
-   * Gives confirmed conditions a new transition time if the stored one came with a restore of the
-   * PVC, so that readers trust the health.
+   * Replaces a transition time from before the PVC's creation with the current time. A PVC that was
+   * restored from a backup has the health and the time of the original. Readers take such an early
+   * time as a sign that the health describes another object; see {@link Claim#mayHaveCopiedHealth}.
    */
-  private VolumeHealthStatus withoutRestoredTime(Claim claim, VolumeHealthStatus confirmed) {
-    Instant created = claim.healthNotBefore();
-    if (created == null || !TimedReport.hasAdverseConditionsBefore(confirmed, created)) {
-      return confirmed;
+  private VolumeHealthStatus withTimeAfterCreation(Claim claim, VolumeHealthStatus health) {
+    Instant createdAt = claim.healthNotBefore(); // Null unless the health may be a copy.
+    if (createdAt == null || !TimedReport.hasAdverseConditionsBefore(health, createdAt)) {
+      return health;
     }
-    return confirmed.since(Comparators.max(time.wall(), created));
+    return health.since(Comparators.max(time.wall(), createdAt));
   }
 
   /**
@@ -64,6 +67,20 @@ final class PatchPlanner {
     return adverse;
   }
 
+  /**
+   * Whether another patch may be missing once this one is stored: Healthy after the conditions were
+   * cleared, or the removal of an annotation that the status replaces.
+   */
+  boolean mayNeedPatchAfter(ClaimPatch patch, Claim response) {
+    boolean mayNeedHealthy =
+        options.storesExplicitHealth()
+            && patch.hasNoConditions()
+            && !patch.storesHealthyOrUnknown();
+    boolean hasAnnotation =
+        options.annotates() && response.annotations().containsKey(HealthAnnotation.HEALTH);
+    return mayNeedHealthy || hasAnnotation;
+  }
+
   /** Chooses between the status and the annotation for the health of this status patch. */
   private List<ClaimPatch> adversePatches(ClaimPatch status) {
     if (!options.annotates()) {
@@ -72,6 +89,10 @@ final class PatchPlanner {
     if (status.addsFirstStatus()) {
       return withFallbackToAnnotation(status);
     }
+    // Conditions follow the feature gate: once it is disabled, they move to the annotation, even
+    // though the API server would keep an existing status. Only the drops of other PVCs can reveal
+    // a
+    // disabled gate here, because this PVC needs no first write.
     boolean belongsInStatus = status.hasNoConditions() || !statusGate.isPaused(status.claim());
     if (belongsInStatus) {
       return nextStepOfMove(status, status.clearing(HealthPlace.ANNOTATION));

@@ -3,36 +3,23 @@ package io.github.csihealth.reconcile.internal.claims;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthState;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.HashSet;
-import java.util.Set;
 
 /**
  * What the {@link ClaimWriter}s of all PVCs share: their options, and what they have learned about
  * which health the API server stores.
  */
 public final class SharedWriterState {
-  /** The time between two trial writes while the API server drops health. */
-  static final Duration BETWEEN_TRIALS = Duration.ofMinutes(5);
-
-  /** The time until a write is retried that the API server has rejected. */
-  static final Duration AFTER_REJECTION = Duration.ofHours(1);
-
   private final WriteOptions options;
   private final Timeline time;
-  private final FeatureGate statusGate;
-  private final FeatureGate explicitGate;
+  private final GatedPatches gates;
   private final PatchPlanner planner;
-  private final Set<String> reportedProblems = new HashSet<>();
-  private Instant explicitWritesHeldUntil = Instant.MIN;
+  private boolean hasReportedClientProblem;
 
   public SharedWriterState(WriteOptions options, Timeline time) {
     this.options = options;
     this.time = time;
-    statusGate = new FeatureGate(time, BETWEEN_TRIALS);
-    explicitGate = new FeatureGate(time, AFTER_REJECTION);
-    planner = new PatchPlanner(options, statusGate, time);
+    gates = new GatedPatches(options, time);
+    planner = new PatchPlanner(options, gates.statusGate(), time);
   }
 
   WriteOptions options() {
@@ -43,14 +30,13 @@ public final class SharedWriterState {
     return time;
   }
 
-  /** Whether the API server stores adverse conditions in the status, which needs v1.37. */
-  FeatureGate statusGate() {
-    return statusGate;
+  GatedPatches gates() {
+    return gates;
   }
 
-  /** Whether the API server stores Healthy and Unknown in the status, which needs v1.38. */
-  FeatureGate explicitGate() {
-    return explicitGate;
+  /** Whether the API server stores adverse conditions in the status, which needs v1.37. */
+  FeatureGate statusGate() {
+    return gates.statusGate();
   }
 
   PatchPlanner planner() {
@@ -61,25 +47,26 @@ public final class SharedWriterState {
   public boolean awaitsHealthyReport(Claim claim) {
     return options.storesExplicitHealth()
         && options.maintainedHealth(claim).state() == HealthState.NOT_REPORTED
-        && !explicitGate.isWaitingForTrial(claim);
+        && !gates.explicitGate().isWaitingForTrial(claim);
   }
 
   /**
-   * Holds back all writes of Healthy and Unknown, so that they do not overtake adverse conditions
-   * that wait for a trial of the feature gate. The hold lasts twice as long as that wait, so it is
-   * still in force when the adverse write is planned again.
+   * Whether the cluster can store adverse conditions in this PVC. It cannot if the feature gate
+   * would drop them, and there is no annotation to fall back on.
    */
-  void holdExplicitWritesBehind(Duration adverseDelay) {
-    explicitWritesHeldUntil = time.after(adverseDelay.multipliedBy(2));
+  boolean canStoreHealthIn(Claim claim) {
+    return options.annotates()
+        || !statusGate().hasDroppedEveryWrite()
+        || StoredHealth.isInStatus(claim);
   }
 
-  /** How much longer writes of Healthy and Unknown are held back. */
-  Duration explicitHoldLeft() {
-    return time.until(explicitWritesHeldUntil);
-  }
-
-  /** Marks a problem that concerns all PVCs as reported, and returns whether it is new. */
-  boolean markReported(String problem) {
-    return reportedProblems.add(problem);
+  /**
+   * Records that a writer reports a Kubernetes client that drops health, and returns whether it is
+   * the first to do so. All PVCs come from the same client, so one report is enough.
+   */
+  boolean markClientProblemReported() {
+    boolean isFirst = !hasReportedClientProblem;
+    hasReportedClientProblem = true;
+    return isFirst;
   }
 }

@@ -45,4 +45,9 @@ public record WriteOptions(String driver, boolean annotates, boolean storesExpli
   VolumeHealthStatus maintainedHealth(Claim claim) {
     return annotates ? StoredHealth.visible(claim) : claim.healthIn(HealthPlace.STATUS);
   }
+
+  /** Whether two copies of a PVC have the same {@link #maintainedHealth}. */
+  boolean haveSameHealth(Claim one, Claim other) {
+    return maintainedHealth(one).equals(maintainedHealth(other));
+  }
 }

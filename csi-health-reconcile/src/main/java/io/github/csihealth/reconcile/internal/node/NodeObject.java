@@ -28,6 +28,14 @@ public abstract class NodeObject<T> extends ObjectWriter<T, NodePatch> {
     refresh();
   }
 
+  /** Returns the writes that {@link #newest} lacks, the most urgent first. */
+  abstract List<NodePatch> planWrites();
+
+  @Override
+  protected final List<NodePatch> prepareWrites() {
+    return planWrites();
+  }
+
   /** Schedules or cancels the next write, after a change of the object or of its desired health. */
   void refresh() {
     List<NodePatch> mostUrgentFirst = planWrites();

@@ -92,7 +92,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     }
     announce(spec, volume, before);
     if (change(before, volume.health()) != HealthChange.MESSAGES) {
-      transitioned();
+      resetRewriteBackoff();
     }
     refresh();
   }
@@ -131,7 +131,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
   public void ignore(String volume) {
     if (ignored.add(volume)) {
       drop(volume);
-      transitioned();
+      resetRewriteBackoff();
       refresh();
     }
   }
@@ -169,7 +169,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
   }
 
   @Override
-  protected List<NodePatch> planWrites() {
+  List<NodePatch> planWrites() {
     if (isForgotten || context.place() == HealthPlace.NONE) {
       return List.of();
     }

@@ -48,7 +48,7 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
     HealthChange change = change(before, next);
     if (change == HealthChange.CONDITIONS || change == HealthChange.RECOVERED) {
       log.info("the storage health of driver " + driver + " is " + report);
-      transitioned();
+      resetRewriteBackoff();
     }
     refresh();
   }
@@ -62,7 +62,7 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
   }
 
   @Override
-  protected List<NodePatch> planWrites() {
+  List<NodePatch> planWrites() {
     return NodePatch.neededByUrgency(byDriver.keySet().stream().map(this::patchFor));
   }
 

@@ -14,7 +14,7 @@ import java.util.function.BiPredicate;
  *
  * @param <T> the object
  */
-final class ObjectCopies<T> {
+public final class ObjectCopies<T> {
   /** The resourceVersion of the placeholder. It is older than any real one. */
   private static final String NO_VERSION = "";
 
@@ -53,7 +53,8 @@ final class ObjectCopies<T> {
     // A version that goes back, long after the last response, shows a restore from a backup.
     boolean isRestored = isOlder(version, observed.version) && cacheLagLeft().isZero();
     boolean isRecreated = !observedUid.equals(uid);
-    // The same version is observed again, and no response is ahead of it.
+    // If one version is observed twice, the second copy wins even if it is less complete. Only a
+    // response can prove that an observed copy lacks something.
     boolean isRepeated = version.equals(observed.version) && newest.equals(observed);
     uid = observedUid;
     observed = new Copy<>(version, object);
@@ -82,7 +83,7 @@ final class ObjectCopies<T> {
   }
 
   /** How much longer the last response takes precedence over an older observed copy. */
-  Duration cacheLagLeft() {
+  public Duration cacheLagLeft() {
     return time.until(respondedAt.plus(maxCacheLag));
   }
 
@@ -90,7 +91,7 @@ final class ObjectCopies<T> {
     return uid;
   }
 
-  T observed() {
+  public T observed() {
     return observed.object;
   }
 
@@ -98,7 +99,7 @@ final class ObjectCopies<T> {
     return observed.version;
   }
 
-  T newest() {
+  public T newest() {
     return newest.object;
   }
 

@@ -23,7 +23,7 @@ public record ObjectId(String kind, String resource, String namespace, String na
       case 409 -> Reason.BUSY; // A conflict with another writer is normal.
       // A patch carries the UID, so the API server rejects it if the object was recreated.
       case 422 -> response.hasCause("field", "metadata.uid") ? Reason.GONE : Reason.REFUSED;
-      case 400, 413, 415 -> Reason.REFUSED;
+      case 400, 413, 415 -> Reason.REFUSED; // The patch is invalid, too large or of a wrong type.
       case 401, 403 -> Reason.FORBIDDEN;
       default -> Reason.UNAVAILABLE;
     };

@@ -87,8 +87,12 @@ public abstract class ObjectWriter<T, W extends Write> {
 
   protected abstract T read(JsonNode json);
 
-  /** Plans the writes that {@link #newest} lacks. The first that need not wait is sent. */
-  protected abstract List<W> planWrites();
+  /**
+   * Prepares an attempt to write, and returns the writes that {@link #newest} lacks. The first that
+   * need not wait is sent. A subclass may also discard state here that the desired health has made
+   * obsolete, for example with {@link #resetRewriteBackoff}.
+   */
+  protected abstract List<W> prepareWrites();
 
   /** Handles a write that is about to be sent. A subclass may return a wait instead. */
   protected Step<W> onReadyToSend(W write) {
@@ -100,7 +104,17 @@ public abstract class ObjectWriter<T, W extends Write> {
     return Step.done(Reason.UP_TO_DATE);
   }
 
-  /** Handles a successful write, given the object in the response. */
+  /**
+   * Handles a write that the API server accepted, given the object in the response. The reason of
+   * the returned step says what became of the write:
+   *
+   * <ul>
+   *   <li>{@code STORED} ends the backoff of earlier failures, and counts for the rate limits.
+   *   <li>{@code REFUSED}, from {@link #backOffAfterDrop}, keeps that backoff going.
+   *   <li>Any other reason only ends that backoff, unless the write is a read. Use one for dropped
+   *       content whose retry the subclass schedules itself.
+   * </ul>
+   */
   protected Step<W> onAccepted(W write, T response) {
     // A read stores nothing, and the write that waited for it is still to come.
     return Step.done(write.isRead() ? Reason.BUSY : Reason.STORED);
@@ -126,7 +140,7 @@ public abstract class ObjectWriter<T, W extends Write> {
    * Resets the backoff for writes that keep being undone. Call this when the desired conditions
    * change.
    */
-  protected final void transitioned() {
+  protected final void resetRewriteBackoff() {
     rewrites.reset();
   }
 
@@ -142,7 +156,7 @@ public abstract class ObjectWriter<T, W extends Write> {
       return Step.after(RECHECK_WHILE_BUSY, Reason.BUSY);
     }
     Step<W> combinedWait = null;
-    for (W write : planWrites()) {
+    for (W write : prepareWrites()) {
       Step<W> step = requiredWait(write).orElseGet(() -> onReadyToSend(write));
       if (step.write().isPresent()) {
         inFlight = write;
@@ -180,7 +194,11 @@ public abstract class ObjectWriter<T, W extends Write> {
     return onUpToDate().combinedWith(Step.after(delay, Reason.UP_TO_DATE));
   }
 
-  /** Records the outcome of a write, which may arrive after its timeout and after later writes. */
+  /**
+   * Records the outcome of a write. The response may arrive late, after its timeout and after later
+   * writes. It then counts like any other, except that its copy of the object is ignored unless it
+   * is the newest so far.
+   */
   public final Step<W> completed(W write, Response response) {
     boolean isLatestWrite = write == inFlight;
     release(write);
@@ -197,8 +215,8 @@ public abstract class ObjectWriter<T, W extends Write> {
       copies.recordResponse(version, object);
     }
     Step<W> step = onAccepted(write, object);
-    // An accepted write has the reason REFUSED if the API server dropped its content.
-    if (!write.isRead() && step.reason() != Reason.REFUSED) {
+    boolean isBackingOffAfterDrop = step.reason() == Reason.REFUSED;
+    if (!write.isRead() && !isBackingOffAfterDrop) {
       failures.recordSuccess(write);
     }
     return step.reason() == Reason.STORED ? recordStored(write, step) : step;
@@ -254,9 +272,9 @@ public abstract class ObjectWriter<T, W extends Write> {
     return hasConflict;
   }
 
-  /** How much longer the last response takes precedence over an older observed copy. */
-  protected final Duration cacheLagLeft() {
-    return copies.cacheLagLeft();
+  /** The copies of the object, for a subclass to inspect. */
+  protected final ObjectCopies<T> copies() {
+    return copies;
   }
 
   /**
@@ -265,7 +283,7 @@ public abstract class ObjectWriter<T, W extends Write> {
    */
   protected final boolean isAtRest() {
     return !isBusy()
-        && cacheLagLeft().isZero()
+        && copies.cacheLagLeft().isZero()
         && time.hasReached(nextMessageUpdate)
         && failures.areAllOverdueBy(maxCacheLag);
   }

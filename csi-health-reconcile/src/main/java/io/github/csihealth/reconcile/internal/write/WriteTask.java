@@ -7,7 +7,7 @@ import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.queue.Request;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import io.github.csihealth.reconcile.internal.queue.Response;
-import java.time.Instant;
+import io.github.csihealth.reconcile.internal.queue.Timeline;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -34,7 +34,7 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
     boolean isRejected = lastOutcome == Reason.REFUSED || lastOutcome == Reason.FORBIDDEN;
     // Less urgent priorities compare as greater.
     priority = isRejected ? Comparators.max(wanted, Priority.ROUTINE) : wanted;
-    queue.schedule(this, priority, Instant.MIN);
+    queue.schedule(this, priority, Timeline.IMMEDIATELY);
   }
 
   public void cancel() {
