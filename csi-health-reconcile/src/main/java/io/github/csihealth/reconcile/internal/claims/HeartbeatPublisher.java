@@ -145,14 +145,18 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     }
   }
 
-  /** Whether a poll should have checked the volume, which may have a fault that the PVC lacks. */
+  /**
+   * Whether the volume may have a fault that its PVC does not show. Either the poll did not check
+   * the volume, or it found the volume unusable and the PVC does not show that yet. A PVC that was
+   * bound during the poll does not count, because the poll could not know its volume.
+   */
   private static boolean isUnchecked(TrackedClaim claim, Instant pollStart) {
-    return !claim.isConfirmedUsable() && claim.wasMonitoredAt(pollStart) && !claim.isFresh();
+    return !claim.wasFoundUsable() && claim.wasMonitoredAt(pollStart) && !claim.isFresh();
   }
 
   /** Whether the last poll found a working volume. Having none to poll is no outage either. */
   private static boolean hasReachedBackend(Collection<TrackedClaim> claims) {
-    return claims.stream().anyMatch(TrackedClaim::isConfirmedUsable)
+    return claims.stream().anyMatch(TrackedClaim::wasFoundUsable)
         || claims.stream().noneMatch(TrackedClaim::isMonitored);
   }
 
@@ -237,7 +241,9 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     }
     leaseState = exists ? LeaseState.PRESENT : LeaseState.ABSENT;
     leaseVersion = version;
-    leaseContact = BackendContact.read(lease, time.wall());
+    // A Lease without a last contact starts its record now. With an unknown time instead, the first
+    // successful poll would look like the end of an outage.
+    leaseContact = BackendContact.read(lease, /* otherwise= */ time.wall());
     leaseUnchecked = LastPoll.read(lease).map(LastPoll::unchecked).orElse(leaseUnchecked);
     sendWithin(RENEWAL_DELAY);
   }

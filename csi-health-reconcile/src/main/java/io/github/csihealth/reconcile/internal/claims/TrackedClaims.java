@@ -144,6 +144,8 @@ public final class TrackedClaims {
     boolean wasObserved = claim.isObserved();
     unbindUnobserved(claim);
     if (wasObserved) {
+      // Discard the volume's report, so that the next PVC of the volume does not inherit it. A PVC
+      // that was not observed had left its volume before, so a report there is not its own.
       volumes.removeIfUnbound(claim.handle());
     }
   }
@@ -257,7 +259,7 @@ public final class TrackedClaims {
    * PVC, its binding, its report or the state of its writer.
    */
   private void refresh(TrackedClaim claim) {
-    boolean isConflict = claim.update(volumes.hasReport(claim.handle()));
+    boolean isConflict = claim.compareWithPvc(volumes.hasReport(claim.handle()));
     if (isConflict) {
       telemetry.recordConflict(claim);
     }
@@ -293,7 +295,7 @@ public final class TrackedClaims {
 
   public void reportFailure(String handle) {
     for (TrackedClaim claim : volumes.claimsOf(handle)) {
-      claim.setConfirmed(false);
+      claim.recordFailedCheck();
       refresh(claim);
     }
   }
@@ -327,10 +329,10 @@ public final class TrackedClaims {
     for (TrackedVolume volume : volumes.all()) {
       for (TrackedClaim claim : volume.claims()) {
         // A list may omit healthy volumes, but an omission does not confirm any other health.
-        boolean hasResult = volume.hasReport() || !claim.isUnhealthyOrUnknown();
-        boolean isConfirmed = wasChecked.test(volume.handle()) && hasResult;
-        if (claim.isConfirmed() != isConfirmed) {
-          claim.setConfirmed(isConfirmed);
+        boolean isConclusive = volume.hasReport() || !claim.isUnhealthyOrUnknown();
+        boolean hasResult = wasChecked.test(volume.handle()) && isConclusive;
+        boolean isChange = claim.recordPoll(hasResult);
+        if (isChange) {
           changed.add(claim);
         }
       }
