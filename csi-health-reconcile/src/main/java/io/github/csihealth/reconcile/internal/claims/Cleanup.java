@@ -7,9 +7,9 @@ import io.github.csihealth.model.HealthState;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.queue.Request;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
+import io.github.csihealth.reconcile.internal.queue.Timeline;
 import io.github.csihealth.reconcile.internal.write.AdverseHealth;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -73,7 +73,7 @@ final class Cleanup {
       leftovers.put(claim, leftover);
       // The grace period starts when the queue runs the task, because observing a PVC does not
       // advance the time.
-      queue.schedule(leftover, Priority.ROUTINE, Instant.MIN);
+      queue.schedule(leftover, Priority.ROUTINE, Timeline.IMMEDIATELY);
     }
   }
 

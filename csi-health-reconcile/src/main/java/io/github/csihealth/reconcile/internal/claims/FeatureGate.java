@@ -16,8 +16,8 @@ import java.util.Set;
  *
  * <p>While the feature gate is disabled, the API server responds with 200 to a first write and
  * drops it. But so does a mutating webhook for the PVCs that it selects. Therefore evidence is
- * collected at three levels: one dropped write pauses only its PVC, two PVCs pause their namespace,
- * and three namespaces pause the cluster.
+ * collected at three levels: one dropped write pauses only its PVC, drops for two PVCs of a
+ * namespace pause that namespace, and a drop in each of three namespaces pauses the cluster.
  *
  * <p>A <em>trial</em> is a first write whose outcome other PVCs wait for. The cluster and each
  * namespace are in one of three states:
@@ -36,7 +36,7 @@ final class FeatureGate {
   private static final Duration RECHECK_DURING_TRIAL = Duration.ofSeconds(1);
 
   /** The time of the last drop if there was none. It is before all others. */
-  private static final Instant NEVER = Instant.MIN;
+  private static final Instant NO_DROP = Instant.MIN;
 
   private final Timeline time;
   private final Duration trialInterval;
@@ -94,7 +94,7 @@ final class FeatureGate {
 
   private Instant lastDrop(Claim claim) {
     Scope namespace = namespaces.get(claim.namespace());
-    return namespace == null ? NEVER : namespace.lastDrop(claim.uid());
+    return namespace == null ? NO_DROP : namespace.lastDrop(claim.uid());
   }
 
   /** Whether the namespace of this PVC or the cluster is paused. */
@@ -103,7 +103,7 @@ final class FeatureGate {
   }
 
   boolean hasDroppedWriteTo(Claim claim) {
-    return !lastDrop(claim).equals(NEVER);
+    return !lastDrop(claim).equals(NO_DROP);
   }
 
   /** Whether a first write to this PVC is expected to be dropped. */
@@ -139,7 +139,10 @@ final class FeatureGate {
     hasEverStored = true;
     seemsDisabled = false;
     cluster.resume();
-    scopeOf(claim).resume();
+    Scope namespace = namespaces.get(claim.namespace());
+    if (namespace != null) {
+      namespace.resume();
+    }
     forget(claim);
   }
 
@@ -199,7 +202,10 @@ final class FeatureGate {
     private final Set<String> evidence = new HashSet<>();
 
     private final TrialSlot slot = new TrialSlot(time);
+
+    /** Whether the API server itself has rejected a value, which pauses without a quorum. */
     private boolean isPausedConclusively;
+
     private Instant nextTrial = Instant.MIN;
 
     Scope(int quorum) {
@@ -224,7 +230,7 @@ final class FeatureGate {
     }
 
     Instant lastDrop(String member) {
-      return lastDropByMember.getOrDefault(member, NEVER);
+      return lastDropByMember.getOrDefault(member, NO_DROP);
     }
 
     Duration tryAcquireTrial(String uid, Turn turn) {

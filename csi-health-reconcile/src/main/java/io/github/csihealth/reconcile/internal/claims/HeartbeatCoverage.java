@@ -37,7 +37,7 @@ final class HeartbeatCoverage {
     return upToVersion;
   }
 
-  /** The Bloom filter of the PVCs that are not covered. Do not modify it. */
+  /** The Bloom filter of the PVCs that {@link FilterHalf} lists. Do not modify it. */
   BitSet exceptions() {
     return exceptions;
   }
@@ -82,9 +82,8 @@ final class HeartbeatCoverage {
 
   private static Set<FilterHalf> requiredHalvesOfObserved(TrackedClaim claim) {
     if (claim.isFresh()) {
-      // A fresh PVC with a failed check is unhealthy, so its freshness is read from the other half.
-      // The entry among the healthy PVCs only shows that a check has failed.
-      return claim.isUnknown() ? Set.of(FilterHalf.HEALTHY) : Set.of();
+      boolean hasFailedCheck = claim.isUnknown();
+      return hasFailedCheck ? Set.of(FilterHalf.FOR_FAILED_CHECKS) : Set.of();
     }
     // Readers never count an unbound PVC as fresh, so it needs no place in the filter.
     return claim.observed().isBound() ? Set.of(FilterHalf.of(claim.observed())) : Set.of();

@@ -131,18 +131,34 @@ public record HeartbeatLease(
         && !isExcepted(claim, FilterHalf.of(claim));
   }
 
-  /**
-   * Whether this heartbeat covers the PVC, and no check of the PVC's volume has failed. A failed
-   * check is marked in the half of the filter for healthy PVCs.
-   */
+  /** Whether this heartbeat covers the PVC, and no check of the PVC's volume has failed. */
   public boolean coversAllChecks(Claim claim) {
-    return covers(claim) && !isExcepted(claim, FilterHalf.HEALTHY);
+    return covers(claim) && !isExcepted(claim, FilterHalf.FOR_FAILED_CHECKS);
   }
 
-  /** A half of the Bloom filter; see {@link #filterBits}. */
+  /**
+   * A half of the Bloom filter. Healthy and unhealthy PVCs have one each, so that many exceptions
+   * among healthy PVCs do not make unhealthy ones stale. The halves hold these PVCs:
+   *
+   * <pre>
+   * PVC                                          HEALTHY  UNHEALTHY
+   * up to date, and all checks succeeded         no       no
+   * not up to date, and shown as healthy         yes      no
+   * not up to date, and shown as unhealthy       no       yes
+   * not observed, so its health is not known     yes      yes
+   * up to date and unhealthy, but a check failed yes      no
+   * </pre>
+   */
   enum FilterHalf {
     HEALTHY,
     UNHEALTHY;
+
+    /**
+     * The half that marks an unhealthy PVC whose fault one check has confirmed, while another check
+     * has failed. {@link HeartbeatLease#covers} looks up an unhealthy PVC only in the other half,
+     * so the mark affects only {@link HeartbeatLease#coversAllChecks}.
+     */
+    static final FilterHalf FOR_FAILED_CHECKS = HEALTHY;
 
     static FilterHalf of(Claim claim) {
       return claim.health().isHealthy() ? HEALTHY : UNHEALTHY;
@@ -163,10 +179,7 @@ public record HeartbeatLease(
   }
 
   /**
-   * Returns the bits of a PVC in the Bloom filter. Healthy and unhealthy PVCs have half of the
-   * filter each, so that many exceptions among healthy PVCs do not make unhealthy ones stale. A PVC
-   * with a fresh fault, of which another check has failed, is an exception only in the half for
-   * healthy PVCs.
+   * Returns the bits of a PVC in one half of the Bloom filter, given the {@link #hash} of its UID.
    */
   static int[] filterBits(long hash, FilterHalf half) {
     int halfSize = FILTER_BITS / 2;
