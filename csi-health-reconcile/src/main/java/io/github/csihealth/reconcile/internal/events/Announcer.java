@@ -137,12 +137,17 @@ final class Announcer implements RequestQueue.Task {
     queue().cancel(this);
   }
 
-  /** Schedules the next Event, after a change of the current state or of the history. */
+  /**
+   * Takes over the subject from the history once that is complete, and schedules the next Event.
+   * Call this after a change of the current state or of the history.
+   */
   void refresh() {
     if (history.isComplete()) {
       if (awaitsHistory) {
         adoptListedEvent();
       }
+      // From now on only this announcer knows the last Event, so the history must not report an
+      // earlier Warning any more.
       history.forget(subject);
     }
     schedule();
@@ -231,7 +236,8 @@ final class Announcer implements RequestQueue.Task {
     if (sent.isAcceptedBy(response)) {
       accepted(sent);
     } else if (response.isRejection() && !sent.isFirst()) {
-      // The Event has expired, or may not be patched. The next attempt creates one.
+      // The Event has expired, or may not be patched. The next attempt creates one, so this
+      // counts as no failure: it causes no backoff, and no penalty in the rate limit.
       removeFromRecentEvents(sent.name());
       unconfirmed = null;
     } else {

@@ -11,12 +11,14 @@ import java.util.function.Supplier;
  * state. Each {@link EventSubject} has an {@link Announcer} that does this.
  */
 public final class EventRecorder {
-  /**
-   * The rate limit and the burst of Events, as multiples of those of patches. A failed Event counts
-   * this many times, so failing Events slow down to the rate of patches. The exception is a
-   * rejected update of an Event, after which a new Event is created.
-   */
+  /** The rate limit and the burst of Events, as multiples of those of patches. */
   public static final int RATE_FACTOR = 10;
+
+  /**
+   * How many requests a failed Event counts as in the rate limit. That slows failing Events down to
+   * the rate of patches.
+   */
+  private static final int TOKENS_PER_FAILURE = RATE_FACTOR;
 
   private final EventHistory history;
   private final EventSender sender;
@@ -27,7 +29,7 @@ public final class EventRecorder {
    * of new Events need not delay the list.
    */
   public EventRecorder(String source, RequestQueue queue, RequestQueue historyQueue) {
-    sender = new EventSender(source, queue, /* tokensPerFailure= */ RATE_FACTOR);
+    sender = new EventSender(source, queue, TOKENS_PER_FAILURE);
     history =
         new EventHistory(
             source, historyQueue, () -> announcers.values().forEach(Announcer::refresh));
@@ -49,7 +51,8 @@ public final class EventRecorder {
 
   private Announcer newAnnouncer(EventSubject subject, HealthEvent presumed) {
     HealthEvent inheritedWarning = history.takeInherited(subject);
-    // An inherited Warning matters only if neither the caller nor the list can supply one.
+    // Use the Warning of the previous controller only if the stored health suggests no Warning, and
+    // the earlier Events are not listed yet.
     if (inheritedWarning != null && !presumed.isWarning() && !history.isComplete()) {
       return Announcer.inheriting(subject, inheritedWarning, sender, history);
     }
