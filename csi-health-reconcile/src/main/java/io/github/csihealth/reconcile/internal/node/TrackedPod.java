@@ -48,6 +48,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
   /** The volumes that have no health until their next report, whatever the pod stores. */
   private final Set<String> ignored = new HashSet<>();
 
+  /** Whether the pod was deleted. */
   private boolean isForgotten;
 
   public TrackedPod(String uid, NodeContext context) {
@@ -156,6 +157,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     return tracked == null ? stored(volume) : tracked.health();
   }
 
+  /** The conditions in the volume's last Event before a restart, unless it was announced since. */
   public VolumeHealthStatus earlierWarning(String volume) {
     return context.events().history().lastAnnounced(subject(volume));
   }

@@ -117,9 +117,7 @@ public final class RequestQueue {
     return tasks.poll(time.now());
   }
 
-  /**
-   * Returns when a retry is due; {@link Timeline#NEVER} while retries have their share of slots.
-   */
+  /** Returns when a retry is due; {@link Timeline#NEVER} while retries hold half of the slots. */
   private Instant nextRetry() {
     long running = inFlight.keySet().stream().filter(Task::isRetrying).count();
     return 2 * running < maxConcurrent ? retries.nextDue(time.now()) : Timeline.NEVER;
