@@ -39,7 +39,6 @@ final class VolumeGroup<V> {
   private final Queue<V> waiting;
   private int budget;
   private int throttledRetriesLeft;
-  private boolean hasResponse;
 
   /**
    * Creates one of a poll's groups. Each starts with an equal share of the limits, so that more
@@ -76,11 +75,6 @@ final class VolumeGroup<V> {
     return budget > 0 && throttledRetriesLeft > 0;
   }
 
-  /** Returns whether any call of this group has returned health or {@code NOT_FOUND}. */
-  boolean hasResponse() {
-    return hasResponse;
-  }
-
   void recordStart() {
     budget -= COST_OF_CALL;
   }
@@ -88,7 +82,6 @@ final class VolumeGroup<V> {
   /** Grants the group the whole budget, not just its share, because its backend works. */
   void recordResponse() {
     budget = BUDGET;
-    hasResponse = true;
   }
 
   /** Charges the rest of a failed call's cost. {@code NOT_FOUND} counts as a response instead. */
