@@ -322,9 +322,9 @@
                   <goal>mutationCoverage</goal>
                 </goals>
                 <configuration>
-                  <targetClasses>io.github.csihealth.reconcile.ProvenHealth,io.github.csihealth.csi.internal.poll.ControllerPoller*,*.poll.ControllerFeatures,*.poll.ControllerGetCalls,*.poll.ListFollowUp,*.poll.ListEvidence,*.poll.Poll,*.poll.PollResult</targetClasses>
+                  <targetClasses>io.github.csihealth.reconcile.ProvenHealth,io.github.csihealth.csi.internal.poll.ControllerPoller*,*.poll.PollStrategy,*.poll.HealthTracker,*.poll.ControllerFeatures,*.poll.ControllerGetCalls,*.poll.ListFollowUp,*.poll.ListEvidence,*.poll.Poll,*.poll.PollResult</targetClasses>
                   <!-- Callbacks, freshness, audits, deleted volumes and legacy lists are not in the contract. -->
-                  <excludedMethods>*onfirm*,*udit*,backendFindsVolumes,foundAnyVolume,missingVolumes,listCarriesHealth,*pollByListAlone*,problem,needsListInterval</excludedMethods>
+                  <excludedMethods>*onfirm*,*udit*,backendFindsVolumes,foundAnyVolume,missingVolumes,listCarriesHealth,*ListAlone*,problem,needsListInterval</excludedMethods>
                   <mutators combine.self="override">
                     <mutator>STRONGER</mutator>
                   </mutators>

@@ -18,6 +18,8 @@ public final class GetResults<V> {
   private final Set<V> unimplemented = new HashSet<>();
   private final Set<V> notFound = new HashSet<>();
   private int failureCount;
+
+  /** Whether any volume began to fail in this poll, other than with {@code NOT_FOUND}. */
   private boolean hasNewFailure;
 
   GetResults() {}
@@ -41,9 +43,13 @@ public final class GetResults<V> {
     return notFound;
   }
 
-  /** Returns whether any volume began to fail in this poll, other than with {@code NOT_FOUND}. */
-  boolean hasNewFailure() {
-    return hasNewFailure;
+  /**
+   * Returns whether a quota may have rejected calls: none succeeded, or a volume began to fail. A
+   * quota rejects different volumes in each poll, whatever its status code. A dead storage array
+   * fails the same volumes each time, and must not slow down the polling of the others.
+   */
+  boolean mayHaveHitQuota() {
+    return reports.isEmpty() || hasNewFailure;
   }
 
   /** Returns whether no call has ended with anything but {@code UNIMPLEMENTED}. */

@@ -5,7 +5,6 @@ import io.github.csihealth.model.VolumeHealthReport;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -15,20 +14,19 @@ import java.util.stream.Stream;
 final class ListFollowUp {
 
   private final ControllerGetCalls getCalls;
-
-  /** Returns the volumes that may have been deleted, and that the last complete list omits. */
-  private final Supplier<Stream<String>> unlistedSuspects;
-
   private final Audit audit = new Audit();
 
-  ListFollowUp(ControllerGetCalls getCalls, Supplier<Stream<String>> unlistedSuspects) {
+  ListFollowUp(ControllerGetCalls getCalls) {
     this.getCalls = getCalls;
-    this.unlistedSuspects = unlistedSuspects;
   }
 
-  /** Calls the driver for the volumes in doubt, and for those that this poll audits. */
-  ListEvidence callUnlistedVolumes(Poll poll, ListResult list) {
-    Set<String> inDoubt = volumesInDoubt(poll, list.reports());
+  /**
+   * Calls the driver for the volumes in doubt, and for those that this poll audits.
+   *
+   * @param unlistedSuspects the volumes that may have been deleted, and that this list omits
+   */
+  ListEvidence callUnlistedVolumes(Poll poll, ListResult list, Set<String> unlistedSuspects) {
+    Set<String> inDoubt = volumesInDoubt(poll, list.reports(), unlistedSuspects);
     Set<String> audited = takeVolumesToAudit(poll, list.reports(), inDoubt);
     boolean isListMainSource = isListMainSource(poll, list, inDoubt);
     // Calls are spread only if they are the poll's main source of health.
@@ -43,9 +41,10 @@ final class ListFollowUp {
    * stored conditions, and those that may have been deleted. If the driver lists healthy volumes
    * too, no omitted volume can be assumed healthy.
    */
-  private Set<String> volumesInDoubt(Poll poll, Map<String, VolumeHealthReport> listed) {
+  private static Set<String> volumesInDoubt(
+      Poll poll, Map<String, VolumeHealthReport> listed, Set<String> unlistedSuspects) {
     Stream<String> suspects =
-        poll.driver().listsAllVolumes() ? poll.streamVolumes() : unlistedSuspects.get();
+        poll.driver().listsAllVolumes() ? poll.streamVolumes() : unlistedSuspects.stream();
     return ImmutableSet.copyOf(
         Stream.concat(poll.unhealthy().stream(), suspects)
             .filter(volume -> !listed.containsKey(volume))

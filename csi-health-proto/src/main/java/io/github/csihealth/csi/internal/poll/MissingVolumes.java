@@ -4,14 +4,12 @@ import com.google.common.collect.FluentIterable;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.math.IntMath;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Decides which volumes were deleted on the backend. {@code NOT_FOUND} alone is no proof: some
@@ -45,12 +43,32 @@ final class MissingVolumes {
 
   /** Returns the volumes whose deletion is proven. */
   Set<String> provenMissing() {
-    return ImmutableSet.copyOf(suspectsWith(evidence -> evidence.isMissing).toList());
+    return ImmutableSet.copyOf(suspectsWith(evidence -> evidence.isMissing));
   }
 
-  /** Returns the suspects that the last complete list omits, including the missing ones. */
-  Stream<String> unlistedSuspects() {
+  /** Returns a view of the suspects that the last complete list omits, missing ones included. */
+  Set<String> unlistedSuspects() {
     return suspectsWith(evidence -> evidence.isUnlisted);
+  }
+
+  /**
+   * Returns whether it takes a list to complete the proof for any of these volumes: it has just had
+   * enough {@code NOT_FOUND} responses, and is not yet known to be unlisted. Later responses do not
+   * count, so that a listed volume that is never found does not cause a list after each call.
+   *
+   * @param notFound the volumes that were not found by the calls that were just recorded
+   */
+  boolean needsListAsProof(Set<String> notFound) {
+    for (String volume : notFound) {
+      Evidence evidence = suspects.get(volume);
+      if (evidence == null || !expected.shouldExist(volume)) {
+        continue;
+      }
+      if (evidence.notFoundCount == NOT_FOUND_AS_PROOF && !evidence.isUnlisted) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Forgets the volumes that are no longer polled. */
@@ -70,15 +88,37 @@ final class MissingVolumes {
     suspects.forEach((volume, evidence) -> evidence.isUnlisted = !list.includes(volume));
   }
 
-  /** Records the volumes whose own call succeeded. */
-  void recordFound(Set<String> volumes, ControllerFeatures driver) {
-    expected.recordFound(volumes, driver);
-  }
-
   /** Records that a volume has a health report, which discards the evidence of its deletion. */
   void recordReport(String volume) {
     if (!suspects.isEmpty()) {
       suspects.remove(volume);
+    }
+  }
+
+  /** Records the calls that followed a complete list. */
+  void recordFollowUp(ListEvidence followUp) {
+    GetResults<String> responses = followUp.responses();
+    recordFound(responses, followUp.driver());
+    if (!responses.notFound().isEmpty()) {
+      recordNotFound(responses.notFound(), followUp.backendFindsVolumes());
+    }
+  }
+
+  /** Records the calls of a poll that did not list. */
+  void recordCalls(GetResults<String> responses, ControllerFeatures driver) {
+    recordFound(responses, driver);
+    recordNotFound(responses.notFound(), responses.hasReports());
+  }
+
+  /** Records the calls that replace a failing list. Their {@code NOT_FOUND} proves nothing. */
+  void recordCallsWhileListsFail(GetResults<String> responses, ControllerFeatures driver) {
+    recordFound(responses, driver);
+  }
+
+  /** Records the volumes whose call succeeded. They matter only for judging what a list omits. */
+  private void recordFound(GetResults<String> responses, ControllerFeatures driver) {
+    if (driver.canList()) {
+      expected.recordFound(responses.reports().keySet(), driver);
     }
   }
 
@@ -88,11 +128,9 @@ final class MissingVolumes {
    * so the next {@code NOT_FOUND} in a poll that finds another volume can complete the proof.
    *
    * @param foundOthers whether the poll found any volume
-   * @return whether a list is needed to complete a proof, because a volume has just had enough
-   *     {@code NOT_FOUND} responses, and is not yet known to be unlisted
    */
-  @CanIgnoreReturnValue
-  boolean recordNotFound(Set<String> volumes, boolean foundOthers) {
+  private void recordNotFound(Set<String> volumes, boolean foundOthers) {
+    // Add all new suspects first, because the test for an outage counts them.
     var notFound = new ArrayList<Evidence>();
     for (String volume : volumes) {
       if (expected.shouldExist(volume)) {
@@ -100,34 +138,26 @@ final class MissingVolumes {
       }
     }
     boolean isOutage = looksLikeOutage(foundOthers);
-    boolean needsList = false;
     for (Evidence evidence : notFound) {
       evidence.notFoundCount = IntMath.saturatedAdd(evidence.notFoundCount, 1);
       if (evidence.notFoundCount >= NOT_FOUND_AS_PROOF && evidence.isUnlisted && !isOutage) {
         evidence.isMissing = true;
       }
-      // Request a list only once, so that a listed volume that is never found does not cause a list
-      // after each of its calls.
-      if (evidence.notFoundCount == NOT_FOUND_AS_PROOF && !evidence.isUnlisted) {
-        needsList = true;
-      }
     }
-    return needsList;
   }
 
   /**
-   * Records the {@code NOT_FOUND} responses of a central controller that has no health list. Here
-   * the responses alone prove a deletion. A health list would add little evidence, because it omits
+   * Records the calls to a central controller that has no health list. Here {@code NOT_FOUND}
+   * responses alone prove a deletion. A health list would add little evidence, because it omits
    * healthy volumes too. A poll that looks like an outage discards all responses so far.
-   *
-   * @param foundOthers whether the poll found any volume
    */
-  void recordNotFoundWithoutList(Set<String> volumes, boolean foundOthers) {
+  void recordCentralCalls(GetResults<String> responses) {
+    // Add all new suspects first, because the test for an outage counts them.
     var notFound = new ArrayList<Evidence>();
-    for (String volume : volumes) {
+    for (String volume : responses.notFound()) {
       notFound.add(getOrAddSuspect(volume));
     }
-    if (looksLikeOutage(foundOthers)) {
+    if (looksLikeOutage(responses.hasReports())) {
       // Restart all counts. The calls are spread over a poll, so the poll in which the outage ends
       // finds some volumes and misses others. Earlier responses must not complete the proof then.
       suspects.values().forEach(evidence -> evidence.notFoundCount = 0);
@@ -150,10 +180,10 @@ final class MissingVolumes {
    * than a deletion. Volumes that are already missing do not count.
    */
   private boolean looksLikeOutage(boolean foundOthers) {
-    return !foundOthers && suspectsWith(evidence -> !evidence.isMissing).count() > 1;
+    return !foundOthers && suspectsWith(evidence -> !evidence.isMissing).size() > 1;
   }
 
-  private Stream<String> suspectsWith(Predicate<Evidence> test) {
-    return Maps.filterValues(suspects, test::test).keySet().stream();
+  private Set<String> suspectsWith(Predicate<Evidence> test) {
+    return Maps.filterValues(suspects, test::test).keySet();
   }
 }

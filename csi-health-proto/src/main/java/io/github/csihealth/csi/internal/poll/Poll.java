@@ -15,12 +15,14 @@ import java.util.stream.StreamSupport;
  *     because a copy is costly
  * @param unhealthy the handles of the volumes that have stored conditions
  * @param spread the time over which to spread the calls, if each volume gets its own call
+ * @param followsPause whether the previous poll told the caller to wait for its whole list interval
  */
 record Poll(
     ControllerFeatures driver,
     FluentIterable<String> volumes,
     Collection<String> unhealthy,
-    Duration spread) {
+    Duration spread,
+    boolean followsPause) {
 
   /**
    * Returns a poll of the bound volumes. If the driver can list, the unhealthy volumes count as
@@ -31,9 +33,10 @@ record Poll(
       ControllerFeatures driver,
       Collection<String> bound,
       Collection<String> unhealthy,
-      Duration spread) {
+      Duration spread,
+      boolean followsPause) {
     Iterable<String> polled = driver.canList() ? Iterables.concat(bound, unhealthy) : bound;
-    return new Poll(driver, FluentIterable.from(polled), unhealthy, spread);
+    return new Poll(driver, FluentIterable.from(polled), unhealthy, spread, followsPause);
   }
 
   Stream<String> streamVolumes() {

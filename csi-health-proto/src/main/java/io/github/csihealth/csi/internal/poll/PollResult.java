@@ -17,10 +17,39 @@ record PollResult(
     Predicate<String> confirmed,
     boolean needsListInterval) {
 
-  /** Returns a result that confirms exactly the volumes that have a report. */
-  static PollResult confirmingReports(
-      Map<String, VolumeHealthReport> reports, boolean needsListInterval) {
-    return new PollResult(reports, reports::containsKey, needsListInterval);
+  /** Returns the result of a poll that made only per-volume calls. */
+  static PollResult ofCalls(Map<String, VolumeHealthReport> reports) {
+    return new PollResult(reports, reports::containsKey, /* needsListInterval= */ false);
+  }
+
+  /** Returns the result of a poll that had only a complete list. */
+  static PollResult ofListAlone(Map<String, VolumeHealthReport> reports) {
+    return new PollResult(reports, reports::containsKey, /* needsListInterval= */ true);
+  }
+
+  /** Returns the result of a poll that had a complete list, followed by per-volume calls. */
+  static PollResult ofFollowUp(Map<String, VolumeHealthReport> reports, ListEvidence evidence) {
+    return new PollResult(
+        reports,
+        evidence.confirmedVolumes(reports),
+        /* needsListInterval= */ evidence.isListMainSource());
+  }
+
+  /**
+   * Returns the result of a poll that called each volume after a failed list. The caller pauses if
+   * the calls may have used up a quota, which must refill before a list can succeed.
+   */
+  static PollResult ofFallback(
+      Map<String, VolumeHealthReport> reports, GetResults<String> responses) {
+    return new PollResult(
+        reports,
+        responses.reports()::containsKey,
+        /* needsListInterval= */ responses.mayHaveHitQuota());
+  }
+
+  /** Returns the result of a poll that had only a failed list. */
+  static PollResult ofFailedList(Map<String, VolumeHealthReport> reports) {
+    return confirmingNothing(reports, /* needsListInterval= */ true);
   }
 
   /** Returns the result of a failed poll, whose reports may be those of earlier polls. */
