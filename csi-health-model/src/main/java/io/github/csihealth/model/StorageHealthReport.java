@@ -50,12 +50,11 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
           new StorageHealthCondition(
               StorageHealthStatusType.UNKNOWN, "HealthUnknown", /* message= */ ""));
 
-  private StorageHealthReport(List<StorageHealthCondition> conditions) {
-    super(conditions);
-  }
-
-  private StorageHealthReport(List<StorageHealthCondition> allConditions, List<String> problems) {
-    super(allConditions, problems);
+  private StorageHealthReport(
+      List<StorageHealthCondition> conditions,
+      List<StorageHealthCondition> unknown,
+      List<String> problems) {
+    super(conditions, unknown, problems);
   }
 
   /**
@@ -75,7 +74,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    */
   public static StorageHealthReport of(List<StorageHealthCondition> conditions) {
     requireNonNull(conditions, "conditions");
-    return new StorageHealthReport(conditions);
+    return ofOneCheck(conditions, StorageHealthReport::new);
   }
 
   /**
@@ -91,8 +90,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
     if (checks.isEmpty()) {
       return UNKNOWN;
     }
-    return HealthReport.<StorageHealthCondition, StorageHealthReport>combine(
-        checks, StorageHealthReport::new);
+    return ofSeparateChecks(checks, StorageHealthReport::new);
   }
 
   /**
@@ -129,9 +127,14 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
       return UNKNOWN;
     }
     if (status.conditions().equals(UNKNOWN.allConditions())) {
-      return UNKNOWN; // Ignore the stored problem, which earlier releases worded differently.
+      // Ignore the stored problem. Earlier releases wrote a storage condition in it, unlike a
+      // volume
+      // condition, as "StorageHealthCondition[status=UNKNOWN, ...]", which readProblems cannot
+      // translate.
+      return UNKNOWN;
     }
-    return new StorageHealthReport(status.conditions(), ReportedConditions.readProblems(report));
+    return ofEarlierReports(
+        status.conditions(), ReportedConditions.readProblems(report), StorageHealthReport::new);
   }
 
   /** Serializes the conditions as a status does, with StorageHealthy if there are none. */

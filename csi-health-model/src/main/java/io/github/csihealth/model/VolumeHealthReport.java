@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition> {
 
   /** The report for a healthy volume. It clears all stored conditions. */
-  public static final VolumeHealthReport HEALTHY = new VolumeHealthReport(List.of());
+  public static final VolumeHealthReport HEALTHY = ofOneCheck(List.of(), VolumeHealthReport::new);
 
   /**
    * The report for a volume whose health cannot be determined now. It is not healthy, and stored
@@ -58,16 +58,11 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
           new VolumeHealthCondition(
               VolumeHealthStatusType.UNKNOWN, "HealthUnknown", /* message= */ ""));
 
-  private VolumeHealthReport(List<VolumeHealthCondition> conditions) {
-    super(conditions);
-  }
-
-  private VolumeHealthReport(List<VolumeHealthCondition> allConditions, List<String> problems) {
-    super(allConditions, problems);
-  }
-
-  private VolumeHealthReport(VolumeHealthReport one, VolumeHealthReport other) {
-    super(one, other);
+  private VolumeHealthReport(
+      List<VolumeHealthCondition> conditions,
+      List<VolumeHealthCondition> unknown,
+      List<String> problems) {
+    super(conditions, unknown, problems);
   }
 
   /**
@@ -87,7 +82,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    */
   public static VolumeHealthReport of(List<VolumeHealthCondition> conditions) {
     requireNonNull(conditions, "conditions");
-    return conditions.isEmpty() ? HEALTHY : new VolumeHealthReport(conditions);
+    return conditions.isEmpty() ? HEALTHY : ofOneCheck(conditions, VolumeHealthReport::new);
   }
 
   /**
@@ -100,7 +95,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    */
   public VolumeHealthReport plus(VolumeHealthReport other) {
     requireNonNull(other, "other");
-    return new VolumeHealthReport(this, other);
+    return ofParts(this, other, VolumeHealthReport::new);
   }
 
   /**
@@ -116,8 +111,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
     if (checks.isEmpty()) {
       return UNKNOWN;
     }
-    return HealthReport.<VolumeHealthCondition, VolumeHealthReport>combine(
-        checks, VolumeHealthReport::new);
+    return ofSeparateChecks(checks, VolumeHealthReport::new);
   }
 
   /**
@@ -153,7 +147,8 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
       // The list is empty, although even a healthy report is serialized with one condition.
       return UNKNOWN;
     }
-    return new VolumeHealthReport(status.conditions(), ReportedConditions.readProblems(report));
+    return ofEarlierReports(
+        status.conditions(), ReportedConditions.readProblems(report), VolumeHealthReport::new);
   }
 
   /** Serializes the conditions as a status does, with the condition Healthy if there are none. */
