@@ -98,6 +98,7 @@ public record CsiNode(
     if (storageHealth.containsKey(driver) || drivers.contains(driver)) {
       return storageHealth.getOrDefault(driver, StorageHealthStatus.ABSENT);
     }
+    // The health is unknown either way. Only the reason differs.
     if (drivers.contains(UNREADABLE_NAME) && mayHaveMalformedNames()) {
       return unknown("UnreadableEntry", "the node's drivers cannot be read: " + problems);
     }
@@ -141,23 +142,36 @@ public record CsiNode(
 
   /**
    * Returns whether an empty name in this CSINode may stand for a value that could not be parsed. A
-   * name that is merely missing reads as empty too, but only a malformed one records a problem.
+   * name that is merely missing reads as empty too, but only a malformed one records a problem. The
+   * record keeps no other trace of the difference, so a problem in any field counts.
+   *
+   * <p>The difference matters only where a malformed name is blamed: for the reason of an unknown
+   * driver, and for {@link #hasMalformedName}. {@link #read} ignores it, because an entry without a
+   * name may be about any driver, whatever the cause.
    */
   private boolean mayHaveMalformedNames() {
     return !problems.isEmpty();
   }
 
   /**
-   * Returns the health of a driver's storage backend. Unlike {@link #storageHealthOf}, this returns
-   * {@link StorageHealthStatus#ABSENT} for a driver that is not registered, whatever is stored.
+   * Returns the health of a registered driver's storage backend. Unlike {@link #storageHealthOf},
+   * this ignores what is stored for a driver that is not registered. Such a driver, like one
+   * without an entry, gets the {@link #healthOfUnnamedDriver}.
    */
   StorageHealthStatus registeredBackendOf(String driver) {
-    Map<String, StorageHealthStatus> backends = registeredBackends();
-    // This entry exists only if both a driver and a health entry have unreadable names. Its health
-    // may be that of any driver.
-    StorageHealthStatus ofAnyDriver =
-        backends.getOrDefault(UNREADABLE_NAME, StorageHealthStatus.ABSENT);
-    return backends.getOrDefault(driver, ofAnyDriver);
+    StorageHealthStatus stored = drivers.contains(driver) ? storageHealth.get(driver) : null;
+    return stored != null ? stored : healthOfUnnamedDriver();
+  }
+
+  /**
+   * Returns the health that is stored for a registered driver with an unreadable name, which may be
+   * any driver. Normally there is none, and the result is {@link StorageHealthStatus#ABSENT}.
+   */
+  private StorageHealthStatus healthOfUnnamedDriver() {
+    if (!drivers.contains(UNREADABLE_NAME)) {
+      return StorageHealthStatus.ABSENT;
+    }
+    return storageHealth.getOrDefault(UNREADABLE_NAME, StorageHealthStatus.ABSENT);
   }
 
   /** Returns whether the storage backend of any registered driver has a condition. */

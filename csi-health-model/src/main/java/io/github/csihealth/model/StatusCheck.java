@@ -63,8 +63,17 @@ final class StatusCheck {
 
   /** Returns whether JSON without a list may read as healthy: nothing in it suggests otherwise. */
   private static boolean isHealthyStatusWithoutList(JsonNode json) {
-    boolean saysUnhealthy = !json.path("healthy").asBoolean(/* defaultValue= */ true);
-    return !saysUnhealthy && !hasConditionsUnderAnotherName(json) && hasOnlyStatusFields(json);
+    return allowsHealthy(json)
+        && !hasConditionsUnderAnotherName(json)
+        && looksLikeStatusFields(json);
+  }
+
+  /**
+   * Returns false if the JSON has {@code "healthy": false}. This version writes no such field, but
+   * an object that calls itself unhealthy must not read as healthy.
+   */
+  private static boolean allowsHealthy(JsonNode json) {
+    return json.path("healthy").asBoolean(/* defaultValue= */ true);
   }
 
   /** Returns whether any field holds a list whose first item looks like a condition. */
@@ -79,10 +88,11 @@ final class StatusCheck {
   }
 
   /**
-   * Returns whether all fields are {@link #STATUS_FIELDS}. Beside a known field, one unrecognized
-   * field is tolerated, because a later version may have added it.
+   * Returns whether the fields are those of a status. Beside any of the {@link #STATUS_FIELDS}, one
+   * unrecognized field is tolerated, because a later version may have added it. Each further one
+   * would let more unrelated objects, which may also have a {@code name}, read as healthy.
    */
-  private static boolean hasOnlyStatusFields(JsonNode json) {
+  private static boolean looksLikeStatusFields(JsonNode json) {
     long knownFields = STATUS_FIELDS.stream().filter(json::has).count();
     long unrecognizedFields = json.size() - knownFields;
     return unrecognizedFields == 0 || (unrecognizedFields == 1 && knownFields > 0);
