@@ -5,23 +5,36 @@ import static io.github.csihealth.reconcile.internal.objects.StorageClassFields.
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.reconcile.internal.objects.ClaimFields;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
-import io.github.csihealth.reconcile.internal.objects.StorageClassFields;
 import io.github.csihealth.reconcile.internal.objects.VolumeFields;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
  * Checks for the known ways in which the next PVC gets no volume, or an unrelated one. It does not
  * predict Kubernetes' binder, so a PVC that breaks no rule may still get none.
- *
- * @param oldClaim the PVC that is to be deleted
  */
-record VolumeSupply(
-    NextClaim next, JsonNode oldClaim, OldVolume volume, ClusterRequests api, OptionalReads reads) {
-  /** The provisioner of a StorageClass that does not exist, and of one that has only static PVs. */
-  private static final Set<String> NO_PROVISIONER = Set.of("", "kubernetes.io/no-provisioner");
+final class VolumeSupply {
+  private final NextClaim next;
+  private final JsonNode oldClaim;
+  private final OldVolume volume;
+  private final ClusterRequests api;
+  private final OptionalReads reads;
+  private final StorageClasses classes;
+
+  VolumeSupply(
+      NextClaim next,
+      JsonNode oldClaim,
+      OldVolume volume,
+      ClusterRequests api,
+      OptionalReads reads) {
+    this.next = next;
+    this.oldClaim = oldClaim;
+    this.volume = volume;
+    this.api = api;
+    this.reads = reads;
+    classes = new StorageClasses(api, reads);
+  }
 
   /** Returns the objection of the first rule that has one, unless a PV is reserved for the PVC. */
   Optional<String> objection() {
@@ -62,30 +75,35 @@ record VolumeSupply(
    * the PVs.
    */
   private Optional<String> objectionToClassWithoutVolumes() {
-    String namedClass = classNamedBy(next.json());
-    boolean changesClass =
-        !ClaimFields.leavesClassUnset(next.json()) && !namedClass.equals(oldClass());
-    if (!changesClass || nextClassMaySupplyAVolume() || !mayProvision(oldClass())) {
+    boolean losesProvisioner =
+        namesAnotherClass() && !nextClassMaySupplyAVolume() && classes.mayProvision(oldClass());
+    if (!losesProvisioner) {
       return Optional.empty();
     }
     return adviseReserving(
         "%s would create the PVC with the StorageClass \"%s\", which has neither a provisioner nor a pool of free PVs"
-            .formatted(next.creator(), namedClass));
+            .formatted(next.creator(), namedClass()));
   }
 
+  private boolean namesAnotherClass() {
+    return !ClaimFields.leavesClassUnset(next.json()) && !namedClass().equals(oldClass());
+  }
+
+  /** Objects if a provisioner created the old PV, and the next PVC names a class that is gone. */
   private Optional<String> objectionToDeletedClass() {
-    String namedClass = classNamedBy(next.json());
-    if (namedClass.equals(NO_CLASS) || !VolumeOrigin.wasProvisioned(volume)) {
+    if (namedClass().equals(NO_CLASS) || !VolumeOrigin.wasProvisioned(volume)) {
       return Optional.empty();
     }
-    boolean isMissing =
-        reads.ifAllowed(() -> api.storageClass(namedClass).isMissingNode()).orElse(false);
-    if (!isMissing || hasFreeVolume(namedClass) || !usesStorageClasses()) {
+    boolean staysPending =
+        classes.isKnownToBeMissing(namedClass())
+            && !classes.hasFreeVolume(namedClass())
+            && usesStorageClasses();
+    if (!staysPending) {
       return Optional.empty();
     }
     return Optional.of(
         "%s would create the PVC with the StorageClass \"%s\", which does not exist. Create that StorageClass again"
-            .formatted(next.creator(), namedClass));
+            .formatted(next.creator(), namedClass()));
   }
 
   private Optional<String> objectionToDeletedDataSource() {
@@ -116,9 +134,9 @@ record VolumeSupply(
   /** Whether the class that the next PVC will have may supply a volume. */
   private boolean nextClassMaySupplyAVolume() {
     if (!ClaimFields.leavesClassUnset(next.json())) {
-      return maySupplyAVolume(classNamedBy(next.json()));
+      return maySupplyAVolume(namedClass());
     }
-    Optional<String> defaultClass = reads.ifAllowed(api::defaultStorageClass);
+    Optional<String> defaultClass = classes.defaultClass();
     if (defaultClass.isPresent()) {
       return maySupplyAVolume(defaultClass.get());
     }
@@ -127,23 +145,23 @@ record VolumeSupply(
     return !ClaimFields.leavesClassUnset(oldClaim);
   }
 
-  /** Whether the class may have a provisioner, or has a pool with a free PV. */
+  /** Whether the class may have a provisioner, or has a free PV that is assumed to be empty. */
   private boolean maySupplyAVolume(String nextClass) {
-    return mayProvision(nextClass) || (isPool(nextClass) && hasFreeVolume(nextClass));
+    return classes.mayProvision(nextClass)
+        || (areFreeVolumesAssumedEmpty(nextClass) && classes.hasFreeVolume(nextClass));
   }
 
-  /**
-   * Whether any free PV of the next class can serve as an empty volume. In the old class, that is
-   * assumed only for local PVs, and only if the old PVC did not name its PV. Other free PVs there
-   * may hold unrelated data.
-   */
-  private boolean isPool(String nextClass) {
+  /** Whether every free PV of the class is assumed to be empty, and not to hold unrelated data. */
+  private boolean areFreeVolumesAssumedEmpty(String nextClass) {
     if (nextClass.equals(NO_CLASS)) {
       return false;
     }
-    boolean isFromLocalPool =
-        VolumeFields.pinnedNode(volume.json()).isPresent() && !ClaimFields.wasPreBound(oldClaim);
-    return !nextClass.equals(oldClass()) || isFromLocalPool;
+    if (!nextClass.equals(oldClass())) {
+      return true; // How the old PV was chosen says nothing against the PVs of another class.
+    }
+    // The old PV may have been chosen for its data, and so may the other PVs of its class. They
+    // count as a pool of empty disks only if the old PV is local, and its PVC did not name it.
+    return VolumeFields.pinnedNode(volume.json()).isPresent() && !ClaimFields.wasPreBound(oldClaim);
   }
 
   /**
@@ -152,34 +170,17 @@ record VolumeSupply(
    * shows that the cluster uses classes, even if its last one was deleted.
    */
   private boolean usesStorageClasses() {
-    return VolumeOrigin.namesItsProvisioner(volume)
-        || reads.ifAllowed(api::hasStorageClasses).orElse(false);
+    return VolumeOrigin.namesItsProvisioner(volume) || classes.isAnyKnownToExist();
   }
 
+  /** The StorageClass of the old PVC; {@code NO_CLASS} if it has none. */
   private String oldClass() {
-    return classNamedBy(oldClaim);
+    return ClaimFields.storageClass(oldClaim).orElse(NO_CLASS);
   }
 
-  /** The StorageClass that a PVC names; {@code NO_CLASS} if it names none. */
-  private static String classNamedBy(JsonNode claim) {
-    return ClaimFields.storageClass(claim).orElse(NO_CLASS);
-  }
-
-  /** Whether the StorageClass has a provisioner, or RBAC forbids finding out. */
-  private boolean mayProvision(String storageClass) {
-    if (storageClass.equals(NO_CLASS)) {
-      return false;
-    }
-    Optional<JsonNode> found = reads.ifAllowed(() -> api.storageClass(storageClass));
-    return found.isEmpty() || !NO_PROVISIONER.contains(StorageClassFields.provisioner(found.get()));
-  }
-
-  private boolean hasFreeVolume(String storageClass) {
-    return api.hasVolume(
-        other ->
-            !VolumeFields.hasClaimRef(other)
-                && !ObjectFields.isTerminating(other)
-                && VolumeFields.hasStorageClass(other, storageClass));
+  /** The StorageClass that the next PVC names; {@code NO_CLASS} if it names none. */
+  private String namedClass() {
+    return ClaimFields.storageClass(next.json()).orElse(NO_CLASS);
   }
 
   private boolean isReservedForTheClaim(JsonNode other) {
