@@ -94,16 +94,20 @@ public record Replacement(StepContext context) {
       return proceedWithDeadline(claim, unfinished.get());
     }
     ReplacementStep step = beginIfSafe(context.decide());
-    if (step.kind() != Kind.WAITING) {
-      return step;
-    }
-    List<String> existingNames = existing.stream().map(OldVolume::name).toList();
-    for (OldVolume lastSeen : context.view().volumes()) {
-      if (!existingNames.contains(lastSeen.name())) {
-        return blockedByDeletedVolume(lastSeen, claim);
-      }
+    // A deleted PV is reported only in place of a wait, so that it holds up no new replacement.
+    Optional<OldVolume> deleted = deletedVolume(existing);
+    if (step.kind() == Kind.WAITING && deleted.isPresent()) {
+      return blockedByDeletedVolume(deleted.get(), claim);
     }
     return step;
+  }
+
+  /** A PV that the watch showed with an unfinished replacement, and that no longer exists. */
+  private Optional<OldVolume> deletedVolume(List<OldVolume> existing) {
+    List<String> existingNames = existing.stream().map(OldVolume::name).toList();
+    return context.view().volumes().stream()
+        .filter(lastSeen -> !existingNames.contains(lastSeen.name()))
+        .findFirst();
   }
 
   private ReplacementStep blockedByDeletedVolume(OldVolume volume, JsonNode claim) {
@@ -158,6 +162,9 @@ public record Replacement(StepContext context) {
       return new Deletion(context, claim, volume).deleteIfStillSafe();
     }
     // From here on, the old PVC is Terminating, gone, or no longer bound to the PV.
+
+    // A reserved PV ends the replacement only once there is a PVC to bind it. Until then the record
+    // is needed to create that PVC.
     if (volume.isReserved() && !claim.isMissingNode()) {
       return recreation.abandonForReservedVolume(claim);
     }
