@@ -77,7 +77,7 @@ record ClaimRecreation(StepContext context, OldVolume volume) {
   private ReplacementStep unacceptable(JsonNode claim, String problem) {
     String message =
         "The new PVC %s. To accept the PVC as it is, remove the annotation %s from PV %s"
-            .formatted(problem, OldVolume.CLAIM, volume.name());
+            .formatted(problem, RecordAnnotation.CLAIM.key(), volume.name());
     return Steps.withUidOf(claim, stalled(message, volume));
   }
 
@@ -120,7 +120,7 @@ record ClaimRecreation(StepContext context, OldVolume volume) {
             : "Waiting for a Ready pod, but the new PVC is Pending. Its Events say why";
     String message =
         "%s. To stop waiting, remove the annotation %s from PV %s"
-            .formatted(wait, OldVolume.AWAITING_READY, volume.name());
+            .formatted(wait, RecordAnnotation.AWAITING_READY.key(), volume.name());
     return Steps.withUidOf(claim, pause(message, READY_POD_PAUSE, volume));
   }
 

@@ -60,7 +60,7 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
       return stalled(
           "The PVC was replaced %d times without a Ready pod, and has failed again. Repair the cause, such as its node or storage pool. Then remove the annotation %s from the PVs %s"
               .formatted(
-                  neverReady.size(), OldVolume.AWAITING_READY, String.join(" and ", neverReady)),
+                  neverReady.size(), RecordAnnotation.AWAITING_READY.key(), String.join(" and ", neverReady)),
           volume);
     }
     // A record without a workload takes turns with all other replacements in the namespace.

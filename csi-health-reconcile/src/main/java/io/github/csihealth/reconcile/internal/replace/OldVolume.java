@@ -1,6 +1,14 @@
 package io.github.csihealth.reconcile.internal.replace;
 
 import static io.github.csihealth.reconcile.internal.objects.JsonTrees.objectAt;
+import static io.github.csihealth.reconcile.internal.replace.RecordAnnotation.AWAITING_READY;
+import static io.github.csihealth.reconcile.internal.replace.RecordAnnotation.CLAIM;
+import static io.github.csihealth.reconcile.internal.replace.RecordAnnotation.DELETION;
+import static io.github.csihealth.reconcile.internal.replace.RecordAnnotation.DELETION_REJECTED;
+import static io.github.csihealth.reconcile.internal.replace.RecordAnnotation.EVICTIONS_LEFT;
+import static io.github.csihealth.reconcile.internal.replace.RecordAnnotation.SINCE;
+import static io.github.csihealth.reconcile.internal.replace.RecordAnnotation.WAITING_SINCE;
+import static io.github.csihealth.reconcile.internal.replace.RecordAnnotation.WORKLOAD;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,66 +20,24 @@ import io.github.csihealth.reconcile.internal.objects.VolumeFields;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /**
  * The PV that a replacement replaces or would replace, and the record of that replacement. The
- * record is a set of annotations that say how far the replacement has come; until it begins, the
- * stage is {@link Stage#NONE}. A method that changes the record returns a copy with the same {@code
- * resourceVersion}, which is the precondition of the update.
- *
- * <p>The script {@code examples/remediator/go-back} repeats seven of these annotation names in its
- * variable {@code no_record}, so change both together.
+ * record is a set of {@linkplain RecordAnnotation annotations} that say how far the replacement has
+ * come; until it begins, the stage is {@link Stage#NONE}. A method that changes the record returns
+ * a copy with the same {@code resourceVersion}, which is the precondition of the update.
  *
  * @param json the PV; a missing node if it was deleted, as {@link #exists} shows
  */
 public record OldVolume(JsonNode json) {
-  /**
-   * The annotation with the JSON from which to create the new PVC. It is removed once the new PVC
-   * exists.
-   */
-  static final String CLAIM = "csihealth.github.io/claim";
-
-  /** The annotation that is set from when the new PVC exists until a pod that uses it is Ready. */
-  static final String AWAITING_READY = "csihealth.github.io/awaiting-ready";
-
-  /** The annotation with the time at which the replacement began. */
-  private static final String SINCE = "csihealth.github.io/replaced-since";
-
-  /**
-   * The annotation with the kind and name of the workload whose replacements run one at a time.
-   * Without it, the replacement takes turns with all others in its namespace.
-   */
-  private static final String WORKLOAD = "csihealth.github.io/workload";
-
-  /**
-   * The annotation that says whether the deletion of the PVC is pending or was requested. The
-   * records of older remediators lack it, and their deletions count as requested.
-   */
-  private static final String DELETION = "csihealth.github.io/deletion";
-
-  /**
-   * The annotation with the time of the replacement's last progress. The records of earlier
-   * releases lack it.
-   */
-  private static final String WAITING_SINCE = "csihealth.github.io/waiting-since";
-
-  /**
-   * The annotation with the number of pods that may still be evicted. It is absent until the first
-   * eviction.
-   */
-  private static final String EVICTIONS_LEFT = "csihealth.github.io/evictions-left";
-
-  /**
-   * The annotation that is set while a deletion is pending again, after an attempt was reverted.
-   */
-  private static final String DELETION_REJECTED = "csihealth.github.io/deletion-rejected";
-
-  /** The value of {@link #DELETION} until the deletion is requested. */
+  /** The value of {@link RecordAnnotation#DELETION} until the deletion is requested. */
   private static final String PENDING = "pending";
 
-  /** The start of the value of {@link #DELETION} afterwards. A resourceVersion follows it. */
+  /**
+   * The start of the value of {@link RecordAnnotation#DELETION} afterwards. A resourceVersion
+   * follows it.
+   */
   private static final String REQUESTED_PREFIX = "requested-";
 
   /** The label by which users find the PVs whose PVC a replacement has deleted. */
@@ -101,10 +67,10 @@ public record OldVolume(JsonNode json) {
   }
 
   Stage stage() {
-    if (annotations().has(CLAIM)) {
-      return annotations().path(DELETION).asText().equals(PENDING) ? Stage.PENDING : Stage.DELETING;
+    if (has(CLAIM)) {
+      return text(DELETION).equals(PENDING) ? Stage.PENDING : Stage.DELETING;
     }
-    return annotations().has(AWAITING_READY) ? Stage.AWAITING_READY : Stage.NONE;
+    return has(AWAITING_READY) ? Stage.AWAITING_READY : Stage.NONE;
   }
 
   /**
@@ -112,7 +78,7 @@ public record OldVolume(JsonNode json) {
    * {@link Stage#PENDING} and {@link Stage#DELETING}.
    */
   boolean awaitsNewClaim() {
-    return annotations().has(CLAIM);
+    return has(CLAIM);
   }
 
   boolean exists() {
@@ -148,8 +114,7 @@ public record OldVolume(JsonNode json) {
 
   /** Whether an earlier step has tried to delete the PVC. */
   boolean hasTriedDeletion() {
-    return annotations().has(DELETION_REJECTED)
-        || annotations().path(DELETION).asText().startsWith(REQUESTED_PREFIX);
+    return has(DELETION_REJECTED) || text(DELETION).startsWith(REQUESTED_PREFIX);
   }
 
   /** Whether this PV is or was bound to the given PVC, and not to another of the same name. */
@@ -181,26 +146,41 @@ public record OldVolume(JsonNode json) {
     if (isRetained()) {
       return Optional.empty();
     }
-    String message =
-        isTerminating()
-            ? "PV %s is being deleted, so it cannot be kept. To keep its data, set it to Retain. Then replace the PVC by hand"
-            : "The reclaim policy of PV %s was changed back. Stop whatever does that, and set it to Retain to proceed";
-    return Optional.of(Decisions.of(Reason.NOT_REVERSIBLE, message.formatted(name())));
+    if (isTerminating()) {
+      return objectionIfTerminating();
+    }
+    return notReversible(
+        "The reclaim policy of PV %s was changed back. Stop whatever does that, and set it to Retain to proceed"
+            .formatted(name()));
+  }
+
+  /** Objects if this PV is being deleted, so that even {@code Retain} cannot keep it. */
+  Optional<Decision> objectionIfTerminating() {
+    if (!isTerminating()) {
+      return Optional.empty();
+    }
+    return notReversible(
+        "PV %s is being deleted, so it cannot be kept. To keep its data, set it to Retain. Then replace the PVC by hand"
+            .formatted(name()));
+  }
+
+  private static Optional<Decision> notReversible(String message) {
+    return Optional.of(Decisions.of(Reason.NOT_REVERSIBLE, message));
   }
 
   /** When the replacement began; {@link Instant#MAX} if that is not recorded. */
   Instant startedAt() {
-    return ObjectFields.time(annotations().path(SINCE));
+    return ObjectFields.time(annotations().path(SINCE.key()));
   }
 
   /** When the replacement last made progress; empty if that is not recorded. */
   Optional<Instant> lastProgressAt() {
-    return ObjectFields.parseTime(annotations().path(WAITING_SINCE).asText());
+    return ObjectFields.parseTime(text(WAITING_SINCE));
   }
 
   /** How many more pods may be evicted; empty before the first eviction. */
   Optional<Integer> evictionsLeft() {
-    return Optional.ofNullable(Ints.tryParse(annotations().path(EVICTIONS_LEFT).asText()));
+    return Optional.ofNullable(Ints.tryParse(text(EVICTIONS_LEFT)));
   }
 
   /** Whether both records name the same workload, or one of them names none. */
@@ -211,12 +191,21 @@ public record OldVolume(JsonNode json) {
   }
 
   private String workload() {
-    return annotations().path(WORKLOAD).asText();
+    return text(WORKLOAD);
   }
 
   /** Parses the recorded copy of the old PVC. Each call returns a new tree. */
   JsonNode recordedClaim() {
-    return Response.parse(annotations().path(CLAIM).asText());
+    return Response.parse(text(CLAIM));
+  }
+
+  private boolean has(RecordAnnotation annotation) {
+    return annotations().has(annotation.key());
+  }
+
+  /** The value of an annotation; empty if it is absent. */
+  private String text(RecordAnnotation annotation) {
+    return annotations().path(annotation.key()).asText();
   }
 
   private JsonNode annotations() {
@@ -237,8 +226,9 @@ public record OldVolume(JsonNode json) {
    *     with all in the namespace
    */
   OldVolume begun(JsonNode claim, Optional<String> workload, Instant now) {
+    OldVolume withoutLeftovers = without(AWAITING_READY, WORKLOAD, EVICTIONS_LEFT);
     OldVolume begun =
-        without(AWAITING_READY, WORKLOAD, EVICTIONS_LEFT)
+        withoutLeftovers
             .retained()
             .with(CLAIM, ClaimCopy.toRecord(claim).toString())
             .with(SINCE, now.toString())
@@ -262,8 +252,8 @@ public record OldVolume(JsonNode json) {
   }
 
   /**
-   * Reverts an attempt to delete the PVC, and resets the time of the last progress to the start of
-   * the replacement.
+   * Reverts an attempt to delete the PVC, and the progress that the attempt recorded. Otherwise
+   * repeated attempts would postpone the {@code Deadline} forever.
    */
   OldVolume pendingAgain() {
     return with(DELETION, PENDING)
@@ -279,7 +269,7 @@ public record OldVolume(JsonNode json) {
 
   /** Records that the new PVC was accepted, which begins {@link Stage#AWAITING_READY}. */
   OldVolume awaitingReady(Instant now) {
-    return without(CLAIM, DELETION, EVICTIONS_LEFT)
+    return withoutDeletionState()
         .with(AWAITING_READY, "true")
         .withProgressAt(now)
         .labeledIfReleased();
@@ -287,8 +277,7 @@ public record OldVolume(JsonNode json) {
 
   /** Removes the record of a finished replacement. The time at which it began stays. */
   OldVolume finished() {
-    return without(CLAIM, DELETION, AWAITING_READY, WORKLOAD, WAITING_SINCE, EVICTIONS_LEFT)
-        .labeledIfReleased();
+    return ended().without(AWAITING_READY).labeledIfReleased();
   }
 
   /**
@@ -296,9 +285,17 @@ public record OldVolume(JsonNode json) {
    * instance may be about to delete the PVC.
    */
   OldVolume abandoned() {
-    return without(
-            CLAIM, DELETION, DELETION_REJECTED, WORKLOAD, SINCE, WAITING_SINCE, EVICTIONS_LEFT)
-        .withoutReplacedLabel();
+    return ended().without(SINCE, DELETION_REJECTED).withoutReplacedLabel();
+  }
+
+  /** Removes the annotations that are needed only until the new PVC is accepted. */
+  private OldVolume withoutDeletionState() {
+    return without(CLAIM, DELETION, EVICTIONS_LEFT);
+  }
+
+  /** Removes the annotations that go whenever a replacement ends, whether finished or abandoned. */
+  private OldVolume ended() {
+    return withoutDeletionState().without(WORKLOAD, WAITING_SINCE);
   }
 
   private OldVolume withProgressAt(Instant now) {
@@ -313,15 +310,18 @@ public record OldVolume(JsonNode json) {
     return ObjectFields.hasPhase(json, "Released") && !isReserved() ? withReplacedLabel() : this;
   }
 
-  private OldVolume with(String annotation, String value) {
+  private OldVolume with(RecordAnnotation annotation, String value) {
     ObjectNode copy = json.deepCopy();
-    objectAt(copy, "/metadata/annotations").put(annotation, value);
+    objectAt(copy, "/metadata/annotations").put(annotation.key(), value);
     return new OldVolume(copy);
   }
 
-  private OldVolume without(String... annotations) {
+  private OldVolume without(RecordAnnotation... annotations) {
     ObjectNode copy = json.deepCopy();
-    objectAt(copy, "/metadata/annotations").remove(List.of(annotations));
+    ObjectNode stored = objectAt(copy, "/metadata/annotations");
+    for (RecordAnnotation annotation : annotations) {
+      stored.remove(annotation.key());
+    }
     return new OldVolume(copy);
   }
 

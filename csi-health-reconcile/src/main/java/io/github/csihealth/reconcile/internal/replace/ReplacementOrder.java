@@ -108,9 +108,9 @@ final class ReplacementOrder {
     String message =
         other.awaitsNewClaim()
             ? "PV %s is being replaced. If that cannot finish, remove its annotation %s"
-                .formatted(other.name(), OldVolume.CLAIM)
+                .formatted(other.name(), RecordAnnotation.CLAIM.key())
             : "PVC %s was replaced and has no Ready pod yet. To proceed anyway, remove the annotation %s from PV %s"
-                .formatted(other.claimName(), OldVolume.AWAITING_READY, other.name());
+                .formatted(other.claimName(), RecordAnnotation.AWAITING_READY.key(), other.name());
     if (!hasRecentProgress(other)) {
       message += ". " + WaitPhrases.OTHER_IS_STALLED;
     }
