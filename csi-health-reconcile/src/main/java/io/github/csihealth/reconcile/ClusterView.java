@@ -254,8 +254,8 @@ public final class ClusterView {
 
   /**
    * Forgets the failure of a PVC that is Terminating or gone. A deletion may hide an outage, so it
-   * can restart the settle time. That of a replacement does not, because the replacement has
-   * already ruled out an outage.
+   * can restart the settle time. A deletion by a replacement does not restart it, because the
+   * replacement has already ruled out an outage.
    */
   private void forgetFailure(Claim claim, Instant now) {
     if (records.isBeingReplaced(claim.volumeName())) {
@@ -301,6 +301,9 @@ public final class ClusterView {
   /**
    * Records whether all of your watches are working. While they are not, the health of monitored
    * PVCs counts as unknown instead of healthy.
+   *
+   * @param isWatched true if all watches work. This is unrelated to which {@linkplain
+   *     #setNamespaces namespaces} you watch
    */
   public synchronized void setWatched(boolean isWatched) {
     freshness.setWatchesWorking(isWatched);
@@ -346,11 +349,11 @@ public final class ClusterView {
   }
 
   private WorkloadSelection select(String namespace, LabelSelector selector, Instant now) {
-    requireWatched(namespace);
+    requireNamespaceInScope(namespace);
     return new WorkloadSelection(claims, pods, failures, namespace, selector, now);
   }
 
-  private void requireWatched(String namespace) {
+  private void requireNamespaceInScope(String namespace) {
     checkArgument(
         options.isWatched(namespace),
         "namespace \"%s\" is not watched; add it to the watched namespaces %s",
@@ -445,7 +448,7 @@ public final class ClusterView {
       ReplacementPolicy policy,
       ClusterSnapshot snapshot,
       Instant now) {
-    requireWatched(namespace);
+    requireNamespaceInScope(namespace);
     return decider.prepareDecision(key(namespace, name), policy, snapshot, now);
   }
 
@@ -469,13 +472,13 @@ public final class ClusterView {
     requireNonNull(policy, "policy");
     requireNonNull(snapshot, "snapshot");
     requireNonNull(now, "now");
-    requireWatched(namespace);
+    requireNamespaceInScope(namespace);
     return decider.neededList(key(namespace, name), policy, snapshot, now);
   }
 
   /** Returns what this view knows about the unfinished replacements of a PVC. */
   synchronized ViewOfClaim viewOfClaim(String namespace, String name, Instant now) {
-    requireWatched(namespace);
+    requireNamespaceInScope(namespace);
     Optional<String> volumeOfDeletedClaim =
         claims
             .get(key(namespace, name))

@@ -97,6 +97,8 @@ public final class PodStorageAges {
       return new StoragePart(
           finding.volume(), condition.with(condition.reason(), /* message= */ ""));
     }
+    // Only the findings of csi-addons have a last check. If a node gives no such time, its
+    // transition time stands in.
     boolean isFromCsiAddons = finding.lastChecked() != null;
     return new VolumePart(finding.volume(), finding.source(), isFromCsiAddons);
   }

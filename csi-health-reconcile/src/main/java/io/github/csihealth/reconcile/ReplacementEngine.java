@@ -83,7 +83,8 @@ public final class ReplacementEngine {
    *     the PVC is deleted
    * @param sender sends the requests, on the calling thread
    * @param now the current time, read anew for each call. If it equals the time at which the
-   *     replacement began, the wait for {@code Retain} is skipped
+   *     replacement began, as with a test's fixed clock, the wait for the PV to keep {@code Retain}
+   *     is skipped, because it would never end
    * @return the step that was taken or the reason for taking none, and when to call again
    * @throws IllegalArgumentException if the namespace or the name is empty, or the view does not
    *     watch the namespace
@@ -111,10 +112,10 @@ public final class ReplacementEngine {
     return new Replacement(new StepContext(claimName, decider, options, api, seen, now)).takeStep();
   }
 
-  /** Wraps a request for the sender. It belongs to no queue, so it has no task and no deadline. */
+  /** Wraps a request for the sender. No queue sends it, so its task and deadline are never used. */
   private static ControllerRequest toPublic(Request request) {
+    RequestQueue.Task taskWithoutRequests = Optional::empty;
     return new ControllerRequest(
-        new RequestQueue.InFlight(
-            /* task= */ Optional::empty, request, /* deadline= */ Instant.MAX));
+        new RequestQueue.InFlight(taskWithoutRequests, request, /* deadline= */ Instant.MAX));
   }
 }
