@@ -6,7 +6,7 @@ import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementRule.Objection;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
-import io.github.csihealth.reconcile.internal.safety.WaitPhrases;
+import io.github.csihealth.reconcile.internal.safety.Waits;
 import io.github.csihealth.reconcile.internal.view.ListProgress;
 import io.github.csihealth.reconcile.internal.view.ObservedClaims;
 import io.github.csihealth.reconcile.internal.view.PollStarts;
@@ -30,12 +30,8 @@ final class ReplacementDecider {
   /** The decision during a list that may hold up a replacement. Its step needs attention. */
   private static final Decision LISTING_WHILE_DUE = Decisions.soon(Reason.INCOMPLETE_VIEW, LISTING);
 
-  /**
-   * The decision during a list if no replacement is known to be due. The added phrase makes {@link
-   * ReplacementStep#needsAttention} false.
-   */
-  private static final Decision LISTING_NOTHING_DUE =
-      Decisions.soon(Reason.INCOMPLETE_VIEW, LISTING + ". " + WaitPhrases.NOTHING_IS_DUE);
+  /** The decision during a list if no replacement is known to be due. That wait is ordinary. */
+  private static final Decision LISTING_NOTHING_DUE = Waits.forListWithNothingDue(LISTING);
 
   private final ViewOptions options;
   private final ListProgress lists;
@@ -84,7 +80,9 @@ final class ReplacementDecider {
     }
     HeartbeatEvidence heartbeats = observeHeartbeats(snapshot, policy, now);
     var rule =
-        new ReplacementRule(claim, policy, claims, failures, snapshot, heartbeats, settleTime, now);
+        new ReplacementRule(
+            new ReplacementInputs(
+                claim, policy, claims, failures, snapshot, heartbeats, settleTime, now));
     return firstObjection(rule, claimKey).flatMap(Objection::neededList);
   }
 
@@ -117,7 +115,9 @@ final class ReplacementDecider {
 
     HeartbeatEvidence heartbeats = observeHeartbeats(snapshot, policy, now);
     var rule =
-        new ReplacementRule(claim, policy, claims, failures, snapshot, heartbeats, settleTime, now);
+        new ReplacementRule(
+            new ReplacementInputs(
+                claim, policy, claims, failures, snapshot, heartbeats, settleTime, now));
     Optional<Objection> objection = firstObjection(rule, claimKey);
     if (objection.isEmpty()) {
       Supplier<Decision> lastCheck = rule.lastCheck();

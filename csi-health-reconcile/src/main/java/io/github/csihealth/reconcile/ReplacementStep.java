@@ -4,8 +4,7 @@ import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.github.csihealth.reconcile.internal.safety.Decisions;
-import io.github.csihealth.reconcile.internal.safety.WaitPhrases;
+import io.github.csihealth.reconcile.internal.safety.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -85,41 +84,9 @@ public record ReplacementStep(
       return kind == Kind.BLOCKED;
     }
     if (kind == Kind.WAITING || kind == Kind.FAILED) {
-      return !isOrdinaryWait();
+      return !Waits.isOrdinary(reason, message, checkAgain);
     }
     return kind == Kind.BLOCKED;
-  }
-
-  /**
-   * Whether a wait before the start of a replacement ends by itself. Some reasons cover both such
-   * waits and lasting ones. Only the message or the delay tells those apart, as {@link WaitPhrases}
-   * explains.
-   */
-  private boolean isOrdinaryWait() {
-    return switch (reason) {
-      case SAFE, NOT_FAILED, TOO_EARLY, SETTLING, NO_CLAIM -> true;
-      case STALE ->
-          message.contains(WaitPhrases.AWAITS_POLL)
-              || message.contains(WaitPhrases.AWAITS_HEARTBEAT);
-      case INCOMPLETE_VIEW ->
-          message.contains(WaitPhrases.AWAITS_WATCH)
-              || message.contains(WaitPhrases.NOTHING_IS_DUE)
-              || isRetryAfterConflict();
-      case OTHER_REPLACEMENT -> !message.contains(WaitPhrases.OTHER_IS_STALLED);
-      default -> false;
-    };
-  }
-
-  /**
-   * Whether the step is retried because an object has merely changed since it was read. That is
-   * recognized by a delay of under 2 seconds. The engine gives an {@code INCOMPLETE_VIEW} such a
-   * delay, {@link Decisions#AFTER_A_CONFLICT}, in two cases: a request failed with 409 Conflict, or
-   * the PVC is no longer the one that was checked.
-   */
-  private boolean isRetryAfterConflict() {
-    return checkAgain
-        .filter(delay -> delay.toSeconds() <= Decisions.AFTER_A_CONFLICT.toSeconds())
-        .isPresent();
   }
 
   /**
@@ -141,7 +108,10 @@ public record ReplacementStep(
      */
     RETAINING_VOLUME,
 
-    /** The PVC is deleted. From now on, the replacement is not abandoned. */
+    /**
+     * The PVC is deleted. From now on, the replacement is abandoned only if you reserve the old PV
+     * for the PVC again.
+     */
     DELETING_CLAIM,
 
     /** A pod that uses the PVC is evicted. */
@@ -176,8 +146,8 @@ public record ReplacementStep(
     BLOCKED,
 
     /**
-     * The replacement was given up before it deleted anything. The PV keeps the reclaim policy
-     * {@code Retain}.
+     * The replacement was given up before it deleted anything, or because the old PV was reserved
+     * for the PVC again. The PV keeps the reclaim policy {@code Retain}.
      */
     ABANDONED,
 

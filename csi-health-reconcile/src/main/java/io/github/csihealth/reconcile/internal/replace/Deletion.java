@@ -13,7 +13,7 @@ import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.replace.ClusterRequests.Failure;
 import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
-import io.github.csihealth.reconcile.internal.safety.Decisions;
+import io.github.csihealth.reconcile.internal.safety.Waits;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,10 +40,7 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
           Reason.NO_CLAIM);
 
   private static final Decision PVC_CHANGED =
-      Decisions.waitFor(
-          Decisions.AFTER_A_CONFLICT,
-          Reason.INCOMPLETE_VIEW,
-          "The PVC has changed, and is checked again");
+      Waits.afterConflict("The PVC has changed, and is checked again");
 
   /**
    * Takes the first step, unless a check objects: sets {@code Retain} on the PV, and stores the
@@ -60,23 +57,27 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
       return stalled(
           "The PVC was replaced %d times without a Ready pod, and has failed again. Repair the cause, such as its node or storage pool. Then remove the annotation %s from the PVs %s"
               .formatted(
-                  neverReady.size(), RecordAnnotation.AWAITING_READY.key(), String.join(" and ", neverReady)),
+                  neverReady.size(),
+                  RecordAnnotation.AWAITING_READY.key(),
+                  String.join(" and ", neverReady)),
           volume);
     }
     // A record without a workload takes turns with all other replacements in the namespace.
     Optional<String> workload =
         context.options().isOneAtATime() ? Optional.empty() : pods.workload();
     OldVolume begun = volume.begun(claim, workload, context.now());
-    var checks = PreflightChecks.prepare(context, claim, volume, pods, new OptionalReads());
+    var reads = new OptionalReads();
+    var checks = PreflightChecks.prepare(context, claim, volume, pods, reads);
     Optional<Decision> objection =
-        begun
-            .objectionUnlessRetained()
+        volume
+            .objectionIfTerminating()
             .or(() -> order(begun, unfinished, pods).objectionToBegin())
-            .or(() -> obstacle(checks));
+            .or(() -> obstacle(checks, pods, reads));
     if (objection.isPresent()) {
       return waiting(objection.get(), volume);
     }
-    String message = announcement(Claim.fromTree(claim)) + checks.remarks();
+    String message =
+        announcement(Claim.fromTree(claim)) + checks.harmlessChanges() + reads.skippedChecks();
     return context.take(Steps.retained(message, volume), () -> context.api().update(begun));
   }
 
@@ -124,8 +125,10 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
     }
     ClaimPods pods = context.listPods();
     ReplacementOrder order = order(volume, context.api().unfinished(), pods);
-    var checks = PreflightChecks.prepare(context, claim, volume, pods, new OptionalReads());
-    Optional<Decision> objection = order.objectionToDelete().or(() -> obstacle(checks));
+    var reads = new OptionalReads();
+    var checks = PreflightChecks.prepare(context, claim, volume, pods, reads);
+    Optional<Decision> objection =
+        order.objectionToDelete().or(() -> obstacle(checks, pods, reads));
     if (objection.isPresent()) {
       return abandonUnlessClaimChanged(objection.get());
     }
@@ -201,12 +204,15 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
         own, unfinished, pods, context.options().isOneAtATime(), context.now());
   }
 
-  /** Why the replacement could not be finished once the PVC is deleted. */
-  private Optional<Decision> obstacle(PreflightChecks checks) {
-    ClaimPods pods = checks.pods();
+  /**
+   * Why the replacement could not be finished once the PVC is deleted.
+   *
+   * @param reads collects the permissions for lack of which a check is skipped
+   */
+  private Optional<Decision> obstacle(PreflightChecks checks, ClaimPods pods, OptionalReads reads) {
     return checks
         .objection()
-        .or(() -> new OtherClaims(context.api(), pods).objectionToPinning(context, checks.reads()))
+        .or(() -> new OtherClaims(context.api(), pods).objectionToPinning(context, reads))
         .or(() -> new PodEviction(context, claim, volume).objectionToEvictions(pods));
   }
 

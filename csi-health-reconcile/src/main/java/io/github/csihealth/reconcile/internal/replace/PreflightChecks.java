@@ -40,10 +40,9 @@ record PreflightChecks(
         context, claim, volume, pods, NextClaim.predict(claim, pods, context, reads), reads);
   }
 
-  /** Sentences to append to a step: how the next PVC differs, and which checks were skipped. */
-  String remarks() {
-    return next.map(known -> ClaimFields.harmlessChanges(claim, known.json())).orElse("")
-        + reads.skippedChecks();
+  /** A sentence to append to a step: how the next PVC differs. Empty if no change is known. */
+  String harmlessChanges() {
+    return next.map(known -> ClaimFields.harmlessChanges(claim, known.json())).orElse("");
   }
 
   /** Runs the checks, and returns the first objection. */

@@ -1,10 +1,8 @@
 package io.github.csihealth.reconcile.internal.replace;
 
 import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
-import io.github.csihealth.reconcile.internal.safety.Decisions;
-import io.github.csihealth.reconcile.internal.safety.WaitPhrases;
+import io.github.csihealth.reconcile.internal.safety.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -111,10 +109,9 @@ final class ReplacementOrder {
                 .formatted(other.name(), RecordAnnotation.CLAIM.key())
             : "PVC %s was replaced and has no Ready pod yet. To proceed anyway, remove the annotation %s from PV %s"
                 .formatted(other.claimName(), RecordAnnotation.AWAITING_READY.key(), other.name());
-    if (!hasRecentProgress(other)) {
-      message += ". " + WaitPhrases.OTHER_IS_STALLED;
-    }
-    return Decisions.of(Reason.OTHER_REPLACEMENT, message);
+    return hasRecentProgress(other)
+        ? Waits.forReplacement(message)
+        : Waits.forStalledReplacement(message);
   }
 
   /**

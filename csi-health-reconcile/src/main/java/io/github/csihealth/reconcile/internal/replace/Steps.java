@@ -7,6 +7,7 @@ import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
+import io.github.csihealth.reconcile.internal.safety.Waits;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -117,13 +118,15 @@ final class Steps {
 
   static ReplacementStep failed(ClusterRequests.Failure failure) {
     String message = "A request failed, and is retried: " + failure.getMessage();
-    Optional<Duration> delay =
-        failure.isConflict() ? Optional.of(Decisions.AFTER_A_CONFLICT) : SOON;
+    Decision retry =
+        failure.isConflict()
+            ? Waits.afterConflict(message)
+            : Decisions.soon(Reason.INCOMPLETE_VIEW, message);
     return new ReplacementStep(
         Kind.FAILED,
-        Reason.INCOMPLETE_VIEW,
-        message,
-        delay,
+        retry.reason(),
+        retry.message(),
+        retry.checkAgain(),
         /* claimUid= */ "",
         /* volumeName= */ "");
   }

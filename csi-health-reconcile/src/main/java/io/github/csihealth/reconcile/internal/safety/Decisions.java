@@ -8,13 +8,6 @@ import java.util.Optional;
 
 /** Builds decisions. An objection is a decision that is not safe. */
 public final class Decisions {
-  /**
-   * The delay if an object has changed since it was read. {@code ReplacementStep.needsAttention}
-   * recognizes such a wait by this delay, so give any other {@code INCOMPLETE_VIEW} a delay of at
-   * least 2 seconds, or none.
-   */
-  public static final Duration AFTER_A_CONFLICT = Duration.ofSeconds(1);
-
   private static final Duration SOON = Duration.ofSeconds(5);
 
   private Decisions() {}
@@ -40,7 +33,10 @@ public final class Decisions {
     return Optional.of(waitFor(Duration.between(now, end), Decision.Reason.SETTLING, message));
   }
 
-  /** Returns a decision to check again after this delay. */
+  /**
+   * Returns a decision to check again after this delay. For a retry after a conflict, use {@code
+   * Waits.afterConflict}.
+   */
   public static Decision waitFor(Duration delay, Decision.Reason reason, String message) {
     return new Decision(reason, message, Optional.of(delay));
   }

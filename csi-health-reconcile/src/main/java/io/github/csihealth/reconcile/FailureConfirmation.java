@@ -1,0 +1,95 @@
+package io.github.csihealth.reconcile;
+
+import static java.util.stream.Collectors.toSet;
+
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
+import io.github.csihealth.reconcile.internal.safety.Waits;
+import io.github.csihealth.reconcile.internal.view.PollStarts;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Checks that a running monitor has found a failure again since it reached the minimum age. The
+ * failure may have ended before then: stored health is as old as the last poll, and the heartbeat
+ * of a killed monitor stays valid for up to a minute.
+ *
+ * @param earlierRenewals the renewal times of the heartbeats when an earlier decision waited; empty
+ *     if none has
+ */
+record FailureConfirmation(
+    ReplacementInputs inputs, PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
+  private static final Decision WITHOUT_POLL_TIME =
+      Decisions.soon(
+          Reason.NO_HEARTBEAT,
+          "The heartbeat does not say when the volume was polled. Upgrade the health monitor, or set ReplacementPolicy.allowingMissingHeartbeat");
+
+  /** Objects unless the heartbeats show a poll since the minimum age, and a renewal. */
+  Optional<Decision> objection() {
+    Instant due = inputs.minAgeReachedAt();
+    List<Heartbeat> vouching = inputs.heartbeats().vouchingFor(inputs.claim());
+    if (!holdsInEachNamespace(vouching, each -> !isPollStillToCome(due, each))) {
+      return Optional.of(Waits.FOR_POLL);
+    }
+    // From here on, a poll can be missing only because a Lease cannot show polls. Waiting would not
+    // help, so such a Lease is treated like a missing heartbeat.
+    boolean needsHeartbeat = !inputs.heartbeats().mayLackHeartbeat(inputs.claim());
+    if (needsHeartbeat && !holdsInEachNamespace(vouching, each -> hasPolledSince(due, each))) {
+      return Optional.of(WITHOUT_POLL_TIME);
+    }
+    if (!holdsInEachNamespace(vouching, this::wasRenewedSinceLastWait)) {
+      return Optional.of(Waits.FOR_HEARTBEAT);
+    }
+    return Optional.empty();
+  }
+
+  /** Whether the heartbeat can show polls, and shows none yet that began at this time or later. */
+  private boolean isPollStillToCome(Instant time, Heartbeat heartbeat) {
+    return !hasPolledSince(time, heartbeat) && showsPolls(heartbeat.lease());
+  }
+
+  private boolean hasPolledSince(Instant time, Heartbeat heartbeat) {
+    return !pollStarts.lastPollStart(heartbeat.lease()).isBefore(time);
+  }
+
+  /**
+   * Whether the heartbeat was renewed after an earlier decision waited, which proves that its
+   * monitor is running. False if no decision has waited yet, so the first one always waits.
+   */
+  private boolean wasRenewedSinceLastWait(Heartbeat heartbeat) {
+    return earlierRenewals.isPresent() && !earlierRenewals.get().contains(heartbeat.renewTime());
+  }
+
+  /**
+   * Whether the Lease can show when the PVC's volume was polled. A current monitor publishes each
+   * poll. An older one publishes only the polls that find a working volume, so it needs such a
+   * volume besides the failed one. The oldest monitors publish no polls.
+   */
+  private boolean showsPolls(HeartbeatLease lease) {
+    if (lease.lastPoll().isPresent()) {
+      return true;
+    }
+    return lease.contact().isKnown() && coversHealthyPeer(lease);
+  }
+
+  /** Whether the monitor of this Lease polls another volume of the driver that is healthy. */
+  private boolean coversHealthyPeer(HeartbeatLease lease) {
+    return inputs.peers().stream()
+        .anyMatch(other -> other.health().isHealthy() && lease.covers(other));
+  }
+
+  /**
+   * Whether each namespace of these heartbeats has one that passes the test. A forged heartbeat in
+   * another namespace therefore cannot stand in for the real one.
+   */
+  private static boolean holdsInEachNamespace(
+      List<Heartbeat> heartbeats, Predicate<Heartbeat> test) {
+    Set<String> namespaces =
+        heartbeats.stream().filter(test).map(Heartbeat::namespace).collect(toSet());
+    return heartbeats.stream().map(Heartbeat::namespace).allMatch(namespaces::contains);
+  }
+}

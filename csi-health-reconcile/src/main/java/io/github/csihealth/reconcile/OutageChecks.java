@@ -1,0 +1,149 @@
+package io.github.csihealth.reconcile;
+
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
+import io.github.csihealth.reconcile.internal.safety.FailureDomains;
+import io.github.csihealth.reconcile.internal.safety.FailureDomains.Domain;
+import io.github.csihealth.reconcile.internal.safety.OutageRule;
+import io.github.csihealth.reconcile.internal.safety.WorkloadPod;
+import io.github.csihealth.reconcile.internal.view.ObservedClaims;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The checks of the {@code ReplacementRule} that a failure is not part of a backend outage. */
+final class OutageChecks {
+  /**
+   * The most volumes that one pod is assumed to have. If more PVCs of a namespace have failed, pods
+   * need not be listed to recognize an outage.
+   */
+  private static final int MAX_VOLUMES_OF_A_POD = 64;
+
+  private final ReplacementInputs inputs;
+  private final Claim claim;
+  private final ObservedClaims claims;
+  private final HeartbeatEvidence heartbeats;
+  private final Set<VolumeHealthStatusType> symptoms;
+
+  OutageChecks(ReplacementInputs inputs) {
+    this.inputs = inputs;
+    claim = inputs.claim();
+    claims = inputs.claims();
+    heartbeats = inputs.heartbeats();
+    symptoms = inputs.symptoms();
+  }
+
+  /** Objects to an outage that the view alone proves, so that no list has to be requested. */
+  Optional<Decision> objectionToObviousOutage() {
+    var domains = new FailureDomains(claims::nodeOf, /* pods= */ List.of());
+    var context = new OutageRule.Context(domains, peer -> Optional.empty());
+    Optional<Decision> outage = outageIn(context);
+    if (outage.isPresent() && areFailuresFewEnoughForOnePod()) {
+      return Optional.empty(); // A later stage decides, with the list of pods.
+    }
+    return outage;
+  }
+
+  /**
+   * Whether several PVCs of this namespace have failed, but no more than one pod can have. Only the
+   * list of pods can distinguish the failure of one pod's volumes from an outage.
+   */
+  private boolean areFailuresFewEnoughForOnePod() {
+    long failed =
+        claims.all().stream()
+            .filter(
+                each -> each.namespace().equals(claim.namespace()) && !claims.isTerminating(each))
+            .filter(this::hasSymptom)
+            .limit(MAX_VOLUMES_OF_A_POD + 1)
+            .count();
+    return failed > 1 && failed <= MAX_VOLUMES_OF_A_POD;
+  }
+
+  /**
+   * Objects for the settle time after the monitor has found a working volume again. That does not
+   * apply to a driver's only volume.
+   */
+  Optional<Decision> objectionToRecentOutage() {
+    Optional<Decision> settling =
+        Decisions.settling(
+            "An outage may have ended while the monitor found no working volume",
+            heartbeats.contactRestored(claim).plus(inputs.settleTime()),
+            inputs.now());
+    if (settling.isPresent() && isOnlyVolumeOfDriver()) {
+      return Optional.empty();
+    }
+    return settling;
+  }
+
+  private boolean isOnlyVolumeOfDriver() {
+    return inputs.peers().isEmpty() && !claims.hasUnwatchedPeers(claim);
+  }
+
+  /** Objects to an outage, given which volumes share a pod or a node, and which are stale. */
+  Optional<Decision> objectionAcrossPodsAndNodes(List<WorkloadPod> pods) {
+    var domains = new FailureDomains(claims::nodeOf, pods);
+    Instant start = inputs.failedSince();
+    var context = new OutageRule.Context(domains, peer -> heartbeats.stalePeriod(peer, start));
+    return objectionWithoutWorkingPeer(domains).or(() -> outageIn(context));
+  }
+
+  private Optional<Decision> outageIn(OutageRule.Context context) {
+    return inputs.failures().outage(claim, inputs.policy().statuses(), context, inputs.now());
+  }
+
+  private boolean hasSymptom(Claim other) {
+    return inputs.failures().hasAnyStatus(other, symptoms, inputs.now());
+  }
+
+  /**
+   * Objects if the driver has volumes in other failure domains, and no other volume is known to
+   * work. Only a working volume shows that the backend works.
+   */
+  private Optional<Decision> objectionWithoutWorkingPeer(FailureDomains domains) {
+    List<Claim> peers = inputs.peers();
+    boolean hasWorkingPeer = peers.stream().anyMatch(this::isKnownToWork);
+    if (hasWorkingPeer) {
+      return Optional.empty();
+    }
+    Domain ownDomain = domains.domainOf(claim);
+    boolean allPeersShareDomain = peers.stream().map(domains::domainOf).allMatch(ownDomain::equals);
+    if (allPeersShareDomain) {
+      return objectionWithoutWorkingUnwatchedPeer();
+    }
+    // No peer is known to work, so any peer with current health has failed.
+    boolean hasFailedPeer = peers.stream().anyMatch(heartbeats::isFullyChecked);
+    if (hasFailedPeer) {
+      return Optional.of(OutageRule.OUTAGE);
+    }
+    return Optional.of(
+        Decisions.soon(
+            Reason.STALE,
+            "The health of all other volumes of the driver is stale, so this may be a backend outage. Waiting for the monitor to find one that works"));
+  }
+
+  private boolean isKnownToWork(Claim peer) {
+    return !hasSymptom(peer) && heartbeats.isFullyChecked(peer);
+  }
+
+  /**
+   * Objects if the driver has volumes outside of the watched namespaces, and no heartbeat shows a
+   * working volume. Only the monitor knows whether those volumes work.
+   */
+  private Optional<Decision> objectionWithoutWorkingUnwatchedPeer() {
+    if (!claims.hasUnwatchedPeers(claim)
+        || heartbeats.hasFoundWorkingVolumeSince(claim, inputs.minAgeReachedAt())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Decisions.soon(
+            Reason.OUTAGE,
+            """
+            The other volumes of the driver are in namespaces that are not watched, and no \
+            heartbeat shows that one works, so this may be a backend outage. Waiting until one \
+            does. If the monitor has no heartbeat, watch those namespaces too\
+            """));
+  }
+}

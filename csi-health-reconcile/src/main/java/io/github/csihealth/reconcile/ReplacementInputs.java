@@ -1,0 +1,60 @@
+package io.github.csihealth.reconcile;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
+import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
+import io.github.csihealth.reconcile.internal.safety.OutageRule;
+import io.github.csihealth.reconcile.internal.view.ObservedClaims;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What one decision about the replacement of a volume is based on.
+ *
+ * @param claim the PVC whose volume may be replaced
+ * @param claims all PVCs and PVs of the view
+ */
+record ReplacementInputs(
+    Claim claim,
+    ReplacementPolicy policy,
+    ObservedClaims claims,
+    ObservedFailures failures,
+    ClusterSnapshot snapshot,
+    HeartbeatEvidence heartbeats,
+    Duration settleTime,
+    Instant now) {
+
+  /** Returns a decision that is safe if the failure has lasted for the policy's minimum age. */
+  Decision checkAge() {
+    return failures.checkAge(claim, policy.statuses(), policy.minAge(), now);
+  }
+
+  /** When the failure began. Call this only if {@link #checkAge} is safe. */
+  Instant failedSince() {
+    return failures.failedSince(claim, policy.statuses(), now).orElseThrow();
+  }
+
+  /** When the failure reached the minimum age. Call this only if {@link #checkAge} is safe. */
+  Instant minAgeReachedAt() {
+    return failedSince().plus(policy.minAge());
+  }
+
+  /** The statuses that count as a failure of another volume. */
+  Set<VolumeHealthStatusType> symptoms() {
+    return OutageRule.symptoms(policy.statuses());
+  }
+
+  /** The other PVCs of the driver that are bound and not Terminating. */
+  List<Claim> peers() {
+    return claims.peersOf(claim);
+  }
+
+  /** A list of the snapshot; empty if the snapshot lacks it. */
+  List<JsonNode> list(Resource resource) {
+    return snapshot.list(resource).orElse(List.of());
+  }
+}
