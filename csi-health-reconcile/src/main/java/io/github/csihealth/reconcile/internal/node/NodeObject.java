@@ -6,7 +6,6 @@ import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.queue.ControllerLog;
 import io.github.csihealth.reconcile.internal.write.ObjectWriter;
 import io.github.csihealth.reconcile.internal.write.WriteTask;
-import java.time.Duration;
 import java.util.List;
 
 /** A pod or a CSINode, which schedules its own writes. */
@@ -17,7 +16,7 @@ public abstract class NodeObject<T> extends ObjectWriter<T, NodePatch> {
 
   /** Creates a writer, whose copy of the object is {@code empty} until the first is observed. */
   NodeObject(String uid, T empty, NodeContext context) {
-    super(uid, empty, context.patches().time(), /* maxCacheLag= */ Duration.ZERO);
+    super(uid, empty, context.patches().time());
     this.context = context;
     log = context.patches().log();
     task = new WriteTask<>(this, context.patches(), reason -> refresh());
@@ -28,7 +27,10 @@ public abstract class NodeObject<T> extends ObjectWriter<T, NodePatch> {
     refresh();
   }
 
-  /** Returns the writes that {@link #newest} lacks, the most urgent first. */
+  /**
+   * Returns the writes that {@link #newest} lacks, the most urgent first. Unlike {@link
+   * #prepareWrites}, this must not change any state, because queries call it too.
+   */
   abstract List<NodePatch> planWrites();
 
   @Override

@@ -23,7 +23,7 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
   /** One version of the CSINode. Patches need its JSON, to repeat the entries of other drivers. */
   record Copy(CsiNode csiNode, String json) {
     static Copy unobserved() {
-      return new Copy(new CsiNode("", Set.of(), Map.of(), List.of()), /* json= */ "");
+      return new Copy(new CsiNode(/* name= */ "", Set.of(), Map.of(), List.of()), /* json= */ "");
     }
   }
 
@@ -31,6 +31,7 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
   private final Map<String, StorageHealthStatus> byDriver = new TreeMap<>();
 
   public TrackedStorage(NodeContext context) {
+    // The UID is not known until the CSINode is observed.
     super(/* uid= */ "", Copy.unobserved(), context);
   }
 

@@ -29,7 +29,7 @@ public final class ObjectCopies<T> {
   private String uid;
   private Copy<T> observed;
 
-  /** Either {@link #observed}, or a response that is newer or more complete. */
+  /** Either {@link #observed}, or a copy that is ahead of it, which is usually a response. */
   private Copy<T> newest;
 
   private Instant respondedAt = Instant.MIN;
@@ -50,31 +50,41 @@ public final class ObjectCopies<T> {
 
   /** Records a copy from a watch or a list. */
   void recordObserved(String observedUid, String version, T object) {
-    // A version that goes back, long after the last response, shows a restore from a backup.
-    boolean isRestored = isOlder(version, observed.version) && cacheLagLeft().isZero();
+    var copy = new Copy<>(version, object);
     boolean isRecreated = !observedUid.equals(uid);
-    // If one version is observed twice, the second copy wins even if it is less complete. Only a
-    // response can prove that an observed copy lacks something.
-    boolean isRepeated = version.equals(observed.version) && newest.equals(observed);
-    uid = observedUid;
-    observed = new Copy<>(version, object);
-    if (isRestored || isRecreated || isRepeated || !isAheadOfObserved(newest)) {
-      newest = observed;
+    if (isRecreated || showsRestore(copy) || supersedesNewest(copy)) {
+      newest = copy;
     }
+    uid = observedUid;
+    observed = copy;
+  }
+
+  /** Whether the version goes back, later than cache lag can explain: a restore from a backup. */
+  private boolean showsRestore(Copy<T> copy) {
+    return isOlder(copy.version, observed.version) && cacheLagLeft().isZero();
+  }
+
+  private boolean supersedesNewest(Copy<T> copy) {
+    boolean isNewestFromWatch = newest.equals(observed);
+    if (isNewestFromWatch && copy.version.equals(newest.version)) {
+      return true; // Completeness is compared only with a response, so the later copy wins.
+    }
+    return !isAhead(newest, copy);
   }
 
   /** Records the copy in the response to a write. */
   void recordResponse(String version, T object) {
     var response = new Copy<>(version, object);
-    newest = isAheadOfObserved(response) ? response : observed;
+    newest = isAhead(response, observed) ? response : observed;
     respondedAt = time.now();
   }
 
-  private boolean isAheadOfObserved(Copy<T> copy) {
-    if (observed.version.equals(copy.version)) {
-      return isIncomplete.test(observed.object, copy.object);
+  /** Whether a copy is newer than an observed one, or has the same version and is more complete. */
+  private boolean isAhead(Copy<T> copy, Copy<T> observedCopy) {
+    if (observedCopy.version.equals(copy.version)) {
+      return isIncomplete.test(observedCopy.object, copy.object);
     }
-    return isOlder(observed.version, copy.version);
+    return isOlder(observedCopy.version, copy.version);
   }
 
   /** Whether this resourceVersion is newer than that of every copy so far. */
@@ -82,7 +92,7 @@ public final class ObjectCopies<T> {
     return isOlder(newest.version, version);
   }
 
-  /** How much longer the last response takes precedence over an older observed copy. */
+  /** How much longer it is normal for observed copies to be older than the last response. */
   public Duration cacheLagLeft() {
     return time.until(respondedAt.plus(maxCacheLag));
   }

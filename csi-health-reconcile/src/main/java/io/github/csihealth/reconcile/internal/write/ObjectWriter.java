@@ -27,10 +27,14 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Ready:</b> it returns the first missing write that need not wait. A write waits after a
  *       failure ({@link WriteFailures}), if it keeps being undone ({@link RewriteBackoff}), and if
  *       it changes only messages too often.
- *   <li><b>Busy:</b> a write is in flight. This ends with its response or its timeout.
+ *   <li><b>Sending:</b> a write is in flight. This ends with its response or its timeout.
  *   <li><b>Gone:</b> the API server said that the object was deleted. This ends when another
  *       version of the object is observed.
  * </ul>
+ *
+ * <p>Each step has a {@link Reason}. The reason {@code BUSY} covers every wait for another write:
+ * one in flight, the one that follows a read, and those of other writers, which cause a 409
+ * Conflict or a {@link RewriteBackoff}.
  *
  * <p>{@code ClaimWriter} extends this class for PVCs, and {@code NodeObject} for pods and CSINodes.
  * A controller runs each writer in its queue, while {@code ClaimHealthWriter} returns each step as
@@ -40,10 +44,9 @@ import org.jspecify.annotations.Nullable;
  * @param <W> its writes
  */
 public abstract class ObjectWriter<T, W extends Write> {
-  private static final Duration RECHECK_WHILE_BUSY = Duration.ofSeconds(1);
+  private static final Duration RECHECK_WHILE_SENDING = Duration.ofSeconds(1);
 
   protected final Timeline time;
-  private final Duration maxCacheLag;
   private final ObjectCopies<T> copies;
   private final WriteFailures failures;
   private final RewriteBackoff rewrites;
@@ -56,17 +59,26 @@ public abstract class ObjectWriter<T, W extends Write> {
   private boolean hasConflict;
   private boolean isGone;
 
-  /** Creates a writer for an object whose observed copies are always complete. */
-  protected ObjectWriter(String uid, T placeholder, Timeline time, Duration maxCacheLag) {
-    this(uid, placeholder, time, maxCacheLag, (observed, response) -> false);
+  /**
+   * Creates a writer for an object whose observed copies are complete, and arrive in order. They
+   * may lag behind a response, but a resourceVersion that goes back always counts as a restore from
+   * a backup.
+   */
+  protected ObjectWriter(String uid, T placeholder, Timeline time) {
+    this(
+        uid,
+        placeholder,
+        time,
+        /* maxCacheLag= */ Duration.ZERO,
+        /* isIncomplete= */ (observed, response) -> false);
   }
 
   /**
    * Creates a writer.
    *
    * @param placeholder stands for the object until it is observed
-   * @param maxCacheLag how long the writer prefers a response to an observed copy whose
-   *     resourceVersion went back
+   * @param maxCacheLag for how long after a response an observed resourceVersion that goes back
+   *     counts as cache lag, and not as a restore from a backup
    * @param isIncomplete tests whether an observed copy lacks something that a response of the same
    *     version has
    */
@@ -77,7 +89,6 @@ public abstract class ObjectWriter<T, W extends Write> {
       Duration maxCacheLag,
       BiPredicate<T, T> isIncomplete) {
     this.time = time;
-    this.maxCacheLag = maxCacheLag;
     copies = new ObjectCopies<>(uid, placeholder, time, maxCacheLag, isIncomplete);
     failures = new WriteFailures(time, copies);
     rewrites = new RewriteBackoff(time, uid);
@@ -152,8 +163,8 @@ public abstract class ObjectWriter<T, W extends Write> {
     if (isGone) {
       return Step.done(Reason.GONE);
     }
-    if (isBusy()) {
-      return Step.after(RECHECK_WHILE_BUSY, Reason.BUSY);
+    if (isSending()) {
+      return Step.after(RECHECK_WHILE_SENDING, Reason.BUSY);
     }
     Step<W> combinedWait = null;
     for (W write : prepareWrites()) {
@@ -178,7 +189,8 @@ public abstract class ObjectWriter<T, W extends Write> {
     if (write.change() == HealthChange.MESSAGES) {
       return waitUnlessZero(time.until(nextMessageUpdate), Reason.PACED);
     }
-    return waitUnlessZero(rewrites.delay(write.part()), Reason.BUSY);
+    Duration rewriteBackoff = rewrites.delay(write.part());
+    return waitUnlessZero(rewriteBackoff, Reason.BUSY);
   }
 
   private Optional<Step<W>> waitUnlessZero(Duration delay, Reason reason) {
@@ -263,7 +275,7 @@ public abstract class ObjectWriter<T, W extends Write> {
     return Step.after(failures.recordDropped(write), Reason.REFUSED);
   }
 
-  private boolean isBusy() {
+  private boolean isSending() {
     return inFlight != null && !time.hasReached(sentAt.plus(RequestQueue.TIMEOUT));
   }
 
@@ -277,15 +289,12 @@ public abstract class ObjectWriter<T, W extends Write> {
     return copies;
   }
 
-  /**
-   * Whether a new writer would behave like this one. A failure counts for a while after its retry
-   * is due, because the backoff of the next failure builds on it.
-   */
+  /** Whether a new writer would behave like this one, because nothing has happened recently. */
   protected final boolean isAtRest() {
-    return !isBusy()
+    return !isSending()
         && copies.cacheLagLeft().isZero()
         && time.hasReached(nextMessageUpdate)
-        && failures.areAllOverdueBy(maxCacheLag);
+        && !failures.hasRecentFailure();
   }
 
   /** The last copy from a watch or a list. */

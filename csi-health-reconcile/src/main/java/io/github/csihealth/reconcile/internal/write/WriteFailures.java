@@ -23,6 +23,12 @@ final class WriteFailures {
 
   private static final Duration EARLY_RETRY_DELAY = Duration.ofSeconds(1);
 
+  /**
+   * How long a failure stays recent after its retry is due. If that retry fails too, its backoff
+   * builds on this failure.
+   */
+  private static final Duration RECENT_PERIOD = Duration.ofMinutes(1);
+
   /** The content of a rejected write, and the resourceVersion that the object had at that time. */
   private record Rejection(Object content, String version, Instant time) {}
 
@@ -109,13 +115,12 @@ final class WriteFailures {
         || !rejection.version.equals(copies.newestVersion());
   }
 
-  /** Whether every retry has been due for at least this long. True if there is no failure. */
-  boolean areAllOverdueBy(Duration duration) {
+  boolean hasRecentFailure() {
     for (Failure failure : byPart.values()) {
-      if (!time.hasReached(failure.retry.due().plus(duration))) {
-        return false;
+      if (!time.hasReached(failure.retry.due().plus(RECENT_PERIOD))) {
+        return true;
       }
     }
-    return true;
+    return false;
   }
 }
