@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  *       is applied to the previous conditions. A report is <em>unknown</em> if a check has failed,
  *       or a status is not recognized. Such a report can add conditions, but clears none.
  * </ul>
+ *
+ * <p>In either state, the last poll may have <em>confirmed</em> the conditions. Only {@link
+ * #recordPoll} gives that confirmation; between two polls it can only be revoked.
  */
 final class DesiredHealth {
   private VolumeHealthStatus status = VolumeHealthStatus.ABSENT;
@@ -49,18 +52,21 @@ final class DesiredHealth {
    */
   private boolean hasUnstoredTransition;
 
+  private boolean isConfirmed;
+
   /** Applies a report of the driver, and returns how it changes the conditions. */
   HealthChange recordReport(VolumeHealthReport next, Instant now) {
+    boolean followsAnotherReport = isReported();
     VolumeHealthStatus before = status;
-    setStatus(HealthReconciler.reconcile(before, next, now));
-    if (!matches(before)) {
-      // The first report is compared with the PVC, so it shows no transition between reports.
-      hasUnstoredTransition = isReported();
+    VolumeHealthStatus after = HealthReconciler.reconcile(before, next, now);
+    if (!AdverseHealth.isSame(before, after)) {
+      hasUnstoredTransition = followsAnotherReport;
     }
+    setStatus(after);
     report = next;
     isVolumeMissing = false;
     reportedAt = now;
-    return HealthChange.between(before, status);
+    return HealthChange.between(before, after);
   }
 
   /**
@@ -91,6 +97,9 @@ final class DesiredHealth {
 
   /** Takes over the adverse conditions that the PVC shows, because there is no report. */
   void adopt(VolumeHealthStatus visible) {
+    if (!matches(visible)) {
+      revokeConfirmation(); // The last poll confirmed other conditions.
+    }
     setStatus(AdverseHealth.of(visible));
     hasUnstoredTransition = false;
   }
@@ -99,6 +108,17 @@ final class DesiredHealth {
   void recordStored(VolumeHealthStatus stored) {
     status = status.since(stored.lastTransitionTime());
     hasUnstoredTransition = false;
+  }
+
+  /** Records whether a poll has a result for the volume, and returns whether that is a change. */
+  boolean recordPoll(boolean hasResult) {
+    boolean isChange = isConfirmed != hasResult;
+    isConfirmed = hasResult;
+    return isChange;
+  }
+
+  void revokeConfirmation() {
+    isConfirmed = false;
   }
 
   private void setStatus(VolumeHealthStatus next) {
@@ -128,9 +148,14 @@ final class DesiredHealth {
     return report != null && report.isUnknown();
   }
 
-  /** Whether the volume is accessible and intact, and the last report leaves no doubt about it. */
-  boolean isKnownUsable() {
-    return isUsable && !isUnknown();
+  /** Whether the last poll found the volume accessible and intact, and left no doubt about it. */
+  boolean wasFoundUsable() {
+    return isConfirmed && isUsable && !isUnknown();
+  }
+
+  /** Whether the last poll found this health, be it healthy or not. */
+  boolean wasFoundByLastPoll() {
+    return isConfirmed && !mayBeLeftOver();
   }
 
   /**
@@ -138,12 +163,13 @@ final class DesiredHealth {
    * found a fault that is as serious. For example, the PVC is Inaccessible, but the checks that
    * succeeded find nothing, or only Degraded.
    */
-  boolean mayBeLeftOver() {
+  private boolean mayBeLeftOver() {
     if (report == null || !report.isUnknown()) {
       return false;
     }
     List<VolumeHealthCondition> found = report.conditions();
-    return found.isEmpty() || Usability.isUsable(found) != isUsable;
+    boolean hasFoundOnlyMilderFaults = !isUsable && Usability.isUsable(found);
+    return found.isEmpty() || hasFoundOnlyMilderFaults;
   }
 
   /** Whether the other health has the same adverse conditions, apart from messages and times. */

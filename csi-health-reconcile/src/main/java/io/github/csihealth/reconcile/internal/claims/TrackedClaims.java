@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -43,6 +44,10 @@ public final class TrackedClaims {
   private final Cleanup cleanup;
   private final SetupCheck setup;
   private final ClaimTelemetry telemetry;
+
+  /** One instance serves all PVCs, to save memory. */
+  private final BiConsumer<TrackedClaim, Reason> responseHandler = this::onResponse;
+
   private final Map<String, TrackedClaim> claimsByUid = new LinkedHashMap<>();
 
   /** The UIDs of the observed PVCs, by {@code namespace/name}. */
@@ -107,7 +112,7 @@ public final class TrackedClaims {
 
   private TrackedClaim getOrTrack(String uid) {
     return claimsByUid.computeIfAbsent(
-        uid, key -> new TrackedClaim(uid, shared, queue, this::onResponse));
+        uid, key -> new TrackedClaim(uid, shared, queue, responseHandler));
   }
 
   /**
@@ -141,13 +146,11 @@ public final class TrackedClaims {
     }
     uidsByKey.remove(claim.key(), uid);
     heartbeat.ifPresent(HeartbeatPublisher::invalidateCoveredVersion);
-    boolean wasObserved = claim.isObserved();
-    unbindUnobserved(claim);
-    if (wasObserved) {
-      // Discard the volume's report, so that the next PVC of the volume does not inherit it. A PVC
-      // that was not observed had left its volume before, so a report there is not its own.
-      volumes.removeIfUnbound(claim.handle());
+    // An unobserved PVC has left its volume already, and another PVC may be waiting for the report.
+    if (claim.isObserved()) {
+      volumes.detachAndDiscardReport(claim);
     }
+    unbindUnobserved(claim);
   }
 
   public void observe(PersistentVolume pv) {
@@ -259,7 +262,7 @@ public final class TrackedClaims {
    * PVC, its binding, its report or the state of its writer.
    */
   private void refresh(TrackedClaim claim) {
-    boolean isConflict = claim.compareWithPvc(volumes.hasReport(claim.handle()));
+    boolean isConflict = claim.syncWithPvc(volumes.hasReport(claim.handle()));
     if (isConflict) {
       telemetry.recordConflict(claim);
     }
@@ -343,14 +346,22 @@ public final class TrackedClaims {
 
   /** The handles of all bound volumes. Those without a report come first. */
   public List<String> volumes() {
-    return volumes.handles(claim -> !claim.isReported(), claim -> true);
+    return volumes.selectHandles(
+        /* first= */ claim -> !claim.isReported(), /* then= */ TrackedClaim::isReported);
   }
 
   /** The handles of the volumes that may be unhealthy, and then of those to be marked Healthy. */
   public List<String> unhealthyVolumes() {
-    return volumes.handles(
-        claim -> claim.isUnhealthyOrUnknown() || events.history().hasWarning(claim.eventSubject()),
-        claim -> options.storesExplicitHealth() && shared.awaitsHealthyReport(claim.newest()));
+    return volumes.selectHandles(
+        /* first= */ this::mayBeUnhealthy, /* then= */ this::awaitsHealthyReport);
+  }
+
+  private boolean mayBeUnhealthy(TrackedClaim claim) {
+    return claim.isUnhealthyOrUnknown() || events.history().hasWarning(claim.eventSubject());
+  }
+
+  private boolean awaitsHealthyReport(TrackedClaim claim) {
+    return options.storesExplicitHealth() && shared.awaitsHealthyReport(claim.newest());
   }
 
   public ControllerSnapshot snapshot() {

@@ -27,7 +27,7 @@ final class VolumeIndex {
     return volume;
   }
 
-  /** Removes a PVC from its volume, if it has one. */
+  /** Removes a PVC from its volume, if it has one. The volume's report stays. */
   void detach(TrackedClaim claim) {
     TrackedVolume volume = byHandle.get(claim.handle());
     if (volume == null) {
@@ -37,6 +37,15 @@ final class VolumeIndex {
     if (wasAttached && !volume.hasReport()) {
       removeIfUnbound(claim.handle());
     }
+  }
+
+  /**
+   * Removes a PVC from its volume. Unless other PVCs share the volume, its report is discarded, so
+   * that the volume's next PVC does not inherit it.
+   */
+  void detachAndDiscardReport(TrackedClaim claim) {
+    detach(claim);
+    removeIfUnbound(claim.handle());
   }
 
   /** Removes a volume along with its report, unless a PVC is bound to it. */
@@ -103,15 +112,15 @@ final class VolumeIndex {
 
   /**
    * Returns the handles of the volumes with a PVC that matches {@code first}, followed by those
-   * with a PVC that matches {@code second}.
+   * with a PVC that matches {@code then}. Other volumes are left out.
    */
-  List<String> handles(Predicate<TrackedClaim> first, Predicate<TrackedClaim> second) {
+  List<String> selectHandles(Predicate<TrackedClaim> first, Predicate<TrackedClaim> then) {
     var handles = new ArrayList<String>(byHandle.size());
     var later = new ArrayList<String>();
     for (TrackedVolume volume : byHandle.values()) {
       if (volume.hasClaim(first)) {
         handles.add(volume.handle());
-      } else if (volume.hasClaim(second)) {
+      } else if (volume.hasClaim(then)) {
         later.add(volume.handle());
       }
     }

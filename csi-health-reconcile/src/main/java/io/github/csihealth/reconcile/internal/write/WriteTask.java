@@ -17,6 +17,8 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
   private final RequestQueue queue;
   private final Consumer<Reason> onResponse;
   private Priority priority = Priority.ROUTINE;
+
+  /** The reason of the writer's last step, other than {@code WRITE} and {@code BUSY}. */
   private Reason lastOutcome = Reason.UP_TO_DATE;
 
   /** Creates a task. {@code onResponse} must call {@link #schedule} or {@link #cancel}. */
@@ -41,9 +43,12 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
     queue.cancel(this);
   }
 
-  /** The reason of the writer's last step, other than {@code WRITE} and {@code BUSY}. */
-  public Reason lastOutcome() {
-    return lastOutcome;
+  /** Whether the last outcome was a failure or a dropped write, or a wait for the retry of one. */
+  public boolean hasFailed() {
+    return switch (lastOutcome) {
+      case REFUSED, FORBIDDEN, UNAVAILABLE, GATE_CLOSED, CLIENT_DROPS_HEALTH -> true;
+      default -> false;
+    };
   }
 
   @Override
