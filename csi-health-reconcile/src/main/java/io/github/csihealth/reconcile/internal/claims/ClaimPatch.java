@@ -134,6 +134,7 @@ public record ClaimPatch(
     return result.equals(ABSENT) && !hasNoConditions();
   }
 
+  /** Whether the place holds something other than this patch's value. */
   boolean changesSomething() {
     if (place == HealthPlace.ANNOTATION && hasNoConditions()) {
       // An annotation that was copied from another PVC reads as absent, but must be removed too.

@@ -88,7 +88,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     if (next == null) {
       withdrawGateEvidence();
     } else if (report != null && next.flipsHealthyAndUnknown(report)) {
-      // prepareWrites compares only adverse conditions, so it would miss this transition.
+      // This transition changes no adverse condition, so discardStateOutdatedBy would miss it.
       resetRewriteBackoff();
     }
     report = next;
@@ -109,20 +109,24 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     if (report != null && cache.mustRead()) {
       writes.add(ClaimPatch.read(observed()));
     } else if (report != null) {
-      ClaimPatch status = shared.planner().adverseStatusPatch(newest(), report);
-      if (!hasSent(status.health())) {
-        resetRewriteBackoff(); // These conditions are new, so nobody has undone them.
-      }
-      if (!status.addsFirstStatus()) {
-        // The PVC needs no further trial, so its dropped patches must not keep other PVCs paused.
-        shared.statusGate().forget(newest());
-      }
-      writes.addAll(shared.planner().missingPatches(report, status));
+      ClaimPatch statusPatch = shared.planner().adverseStatusPatch(newest(), report);
+      discardStateOutdatedBy(statusPatch);
+      writes.addAll(shared.planner().missingPatches(report, statusPatch));
     }
     if (obsoletePlace != HealthPlace.NONE) {
       writes.add(ClaimPatch.removal(newest(), obsoletePlace));
     }
     return writes;
+  }
+
+  private void discardStateOutdatedBy(ClaimPatch statusPatch) {
+    if (!hasSent(statusPatch.health())) {
+      resetRewriteBackoff(); // These conditions are new, so nobody has undone them.
+    }
+    if (!statusPatch.addsFirstStatus()) {
+      // The PVC needs no further trial, so its dropped patches must not keep other PVCs paused.
+      shared.statusGate().forget(statusPatch.claim());
+    }
   }
 
   /** Whether the last patch, other than a read, was for these adverse conditions. */

@@ -57,12 +57,12 @@ final class PatchPlanner {
   /**
    * Returns the patches that the report still needs, in the order in which to try them.
    *
-   * @param status the {@link #adverseStatusPatch} of the report
+   * @param statusPatch the {@link #adverseStatusPatch} of the report
    */
-  List<ClaimPatch> missingPatches(TimedReport report, ClaimPatch status) {
-    List<ClaimPatch> adverse = adversePatches(status);
+  List<ClaimPatch> missingPatches(TimedReport report, ClaimPatch statusPatch) {
+    List<ClaimPatch> adverse = adversePatches(statusPatch);
     if (adverse.isEmpty() && options.storesExplicitHealth()) {
-      return explicitPatches(report, status.claim(), status.stored());
+      return explicitPatches(report, statusPatch.claim(), statusPatch.stored());
     }
     return adverse;
   }
@@ -82,36 +82,40 @@ final class PatchPlanner {
   }
 
   /** Chooses between the status and the annotation for the health of this status patch. */
-  private List<ClaimPatch> adversePatches(ClaimPatch status) {
+  private List<ClaimPatch> adversePatches(ClaimPatch statusPatch) {
     if (!options.annotates()) {
-      return status.health().equals(status.stored()) ? List.of() : List.of(status);
+      return statusPatch.health().equals(statusPatch.stored()) ? List.of() : List.of(statusPatch);
     }
-    if (status.addsFirstStatus()) {
-      return withFallbackToAnnotation(status);
+    if (statusPatch.addsFirstStatus()) {
+      return withFallbackToAnnotation(statusPatch);
     }
-    // Conditions follow the feature gate: once it is disabled, they move to the annotation, even
-    // though the API server would keep an existing status. Only the drops of other PVCs can reveal
-    // a
-    // disabled gate here, because this PVC needs no first write.
-    boolean belongsInStatus = status.hasNoConditions() || !statusGate.isPaused(status.claim());
-    if (belongsInStatus) {
-      return nextStepOfMove(status, status.clearing(HealthPlace.ANNOTATION));
+    if (statusPatch.hasNoConditions() || !statusGate.isExpectedToDrop(statusPatch.claim())) {
+      return moveToStatus(statusPatch);
     }
-    return nextStepOfMove(status.toAnnotation(), status.clearing(HealthPlace.STATUS));
+    // The API server would keep the existing status, but conditions follow the feature gate.
+    return moveToAnnotation(statusPatch);
+  }
+
+  private static List<ClaimPatch> moveToStatus(ClaimPatch statusPatch) {
+    return nextStepOfMove(statusPatch, statusPatch.clearing(HealthPlace.ANNOTATION));
+  }
+
+  private static List<ClaimPatch> moveToAnnotation(ClaimPatch statusPatch) {
+    return nextStepOfMove(statusPatch.toAnnotation(), statusPatch.clearing(HealthPlace.STATUS));
   }
 
   /**
    * Returns the status patch, followed by a patch of the annotation if the feature gate is expected
    * to drop the status.
    */
-  private List<ClaimPatch> withFallbackToAnnotation(ClaimPatch status) {
-    if (statusGate.isExpectedToDrop(status.claim())) {
-      ClaimPatch annotation = status.toAnnotation();
+  private List<ClaimPatch> withFallbackToAnnotation(ClaimPatch statusPatch) {
+    if (statusGate.isExpectedToDrop(statusPatch.claim())) {
+      ClaimPatch annotation = statusPatch.toAnnotation();
       if (annotation.changesSomething()) {
-        return List.of(status, annotation);
+        return List.of(statusPatch, annotation);
       }
     }
-    return List.of(status);
+    return List.of(statusPatch);
   }
 
   /** Writes health to its new place before it clears the old one, so readers always see it. */
