@@ -19,16 +19,19 @@ import java.util.Set;
  * collected at three levels: one dropped write pauses only its PVC, drops for two PVCs of a
  * namespace pause that namespace, and a drop in each of three namespaces pauses the cluster.
  *
- * <p>A <em>trial</em> is a first write whose outcome other PVCs wait for. The cluster and each
- * namespace are in one of three states:
+ * <p>A <em>trial</em> is a first write whose outcome other PVCs wait for. A PVC whose own write was
+ * dropped waits for one trial interval. Apart from that, who waits depends on two independent
+ * facts: whether the PVC's namespace or the cluster is paused, and whether any write was ever
+ * stored.
  *
- * <ul>
- *   <li><b>Untested:</b> no write was stored yet. PVCs send their trials one after the other.
- *   <li><b>Paused:</b> enough writes were dropped. PVCs take turns to send one trial per interval,
- *       until one is stored.
- *   <li><b>Working:</b> a write was stored, so a webhook is the likelier cause of a drop. A PVC
- *       waits only if its own write was dropped.
- * </ul>
+ * <pre>
+ *             no write was stored yet         a write was stored
+ * not paused  PVCs send one trial at a time   no PVC waits
+ * paused      all PVCs take turns             PVCs with a dropped write take turns
+ * </pre>
+ *
+ * <p>PVCs that take turns send one trial per interval, until one is stored. After a {@linkplain
+ * #recordUnsupported conclusive} rejection all PVCs take turns, even if a write was stored before.
  */
 final class FeatureGate {
   private static final int PVCS_AS_EVIDENCE = 2;
@@ -61,21 +64,25 @@ final class FeatureGate {
    *     write, because it may have become the trial that other PVCs wait for
    */
   Duration tryAcquireTrial(Claim claim) {
-    if (mayWriteAtOnce(claim)) {
+    if (isExemptFromPauses(claim)) {
       return Duration.ZERO;
     }
     if (!time.hasReached(endOfOwnPause(claim))) {
       return time.until(endOfOwnPause(claim));
     }
-    var turn = new Turn(cluster.lastDrop(claim.namespace()), lastDrop(claim));
-    return scopeOf(claim).tryAcquireTrial(claim.uid(), turn);
+    Scope scope = scopeOf(claim);
+    if (scope.isPaused()) {
+      var turn = new Turn(cluster.lastDrop(claim.namespace()), lastDrop(claim));
+      return scope.tryTakeTurn(claim.uid(), turn);
+    }
+    return hasEverStored ? Duration.ZERO : scope.tryOneAtATime(claim.uid());
   }
 
   /**
    * Whether the PVC need not wait even in a paused scope. Once any write was stored, the drops of
    * other PVCs may be due to a webhook that does not select this one.
    */
-  private boolean mayWriteAtOnce(Claim claim) {
+  private boolean isExemptFromPauses(Claim claim) {
     return hasEverStored && !cluster.isPausedConclusively() && !hasDroppedWriteTo(claim);
   }
 
@@ -116,7 +123,7 @@ final class FeatureGate {
     if (!time.hasReached(endOfOwnPause(claim))) {
       return true;
     }
-    return scopeOf(claim).isBetweenTrials() && !mayWriteAtOnce(claim);
+    return scopeOf(claim).isBetweenTrials() && !isExemptFromPauses(claim);
   }
 
   /**
@@ -233,30 +240,23 @@ final class FeatureGate {
       return lastDropByMember.getOrDefault(member, NO_DROP);
     }
 
-    Duration tryAcquireTrial(String uid, Turn turn) {
-      if (!isPaused() && hasEverStored) {
-        return Duration.ZERO;
-      }
-      if (!isPaused() && slot.hasHung()) {
-        // All PVCs may write. If trials hung one after the other, a PVC whose write would work
-        // could wait behind thousands of them.
-        return Duration.ZERO;
-      }
+    /** Starts a trial in this paused scope and returns zero, or else returns how long to wait. */
+    Duration tryTakeTurn(String uid, Turn turn) {
       slot.joinLine(turn);
       if (isBetweenTrials()) {
         return time.until(nextTrial);
       }
-      if (slot.isRunning()) {
-        return RECHECK_DURING_TRIAL;
+      return slot.tryStartInTurn(uid, turn) ? Duration.ZERO : RECHECK_DURING_TRIAL;
+    }
+
+    /** Returns zero if the PVC may write in this unpaused scope, or else how long to wait. */
+    Duration tryOneAtATime(String uid) {
+      if (slot.hasHung()) {
+        // All PVCs may write. If trials hung one after the other, a PVC whose write would work
+        // could wait behind thousands of them.
+        return Duration.ZERO;
       }
-      if (isPaused() && slot.isAnotherAheadOf(turn)) {
-        slot.reserveForFirstInLine();
-        if (slot.isReserved()) {
-          return RECHECK_DURING_TRIAL;
-        }
-      }
-      slot.start(uid);
-      return Duration.ZERO;
+      return slot.tryStart(uid) ? Duration.ZERO : RECHECK_DURING_TRIAL;
     }
 
     void endTrial(String uid) {

@@ -44,6 +44,7 @@ final class TrialSlot {
 
   /**
    * When the reservation for the first in line ends; null if there was none since the last trial.
+   * It is not renewed, because that PVC may no longer need a write.
    */
   private @Nullable Instant reservedUntil;
 
@@ -51,7 +52,7 @@ final class TrialSlot {
     this.time = time;
   }
 
-  boolean isRunning() {
+  private boolean isRunning() {
     return holder != null && !time.hasReached(responseDeadline);
   }
 
@@ -65,29 +66,41 @@ final class TrialSlot {
     }
   }
 
-  boolean isAnotherAheadOf(Turn turn) {
-    return firstInLine != null && firstInLine.isBefore(turn);
-  }
-
   void clearLine() {
     firstInLine = null;
   }
 
-  /**
-   * Keeps the slot for the PVC that is first in line. The reservation expires and is not renewed,
-   * because that PVC may no longer need a write.
-   */
-  void reserveForFirstInLine() {
-    if (reservedUntil == null) {
-      reservedUntil = time.after(TIMEOUT);
+  /** Starts the trial of this PVC unless another is running, and returns whether it has started. */
+  boolean tryStart(String uid) {
+    if (isRunning()) {
+      return false;
     }
+    start(uid);
+    return true;
   }
 
-  boolean isReserved() {
-    return reservedUntil != null && !time.hasReached(reservedUntil);
+  /**
+   * Starts the trial of this PVC unless another is running, or the slot is reserved for a PVC with
+   * an earlier turn. Returns whether the trial has started.
+   */
+  boolean tryStartInTurn(String uid, Turn turn) {
+    if (isRunning()) {
+      return false;
+    }
+    boolean isAnotherAhead = firstInLine != null && firstInLine.isBefore(turn);
+    if (isAnotherAhead) {
+      if (reservedUntil == null) {
+        reservedUntil = time.after(TIMEOUT);
+      }
+      if (!time.hasReached(reservedUntil)) {
+        return false;
+      }
+    }
+    start(uid);
+    return true;
   }
 
-  void start(String uid) {
+  private void start(String uid) {
     holder = uid;
     responseDeadline = time.after(TIMEOUT);
     firstInLine = null;
