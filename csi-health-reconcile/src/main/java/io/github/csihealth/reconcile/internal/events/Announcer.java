@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Suspended: it emits nothing until the next {@link #want}. It starts in this state.
- *   <li>Waiting: the {@link EventHistory} is loading, and may show that no Event is needed.
+ *   <li>Waiting: the history {@linkplain EventHistory#isLoading is loading}, and may show that no
+ *       Event is needed.
  *   <li>Pending: it {@linkplain #hasNews has news}, and sends Events until they are accepted.
  *   <li>Renewing: the current state is a Warning, which it repeats so that it does not expire.
  *   <li>Idle: the current state is a recovery, and has been announced.
@@ -67,8 +68,8 @@ final class Announcer implements RequestQueue.Task {
 
   private Instant announcedAt;
 
-  /** Whether {@link #announced} is only presumed, so that the listed Events may correct it. */
-  private boolean awaitsHistory = true;
+  /** Whether {@link #announced} is still the initial guess, which the listed Events may correct. */
+  private boolean isAnnouncedPresumed = true;
 
   /** Whether {@link #announced} may be wrong, so that an Event is needed even without a change. */
   private boolean isInDoubt;
@@ -143,7 +144,7 @@ final class Announcer implements RequestQueue.Task {
    */
   void refresh() {
     if (history.isComplete()) {
-      if (awaitsHistory) {
+      if (isAnnouncedPresumed) {
         adoptListedEvent();
       }
       // From now on only this announcer knows the last Event, so the history must not report an
@@ -155,11 +156,13 @@ final class Announcer implements RequestQueue.Task {
 
   /** Replaces the presumed Event with the last one that was listed. */
   private void adoptListedEvent() {
-    awaitsHistory = false;
     Optional<EventOccurrence> listed = history.latest(subject);
     if (listed.isPresent()) {
       setAnnounced(listed.get());
-    } else if (announced.isWarning()) {
+      return;
+    }
+    isAnnouncedPresumed = false;
+    if (announced.isWarning()) {
       isInDoubt = true; // The presumed Warning has expired, or was never emitted.
     }
   }
@@ -249,7 +252,6 @@ final class Announcer implements RequestQueue.Task {
   private void accepted(EventOccurrence sent) {
     sender.recordAccepted(subject, sent.event());
     retry.reset();
-    awaitsHistory = false;
     isInDoubt = false;
     setAnnounced(sent);
     stopRetrying(sent);
@@ -272,7 +274,9 @@ final class Announcer implements RequestQueue.Task {
     }
   }
 
+  /** Records an Event that is known to be the last on the API server. */
   private void setAnnounced(EventOccurrence last) {
+    isAnnouncedPresumed = false;
     announced = last.event();
     announcedAt = last.time();
     removeFromRecentEvents(last.name());

@@ -124,6 +124,7 @@ public final class EventHistory implements RequestQueue.Task {
     return isStarted && !isComplete && !hasFailed();
   }
 
+  /** Whether any request has failed so far. A later success does not reset this. */
   private boolean hasFailed() {
     return retry.failures() > 0;
   }
