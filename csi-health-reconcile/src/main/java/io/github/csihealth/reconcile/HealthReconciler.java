@@ -102,12 +102,7 @@ public final class HealthReconciler {
     requireNonNull(now, "now");
     requireNonNull(version, "version");
     var conditions =
-        conditionsToStore(
-            stored,
-            report,
-            version,
-            unknown ->
-                new VolumeHealthCondition(unknown.status(), unknown.reason(), unknown.message()));
+        conditionsToStore(stored, report, version, HealthReconciler::withoutStatusText);
     boolean isHealthy = storesHealthy(stored, report, version);
     HealthChange change =
         isHealthy == stored.isReportedHealthy()
@@ -120,6 +115,13 @@ public final class HealthReconciler {
           new VolumeHealthStatus(
               conditions, transitionTime(stored.lastTransitionTime(), now), isHealthy);
     };
+  }
+
+  /**
+   * Replaces the name of an unrecognized status, which the API server would reject, with Unknown.
+   */
+  private static VolumeHealthCondition withoutStatusText(VolumeHealthCondition unknown) {
+    return new VolumeHealthCondition(unknown.status(), unknown.reason(), unknown.message());
   }
 
   /**
