@@ -505,7 +505,8 @@ public final class ClaimHealthController extends HealthController {
      * of the same driver.
      *
      * @param name any stable text that differs between those controllers, such as your label
-     *     selector
+     *     selector. The default is the empty string. Null is not the default: it names the same
+     *     Lease as {@code "null"}
      */
     public Builder shard(@Nullable String name) {
       shard = name;

@@ -72,7 +72,7 @@ public final class Heartbeat {
    * Returns the name of a driver's heartbeat Lease, for RBAC rules with {@code resourceNames}.
    *
    * @param shard the controller's {@linkplain ClaimHealthController.Builder#shard(String) shard};
-   *     usually empty
+   *     the empty string if it has none. Null names the same Lease as {@code "null"}
    */
   public static String leaseName(String driver, @Nullable String shard) {
     requireNonNull(driver, "driver");
