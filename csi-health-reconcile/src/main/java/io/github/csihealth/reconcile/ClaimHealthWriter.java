@@ -85,7 +85,10 @@ public final class ClaimHealthWriter {
   @VisibleForTesting final Map<String, ClaimWriter> writers = new HashMap<>();
 
   private final WriteOptions options;
+
+  /** Replaced if the clock is set back. */
   private SharedWriterState shared;
+
   private Instant nextSweep = Instant.MIN;
 
   private ClaimHealthWriter(WriteOptions options) {

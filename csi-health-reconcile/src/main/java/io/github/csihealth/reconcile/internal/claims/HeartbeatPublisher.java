@@ -179,7 +179,8 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     if (leaseState != LeaseState.PRESENT) {
       return Optional.empty();
     }
-    return nextRequest().map(update -> new RequestQueue.InFlight(this, update, Instant.MAX));
+    return nextRequest()
+        .map(update -> new RequestQueue.InFlight(this, update, /* deadline= */ Timeline.NEVER));
   }
 
   /** Schedules the next request for at most this long after the last write, or for the retry. */
@@ -193,7 +194,8 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   public Optional<Request> nextRequest() {
     String leases = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
     if (leaseState == LeaseState.UNREAD) {
-      return Optional.of(new Request("GET", leases + "/" + name, "", this::onReadResponse));
+      return Optional.of(
+          new Request("GET", leases + "/" + name, /* body= */ "", this::onReadResponse));
     }
     lastWriteAt = time.now();
     writeDelay = RENEWAL_DELAY;

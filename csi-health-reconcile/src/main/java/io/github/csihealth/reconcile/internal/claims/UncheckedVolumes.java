@@ -68,6 +68,7 @@ public record UncheckedVolumes(Map<String, Gap> gapsById) {
   /** Parses the output of {@link #toText()}; empty if the text is damaged. */
   static Optional<UncheckedVolumes> parse(String text) {
     var gaps = new HashMap<String, Gap>();
+    // Surplus entries stay part of the last word, which then counts as damaged.
     for (String word : Splitter.on(' ').omitEmptyStrings().limit(MAX_ENTRIES).split(text)) {
       Matcher entry = ENTRY.matcher(word);
       if (!entry.matches()) {

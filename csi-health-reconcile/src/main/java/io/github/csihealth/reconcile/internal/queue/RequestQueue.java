@@ -47,6 +47,8 @@ public final class RequestQueue {
   private final WorkQueue<Task> tasks = new WorkQueue<>();
   private final WorkQueue<Task> retries = new WorkQueue<>();
   private final Map<Task, InFlight> inFlight = new LinkedHashMap<>();
+
+  /** Whether a retry goes next if both queues have a task that is due. */
   private boolean isTurnOfRetries;
 
   public RequestQueue(Timeline time, ControllerLog log, RateLimit rate, int maxConcurrent) {
@@ -139,6 +141,7 @@ public final class RequestQueue {
     }
   }
 
+  /** The deadline of the oldest request in flight, which is the first to time out. */
   private Instant firstDeadline() {
     return inFlight.isEmpty() ? Timeline.NEVER : inFlight.values().iterator().next().deadline;
   }

@@ -83,7 +83,8 @@ final class WorkQueue<T> {
 
   /**
    * Picks the priority to serve, and counts the others as overtaken. The most urgent one wins,
-   * unless another has been overtaken {@link Priority#maxOvertakes} times.
+   * unless another has been overtaken {@link Priority#maxOvertakes} times. Of several such
+   * priorities, the least urgent wins.
    */
   private Priority takeTurn() {
     Iterator<Priority> byUrgency = ready.keySet().iterator();
