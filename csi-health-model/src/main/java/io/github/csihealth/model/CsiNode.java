@@ -99,7 +99,7 @@ public record CsiNode(
       return storageHealth.getOrDefault(driver, StorageHealthStatus.ABSENT);
     }
     // The health is unknown either way. Only the reason differs.
-    if (drivers.contains(UNREADABLE_NAME) && mayHaveMalformedNames()) {
+    if (drivers.contains(UNREADABLE_NAME) && !problems.isEmpty()) {
       return unknown("UnreadableEntry", "the node's drivers cannot be read: " + problems);
     }
     return unknown("NoSuchDriver", "the node's drivers are " + drivers);
@@ -111,79 +111,72 @@ public record CsiNode(
   }
 
   private static CsiNode read(JsonPart node) {
-    var drivers = new LinkedHashSet<String>();
-    JsonPart spec = node.object("spec");
-    // Kubernetes v1.38 also lists registered drivers in driverRegistrations.
-    for (String field : List.of("drivers", "driverRegistrations")) {
-      spec.objects(field).forEach(driver -> drivers.add(driver.text("name")));
-    }
-    var health = new LinkedHashMap<String, StorageHealthStatus>();
-    for (JsonPart entry : node.object("status").namedEntries("storageHealth")) {
-      health.merge(entry.text("name"), StorageHealthStatus.read(entry), StorageHealthStatus::union);
-    }
-    // If a driver's name is missing or malformed, any driver with stored health may be registered.
-    if (drivers.contains(UNREADABLE_NAME)) {
+    Set<String> drivers = readDrivers(node.object("spec"));
+    Map<String, StorageHealthStatus> health = readHealth(node.object("status"));
+    String name = node.object("metadata").text("name");
+
+    boolean hasUnnamedDriver = drivers.contains(UNREADABLE_NAME);
+    if (hasUnnamedDriver) {
+      // It may be any of the drivers that have health, so they all count as registered.
       drivers.addAll(health.keySet());
     }
-    // If the name of a health entry is missing or malformed, the entry may be about any driver.
-    if (health.containsKey(UNREADABLE_NAME)) {
+    boolean hasUnnamedHealth = health.containsKey(UNREADABLE_NAME);
+    if (hasUnnamedHealth) {
+      // It may be about any of the registered drivers, so none of them counts as healthy.
       for (String driver : drivers) {
         markUnknownIfHealthy(health, driver, StorageHealthStatus.UNREADABLE);
       }
     }
-    String name = node.object("metadata").text("name");
     return new CsiNode(name, drivers, health, node.problems());
   }
 
-  /** Returns whether the name could not be parsed, so that this may be the CSINode of any node. */
-  boolean hasMalformedName() {
-    return name.equals(UNREADABLE_NAME) && mayHaveMalformedNames();
+  private static Set<String> readDrivers(JsonPart spec) {
+    var drivers = new LinkedHashSet<String>();
+    // Kubernetes v1.38 also lists registered drivers in driverRegistrations.
+    for (String field : List.of("drivers", "driverRegistrations")) {
+      spec.objects(field).forEach(driver -> drivers.add(driver.text("name")));
+    }
+    return drivers;
+  }
+
+  private static Map<String, StorageHealthStatus> readHealth(JsonPart status) {
+    var health = new LinkedHashMap<String, StorageHealthStatus>();
+    for (JsonPart entry : status.namedEntries("storageHealth")) {
+      health.merge(entry.text("name"), StorageHealthStatus.read(entry), StorageHealthStatus::union);
+    }
+    return health;
+  }
+
+  /** Returns whether this was parsed from damaged JSON that does not say which node it is about. */
+  boolean isDamagedAndUnnamed() {
+    return !problems.isEmpty() && name.isEmpty();
   }
 
   /**
-   * Returns whether an empty name in this CSINode may stand for a value that could not be parsed. A
-   * name that is merely missing reads as empty too, but only a malformed one records a problem. The
-   * record keeps no other trace of the difference, so a problem in any field counts.
-   *
-   * <p>The difference matters only where a malformed name is blamed: for the reason of an unknown
-   * driver, and for {@link #hasMalformedName}. {@link #read} ignores it, because an entry without a
-   * name may be about any driver, whatever the cause.
-   */
-  private boolean mayHaveMalformedNames() {
-    return !problems.isEmpty();
-  }
-
-  /**
-   * Returns the health of a registered driver's storage backend. Unlike {@link #storageHealthOf},
-   * this ignores what is stored for a driver that is not registered. Such a driver, like one
-   * without an entry, gets the {@link #healthOfUnnamedDriver}.
+   * Returns the health of the storage backend that a pod's volume uses. Unlike {@link
+   * #storageHealthOf}, this ignores what is stored for a driver that is not registered.
    */
   StorageHealthStatus registeredBackendOf(String driver) {
-    StorageHealthStatus stored = drivers.contains(driver) ? storageHealth.get(driver) : null;
-    return stored != null ? stored : healthOfUnnamedDriver();
-  }
-
-  /**
-   * Returns the health that is stored for a registered driver with an unreadable name, which may be
-   * any driver. Normally there is none, and the result is {@link StorageHealthStatus#ABSENT}.
-   */
-  private StorageHealthStatus healthOfUnnamedDriver() {
-    if (!drivers.contains(UNREADABLE_NAME)) {
-      return StorageHealthStatus.ABSENT;
+    if (isRegisteredWithHealth(driver)) {
+      return storageHealthOf(driver);
     }
-    return storageHealth.getOrDefault(UNREADABLE_NAME, StorageHealthStatus.ABSENT);
+    // A driver that this CSINode does not name may be the one whose name is unreadable.
+    if (isRegisteredWithHealth(UNREADABLE_NAME)) {
+      return storageHealthOf(UNREADABLE_NAME);
+    }
+    return StorageHealthStatus.ABSENT;
   }
 
-  /** Returns whether the storage backend of any registered driver has a condition. */
-  boolean hasBackendConditions() {
-    return !registeredBackends().values().stream().allMatch(Health::isHealthy);
+  private boolean isRegisteredWithHealth(String driver) {
+    return drivers.contains(driver) && storageHealth.containsKey(driver);
   }
 
   /**
-   * Returns the stored health of the registered drivers, by driver name. The health of a driver
-   * that is no longer registered is omitted, because nothing updates it.
+   * Returns whether the storage backend of any registered driver has a condition. The health of a
+   * driver that is no longer registered is ignored, because nothing updates it.
    */
-  private Map<String, StorageHealthStatus> registeredBackends() {
-    return Maps.filterKeys(storageHealth, drivers::contains);
+  boolean hasBackendConditions() {
+    Map<String, StorageHealthStatus> registered = Maps.filterKeys(storageHealth, drivers::contains);
+    return !registered.values().stream().allMatch(Health::isHealthy);
   }
 }

@@ -254,7 +254,7 @@ public record PodStorageHealth(
     var nodesByName = Multimaps.index(csiNodes, CsiNode::name);
     // A CSINode with a malformed name may belong to any node that has no other CSINode.
     CsiNode ofAnyNode =
-        csiNodes.stream().filter(CsiNode::hasMalformedName).findFirst().orElse(null);
+        csiNodes.stream().filter(CsiNode::isDamagedAndUnnamed).findFirst().orElse(null);
     var results = new ArrayList<PodStorageHealth>(pods.size());
     for (Pod pod : pods) {
       List<CsiNode> ofPodsNode = nodesByName.get(pod.nodeName());
