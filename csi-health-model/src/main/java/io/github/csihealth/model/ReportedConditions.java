@@ -67,17 +67,15 @@ final class ReportedConditions {
   }
 
   /**
-   * Describes an unknown condition. The status {@code Unknown} stands for a failed check, and
-   * Kubernetes v1.38 stores it. Anything else is a value that this library does not recognize.
-   *
-   * @param condition the condition's {@code toString}. This takes text because {@link
-   *     #readProblems} has no condition object
+   * Returns the problem for an unknown condition: either a check has failed, or the condition has a
+   * value that this library does not recognize. It takes the condition's text, because that is all
+   * that a serialized problem has.
    */
-  private static String describeUnknown(String condition) {
-    boolean isUndetermined =
-        condition.startsWith(VolumeHealthStatusType.UNKNOWN.value() + "/")
-            || condition.startsWith(StorageHealthStatusType.UNKNOWN.value() + "/");
-    return (isUndetermined ? UNDETERMINED : UNRECOGNIZED) + condition;
+  private static String describeUnknown(String conditionText) {
+    boolean hasCheckFailed =
+        VolumeHealthCondition.isTextOfFailedCheck(conditionText)
+            || StorageHealthCondition.isTextOfFailedCheck(conditionText);
+    return (hasCheckFailed ? UNDETERMINED : UNRECOGNIZED) + conditionText;
   }
 
   /**
