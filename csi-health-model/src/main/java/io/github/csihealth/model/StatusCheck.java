@@ -10,14 +10,22 @@ import java.util.Set;
  */
 final class StatusCheck {
 
-  /** The fields that a status has beside its list, or had when an earlier release wrote it. */
+  /**
+   * The fields that any of the three status types can have beside its list. The check does not tell
+   * the types apart by these fields.
+   */
   private static final Set<String> STATUS_FIELDS =
       Set.of(
+          // An entry in the status of a pod or a CSINode.
           "name",
+          // VolumeHealthStatus.
           "lastTransitionTime",
+          // PodStorageHealth.
           "podUid",
           "healthySince",
           "reportedHealthy",
+          // Not written by this version: a mapper's default names for isReportedHealthy() as a
+          // record component, and for isHealthy() as a getter.
           "isReportedHealthy",
           "healthy");
 
@@ -40,7 +48,7 @@ final class StatusCheck {
     if (json.has("healthConditions")) {
       return true;
     }
-    if (containsListAtAnyDepth(json)) {
+    if (containsHealthConditionsOrFindings(json)) {
       return false; // The JSON wraps a status, or is a PodStorageHealth.
     }
     // Earlier releases named the list "conditions".
@@ -51,13 +59,14 @@ final class StatusCheck {
     if (json.has("findings")) {
       return true;
     }
-    if (containsListAtAnyDepth(json)) {
+    if (containsHealthConditionsOrFindings(json)) {
       return false; // The JSON wraps a status, or is the status of a volume or a backend.
     }
     return isHealthyStatusWithoutList(json);
   }
 
-  private static boolean containsListAtAnyDepth(JsonNode json) {
+  /** Searches the JSON at any depth. */
+  private static boolean containsHealthConditionsOrFindings(JsonNode json) {
     return json.findValue("healthConditions") != null || json.findValue("findings") != null;
   }
 
@@ -68,10 +77,7 @@ final class StatusCheck {
         && looksLikeStatusFields(json);
   }
 
-  /**
-   * Returns false if the JSON has {@code "healthy": false}. This version writes no such field, but
-   * an object that calls itself unhealthy must not read as healthy.
-   */
+  /** Returns whether the field {@code healthy} is true or absent. */
   private static boolean allowsHealthy(JsonNode json) {
     return json.path("healthy").asBoolean(/* defaultValue= */ true);
   }

@@ -127,10 +127,8 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
       return UNKNOWN;
     }
     if (status.conditions().equals(UNKNOWN.allConditions())) {
-      // Ignore the stored problem. Earlier releases wrote a storage condition in it, unlike a
-      // volume
-      // condition, as "StorageHealthCondition[status=UNKNOWN, ...]", which readProblems cannot
-      // translate.
+      // Earlier releases worded this report's problem differently. Return the constant, so that a
+      // report that they serialized still equals UNKNOWN.
       return UNKNOWN;
     }
     return ofEarlierReports(
