@@ -24,22 +24,26 @@ record ControllerFeatures(HealthRpcs rpcs, boolean canList, boolean canGet, bool
    * because it takes a per-volume call to prove a recovery.
    */
   boolean hasUsableHealthRpc() {
-    return canGet || (canList && listsAllVolumes());
+    return canGet || listsAllVolumes();
   }
 
-  /**
-   * Returns whether the driver's list includes healthy volumes, as the legacy {@code ListVolumes}
-   * does. {@code ControllerListVolumeHealth} may omit them.
-   */
-  boolean listsAllVolumes() {
+  /** Returns whether the driver has the legacy RPCs, which report a {@code VolumeCondition}. */
+  boolean isLegacy() {
     return rpcs == HealthRpcs.VOLUME_CONDITION;
   }
 
   /**
-   * Returns whether the plugin knows every volume, but has no list that includes them all. Only
-   * per-volume calls can then show which volumes were deleted.
+   * Returns whether the driver has the legacy {@code ListVolumes}, which includes healthy volumes.
    */
-  boolean isCentralWithoutFullList() {
-    return isCentral && !listsAllVolumes();
+  boolean listsAllVolumes() {
+    return canList && isLegacy();
+  }
+
+  /**
+   * Returns whether the plugin knows every volume, and has {@code ControllerListVolumeHealth}. That
+   * list may omit healthy volumes, so only per-volume calls can show which volumes were deleted.
+   */
+  boolean isCentralWithHealthList() {
+    return isCentral && canList && !isLegacy();
   }
 }

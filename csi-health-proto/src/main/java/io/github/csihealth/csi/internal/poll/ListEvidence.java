@@ -54,7 +54,7 @@ record ListEvidence(
    * them. The result is empty for other drivers, whose lists may omit such volumes.
    */
   Set<String> wronglyOmitted() {
-    if (!driver.isCentralWithoutFullList()) {
+    if (!driver.isCentralWithHealthList()) {
       return Set.of();
     }
     return Maps.filterValues(followUpReports(), report -> !report.conditions().isEmpty()).keySet();
@@ -76,7 +76,7 @@ record ListEvidence(
    * NOT_FOUND} may come from an outage.
    */
   boolean backendFindsVolumes() {
-    if (driver.isCentralWithoutFullList()) {
+    if (driver.isCentralWithHealthList()) {
       // Only a healthy list entry counts. A driver whose backend is down may still list volumes,
       // with a condition that reports the outage.
       return responses.hasReports() || list.reports().containsValue(VolumeHealthReport.HEALTHY);

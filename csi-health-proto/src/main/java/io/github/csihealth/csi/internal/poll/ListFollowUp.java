@@ -54,7 +54,7 @@ final class ListFollowUp {
   /** Takes the audit's next sample from the unlisted volumes that get no call anyway. */
   private Set<String> takeVolumesToAudit(
       Poll poll, Map<String, VolumeHealthReport> listed, Set<String> inDoubt) {
-    if (!poll.driver().isCentralWithoutFullList()) {
+    if (!poll.driver().isCentralWithHealthList()) {
       return Set.of();
     }
     return audit.takeNextSample(

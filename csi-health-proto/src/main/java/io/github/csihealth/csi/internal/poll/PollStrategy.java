@@ -38,15 +38,18 @@ final class PollStrategy {
     if (!driver.canGet()) {
       return pollByListAlone(poll);
     }
-    if (driver.canList() && schedule.isListDue()) {
+    if (!driver.canList()) {
+      boolean callsAloneProveDeletions = driver.isCentral() && !driver.isLegacy();
+      return callsAloneProveDeletions ? pollCentralByGet(poll) : pollWithoutList(poll);
+    }
+    if (schedule.isListDue()) {
       return pollByListAndGet(poll);
     }
-    if (!driver.canList() && driver.isCentralWithoutFullList()) {
-      return pollCentralByGet(poll);
-    }
-    if (driver.canList()) {
-      schedule.recordSkippedList();
-    }
+    schedule.recordSkippedList();
+    return pollWithoutList(poll);
+  }
+
+  private PollResult pollWithoutList(Poll poll) {
     return schedule.hasFallenBack() ? pollByGetWhileListsFail(poll) : pollByGet(poll);
   }
 
