@@ -60,12 +60,9 @@ final class HealthTracker {
     reports.forEach(this::recordAndPublish);
   }
 
-  /**
-   * Records a failed list that the poll is about to retry. It proves no health, but it interrupts
-   * the run of complete lists that proves a recovery by omission.
-   */
+  /** Records a failed list that the poll is about to retry. It proves no health. */
   void recordListBeforeRetry(Poll poll) {
-    var unused = health.failed(Map.of(), poll.unhealthy());
+    interruptRunOfCompleteLists(poll.unhealthy());
   }
 
   /** Records and publishes a complete list. This updates the {@link #unlistedSuspects}. */
@@ -121,8 +118,7 @@ final class HealthTracker {
       Poll poll, ListResult failed, GetResults<String> responses) {
     missing.recordCallsWhileListsFail(responses, poll.driver());
     Map<String, VolumeHealthReport> fresh = responses.reports();
-    Map<String, VolumeHealthReport> reports =
-        health.failed(failed.reports(), fresh, poll.volumes().toSet(), poll.unhealthy());
+    Map<String, VolumeHealthReport> reports = addToEarlierReports(poll, failed, fresh);
     recordAndPublishAll(Maps.filterKeys(reports, volume -> !fresh.containsKey(volume)));
     return reports;
   }
@@ -130,16 +126,33 @@ final class HealthTracker {
   /** Ends a poll that had only a failed list, whose conditions are added to the earlier reports. */
   Map<String, VolumeHealthReport> endWithFailedList(Poll poll, ListResult failed) {
     Map<String, VolumeHealthReport> reports =
-        health.failed(
-            failed.reports(), /* responses= */ Map.of(), poll.volumes().toSet(), poll.unhealthy());
+        addToEarlierReports(poll, failed, /* responses= */ Map.of());
     recordAndPublishAll(reports);
     return reports;
   }
 
+  /**
+   * Returns the earlier reports, with the conditions of a failed list added to them, and with the
+   * responses in place of their volumes' reports.
+   */
+  private Map<String, VolumeHealthReport> addToEarlierReports(
+      Poll poll, ListResult failed, Map<String, VolumeHealthReport> responses) {
+    return health.failed(failed.reports(), responses, poll.volumes().toSet(), poll.unhealthy());
+  }
+
   /** Ends a poll whose capabilities call failed, and repeats the earlier reports. */
   Map<String, VolumeHealthReport> endWithoutCapabilities(Collection<String> unhealthy) {
-    Map<String, VolumeHealthReport> reports = health.failed(Map.of(), unhealthy);
-    recordAndPublishAll(reports);
-    return reports;
+    Map<String, VolumeHealthReport> earlier = interruptRunOfCompleteLists(unhealthy);
+    recordAndPublishAll(earlier);
+    return earlier;
+  }
+
+  /**
+   * Restarts the count of complete lists that proves a recovery by omission. Returns the earlier
+   * reports, which stay as they are.
+   */
+  private Map<String, VolumeHealthReport> interruptRunOfCompleteLists(
+      Collection<String> unhealthy) {
+    return health.failed(/* part= */ Map.of(), unhealthy);
   }
 }
