@@ -54,8 +54,6 @@ public final class ObservedPods {
     }
   }
 
-  private static final Predicate<String> ANY_CLAIM = name -> true;
-
   private final ObservedClaims claims;
   private final ClaimFreshness freshness;
   private final FormerPods formerPods;
@@ -195,7 +193,8 @@ public final class ObservedPods {
           .ifPresent(unknown -> findings.add(unknownFinding(volume, unknown)));
     }
     // A monitored PVC without findings counts as healthy. Any finding overrides this flag.
-    boolean isReportedHealthy = stored.isReportedHealthy() || hasMonitoredClaim(pod, ANY_CLAIM);
+    boolean isReportedHealthy =
+        stored.isReportedHealthy() || hasMonitoredClaim(pod, anyClaim -> true);
     return new PodStorageHealth(pod.uid(), findings, isReportedHealthy, stored.healthySince());
   }
 
