@@ -1,6 +1,5 @@
 package io.github.csihealth.reconcile.internal.events;
 
-
 import com.google.common.base.Joiner;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthState;

@@ -35,8 +35,8 @@ public record OldVolume(JsonNode json) {
   private static final String PENDING = "pending";
 
   /**
-   * The start of the value of {@link RecordAnnotation#DELETION} afterwards. A resourceVersion
-   * follows it.
+   * The start of the value of {@link RecordAnnotation#DELETION} afterwards. The PV's
+   * resourceVersion follows it.
    */
   private static final String REQUESTED_PREFIX = "requested-";
 
@@ -238,8 +238,8 @@ public record OldVolume(JsonNode json) {
   }
 
   /**
-   * Records that this version of the PVC is about to be deleted. Each attempt writes a different
-   * value, so that the resourceVersion changes and updates by other instances conflict. Only the
+   * Records that the PVC is about to be deleted. Each attempt writes the PV's own resourceVersion,
+   * which is a new value, so that the PV changes and updates by other instances conflict. Only the
    * first attempt counts as progress.
    */
   OldVolume deleting(JsonNode claim, Instant now) {
