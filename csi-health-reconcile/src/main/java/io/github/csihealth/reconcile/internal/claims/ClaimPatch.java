@@ -20,11 +20,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * A merge patch for one of the places in which a PVC stores health, or a {@link #read} of the PVC.
  *
+ * <p>Terms: The two <em>places</em> are {@code status.healthStatus} and this library's annotation.
+ * An <em>adverse</em> condition is a fault, such as Degraded or Inaccessible. <em>Explicit</em>
+ * health is Healthy or Unknown. Kubernetes v1.37 cannot store it, and shows a healthy volume by
+ * having no health at all, which is {@code ABSENT}.
+ *
+ * @param claim the copy of the PVC from which the patch was planned
  * @param stored the health that the PVC has
  * @param health the health that the PVC should have
  * @param place the place to write to; {@link HealthPlace#NONE} for a read
- * @param value what to write to that place. It differs from {@code health} if the place is cleared
- *     because the health belongs in the other one, or if messages do not fit in the annotation
+ * @param value what to write to that place. This is {@code health}, with two exceptions. It is
+ *     {@code ABSENT} if the patch clears the place because the health has moved to the other place.
+ *     And it has no messages if they do not fit in the annotation
  */
 public record ClaimPatch(
     Claim claim,
@@ -67,7 +74,7 @@ public record ClaimPatch(
     return new ClaimPatch(claim, ABSENT, ABSENT, HealthPlace.NONE, ABSENT);
   }
 
-  /** Returns a patch that removes health that is no longer maintained. */
+  /** Returns a patch that removes health that this library no longer keeps up to date. */
   static ClaimPatch removal(Claim claim, HealthPlace place) {
     return new ClaimPatch(claim, StoredHealth.visible(claim), ABSENT, place, ABSENT);
   }
@@ -91,6 +98,7 @@ public record ClaimPatch(
     return new ClaimPatch(claim, stored, health, oldPlace, ABSENT);
   }
 
+  /** Classifies this patch. The first kind that applies wins, in the order of {@link Kind}. */
   Kind kind() {
     if (isRead()) {
       return Kind.READ;
@@ -98,26 +106,27 @@ public record ClaimPatch(
     if (storesHealthyOrUnknown()) {
       return Kind.EXPLICIT;
     }
-    return addsFirstStatus() ? Kind.FIRST_STATUS : Kind.ORDINARY;
+    return addsConditionsToEmptyStatus() ? Kind.FIRST_STATUS : Kind.ORDINARY;
   }
 
-  /** Whether this patch clears its place, or stores only Healthy. */
+  /** Whether this patch clears its place, or stores Healthy. Unknown counts as a condition. */
   boolean hasNoConditions() {
     return value.conditions().isEmpty();
   }
 
   /**
-   * Whether this patch adds health to a status that has none yet. A disabled feature gate drops
-   * only such a patch.
+   * Whether this patch adds conditions to a status that has no health yet. That is true of each
+   * {@code FIRST_STATUS} patch, and also of an {@code EXPLICIT} patch that adds Unknown. Use {@link
+   * #kind} to tell those two apart.
    */
-  boolean addsFirstStatus() {
+  boolean addsConditionsToEmptyStatus() {
     return place == HealthPlace.STATUS && !hasNoConditions() && !StoredHealth.isInStatus(claim);
   }
 
   /**
-   * Whether this patch changes the health to Healthy or Unknown, without any adverse condition. A
-   * patch that only repeats the stored value does not count: it is a no-op, or moves that value
-   * from the annotation to the status.
+   * Whether this patch is {@code EXPLICIT}: it changes the health in the status to Healthy or
+   * Unknown. A patch whose value the PVC already has does not count, because it changes nothing, or
+   * only moves that value from the annotation to the status.
    */
   public boolean storesHealthyOrUnknown() {
     return place == HealthPlace.STATUS
@@ -137,17 +146,24 @@ public record ClaimPatch(
   /** Whether the place holds something other than this patch's value. */
   boolean changesSomething() {
     if (place == HealthPlace.ANNOTATION && hasNoConditions()) {
-      // An annotation that was copied from another PVC reads as absent, but must be removed too.
+      // This patch removes the annotation. Look for its key, because healthIn() ignores an
+      // annotation that was copied from another PVC, and such an annotation must be removed too.
       return claim.annotations().containsKey(HealthAnnotation.HEALTH);
     }
     VolumeHealthStatus before = claim.healthIn(place);
     if (before.state() != value.state()) {
       return true;
     }
-    return !hasNoConditions() && !before.equals(value);
+    if (hasNoConditions()) {
+      return false; // Both are Healthy, or both are absent. The time of Healthy does not count.
+    }
+    return !before.equals(value);
   }
 
-  /** Healthy and Unknown are a part of their own, so that their rejection delays nothing else. */
+  /**
+   * Returns the key under which failures of this patch are counted, which is normally its place.
+   * Explicit patches have their own key, so that their rejection does not delay adverse conditions.
+   */
   @Override
   public String part() {
     return storesHealthyOrUnknown() ? "explicit" : place.name();
@@ -176,8 +192,8 @@ public record ClaimPatch(
   @Override
   public HealthPatch patch() {
     if (place == HealthPlace.STATUS) {
-      // V1_38 writes the value as it is. For adverse conditions and for a removal, that gives the
-      // same patch as V1_37.
+      // V1_38 is right for any cluster here. It differs from V1_37 only for Healthy and Unknown,
+      // and gives the same patch for adverse conditions and for a removal.
       return HealthPatch.ofClaim(claim, value, KubernetesVersion.V1_38);
     }
     // The UID makes the API server reject the patch if the PVC was recreated.

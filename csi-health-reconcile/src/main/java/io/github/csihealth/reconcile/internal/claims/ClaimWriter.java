@@ -21,14 +21,26 @@ import org.jspecify.annotations.Nullable;
  * The {@link ObjectWriter} of one PVC. It stores a {@linkplain #setReport report}, and removes the
  * health from an {@linkplain #setObsoletePlace obsolete place}.
  *
+ * <p>Terms: A <em>place</em> is the PVC's status or its health annotation. A place is
+ * <em>obsolete</em> if it holds health that is no longer kept up to date, and the patch that clears
+ * it is a <em>cleanup</em>. An <em>explicit</em> patch stores Healthy or Unknown, as opposed to
+ * <em>adverse</em> conditions, which are faults. The <em>evidence</em> about the feature gate is
+ * the set of PVCs whose patches the API server accepted but dropped. All writers share it, and
+ * enough of it pauses the patches of other PVCs too.
+ *
  * <p>Each patch goes through these steps:
  *
  * <ol>
  *   <li>{@link #prepareWrites} gets it from the {@link PatchPlanner}. If the {@link CacheCheck}
  *       distrusts the cached PVC, a read comes first.
  *   <li>{@link #onReadyToSend} lets {@link GatedPatches} delay it, if the cluster may drop it.
- *   <li>{@link #onAccepted} or {@link #onFailed} turns the response into the next step.
+ *   <li>{@link #onRead}, {@link #onDropped}, {@link #onStored} or {@link #onFailed} turns the
+ *       response into the next step.
  * </ol>
+ *
+ * <p>Patches that another writer keeps undoing are delayed by the <em>rewrite backoff</em>. Any
+ * transition of the desired health resets it. A transition between Healthy and Unknown is detected
+ * in {@link #setReport}, and a change of the adverse conditions in {@link #prepareWrites}.
  */
 public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   /** The time until a patch is retried that the API server has rejected. */
@@ -47,8 +59,8 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   private HealthPlace obsoletePlace = HealthPlace.NONE;
 
   /**
-   * The {@link ClaimPatch#health} of the last patch that was sent, whatever its outcome; null
-   * before the first. Reads do not count. The removal of obsolete health does, as {@code ABSENT}.
+   * The health that the last patch was meant to give the PVC, whether or not it succeeded; null
+   * before the first patch. A cleanup sets this to {@code ABSENT}, and a read leaves it unchanged.
    */
   private @Nullable VolumeHealthStatus lastSentHealth;
 
@@ -72,8 +84,10 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   }
 
   /**
-   * Records a copy of the PVC. Set {@code mayLackHealth} if the copy has no health, although its
-   * managedFields say that some was written.
+   * Records a copy of the PVC from a watch or a list.
+   *
+   * @param mayLackHealth whether the Kubernetes client may have dropped the health while parsing:
+   *     the copy has none, although its managedFields say that some was written
    */
   public void observe(Claim claim, boolean mayLackHealth) {
     observe(claim.uid(), claim.resourceVersion(), claim);
@@ -88,7 +102,6 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     if (next == null) {
       withdrawGateEvidence();
     } else if (report != null && next.flipsHealthyAndUnknown(report)) {
-      // This transition changes no adverse condition, so discardStateOutdatedBy would miss it.
       resetRewriteBackoff();
     }
     report = next;
@@ -100,8 +113,8 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   }
 
   /**
-   * Discards the backoff and the evidence that the report has made obsolete, and returns the
-   * patches for the report and the cleanup.
+   * Returns the patches for the report, followed by the cleanup. This also discards the rewrite
+   * backoff and the evidence if they no longer apply to the report.
    */
   @Override
   protected List<ClaimPatch> prepareWrites() {
@@ -110,7 +123,8 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
       writes.add(ClaimPatch.read(observed()));
     } else if (report != null) {
       ClaimPatch statusPatch = shared.planner().adverseStatusPatch(newest(), report);
-      discardStateOutdatedBy(statusPatch);
+      resetRewriteBackoffIfNew(statusPatch.health());
+      withdrawEvidenceUnlessGated(statusPatch);
       writes.addAll(shared.planner().missingPatches(report, statusPatch));
     }
     if (obsoletePlace != HealthPlace.NONE) {
@@ -119,12 +133,19 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     return writes;
   }
 
-  private void discardStateOutdatedBy(ClaimPatch statusPatch) {
-    if (!hasSent(statusPatch.health())) {
-      resetRewriteBackoff(); // These conditions are new, so nobody has undone them.
+  /** Resets the rewrite backoff if the last patch was for other adverse conditions than these. */
+  private void resetRewriteBackoffIfNew(VolumeHealthStatus health) {
+    if (!hasSent(health)) {
+      resetRewriteBackoff();
     }
-    if (!statusPatch.addsFirstStatus()) {
-      // The PVC needs no further trial, so its dropped patches must not keep other PVCs paused.
+  }
+
+  /**
+   * Removes the PVC from the evidence unless it still needs a patch that a disabled feature gate
+   * drops. For example, a PVC whose volume has recovered must not keep other PVCs paused.
+   */
+  private void withdrawEvidenceUnlessGated(ClaimPatch statusPatch) {
+    if (!statusPatch.addsConditionsToEmptyStatus()) {
       shared.statusGate().forget(statusPatch.claim());
     }
   }
@@ -160,19 +181,17 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   }
 
   @Override
-  protected Step<ClaimPatch> onAccepted(ClaimPatch write, Claim response) {
+  protected void onAccepted(Claim response) {
     cache.recordResponse(response);
-    if (write.kind() == Kind.READ) {
-      return onRead(write.claim(), response);
-    }
-    return write.isDroppedFrom(response) ? onDropped(write) : onStored(write, response);
   }
 
   /**
    * Requests another plan at once. Reports a problem with the client if its cached PVC had other
    * health than the response.
    */
-  private Step<ClaimPatch> onRead(Claim cached, Claim response) {
+  @Override
+  protected Step<ClaimPatch> onRead(ClaimPatch read, Claim response) {
+    Claim cached = read.claim();
     if (shared.options().haveSameHealth(response, cached)) {
       return Step.after(Duration.ZERO, Reason.BUSY);
     }
@@ -180,23 +199,35 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   }
 
   private Step<ClaimPatch> reportClientProblemOnce(Step<ClaimPatch> step) {
-    boolean isFirstReport = shared.markClientProblemReported();
-    return isFirstReport ? step.withProblem(CLIENT_PROBLEM) : step;
+    boolean isFirstWarning = shared.markClientProblemReported();
+    return isFirstWarning ? step.withProblem(CLIENT_PROBLEM) : step;
   }
 
-  private Step<ClaimPatch> onDropped(ClaimPatch write) {
+  @Override
+  protected boolean isDropped(ClaimPatch write, Claim response) {
+    return write.isDroppedFrom(response);
+  }
+
+  /**
+   * Retries a dropped annotation with the normal backoff. A dropped status points to the feature
+   * gate, so {@link GatedPatches} schedules its retry.
+   */
+  @Override
+  protected Step<ClaimPatch> onDropped(ClaimPatch write) {
+    if (write.place() == HealthPlace.ANNOTATION) {
+      return super.onDropped(write)
+          .withProblem("the API server dropped the annotation " + HealthAnnotation.HEALTH);
+    }
+    endBackoff(write);
     if (write.kind() == Kind.EXPLICIT) {
       return shared.gates().onExplicitDropped(write);
     }
-    if (write.place() == HealthPlace.STATUS) {
-      return shared.gates().onStatusDropped(write);
-    }
-    return backOffAfterDrop(write)
-        .withProblem("the API server dropped the annotation " + HealthAnnotation.HEALTH);
+    return shared.gates().onStatusDropped(write);
   }
 
   /** Requests another plan at once if a further patch may follow the stored one. */
-  private Step<ClaimPatch> onStored(ClaimPatch write, Claim response) {
+  @Override
+  protected Step<ClaimPatch> onStored(ClaimPatch write, Claim response) {
     shared.gates().recordStored(write, response);
     if (shared.planner().mayNeedPatchAfter(write, response)) {
       return Step.after(Duration.ZERO, Reason.STORED);
@@ -205,8 +236,14 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   }
 
   /**
-   * Retries a rejected patch only after an hour. A missing permission gets the normal backoff,
-   * except that explicit patches and cleanups, which matter less, then wait an hour too.
+   * Schedules the retry of a failed patch.
+   *
+   * <ul>
+   *   <li>{@code REFUSED}, which means that the API server rejected the content: after an hour.
+   *   <li>{@code FORBIDDEN}, which means a missing permission: after an hour for explicit patches
+   *       and cleanups, which matter less. Other patches get the normal backoff.
+   *   <li>Any other failure: with the normal backoff.
+   * </ul>
    */
   @Override
   protected Step<ClaimPatch> onFailed(ClaimPatch write, Reason reason, Response response) {
@@ -215,7 +252,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     if (isDenied && write.kind() == Kind.EXPLICIT) {
       return shared.gates().onExplicitDenied(write, response, id().problem(write, response));
     }
-    if (isDenied && isObsolete(write.place())) {
+    if (isDenied && willRetryAsCleanup(write)) {
       Step<ClaimPatch> wait = backOff(write, reason, response, AFTER_REJECTION);
       return wait.withProblem(
           "cannot remove its unmaintained health: " + wait.problem().orElseThrow());
@@ -226,9 +263,12 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     return super.onFailed(write, reason, response);
   }
 
-  /** Whether the place is to be cleaned up now, so that the retry of a patch to it is a cleanup. */
-  private boolean isObsolete(HealthPlace place) {
-    return obsoletePlace != HealthPlace.NONE && place == obsoletePlace;
+  /**
+   * Whether the next patch to the same place will be a cleanup. This depends on the place that is
+   * obsolete now, and not on what the failed patch was for when it was sent.
+   */
+  private boolean willRetryAsCleanup(ClaimPatch failed) {
+    return obsoletePlace != HealthPlace.NONE && failed.place() == obsoletePlace;
   }
 
   /** Takes back a patch that was planned, but will not be sent. */
@@ -242,7 +282,12 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     shared.gates().forget(observed());
   }
 
-  /** Whether this writer can be discarded, because it holds no state that is still needed. */
+  /**
+   * Whether this writer can be discarded, because a new one would do the same. A writer is still
+   * needed if it was active recently, or knows something that the cached PVC does not show. That
+   * knowledge is given up once the PVC has not been observed for so long that it was probably
+   * deleted.
+   */
   public boolean isIdle() {
     if (!isAtRest()) {
       return false;

@@ -19,7 +19,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The adverse conditions that one PVC should have. It is in one of two states:
+ * The adverse conditions that one PVC should have. <em>Adverse</em> conditions are faults, such as
+ * Degraded or Inaccessible, as opposed to Healthy and Unknown. A <em>report</em> is what the driver
+ * said about the volume, and the <em>stored</em> health is what the PVC has now.
+ *
+ * <p>This object is in one of two states:
  *
  * <ul>
  *   <li><b>Unreported</b>, at first and after {@link #dropReport}: the conditions are {@linkplain
@@ -29,13 +33,19 @@ import org.jspecify.annotations.Nullable;
  *       or a status is not recognized. Such a report can add conditions, but clears none.
  * </ul>
  *
- * <p>In either state, the last poll may have <em>confirmed</em> the conditions. Only {@link
- * #recordPoll} gives that confirmation; between two polls it can only be revoked.
+ * <p>In either state, the conditions are <em>confirmed</em> if the last poll checked the volume.
+ * The heartbeat tells readers that health is up to date only if it is confirmed. A volume can be
+ * confirmed without a report, because a driver's list may omit healthy volumes. Only {@link
+ * #recordPoll} confirms the conditions, but the confirmation can be revoked at any time, for
+ * example when a check fails.
  */
 final class DesiredHealth {
   private VolumeHealthStatus status = VolumeHealthStatus.ABSENT;
 
-  /** Whether the conditions leave the volume usable. Cached, because each poll reads it. */
+  /**
+   * Whether the volume is accessible and intact, for example only Degraded. This follows from
+   * {@link #status}, and is cached because each poll reads it.
+   */
   private boolean isUsable = true;
 
   /** The last report; null in the unreported state. */
@@ -47,8 +57,10 @@ final class DesiredHealth {
   private boolean isVolumeMissing;
 
   /**
-   * Whether a transition between two reports is not stored yet. If a volume recovers and fails
-   * again before the recovery is written, the PVC has the right conditions with too early a time.
+   * Whether the conditions changed from one report to the next, and the PVC does not store that
+   * change yet. Comparing conditions cannot always tell: if a volume recovers and fails again
+   * before the recovery is written, the PVC has the right conditions, but too early a transition
+   * time.
    */
   private boolean hasUnstoredTransition;
 
@@ -60,6 +72,7 @@ final class DesiredHealth {
     VolumeHealthStatus before = status;
     VolumeHealthStatus after = HealthReconciler.reconcile(before, next, now);
     if (!AdverseHealth.isSame(before, after)) {
+      // The first report is no known transition, because its conditions may have begun earlier.
       hasUnstoredTransition = followsAnotherReport;
     }
     setStatus(after);
@@ -95,7 +108,7 @@ final class DesiredHealth {
     isVolumeMissing = false;
   }
 
-  /** Takes over the adverse conditions that the PVC shows, because there is no report. */
+  /** Takes over the adverse conditions that the PVC shows. Call this in the unreported state. */
   void adopt(VolumeHealthStatus visible) {
     if (!matches(visible)) {
       revokeConfirmation(); // The last poll confirmed other conditions.
@@ -110,7 +123,12 @@ final class DesiredHealth {
     hasUnstoredTransition = false;
   }
 
-  /** Records whether a poll has a result for the volume, and returns whether that is a change. */
+  /**
+   * Confirms the conditions if the poll has a result for the volume, and otherwise revokes the
+   * confirmation.
+   *
+   * @return whether the confirmation has changed
+   */
   boolean recordPoll(boolean hasResult) {
     boolean isChange = isConfirmed != hasResult;
     isConfirmed = hasResult;
@@ -135,7 +153,7 @@ final class DesiredHealth {
   }
 
   /** Whether this report repeats the last one that the driver sent. */
-  boolean hasReport(VolumeHealthReport other) {
+  boolean isRepeatOfLastReport(VolumeHealthReport other) {
     return !isVolumeMissing && other.equals(report);
   }
 
@@ -148,20 +166,26 @@ final class DesiredHealth {
     return report != null && report.isUnknown();
   }
 
-  /** Whether the last poll found the volume accessible and intact, and left no doubt about it. */
+  /**
+   * Whether the last poll found the volume accessible and intact, with a report that is not
+   * unknown.
+   */
   boolean wasFoundUsable() {
     return isConfirmed && isUsable && !isUnknown();
   }
 
-  /** Whether the last poll found this health, be it healthy or not. */
+  /**
+   * Whether the last poll found the volume in the state that these conditions describe. Unlike
+   * {@link #wasFoundUsable}, this can be true of a volume that has failed.
+   */
   boolean wasFoundByLastPoll() {
     return isConfirmed && !mayBeLeftOver();
   }
 
   /**
-   * Whether the conditions may be mere leftovers, because the last report is unknown and has not
-   * found a fault that is as serious. For example, the PVC is Inaccessible, but the checks that
-   * succeeded find nothing, or only Degraded.
+   * Whether the conditions may be outdated, and remain only because an unknown report clears
+   * nothing. For example, the volume was Inaccessible. Now one check fails, and the others find
+   * nothing, or only Degraded. Nothing shows that the volume is still Inaccessible.
    */
   private boolean mayBeLeftOver() {
     if (report == null || !report.isUnknown()) {
@@ -177,7 +201,10 @@ final class DesiredHealth {
     return AdverseHealth.isSame(other, status);
   }
 
-  /** Whether a PVC with this health stores the conditions and their time. Messages may lag. */
+  /**
+   * Whether a PVC with this health needs no write, except perhaps for messages. It must {@linkplain
+   * #matches match}, and must have neither an outdated Unknown nor an outdated transition time.
+   */
   boolean isStoredIn(VolumeHealthStatus stored) {
     if (!matches(stored)) {
       return false;
@@ -201,13 +228,25 @@ final class DesiredHealth {
     if (report == null) {
       return null;
     }
-    // An unknown report must not cancel a write that an earlier report needs.
-    VolumeHealthReport effective =
-        isUnknown() && !isStoredIn(stored) ? VolumeHealthReport.of(status.conditions()) : report;
-    return new TimedReport(effective, since(), hasUnstoredTransition);
+    boolean needsStandIn = isUnknown() && !isStoredIn(stored);
+    VolumeHealthReport toWrite = needsStandIn ? reportOfDesiredConditions() : report;
+    return new TimedReport(toWrite, since(), hasUnstoredTransition);
   }
 
-  /** How urgent it is to write to a PVC with this health. */
+  /**
+   * Returns a report that lists exactly the desired conditions, and is healthy if there are none.
+   * It stands in for an unknown report while the PVC lacks the desired conditions. For example, a
+   * volume recovers, and its next check fails before the recovery is written. The unknown report
+   * would leave the old fault in the PVC, whereas this one clears it.
+   */
+  private VolumeHealthReport reportOfDesiredConditions() {
+    return VolumeHealthReport.of(status.conditions());
+  }
+
+  /**
+   * How urgent it is to write to a PVC with this health. {@code OPTIONAL} means that the PVC is up
+   * to date, and at most lacks an explicit Healthy or Unknown.
+   */
   Priority writePriority(VolumeHealthStatus stored) {
     if (!isStoredIn(stored)) {
       return Priority.of(status);
@@ -222,7 +261,9 @@ final class DesiredHealth {
     if (isVolumeMissing) {
       return HealthEvent.NOT_FOUND;
     }
-    if (requireNonNull(report).state() == HealthState.UNKNOWN) {
+    // Unlike isUnknown(), this excludes a report that is unknown in part, but has found a fault.
+    boolean isEntirelyUnknown = requireNonNull(report).state() == HealthState.UNKNOWN;
+    if (isEntirelyUnknown) {
       return HealthEvent.unknown(status);
     }
     return HealthEvent.of(status);

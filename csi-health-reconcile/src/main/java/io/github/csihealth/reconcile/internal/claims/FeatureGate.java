@@ -19,30 +19,39 @@ import java.util.Set;
  * collected at three levels: one dropped write pauses only its PVC, drops for two PVCs of a
  * namespace pause that namespace, and a drop in each of three namespaces pauses the cluster.
  *
- * <p>A <em>trial</em> is a first write whose outcome other PVCs wait for. A PVC whose own write was
- * dropped waits for one trial interval. Apart from that, who waits depends on two independent
- * facts: whether the PVC's namespace or the cluster is paused, and whether any write was ever
- * stored.
+ * <p>A <em>scope</em> is a namespace or the cluster. A <em>trial</em> is a first write whose
+ * outcome the other PVCs of its scope wait for. Each scope has a {@link TrialSlot}, which admits
+ * one trial at a time. A PVC uses the slot of its namespace if a write was dropped there and the
+ * cluster is not paused. Otherwise it uses the slot of the cluster.
+ *
+ * <p>A PVC whose own write was dropped always waits for one trial interval. Apart from that, who
+ * waits depends on two independent facts: whether the PVC's scope is paused, and whether any first
+ * write was ever stored.
  *
  * <pre>
- *             no write was stored yet         a write was stored
- * not paused  PVCs send one trial at a time   no PVC waits
- * paused      all PVCs take turns             PVCs with a dropped write take turns
+ *             no write was stored yet          a write was stored
+ * not paused  one trial at a time per scope    no PVC waits
+ * paused      all PVCs take turns              only PVCs with a dropped write take turns
  * </pre>
  *
- * <p>PVCs that take turns send one trial per interval, until one is stored. After a {@linkplain
- * #recordUnsupported conclusive} rejection all PVCs take turns, even if a write was stored before.
+ * <p>PVCs that <em>take turns</em> send one trial per interval between them, until one is stored.
+ * If the API server itself has {@linkplain #recordUnsupported rejected} the health as unsupported,
+ * the cluster is paused <em>conclusively</em>: all PVCs take turns, even if a write was stored
+ * before.
  */
 final class FeatureGate {
-  private static final int PVCS_AS_EVIDENCE = 2;
-  private static final int NAMESPACES_AS_EVIDENCE = 3;
+  private static final int PVCS_TO_PAUSE_NAMESPACE = 2;
+  private static final int NAMESPACES_TO_PAUSE_CLUSTER = 3;
   private static final Duration RECHECK_DURING_TRIAL = Duration.ofSeconds(1);
 
   /** The time of the last drop if there was none. It is before all others. */
   private static final Instant NO_DROP = Instant.MIN;
 
   private final Timeline time;
+
+  /** The time from a dropped write to the next trial. */
   private final Duration trialInterval;
+
   private final Scope cluster;
 
   /** The namespaces in which a write was dropped. */
@@ -54,16 +63,17 @@ final class FeatureGate {
   FeatureGate(Timeline time, Duration trialInterval) {
     this.time = time;
     this.trialInterval = trialInterval;
-    cluster = new Scope(NAMESPACES_AS_EVIDENCE);
+    cluster = new Scope(NAMESPACES_TO_PAUSE_CLUSTER);
   }
 
   /**
-   * Requests permission for a first write to this PVC.
+   * Admits a first write to this PVC, or says how long it must wait. An admitted write may take the
+   * slot of its scope. So send it, and report the outcome with {@link #recordStored}, {@link
+   * #recordDropped}, {@link #recordUnsupported} or {@link #endTrial}.
    *
-   * @return how long to wait before the next request. If that is zero, the caller must send the
-   *     write, because it may have become the trial that other PVCs wait for
+   * @return zero if the write is admitted, or else the time after which to call this method again
    */
-  Duration tryAcquireTrial(Claim claim) {
+  Duration admitOrDelay(Claim claim) {
     if (isExemptFromPauses(claim)) {
       return Duration.ZERO;
     }
@@ -72,6 +82,7 @@ final class FeatureGate {
     }
     Scope scope = scopeOf(claim);
     if (scope.isPaused()) {
+      // The PVC whose namespace has gone longest without a dropped write is first in line.
       var turn = new Turn(cluster.lastDrop(claim.namespace()), lastDrop(claim));
       return scope.tryTakeTurn(claim.uid(), turn);
     }
@@ -91,10 +102,7 @@ final class FeatureGate {
     return lastDrop(claim).plus(trialInterval);
   }
 
-  /**
-   * The PVC's namespace if a write was dropped there and the cluster is not paused, or else the
-   * cluster.
-   */
+  /** Returns the scope whose pause and slot apply to this PVC. */
   private Scope scopeOf(Claim claim) {
     return cluster.isPaused() ? cluster : namespaces.getOrDefault(claim.namespace(), cluster);
   }
@@ -104,21 +112,26 @@ final class FeatureGate {
     return namespace == null ? NO_DROP : namespace.lastDrop(claim.uid());
   }
 
-  /** Whether the namespace of this PVC or the cluster is paused. */
-  boolean isPaused(Claim claim) {
-    return scopeOf(claim).isPaused();
-  }
-
+  /**
+   * Whether a dropped write to this very PVC is on record. While it is, the PVC's writer is kept,
+   * so that it can {@link #forget} the PVC later.
+   */
   boolean hasDroppedWriteTo(Claim claim) {
     return !lastDrop(claim).equals(NO_DROP);
   }
 
-  /** Whether a first write to this PVC is expected to be dropped. */
+  /**
+   * Whether a first write to this PVC would probably be dropped, because its scope is paused or its
+   * own write was dropped. This decides whether its health goes to the annotation.
+   */
   boolean isExpectedToDrop(Claim claim) {
-    return isPaused(claim) || hasDroppedWriteTo(claim);
+    return scopeOf(claim).isPaused() || hasDroppedWriteTo(claim);
   }
 
-  /** Whether a first write to this PVC is expected to be dropped, and no trial is due. */
+  /**
+   * Whether a first write to this PVC must wait for the end of a trial interval. This decides
+   * whether it is worth polling a volume only to mark its PVC as Healthy.
+   */
   boolean isWaitingForTrial(Claim claim) {
     if (!time.hasReached(endOfOwnPause(claim))) {
       return true;
@@ -127,15 +140,20 @@ final class FeatureGate {
   }
 
   /**
-   * Whether the feature gate seems to be disabled. That begins when a write is dropped before any
-   * was stored, or while the cluster is paused. It ends only when a write is stored.
+   * Whether the feature gate seems to be disabled for the whole cluster. This decides what is
+   * logged. It becomes true when a write is dropped before any was stored, or while the cluster is
+   * paused. It becomes false when a write is stored.
    */
   boolean seemsDisabled() {
     return seemsDisabled;
   }
 
-  /** Whether at least one first write was dropped, and none was stored. */
+  /**
+   * Whether at least one first write was dropped, and none was ever stored. The cluster then cannot
+   * store health, so a missing status does not count as a pending or failing write.
+   */
   boolean hasDroppedEveryWrite() {
+    // Until a write is stored, any dropped write sets seemsDisabled.
     return seemsDisabled && !hasEverStored;
   }
 
@@ -165,7 +183,7 @@ final class FeatureGate {
   /** Records that a write to this PVC was not stored, which may be the work of a webhook. */
   void recordDropped(Claim claim) {
     namespaces
-        .computeIfAbsent(claim.namespace(), name -> new Scope(PVCS_AS_EVIDENCE))
+        .computeIfAbsent(claim.namespace(), name -> new Scope(PVCS_TO_PAUSE_NAMESPACE))
         .recordDropped(claim.uid());
     cluster.recordDropped(claim.namespace());
     if (!hasEverStored || cluster.isPaused()) {
@@ -197,16 +215,17 @@ final class FeatureGate {
 
   /** A namespace, whose members are PVC UIDs, or the cluster, whose members are namespaces. */
   private final class Scope {
-    /** How many members must be in the evidence to pause this scope. */
+    /** How many members must be in {@link #newlyDropped} to pause this scope. */
     private final int quorum;
 
     private final Map<String, Instant> lastDropByMember = new HashMap<>();
 
     /**
-     * The members whose first dropped write came after the last stored write. Members that were
-     * dropped earlier have a cause of their own, such as a webhook.
+     * The members whose writes began to be dropped after the last stored write. Only they count
+     * toward a pause. A member whose writes were dropped even before that has a cause of its own,
+     * such as a webhook.
      */
-    private final Set<String> evidence = new HashSet<>();
+    private final Set<String> newlyDropped = new HashSet<>();
 
     private final TrialSlot slot = new TrialSlot(time);
 
@@ -220,7 +239,7 @@ final class FeatureGate {
     }
 
     boolean isPaused() {
-      return isPausedConclusively || evidence.size() >= quorum;
+      return isPausedConclusively || newlyDropped.size() >= quorum;
     }
 
     boolean isPausedConclusively() {
@@ -252,8 +271,8 @@ final class FeatureGate {
     /** Returns zero if the PVC may write in this unpaused scope, or else how long to wait. */
     Duration tryOneAtATime(String uid) {
       if (slot.hasHung()) {
-        // All PVCs may write. If trials hung one after the other, a PVC whose write would work
-        // could wait behind thousands of them.
+        // The response to the current trial is overdue, so stop waiting and admit all PVCs. If each
+        // trial timed out in turn, a PVC whose write would work could wait behind thousands.
         return Duration.ZERO;
       }
       return slot.tryStart(uid) ? Duration.ZERO : RECHECK_DURING_TRIAL;
@@ -268,14 +287,14 @@ final class FeatureGate {
     }
 
     void resume() {
-      evidence.clear();
+      newlyDropped.clear();
       isPausedConclusively = false;
       slot.release();
     }
 
     void recordDropped(String member) {
       if (!lastDropByMember.containsKey(member)) {
-        evidence.add(member);
+        newlyDropped.add(member);
       }
       lastDropByMember.put(member, time.now());
       nextTrial = time.after(trialInterval);
@@ -285,7 +304,7 @@ final class FeatureGate {
 
     void forget(String member) {
       lastDropByMember.remove(member);
-      evidence.remove(member);
+      newlyDropped.remove(member);
     }
   }
 }

@@ -74,12 +74,12 @@ final class GatedPatches {
     if (!hold.isZero()) {
       return waitForGate(hold);
     }
-    Duration delay = explicitGate.tryAcquireTrial(patch.claim());
+    Duration delay = explicitGate.admitOrDelay(patch.claim());
     return delay.isZero() ? Step.send(patch) : waitForGate(delay);
   }
 
   private Step<ClaimPatch> trySendFirstStatus(ClaimPatch patch) {
-    Duration delay = statusGate.tryAcquireTrial(patch.claim());
+    Duration delay = statusGate.admitOrDelay(patch.claim());
     if (delay.isZero()) {
       return Step.send(patch);
     }

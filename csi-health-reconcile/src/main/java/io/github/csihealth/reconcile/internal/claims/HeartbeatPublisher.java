@@ -22,6 +22,13 @@ import org.jspecify.annotations.Nullable;
  * Keeps the heartbeat Lease up to date with the {@link HeartbeatCoverage} and the last poll. It
  * reads the Lease at the start and after each failure, and otherwise creates or updates it. So it
  * needs only the verbs of leader election: get, create and update.
+ *
+ * <p>Terms: The heartbeat <em>covers</em> a PVC if it tells readers that the PVC's health is up to
+ * date. It does so by naming the <em>covered version</em>, the newest resourceVersion that it
+ * vouches for, along with a set of exceptions. The Lease also holds two records from which readers
+ * detect an outage of the storage backend. The last <em>contact</em> is when a poll last found a
+ * working volume. The <em>unchecked</em> volumes are those that may have a fault that their PVC
+ * does not show.
  */
 public final class HeartbeatPublisher implements RequestQueue.Task {
   /** The time between two writes if nothing changes. */
@@ -54,11 +61,16 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   private final String namespace;
   private final String driver;
   private final String name;
+
+  /** For how long after a poll has ended the heartbeat may cover PVCs. */
   private final Duration maxPollAge;
+
   private final RequestQueue queue;
   private final Timeline time;
   private final Retry retry;
   private final HeartbeatCoverage coverage = new HeartbeatCoverage();
+
+  /** Whether the next poll must recompute the covered version. */
   private boolean isCoveredVersionInvalid;
 
   /** The last poll; null until one has ended. */
@@ -81,9 +93,10 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   /** The unchecked volumes that were last read from the Lease, or sent to it. */
   private UncheckedVolumes leaseUnchecked = UncheckedVolumes.NONE;
 
+  /** When the last write was sent; {@link Instant#MIN} before the first. */
   private Instant lastWriteAt = Instant.MIN;
 
-  /** The time from the last write to the next. */
+  /** The time from the last write to the next. Each write resets it, and a change shortens it. */
   private Duration writeDelay = RENEWAL_DELAY;
 
   public HeartbeatPublisher(
@@ -100,19 +113,21 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     retry = new Retry(time, name);
     // Allows for one missed poll, and for a minute that the next one takes.
     maxPollAge = pollInterval.multipliedBy(2).plusMinutes(1);
-    sendWithin(RENEWAL_DELAY);
+    scheduleNextRequest();
   }
 
   /**
-   * Returns the earliest possible start of a poll that ends now, for callers that pass no start.
+   * Estimates the start of a poll that ends now, for callers that do not know it. The estimate errs
+   * on the early side: it is the end of the previous poll, or else {@link #maxPollAge} ago.
    */
   public Instant earliestPollStart() {
     return lastPoll == null ? time.wall().minus(maxPollAge) : lastPoll.end;
   }
 
   /**
-   * Makes the next poll recompute the newest covered resourceVersion. A cluster that is restored
-   * from a backup has older versions of PVCs, or lacks the newest.
+   * Makes the next poll recompute the covered version, which otherwise only grows. Call this if a
+   * PVC disappears or its resourceVersion goes back, because both happen when the cluster is
+   * restored from a backup.
    */
   void invalidateCoveredVersion() {
     isCoveredVersionInvalid = true;
@@ -121,7 +136,8 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   /**
    * Records a poll that has just ended.
    *
-   * @param changed the PVCs that this poll confirmed and the previous one did not, or the reverse
+   * @param claims all tracked PVCs
+   * @param changed the PVCs that this poll checked and the previous one did not, or the reverse
    */
   void recordPoll(
       Collection<TrackedClaim> claims, Collection<TrackedClaim> changed, Instant start) {
@@ -131,8 +147,9 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
             .map(claim -> UncheckedVolumes.id(claim.uid()))
             .collect(toSet());
     lastPoll = new Poll(start, time.wall(), uncheckedIds);
-    if (time.hasReached(pollExpires)) {
-      sendWithin(URGENT_DELAY);
+    boolean havePollsResumed = time.hasReached(pollExpires);
+    if (havePollsResumed) {
+      bringWriteForward(URGENT_DELAY); // The Lease covers no PVC until it is written again.
     }
     pollExpires = time.after(maxPollAge);
     if (isCoveredVersionInvalid) {
@@ -151,10 +168,17 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
    * bound during the poll does not count, because the poll could not know its volume.
    */
   private static boolean isUnchecked(TrackedClaim claim, Instant pollStart) {
-    return !claim.wasFoundUsable() && claim.wasMonitoredAt(pollStart) && !claim.isFresh();
+    if (claim.wasFoundUsable() || !claim.wasMonitoredAt(pollStart)) {
+      return false;
+    }
+    boolean showsResultOfPoll = claim.isFresh();
+    return !showsResultOfPoll;
   }
 
-  /** Whether the last poll found a working volume. Having none to poll is no outage either. */
+  /**
+   * Whether the last poll counts as contact with the backend: it found a working volume, or there
+   * was no volume to poll.
+   */
   private static boolean hasReachedBackend(Collection<TrackedClaim> claims) {
     return claims.stream().anyMatch(TrackedClaim::wasFoundUsable)
         || claims.stream().noneMatch(TrackedClaim::isMonitored);
@@ -164,15 +188,16 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   void update(TrackedClaim claim) {
     HeartbeatCoverage.Change change = coverage.update(claim);
     if (change == HeartbeatCoverage.Change.SHRANK) {
-      sendWithin(URGENT_DELAY);
+      bringWriteForward(URGENT_DELAY);
     } else if (change == HeartbeatCoverage.Change.GREW) {
-      sendWithin(EXTENSION_DELAY);
+      bringWriteForward(EXTENSION_DELAY);
     }
   }
 
   /**
-   * Stops covering any PVC, and returns the request that publishes that; empty if there is no Lease
-   * to update. The request bypasses the queue, so it has no deadline and its response is ignored.
+   * Stops covering any PVC, and returns the request that publishes that; empty if the Lease does
+   * not exist, or must be read first, as after a failed request. The request bypasses the queue, so
+   * it has no deadline and its response is ignored.
    */
   public Optional<RequestQueue.InFlight> withdraw() {
     pollExpires = Instant.MIN;
@@ -183,13 +208,22 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
         .map(update -> new RequestQueue.InFlight(this, update, /* deadline= */ Timeline.NEVER));
   }
 
-  /** Schedules the next request for at most this long after the last write, or for the retry. */
-  private void sendWithin(Duration limit) {
-    writeDelay = Comparators.min(writeDelay, limit);
+  /** Shortens the time from the last write to the next, if it is longer than {@code maxDelay}. */
+  private void bringWriteForward(Duration maxDelay) {
+    writeDelay = Comparators.min(writeDelay, maxDelay);
+    scheduleNextRequest();
+  }
+
+  /**
+   * Schedules the next request for {@link #writeDelay} after the last write, or at once if there
+   * was none. After a failure, the request also waits for the backoff.
+   */
+  private void scheduleNextRequest() {
     Instant due = Comparators.max(lastWriteAt.plus(writeDelay), retry.due());
     queue.schedule(this, Priority.ROUTINE, due);
   }
 
+  /** Returns the request to send now. A write counts as sent from this call on. */
   @Override
   public Optional<Request> nextRequest() {
     String leases = "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
@@ -236,18 +270,19 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     JsonNode lease = response.object();
     String version = ObjectFields.resourceVersion(lease);
     boolean exists = !version.isEmpty();
-    // A 404 from a gateway does no harm: if the Lease exists, creating it fails, and it is reread.
+    // Any 404 counts as a missing Lease, even one that came from a proxy. If the Lease does exist,
+    // creating it fails, and it is read again.
     if (!exists && response.status() != 404) {
       onFailure(response);
       return;
     }
     leaseState = exists ? LeaseState.PRESENT : LeaseState.ABSENT;
     leaseVersion = version;
-    // A Lease without a last contact starts its record now. With an unknown time instead, the first
-    // successful poll would look like the end of an outage.
+    // If the Lease has no last contact, use the current time. If the time were left unknown, the
+    // first successful poll would look like the end of an outage.
     leaseContact = BackendContact.read(lease, /* otherwise= */ time.wall());
     leaseUnchecked = LastPoll.read(lease).map(LastPoll::unchecked).orElse(leaseUnchecked);
-    sendWithin(RENEWAL_DELAY);
+    scheduleNextRequest();
   }
 
   private void onWriteResponse(Response response) {
@@ -259,7 +294,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     leaseState = LeaseState.PRESENT;
     leaseVersion = version;
     retry.reset();
-    sendWithin(RENEWAL_DELAY);
+    scheduleNextRequest();
   }
 
   private void onFailure(Response response) {
@@ -271,6 +306,6 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
                 .formatted(namespace, name, response.problem("get, create and update on leases")));
     leaseState = LeaseState.UNREAD;
     retry.backOff(response.retryAfter());
-    sendWithin(URGENT_DELAY);
+    bringWriteForward(URGENT_DELAY);
   }
 }

@@ -14,9 +14,19 @@ import java.util.List;
 /**
  * Computes the patches that bring a report into a PVC. It changes no state.
  *
- * <p>Adverse conditions come first. They go to the status or, if the feature gate is disabled and
- * the options allow it, to the annotation. Healthy or Unknown is stored only once no other patch is
- * missing.
+ * <p>Planning has two stages:
+ *
+ * <ol>
+ *   <li><em>Adverse</em> conditions, which are faults such as Degraded, are added or cleared. They
+ *       go to the status. If the CSIVolumeHealth feature gate is disabled and annotations are
+ *       enabled, they go to the annotation instead.
+ *   <li><em>Explicit</em> health, which is Healthy or Unknown, goes to the status. This stage
+ *       starts only when the first needs no patch, and only if the options enable it.
+ * </ol>
+ *
+ * <p>A disabled feature gate makes the API server <em>drop</em> health that is added to a status
+ * without any: it responds with 200, but does not store it. A status that already has health can
+ * still be changed.
  */
 final class PatchPlanner {
   private final WriteOptions options;
@@ -32,10 +42,10 @@ final class PatchPlanner {
   /** The patch that brings the report's adverse conditions into the status. It may be a no-op. */
   ClaimPatch adverseStatusPatch(Claim claim, TimedReport report) {
     VolumeHealthStatus stored = options.maintainedHealth(claim);
-    // The rules of v1.37 never add Healthy or Unknown.
+    // Use the rules of v1.37 on any cluster, because they never add Healthy or Unknown.
     VolumeHealthStatus next = report.applyTo(stored, KubernetesVersion.V1_37);
-    boolean confirmsAllConditions = !report.isUnknown();
-    if (confirmsAllConditions) {
+    // An unknown report keeps stored conditions without checking them, so they keep their time too.
+    if (!report.isUnknown()) {
       next = withTimeAfterCreation(claim, next);
     }
     return ClaimPatch.toStatus(claim, stored, next);
@@ -47,7 +57,8 @@ final class PatchPlanner {
    * time as a sign that the health describes another object; see {@link Claim#mayHaveCopiedHealth}.
    */
   private VolumeHealthStatus withTimeAfterCreation(Claim claim, VolumeHealthStatus health) {
-    Instant createdAt = claim.healthNotBefore(); // Null unless the health may be a copy.
+    // This is the PVC's creation time if its health may have been copied, and otherwise null.
+    Instant createdAt = claim.healthNotBefore();
     if (createdAt == null || !TimedReport.hasAdverseConditionsBefore(health, createdAt)) {
       return health;
     }
@@ -81,32 +92,38 @@ final class PatchPlanner {
     return mayNeedHealthy || hasAnnotation;
   }
 
-  /** Chooses between the status and the annotation for the health of this status patch. */
+  /** Returns the patches of the first stage, for the status or the annotation. */
   private List<ClaimPatch> adversePatches(ClaimPatch statusPatch) {
     if (!options.annotates()) {
       return statusPatch.health().equals(statusPatch.stored()) ? List.of() : List.of(statusPatch);
     }
-    if (statusPatch.addsFirstStatus()) {
+    if (statusPatch.addsConditionsToEmptyStatus()) {
       return withFallbackToAnnotation(statusPatch);
     }
-    if (statusPatch.hasNoConditions() || !statusGate.isExpectedToDrop(statusPatch.claim())) {
-      return moveToStatus(statusPatch);
+    if (statusPatch.hasNoConditions()) {
+      return moveToStatus(statusPatch); // The volume has no fault, so neither place may show one.
     }
-    // The API server would keep the existing status, but conditions follow the feature gate.
-    return moveToAnnotation(statusPatch);
+    // The PVC has health in its status already. If the feature gate was disabled since, the API
+    // server would still accept changes to it. The conditions move all the same, because enabling
+    // annotations promises that health is in the annotation while the feature gate is disabled.
+    boolean isGateDisabled = statusGate.isExpectedToDrop(statusPatch.claim());
+    return isGateDisabled ? moveToAnnotation(statusPatch) : moveToStatus(statusPatch);
   }
 
+  /** Updates the status, and then removes the annotation. */
   private static List<ClaimPatch> moveToStatus(ClaimPatch statusPatch) {
     return nextStepOfMove(statusPatch, statusPatch.clearing(HealthPlace.ANNOTATION));
   }
 
+  /** Updates the annotation, and then removes the health from the status. */
   private static List<ClaimPatch> moveToAnnotation(ClaimPatch statusPatch) {
     return nextStepOfMove(statusPatch.toAnnotation(), statusPatch.clearing(HealthPlace.STATUS));
   }
 
   /**
-   * Returns the status patch, followed by a patch of the annotation if the feature gate is expected
-   * to drop the status.
+   * Returns the status patch, followed by a patch of the annotation if the API server is expected
+   * to drop the status. The status patch is then sent only now and then, to find out whether the
+   * feature gate has been enabled. While it waits, the writer sends the second patch.
    */
   private List<ClaimPatch> withFallbackToAnnotation(ClaimPatch statusPatch) {
     if (statusGate.isExpectedToDrop(statusPatch.claim())) {
@@ -118,7 +135,10 @@ final class PatchPlanner {
     return List.of(statusPatch);
   }
 
-  /** Writes health to its new place before it clears the old one, so readers always see it. */
+  /**
+   * Returns the next patch of a move between the two places; none if the move is complete. The new
+   * place is written before the old one is cleared, so that readers always see the health.
+   */
   private static List<ClaimPatch> nextStepOfMove(ClaimPatch writeNew, ClaimPatch clearOld) {
     if (writeNew.changesSomething()) {
       return List.of(writeNew);

@@ -12,6 +12,7 @@ import io.github.csihealth.reconcile.ControllerSnapshot;
 import io.github.csihealth.reconcile.HealthChange;
 import io.github.csihealth.reconcile.Plan.Reason;
 import io.github.csihealth.reconcile.internal.claims.TrackedClaim.Binding;
+import io.github.csihealth.reconcile.internal.claims.TrackedClaim.SyncResult;
 import io.github.csihealth.reconcile.internal.events.EventRecorder;
 import io.github.csihealth.reconcile.internal.objects.ResourceVersions;
 import io.github.csihealth.reconcile.internal.queue.RequestQueue;
@@ -32,6 +33,13 @@ import java.util.function.Predicate;
  * Matches the driver's reports with PVCs, through their PVs. The status, annotations, Events and
  * metrics all rely on the binding that this class checks. Each input ends in {@link #refresh} for
  * the PVCs that it affects.
+ *
+ * <p>Terms: A <em>claim</em> is a PVC. A <em>volume</em> is what the driver reports on, and is
+ * identified by the volume <em>handle</em> in a PV. A PVC is <em>observed</em> from the time that a
+ * watch or a list delivers it until it is deleted. It is <em>monitored</em> while it and a PV of
+ * the driver are bound to each other, and only then is it attached to its volume. A report for a
+ * volume without a PVC <em>waits</em> for one to be bound. The <em>heartbeat</em> is a Lease that
+ * tells readers which PVCs have up-to-date health.
  *
  * <p>The public methods implement those of {@code ClaimHealthController}, which documents them.
  */
@@ -100,12 +108,13 @@ public final class TrackedClaims {
         claim.problems());
     TrackedClaim tracked = getOrTrack(claim.uid());
     if (ResourceVersions.isOlder(claim.resourceVersion(), tracked.observed().resourceVersion())) {
+      // The version has gone back, so the cluster may have been restored from a backup.
       heartbeat.ifPresent(HeartbeatPublisher::invalidateCoveredVersion);
     }
     tracked.observe(options.annotates() ? claim : trimmedForCache(claim));
     String predecessor = uidsByKey.put(tracked.key(), tracked.uid());
     if (predecessor != null && !predecessor.equals(claim.uid())) {
-      forgetClaim(predecessor);
+      forgetClaim(predecessor); // The PVC was deleted, and recreated with the same name.
     }
     rebindObserved(tracked);
   }
@@ -116,8 +125,9 @@ public final class TrackedClaims {
   }
 
   /**
-   * Drops the PVC's annotations to save memory, and with them its problems and node health. The
-   * annotations are needed only to check whether the health annotation fits.
+   * Returns the PVC without its annotations, to save memory. The problems and the node health that
+   * were parsed from them are left out too. Use this only if annotations are disabled, because a
+   * patch of the health annotation needs the others to check the size limit.
    */
   private static Claim trimmedForCache(Claim claim) {
     if (claim.annotations().isEmpty()) {
@@ -145,12 +155,15 @@ public final class TrackedClaims {
       return;
     }
     uidsByKey.remove(claim.key(), uid);
+    // This PVC may have had the newest resourceVersion, up to which the heartbeat covers PVCs.
     heartbeat.ifPresent(HeartbeatPublisher::invalidateCoveredVersion);
-    // An unobserved PVC has left its volume already, and another PVC may be waiting for the report.
+    volumes.detach(claim);
+    // Discard the volume's report, so that its next PVC does not inherit it. But if this PVC was no
+    // longer observed, it left the volume earlier, and the report may be waiting for another PVC.
     if (claim.isObserved()) {
-      volumes.detachAndDiscardReport(claim);
+      volumes.discardIfUnbound(claim.handle());
     }
-    unbindUnobserved(claim);
+    markUnobserved(claim);
   }
 
   public void observe(PersistentVolume pv) {
@@ -159,9 +172,11 @@ public final class TrackedClaims {
         "a PV has no metadata.name; pass it as the API server sent it %s",
         pv.problems());
     PersistentVolume previous = pvsByName.put(pv.name(), pv);
+    // Add the new reference before removing the old one, so that a PVC that both name stays
+    // tracked.
     if (isBoundPvOfDriver(pv)) {
       referencedUids.add(pv.claimUid());
-      getOrTrack(pv.claimUid());
+      getOrTrack(pv.claimUid()); // Tracks the PVC even if it is not observed yet.
     }
     if (previous != null) {
       releaseClaimOf(previous);
@@ -173,7 +188,7 @@ public final class TrackedClaims {
     PersistentVolume pv = pvsByName.remove(name);
     if (pv != null) {
       releaseClaimOf(pv);
-      volumes.removeIfUnbound(pv.volumeHandle());
+      volumes.discardIfUnbound(pv.volumeHandle());
     }
   }
 
@@ -197,14 +212,14 @@ public final class TrackedClaims {
     if (claim.isObserved()) {
       rebindObserved(claim);
     } else {
-      unbindUnobserved(claim);
+      markUnobserved(claim);
     }
   }
 
   /** Binds an observed PVC to the volume of its PV, or records why the PVC is not monitored. */
   private void rebindObserved(TrackedClaim claim) {
     PersistentVolume pv = pvsByName.get(claim.observed().volumeName());
-    if (pv != null && options.mismatch(claim.observed(), pv).isEmpty()) {
+    if (pv != null && areBoundForDriver(claim.observed(), pv)) {
       bind(claim, pv.volumeHandle());
       return;
     }
@@ -214,9 +229,16 @@ public final class TrackedClaims {
     refresh(claim);
   }
 
-  /** Unbinds a PVC that is not observed, and drops it unless a bound PV of the driver names it. */
-  private void unbindUnobserved(TrackedClaim claim) {
-    volumes.detach(claim);
+  /** Whether the PVC and the PV are bound to each other, and the PV belongs to the driver. */
+  private boolean areBoundForDriver(Claim claim, PersistentVolume pv) {
+    return options.mismatch(claim, pv).isEmpty();
+  }
+
+  /**
+   * Records that a PVC is not observed, and stops tracking it unless a bound PV of the driver names
+   * it. The PVC must not be attached to a volume.
+   */
+  private void markUnobserved(TrackedClaim claim) {
     if (referencedUids.contains(claim.uid())) {
       claim.unbind(Binding.UNOBSERVED);
     } else {
@@ -226,6 +248,7 @@ public final class TrackedClaims {
     refresh(claim);
   }
 
+  /** Monitors the PVC as a user of this volume, and applies a recent report that was waiting. */
   private void bind(TrackedClaim claim, String handle) {
     if (claim.isMonitored() && claim.handle().equals(handle)) {
       refresh(claim);
@@ -235,7 +258,7 @@ public final class TrackedClaims {
     TrackedVolume volume = volumes.attach(claim, handle);
     claim.bind(handle, now());
     telemetry.recordBinding(claim, handle);
-    refresh(claim);
+    refresh(claim); // Adopts the PVC's health first, so that the report is applied on top of it.
     VolumeHealthReport waitingReport = volume.report();
     if (waitingReport != null && volume.isReportRecent(now())) {
       applyReport(claim, waitingReport, volume.reportedAt());
@@ -262,8 +285,8 @@ public final class TrackedClaims {
    * PVC, its binding, its report or the state of its writer.
    */
   private void refresh(TrackedClaim claim) {
-    boolean isConflict = claim.syncWithPvc(volumes.hasReport(claim.handle()));
-    if (isConflict) {
+    SyncResult result = claim.syncWithPvc(volumes.isInLastPoll(claim.handle()));
+    if (result == SyncResult.CONFLICT) {
       telemetry.recordConflict(claim);
     }
     cleanup.update(claim);
@@ -275,8 +298,9 @@ public final class TrackedClaims {
   }
 
   /**
-   * Whether another object tracks this UID by now. A response can arrive after its PVC was
-   * forgotten and observed again.
+   * Whether a newer {@link TrackedClaim} has the same UID. That happens if a response arrives after
+   * its PVC was forgotten and observed again. The Events and the heartbeat then belong to the newer
+   * object.
    */
   private boolean isSuperseded(TrackedClaim claim) {
     TrackedClaim current = claimsByUid.get(claim.uid());
@@ -316,8 +340,8 @@ public final class TrackedClaims {
   }
 
   private void applyReport(TrackedClaim claim, VolumeHealthReport report, Instant now) {
-    setup.markWorking();
-    if (claim.hasReport(report)) {
+    setup.markWorking(); // A report has reached a PVC, so the setup needs no warning.
+    if (claim.isRepeatOfLastReport(report)) {
       return;
     }
     telemetry.recordNewReport(claim, report);
@@ -331,8 +355,9 @@ public final class TrackedClaims {
     var changed = new ArrayList<TrackedClaim>();
     for (TrackedVolume volume : volumes.all()) {
       for (TrackedClaim claim : volume.claims()) {
-        // A list may omit healthy volumes, but an omission does not confirm any other health.
-        boolean isConclusive = volume.hasReport() || !claim.isUnhealthyOrUnknown();
+        // A driver's list may omit healthy volumes. So a missing report confirms a PVC that is
+        // healthy, but says nothing about one that is unhealthy or unknown.
+        boolean isConclusive = volume.isInLastPoll() || !claim.isUnhealthyOrUnknown();
         boolean hasResult = wasChecked.test(volume.handle()) && isConclusive;
         boolean isChange = claim.recordPoll(hasResult);
         if (isChange) {
@@ -350,7 +375,11 @@ public final class TrackedClaims {
         /* first= */ claim -> !claim.isReported(), /* then= */ TrackedClaim::isReported);
   }
 
-  /** The handles of the volumes that may be unhealthy, and then of those to be marked Healthy. */
+  /**
+   * The handles of the volumes that need a call of their own if the driver's list omits them. Those
+   * that may be unhealthy come first, followed by those whose PVC needs a report to be marked
+   * Healthy.
+   */
   public List<String> unhealthyVolumes() {
     return volumes.selectHandles(
         /* first= */ this::mayBeUnhealthy, /* then= */ this::awaitsHealthyReport);

@@ -52,7 +52,8 @@ final class TrackedVolume {
     return reportedAt;
   }
 
-  boolean hasReport() {
+  /** Whether the last poll had a report for this volume. */
+  boolean isInLastPoll() {
     return report != null;
   }
 

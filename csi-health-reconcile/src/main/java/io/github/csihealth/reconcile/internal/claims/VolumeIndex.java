@@ -34,22 +34,13 @@ final class VolumeIndex {
       return;
     }
     boolean wasAttached = volume.removeClaim(claim);
-    if (wasAttached && !volume.hasReport()) {
-      removeIfUnbound(claim.handle());
+    if (wasAttached && !volume.isInLastPoll()) {
+      discardIfUnbound(claim.handle());
     }
   }
 
-  /**
-   * Removes a PVC from its volume. Unless other PVCs share the volume, its report is discarded, so
-   * that the volume's next PVC does not inherit it.
-   */
-  void detachAndDiscardReport(TrackedClaim claim) {
-    detach(claim);
-    removeIfUnbound(claim.handle());
-  }
-
-  /** Removes a volume along with its report, unless a PVC is bound to it. */
-  void removeIfUnbound(String handle) {
+  /** Discards a volume along with its report, unless a PVC is bound to it. */
+  void discardIfUnbound(String handle) {
     if (claimsOf(handle).isEmpty()) {
       byHandle.remove(handle);
     }
@@ -58,7 +49,7 @@ final class VolumeIndex {
   /** Stores the report of the volume with this handle, and returns that volume. */
   TrackedVolume putReport(String handle, VolumeHealthReport report, Instant now) {
     TrackedVolume volume = byHandle.computeIfAbsent(handle, TrackedVolume::new);
-    if (!volume.hasReport()) {
+    if (!volume.isInLastPoll()) {
       volume.adoptHandleInstance(handle);
     }
     volume.setReport(report, now);
@@ -69,7 +60,7 @@ final class VolumeIndex {
     TrackedVolume volume = byHandle.get(handle);
     if (volume != null) {
       volume.dropReport();
-      removeIfUnbound(handle);
+      discardIfUnbound(handle);
     }
   }
 
@@ -101,13 +92,13 @@ final class VolumeIndex {
   }
 
   /** Whether the last poll had a report for this volume. */
-  boolean hasReport(String handle) {
+  boolean isInLastPoll(String handle) {
     TrackedVolume volume = byHandle.get(handle);
-    return volume != null && volume.hasReport();
+    return volume != null && volume.isInLastPoll();
   }
 
   Set<String> reportedHandles() {
-    return Maps.filterValues(byHandle, TrackedVolume::hasReport).keySet();
+    return Maps.filterValues(byHandle, TrackedVolume::isInLastPoll).keySet();
   }
 
   /**

@@ -10,17 +10,34 @@ import java.util.function.BiPredicate;
 /**
  * Tracks which copy of an object is the newest. Copies have two sources: <em>observed</em> copies
  * come from a watch or a list, and each successful write has one in its response. A watch lags, so
- * the response is the newest copy until the watch has caught up with it.
+ * the response is the newest copy until the watch has caught up with it. For example, a patch
+ * returns version 8 while the watch still shows version 7. The next patch is planned from version
+ * 8.
+ *
+ * <p>The higher resourceVersion normally wins. There are three exceptions:
+ *
+ * <ul>
+ *   <li>An observed copy with another UID always wins, because the object was recreated.
+ *   <li>An observed copy that shows a restore from a backup wins, although its version is lower.
+ *   <li>A response wins over an observed copy of the same version if that copy is
+ *       <em>incomplete</em>. A Kubernetes client with older API types makes such copies, because it
+ *       drops the fields that it does not know.
+ * </ul>
  *
  * @param <T> the object
  */
 public final class ObjectCopies<T> {
-  /** The resourceVersion of the placeholder. It is older than any real one. */
+  /**
+   * The resourceVersion of the placeholder, which stands for the object until it is observed. It is
+   * older than any real one.
+   */
   private static final String NO_VERSION = "";
 
   private record Copy<T>(String version, T object) {}
 
   private final Timeline time;
+
+  /** For how long after a response it is normal that observed copies are older than it. */
   private final Duration maxCacheLag;
 
   /** Tests whether an observed copy lacks something that a response of the same version has. */
@@ -59,32 +76,40 @@ public final class ObjectCopies<T> {
     observed = copy;
   }
 
-  /** Whether the version goes back, later than cache lag can explain: a restore from a backup. */
+  /**
+   * Whether an observed copy shows that the cluster was restored from a backup. That is assumed if
+   * its version is lower than that of the previous observed copy, and the last response is too long
+   * ago for cache lag to explain it.
+   */
   private boolean showsRestore(Copy<T> copy) {
     return isOlder(copy.version, observed.version) && cacheLagLeft().isZero();
   }
 
-  private boolean supersedesNewest(Copy<T> copy) {
+  /** Whether a copy that was just observed replaces {@link #newest}. */
+  private boolean supersedesNewest(Copy<T> fromWatch) {
     boolean isNewestFromWatch = newest.equals(observed);
-    if (isNewestFromWatch && copy.version.equals(newest.version)) {
-      return true; // Completeness is compared only with a response, so the later copy wins.
+    if (isNewestFromWatch && fromWatch.version.equals(newest.version)) {
+      return true; // The same version was observed twice. Take the later copy.
     }
-    return !isAhead(newest, copy);
+    return !isAheadOfWatch(newest, fromWatch);
   }
 
   /** Records the copy in the response to a write. */
   void recordResponse(String version, T object) {
     var response = new Copy<>(version, object);
-    newest = isAhead(response, observed) ? response : observed;
+    newest = isAheadOfWatch(response, observed) ? response : observed;
     respondedAt = time.now();
   }
 
-  /** Whether a copy is newer than an observed one, or has the same version and is more complete. */
-  private boolean isAhead(Copy<T> copy, Copy<T> observedCopy) {
-    if (observedCopy.version.equals(copy.version)) {
-      return isIncomplete.test(observedCopy.object, copy.object);
+  /**
+   * Whether the candidate is preferable to an observed copy: it has a higher version, or it has the
+   * same version and the observed copy is incomplete.
+   */
+  private boolean isAheadOfWatch(Copy<T> candidate, Copy<T> fromWatch) {
+    if (fromWatch.version.equals(candidate.version)) {
+      return isIncomplete.test(fromWatch.object, candidate.object);
     }
-    return isOlder(observedCopy.version, copy.version);
+    return isOlder(fromWatch.version, candidate.version);
   }
 
   /** Whether this resourceVersion is newer than that of every copy so far. */

@@ -32,9 +32,16 @@ import org.jspecify.annotations.Nullable;
  *       version of the object is observed.
  * </ul>
  *
- * <p>Each step has a {@link Reason}. The reason {@code BUSY} covers every wait for another write:
- * one in flight, the one that follows a read, and those of other writers, which cause a 409
- * Conflict or a {@link RewriteBackoff}.
+ * <p>Terms: A {@link Step} is either a write to send or a wait, along with a {@link Reason}. A
+ * <em>read</em> is a {@link Write} that changes nothing, and only fetches the object. A write is
+ * <em>accepted</em> if the API server responds with the object. An accepted write is
+ * <em>stored</em> if that object has what was written, and <em>dropped</em> if not, for example
+ * because a feature gate is disabled. An <em>optional</em> write, such as one that marks a PVC as
+ * Healthy, is not needed for the object to count as up to date.
+ *
+ * <p>The reason {@code BUSY} means that the writer waits for some other request. That can be its
+ * own write in flight, its own read, or the write of another controller, which shows as a 409
+ * Conflict or as a write that was undone.
  *
  * <p>{@code ClaimWriter} extends this class for PVCs, and {@code NodeObject} for pods and CSINodes.
  * A controller runs each writer in its queue, while {@code ClaimHealthWriter} returns each step as
@@ -56,7 +63,9 @@ public abstract class ObjectWriter<T, W extends Write> {
   /** The earliest time for the next write that changes only messages. */
   private Instant nextMessageUpdate = Instant.MIN;
 
+  /** Whether the last write got a 409 Conflict, and no newer copy has been observed since. */
   private boolean hasConflict;
+
   private boolean isGone;
 
   /**
@@ -96,6 +105,7 @@ public abstract class ObjectWriter<T, W extends Write> {
 
   protected abstract ObjectId id();
 
+  /** Parses the object from the JSON that the API server sent. */
   protected abstract T read(JsonNode json);
 
   /**
@@ -116,19 +126,32 @@ public abstract class ObjectWriter<T, W extends Write> {
   }
 
   /**
-   * Handles a write that the API server accepted, given the object in the response. The reason of
-   * the returned step says what became of the write:
-   *
-   * <ul>
-   *   <li>{@code STORED} ends the backoff of earlier failures, and counts for the rate limits.
-   *   <li>{@code REFUSED}, from {@link #backOffAfterDrop}, keeps that backoff going.
-   *   <li>Any other reason only ends that backoff, unless the write is a read. Use one for dropped
-   *       content whose retry the subclass schedules itself.
-   * </ul>
+   * Receives the object in the response to each accepted write. Exactly one of {@link #onRead},
+   * {@link #onDropped} and {@link #onStored} is called next.
    */
-  protected Step<W> onAccepted(W write, T response) {
-    // A read stores nothing, and the write that waited for it is still to come.
-    return Step.done(write.isRead() ? Reason.BUSY : Reason.STORED);
+  protected void onAccepted(T response) {}
+
+  /** Handles the response to a read. The write that needed the read is still to be sent. */
+  protected Step<W> onRead(W read, T response) {
+    return Step.done(Reason.BUSY);
+  }
+
+  /** Whether the response to an accepted write lacks what was written. */
+  protected boolean isDropped(W write, T response) {
+    return false;
+  }
+
+  /**
+   * Handles a dropped write, by retrying it with exponential backoff. A subclass that schedules the
+   * retry itself calls {@link #endBackoff} instead.
+   */
+  protected Step<W> onDropped(W write) {
+    return Step.after(failures.recordDropped(write), Reason.REFUSED);
+  }
+
+  /** Handles a stored write. */
+  protected Step<W> onStored(W write, T response) {
+    return Step.done(Reason.STORED);
   }
 
   /** Handles a write that failed, or whose response is not the object. */
@@ -139,7 +162,7 @@ public abstract class ObjectWriter<T, W extends Write> {
   /** Records a copy from a watch or a list, which may lag behind a response. */
   protected final void observe(String uid, String version, T object) {
     if (!version.equals(copies.observedVersion())) {
-      isGone = false; // The object may exist again, so the next write finds out.
+      isGone = false; // The object may exist after all. The next write will show whether it does.
     }
     if (copies.isNewVersion(version)) {
       hasConflict = false; // The watch has delivered the change that caused the conflict.
@@ -198,25 +221,27 @@ public abstract class ObjectWriter<T, W extends Write> {
   }
 
   /**
-   * Keeps the delay of an optional write, but not its reason. The object counts as up to date
-   * without that write, so the wait must not look like a problem.
+   * Returns the step for an optional write that has to wait. The object counts as up to date
+   * without that write, so the step says that, and keeps only the delay of the wait.
    */
   private Step<W> waitForOptionalWrite(Step<W> wait) {
     Duration delay = wait.lookAgain().orElseThrow();
-    return onUpToDate().combinedWith(Step.after(delay, Reason.UP_TO_DATE));
+    return onUpToDate().lookingAgainWithin(delay);
   }
 
   /**
-   * Records the outcome of a write. The response may arrive late, after its timeout and after later
-   * writes. It then counts like any other, except that its copy of the object is ignored unless it
-   * is the newest so far.
+   * Records the response to a write, and returns the next step.
+   *
+   * <p>A response may arrive late, after its timeout and after later writes were sent. It is
+   * handled like any other, but its copy of the object is kept only if no newer copy is known.
    */
   public final Step<W> completed(W write, Response response) {
     boolean isLatestWrite = write == inFlight;
     release(write);
     hasConflict = response.status() == 409;
     JsonNode json = response.object();
-    if (json.isMissingNode() || !ObjectFields.uid(json).equals(copies.uid())) {
+    boolean isAccepted = !json.isMissingNode() && ObjectFields.uid(json).equals(copies.uid());
+    if (!isAccepted) {
       Reason reason = id().reasonOf(response);
       isGone = reason == Reason.GONE;
       return onFailed(write, reason, response);
@@ -226,12 +251,25 @@ public abstract class ObjectWriter<T, W extends Write> {
     if (isLatestWrite || copies.isNewVersion(version)) {
       copies.recordResponse(version, object);
     }
-    Step<W> step = onAccepted(write, object);
-    boolean isBackingOffAfterDrop = step.reason() == Reason.REFUSED;
-    if (!write.isRead() && !isBackingOffAfterDrop) {
-      failures.recordSuccess(write);
+    return handleAccepted(write, object);
+  }
+
+  private Step<W> handleAccepted(W write, T response) {
+    onAccepted(response);
+    if (write.isRead()) {
+      return onRead(write, response);
     }
-    return step.reason() == Reason.STORED ? recordStored(write, step) : step;
+    if (isDropped(write, response)) {
+      return onDropped(write);
+    }
+    Step<W> step = onStored(write, response);
+    endBackoff(write);
+    return recordStored(write, step);
+  }
+
+  /** Ends the backoff that earlier failures have imposed on this write. */
+  protected final void endBackoff(W write) {
+    failures.recordSuccess(write);
   }
 
   /** Marks a write as no longer in flight, even if it was not sent. */
@@ -256,7 +294,9 @@ public abstract class ObjectWriter<T, W extends Write> {
   }
 
   /**
-   * Schedules the retry of a failed write with exponential backoff, after {@code atLeast} or more.
+   * Schedules the retry of a failed write with exponential backoff, unless the object is gone.
+   *
+   * @param atLeast the minimum delay of the retry
    */
   protected final Step<W> backOff(W write, Reason reason, Response response, Duration atLeast) {
     if (reason == Reason.GONE) {
@@ -264,15 +304,11 @@ public abstract class ObjectWriter<T, W extends Write> {
     }
     Duration delay = failures.recordFailure(write, reason, response, atLeast);
     Step<W> wait = Step.after(delay, reason);
-    if (reason == Reason.BUSY) {
+    boolean isConflict = reason == Reason.BUSY;
+    if (isConflict) {
       return wait; // A 409 Conflict is normal, and not worth a warning.
     }
     return wait.withProblem(id().problem(write, response));
-  }
-
-  /** Schedules the retry of a write that the API server accepted, but did not store. */
-  protected final Step<W> backOffAfterDrop(W write) {
-    return Step.after(failures.recordDropped(write), Reason.REFUSED);
   }
 
   private boolean isSending() {

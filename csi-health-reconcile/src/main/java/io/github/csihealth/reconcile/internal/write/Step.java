@@ -31,6 +31,12 @@ public record Step<W>(
     return new Step<>(reason, write, lookAgain, Optional.of(problem));
   }
 
+  /** Returns this step, with a delay of at most {@code limit}. */
+  Step<W> lookingAgainWithin(Duration limit) {
+    boolean isSoonEnough = lookAgain.isPresent() && lookAgain.get().compareTo(limit) <= 0;
+    return isSoonEnough ? this : new Step<>(reason, write, Optional.of(limit), problem);
+  }
+
   /**
    * Combines two waits into one with the shorter delay. It has the reason of this step, unless that
    * is {@code UP_TO_DATE}.
