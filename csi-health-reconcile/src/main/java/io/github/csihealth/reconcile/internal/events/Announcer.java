@@ -18,10 +18,16 @@ import org.jspecify.annotations.Nullable;
  * Emits the Events of one subject, until the last one that the API server accepted ({@link
  * #announced}) shows the current state ({@link #wanted}).
  *
- * <p>An announcer is in the first of these states that applies:
+ * <p>Terms: The <em>subject</em> is what the Events are about, such as a PVC or one volume of a
+ * pod. Its <em>state</em> is a {@link HealthEvent}: a Warning for a fault, or a <em>recovery</em>.
+ * An <em>occurrence</em> is one emission of a state, which either creates an Event object or raises
+ * the count of an existing one. The <em>history</em> is the list of the Events from before this
+ * process started. Until it is loaded, the last Event is <em>presumed</em> from the stored health.
+ *
+ * <p>An announcer is in the first of these phases that applies:
  *
  * <ol>
- *   <li>Suspended: it emits nothing until the next {@link #want}. It starts in this state.
+ *   <li>Suspended: it emits nothing until the next {@link #want}. It starts in this phase.
  *   <li>Waiting: the history {@linkplain EventHistory#isLoading is loading}, and may show that no
  *       Event is needed.
  *   <li>Pending: it {@linkplain #hasNews has news}, and sends Events until they are accepted.
@@ -54,7 +60,11 @@ final class Announcer implements RequestQueue.Task {
   /** The current state. */
   private HealthEvent wanted;
 
-  /** The worst state that ended before its Event was emitted. That Event is sent first. */
+  /**
+   * A state that ended before its Event was emitted; null if there is none. Its Event is sent
+   * before that of the current state. If several states were missed, this is the worst. It can also
+   * be a recovery, if the volume was briefly healthy between two Warnings.
+   */
   private @Nullable HealthEvent missed;
 
   /**
@@ -76,7 +86,10 @@ final class Announcer implements RequestQueue.Task {
 
   private boolean isSuspended = true;
 
-  /** Whether the last request was to create an Event, and the API server rejected it. */
+  /**
+   * Whether the last request was to create an Event, and the API server rejected it, for example
+   * because of an admission policy. Its retries then have a low priority.
+   */
   private boolean wasCreateRejected;
 
   /** Creates an announcer that assumes {@code presumed} to be the last Event before a restart. */
@@ -113,6 +126,9 @@ final class Announcer implements RequestQueue.Task {
     refresh();
   }
 
+  /**
+   * Remembers a state that has ended, unless it was announced or a missed one is at least as bad.
+   */
   private void rememberIfMissed(HealthEvent ended) {
     if (ended.isSameState(announced)) {
       return;
@@ -122,7 +138,11 @@ final class Announcer implements RequestQueue.Task {
     }
   }
 
-  /** Drops the missed state if it has returned, or if a worse Warning follows a missed Warning. */
+  /**
+   * Drops the missed state if the new state makes its Event unnecessary. That is the case if the
+   * same state has returned, or if a missed Warning is followed by a worse one. A missed recovery
+   * is kept, because without its Event two separate faults would look like one.
+   */
   private void dropMissedIfSupersededBy(HealthEvent event) {
     if (missed == null) {
       return;
@@ -139,16 +159,17 @@ final class Announcer implements RequestQueue.Task {
   }
 
   /**
-   * Takes over the subject from the history once that is complete, and schedules the next Event.
-   * Call this after a change of the current state or of the history.
+   * Schedules the next Event. Call this after a change of the current state or of the history. Once
+   * the history is complete, this also moves the subject's last Event out of it.
    */
   void refresh() {
     if (history.isComplete()) {
       if (isAnnouncedPresumed) {
         adoptListedEvent();
       }
-      // From now on only this announcer knows the last Event, so the history must not report an
-      // earlier Warning any more.
+      // This announcer tracks the last Event from now on. The history's entry would become
+      // outdated,
+      // and other classes would go on finding a Warning there after the volume has recovered.
       history.forget(subject);
     }
     schedule();
@@ -211,6 +232,10 @@ final class Announcer implements RequestQueue.Task {
     return announcedAt.plus(isSameMessage ? RENEWAL : RateLimit.BETWEEN_MESSAGES);
   }
 
+  /**
+   * Whether the next request retries one that failed. The retry of an Event that the API server
+   * refused to create does not count.
+   */
   @Override
   public boolean isRetrying() {
     return retry.failures() > 0 && !wasCreateRejected;
@@ -225,6 +250,7 @@ final class Announcer implements RequestQueue.Task {
     return Optional.of(sender.request(subject, sent, response -> completed(sent, response)));
   }
 
+  /** Returns a repetition of a recent Event with the same state, or else a new Event. */
   private EventOccurrence newOccurrence(HealthEvent event) {
     for (EventOccurrence earlier : recentEvents) {
       if (earlier.event().isSameState(event)) {
@@ -234,40 +260,67 @@ final class Announcer implements RequestQueue.Task {
     return sender.startSeries(subject, event);
   }
 
+  /**
+   * Handles the response to an occurrence. There are four outcomes:
+   *
+   * <ul>
+   *   <li>It was accepted, and becomes the {@link #announced} Event.
+   *   <li>The update of an existing Event was rejected. The next attempt creates a new Event.
+   *   <li>The creation of an Event was rejected. It is retried with backoff if it shows the current
+   *       state, and given up if it shows a missed one.
+   *   <li>The outcome is not known, as after a timeout. The same occurrence is retried with
+   *       backoff.
+   * </ul>
+   */
   private void completed(EventOccurrence sent, Response response) {
-    wasCreateRejected = response.isRejection() && sent.isFirst();
+    boolean isCreation = sent.isFirst();
+    wasCreateRejected = response.isRejection() && isCreation;
     if (sent.isAcceptedBy(response)) {
-      accepted(sent);
-    } else if (response.isRejection() && !sent.isFirst()) {
-      // The Event has expired, or may not be patched. The next attempt creates one, so this
-      // counts as no failure: it causes no backoff, and no penalty in the rate limit.
-      removeFromRecentEvents(sent.name());
-      unconfirmed = null;
+      onAccepted(sent);
+    } else if (!response.isRejection()) {
+      onUnknownOutcome(response);
+    } else if (isCreation) {
+      onCreateRejected(sent, response);
     } else {
-      failed(sent, response);
+      onUpdateRejected(sent);
     }
     schedule();
   }
 
-  private void accepted(EventOccurrence sent) {
+  private void onAccepted(EventOccurrence sent) {
     sender.recordAccepted(subject, sent.event());
     retry.reset();
     isInDoubt = false;
     setAnnounced(sent);
-    stopRetrying(sent);
+    settle(sent);
   }
 
-  private void failed(EventOccurrence sent, Response response) {
+  private void onUnknownOutcome(Response response) {
+    backOff(response);
+    isInDoubt = true; // The API server may have stored the Event.
+  }
+
+  private void onCreateRejected(EventOccurrence sent, Response response) {
+    backOff(response);
+    settle(sent); // An outdated Event that a policy rejects must not block the current one.
+  }
+
+  /**
+   * Forgets an Event that has expired, or that this client may not patch. Creating a new one can
+   * still succeed, so this causes no backoff, and does not count as a failure for the rate limit.
+   */
+  private void onUpdateRejected(EventOccurrence sent) {
+    removeFromRecentEvents(sent.name());
+    unconfirmed = null;
+  }
+
+  private void backOff(Response response) {
     sender.recordFailure(subject, response);
     retry.backOff(response.retryAfter());
-    if (response.isRejection()) {
-      stopRetrying(sent); // An outdated Event that a policy rejects must not block the current one.
-    } else {
-      isInDoubt = true; // The API server may have stored the Event.
-    }
   }
 
-  private void stopRetrying(EventOccurrence sent) {
+  /** Finishes with an occurrence whose outcome is definite, and with the missed state it showed. */
+  private void settle(EventOccurrence sent) {
     unconfirmed = null;
     if (missed != null && missed.isSameState(sent.event())) {
       missed = null;
