@@ -29,11 +29,22 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Tracks the reported health, the stored health and the Events of the volumes of one pod UID. */
+/**
+ * Tracks the reported health, the stored health and the Events of the volumes of one pod UID.
+ *
+ * <p>Terms: A volume is identified by its name in the pod's {@code spec.volumes}. Its health is
+ * combined from several <em>checks</em>, such as a call to the driver and a test of the mount. A
+ * volume <em>has a result</em> once its checks have found it healthy or unhealthy, and not only
+ * unknown. The <em>place</em> is where health is stored: in the pod's status, in an annotation, or
+ * nowhere. A pod <em>has mounts</em> while its volumes are expected to be mounted on the node, and
+ * only then are they monitored.
+ */
 public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
   /**
-   * One version of the pod. Its JSON is kept only for status patches, which repeat the entries of
-   * the other volumes.
+   * One version of the pod.
+   *
+   * @param json the whole pod if health is stored in the status, and otherwise empty. A status
+   *     patch needs it, because the patch must repeat the entries of the other volumes
    */
   record Copy(Pod pod, boolean hasMounts, String json) {
     static Copy unobserved(String uid) {
@@ -45,7 +56,10 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
   /** The volumes that have had a report, by their name in the pod. */
   private final Map<String, TrackedVolume> volumes = new HashMap<>();
 
-  /** The volumes that have no health until their next report, whatever the pod stores. */
+  /**
+   * The volumes that were passed to {@link #ignore}. They count as having no health until their
+   * next report, whatever the pod stores.
+   */
   private final Set<String> ignored = new HashSet<>();
 
   /** Whether the pod was deleted. */
@@ -88,11 +102,16 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     boolean hadResult = volume.hasResult();
     VolumeHealthStatus before = volume.health();
     volume.report(checks, context.version(), now);
-    if (hadResult && volume.health().equals(before)) {
+    // The first result is never a repeat. Even if it equals the stored health, it still has to be
+    // passed to the Event recorder.
+    boolean isRepeat = hadResult && volume.health().equals(before);
+    if (isRepeat) {
       return;
     }
     announce(spec, volume, before);
-    if (change(before, volume.health()) != HealthChange.MESSAGES) {
+    boolean changesOnlyMessages = change(before, volume.health()) == HealthChange.MESSAGES;
+    if (!changesOnlyMessages) {
+      // This is a transition or a first result, so earlier writes that were undone no longer count.
       resetRewriteBackoff();
     }
     refresh();
@@ -113,16 +132,17 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     String prefix = messagePrefix(spec);
     HealthEvent earlier = HealthEvent.of(prefix, AdverseHealth.of(before));
     HealthEvent event = HealthEvent.of(prefix, AdverseHealth.of(volume.health()));
-    // The Event waits for a result. Until then, having no conditions does not show that the volume
-    // has recovered from a Warning before a restart.
+    // Emit no Event until the volume has a result. If all checks have failed so far, the volume has
+    // no conditions, and that would be announced as a recovery from a Warning before a restart.
     if (volume.hasResult()) {
-      context.events().announce(subject(spec.name()), event, () -> earlier);
+      context.events().announce(subject(spec.name()), event, /* presumed= */ () -> earlier);
     }
     if (!event.isSameState(earlier)) {
       log.info(this + ": " + event.message());
     }
   }
 
+  /** Returns the start of an Event's message, such as "Volume data (PVC data-0) has". */
   private static String messagePrefix(Pod.Volume spec) {
     String claim = spec.claimName().isEmpty() ? "" : " (PVC " + spec.claimName() + ")";
     return "Volume " + spec.name() + claim + " has";
@@ -157,7 +177,10 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     return tracked == null ? stored(volume) : tracked.health();
   }
 
-  /** The conditions in the volume's last Event before a restart, unless it was announced since. */
+  /**
+   * The conditions in the volume's last Event from before this process started. There are none once
+   * this process has taken over the volume's Events.
+   */
   public VolumeHealthStatus earlierWarning(String volume) {
     return context.events().history().lastAnnounced(subject(volume));
   }
@@ -183,6 +206,10 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     return NodePatch.neededByUrgency(volumes.keySet().stream().map(this::statusPatchFor));
   }
 
+  /**
+   * Returns the patch of one volume's status. It carries the pod's resourceVersion, so after a 409
+   * Conflict the pod must be read again first.
+   */
   private NodePatch statusPatchFor(String volume) {
     VolumeHealthStatus health = health(volume);
     return new NodePatch(
@@ -196,14 +223,14 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
 
   /**
    * Returns the one patch that the annotation needs, or none. A volume whose health is unknown
-   * causes no patch, so an unreadable annotation stays until a check has a result.
+   * causes no patch. For example, an annotation that cannot be parsed reads as unknown, and so it
+   * is replaced only once a check has a result.
    */
   private List<NodePatch> annotationPatches() {
-    Map<String, VolumeHealthStatus> wanted =
-        PodHealthAnnotation.storable(
-            Maps.toMap(
-                Lists.transform(pod().volumes(), Pod.Volume::name),
-                name -> AdverseHealth.of(health(name))));
+    List<String> names = Lists.transform(pod().volumes(), Pod.Volume::name);
+    Map<String, VolumeHealthStatus> faultsByVolume =
+        Maps.toMap(names, name -> AdverseHealth.of(health(name)));
+    Map<String, VolumeHealthStatus> wanted = PodHealthAnnotation.storable(faultsByVolume);
     Stream<NodePatch> candidates =
         Sets.union(wanted.keySet(), pod().annotatedHealth().keySet()).stream()
             .filter(name -> health(name).state() != HealthState.UNKNOWN)
@@ -212,7 +239,11 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     return NodePatch.neededByUrgency(candidates).stream().limit(1).toList();
   }
 
-  /** Returns a patch of the whole annotation, with the change and the priority of one volume. */
+  /**
+   * Returns a patch of the whole annotation, with the change and the priority of one volume. It
+   * carries no resourceVersion, so an outdated copy of the pod causes no 409 Conflict, and no read
+   * is needed.
+   */
   private NodePatch annotationPatchFor(String volume, Map<String, VolumeHealthStatus> wanted) {
     VolumeHealthStatus health = wanted.getOrDefault(volume, VolumeHealthStatus.ABSENT);
     return new NodePatch(
@@ -230,7 +261,8 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
       return HealthChange.CONDITIONS;
     }
     if (!to.isHealthy() && !Objects.equals(from.lastTransitionTime(), to.lastTransitionTime())) {
-      return HealthChange.CONDITIONS; // The volume may have recovered and failed again.
+      // Even with the same conditions, a new time means that the volume recovered and failed again.
+      return HealthChange.CONDITIONS;
     }
     return HealthChange.between(from, to);
   }
