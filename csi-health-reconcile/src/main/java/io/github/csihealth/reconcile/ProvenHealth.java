@@ -14,6 +14,11 @@ import java.util.Set;
  * Turns the results of polling a CSI driver into reports that are safe to store. A failed call
  * clears no condition, and a volume that a list omits does not count as recovered without proof.
  *
+ * <p>The <em>list</em> is the result of {@code ControllerListVolumeHealth}, which may omit healthy
+ * volumes. It is <em>complete</em> if all of its pages were received. The proof that an omitted
+ * volume is healthy is a call for that volume or, if the driver has no such call, its absence from
+ * two consecutive complete lists.
+ *
  * <p>{@code HealthPoller} in {@code csi-health-proto} polls a driver and applies these rules. Use
  * this class directly only if you call the driver yourself. Keep one instance per driver, and after
  * each poll call {@link #completed} if the list was complete, or {@link #failed(Map, Map, Set,
@@ -28,11 +33,12 @@ public final class ProvenHealth {
   private static final int LISTS_AS_PROOF = 2;
 
   /**
-   * The number of complete lists in a row that lack a volume, if the driver cannot be called for
-   * it.
+   * For each volume that the driver cannot be called for, how many consecutive complete lists have
+   * omitted it.
    */
   private final Map<String, Integer> absences = new HashMap<>();
 
+  /** The result of the last poll, by volume handle. */
   private Map<String, VolumeHealthReport> reports = ImmutableMap.of();
 
   /** The volumes that had a report after the last poll whose list was complete. */
@@ -63,10 +69,11 @@ public final class ProvenHealth {
     requireNonNull(list, "list");
     requireNonNull(responses, "responses");
     requireNonNull(unanswerable, "unanswerable");
+    // The reports for the volumes that the list omits.
     var proven = new HashMap<>(responses);
     var absent = new HashSet<>(unanswerable);
     absent.removeIf(volume -> list.containsKey(volume) || responses.containsKey(volume));
-    absences.keySet().retainAll(absent);
+    absences.keySet().retainAll(absent); // The count of every other volume restarts.
     for (String volume : absent) {
       int listsWithoutVolume = absences.merge(volume, 1, Integer::sum);
       if (listsWithoutVolume >= LISTS_AS_PROOF) {
@@ -109,8 +116,9 @@ public final class ProvenHealth {
    * @param part the entries that were received before the failure, by volume handle
    * @param responses the successful responses to {@code ControllerGetVolumeHealth} after the
    *     failure, by volume handle. Each replaces the earlier report for its volume
-   * @param volumes the handles of all bound volumes. To bound memory, what only earlier failed
-   *     lists said about other volumes is forgotten
+   * @param volumes the handles of all bound volumes. They serve to limit memory: the earlier report
+   *     of a volume is kept only if the volume is in {@code volumes}, {@code unhealthy} or {@code
+   *     part}, or had a report after the last complete list
    * @param unhealthy the handles of volumes with stored conditions. The entry in {@code part} for
    *     such a volume is ignored unless it has an earlier report, because a partial report would
    *     replace all of its stored conditions
@@ -125,17 +133,21 @@ public final class ProvenHealth {
     requireNonNull(responses, "responses");
     requireNonNull(volumes, "volumes");
     requireNonNull(unhealthy, "unhealthy");
-    absences.clear();
+    absences.clear(); // Only consecutive complete lists prove a recovery, so the count restarts.
     Set<String> unhealthySet = new HashSet<>(unhealthy);
     var merged = new HashMap<>(reports);
     part.forEach(
         (volume, report) -> {
           boolean hasStoredConditions = unhealthySet.contains(volume);
-          boolean mayMerge = !hasStoredConditions || reports.containsKey(volume);
-          if (mayMerge && !report.conditions().isEmpty()) {
+          // A report replaces the stored conditions, and this entry may have only some of them.
+          // So it is safe only if nothing is stored, or if it is added to an earlier report.
+          boolean keepsStoredConditions = !hasStoredConditions || reports.containsKey(volume);
+          if (keepsStoredConditions && !report.conditions().isEmpty()) {
             merged.merge(volume, report, VolumeHealthReport::plus);
           }
         });
+    // Limit memory while lists keep failing. A report is still needed if its volume is bound, has
+    // stored conditions, is in this partial list, or had a report after the last complete list.
     merged
         .keySet()
         .removeIf(
