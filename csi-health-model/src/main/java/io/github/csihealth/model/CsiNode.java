@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
+ * <p>A driver name that is missing or malformed in the JSON is <i>unreadable</i>. It appears as the
+ * empty string, both in {@link #drivers} and as a key of {@link #storageHealth}.
+ *
  * @param name the name of the node
  * @param drivers the names of the drivers that are registered on the node
  * @param storageHealth the stored health of the storage backends, by driver name. A healthy one may
@@ -95,14 +98,25 @@ public record CsiNode(
    */
   public StorageHealthStatus storageHealthOf(String driver) {
     requireNonNull(driver, "driver");
-    if (storageHealth.containsKey(driver) || drivers.contains(driver)) {
-      return storageHealth.getOrDefault(driver, StorageHealthStatus.ABSENT);
+    if (storageHealth.containsKey(driver)) {
+      return storageHealth.get(driver);
     }
-    // The health is unknown either way. Only the reason differs.
-    if (drivers.contains(UNREADABLE_NAME) && !problems.isEmpty()) {
+    if (drivers.contains(driver)) {
+      return StorageHealthStatus.ABSENT;
+    }
+    // This CSINode does not mention the driver, so its health is unknown. Only the reason varies.
+    if (mayHaveMalformedDriverName()) {
       return unknown("UnreadableEntry", "the node's drivers cannot be read: " + problems);
     }
     return unknown("NoSuchDriver", "the node's drivers are " + drivers);
+  }
+
+  /**
+   * Returns whether a driver's name may be malformed, as in {@code "name": {}}, rather than just
+   * missing. Both are read as the empty string, but only a malformed name is listed as a problem.
+   */
+  private boolean mayHaveMalformedDriverName() {
+    return drivers.contains(UNREADABLE_NAME) && !problems.isEmpty();
   }
 
   private static StorageHealthStatus unknown(String reason, String message) {
@@ -115,14 +129,14 @@ public record CsiNode(
     Map<String, StorageHealthStatus> health = readHealth(node.object("status"));
     String name = node.object("metadata").text("name");
 
-    boolean hasUnnamedDriver = drivers.contains(UNREADABLE_NAME);
-    if (hasUnnamedDriver) {
-      // It may be any of the drivers that have health, so they all count as registered.
+    if (drivers.contains(UNREADABLE_NAME)) {
+      // The driver with the unreadable name may be any of those that have a health entry, so they
+      // all count as registered.
       drivers.addAll(health.keySet());
     }
-    boolean hasUnnamedHealth = health.containsKey(UNREADABLE_NAME);
-    if (hasUnnamedHealth) {
-      // It may be about any of the registered drivers, so none of them counts as healthy.
+    if (health.containsKey(UNREADABLE_NAME)) {
+      // The health entry with the unreadable name may be about any registered driver, so none of
+      // them counts as healthy.
       for (String driver : drivers) {
         markUnknownIfHealthy(health, driver, StorageHealthStatus.UNREADABLE);
       }
@@ -139,6 +153,7 @@ public record CsiNode(
     return drivers;
   }
 
+  /** Returns the health by driver name. Several entries with the same name are merged. */
   private static Map<String, StorageHealthStatus> readHealth(JsonPart status) {
     var health = new LinkedHashMap<String, StorageHealthStatus>();
     for (JsonPart entry : status.namedEntries("storageHealth")) {
@@ -154,13 +169,17 @@ public record CsiNode(
 
   /**
    * Returns the health of the storage backend that a pod's volume uses. Unlike {@link
-   * #storageHealthOf}, this ignores what is stored for a driver that is not registered.
+   * #storageHealthOf}, this ignores an entry for a driver that is not registered.
+   *
+   * <p>If the driver is not registered, but an unreadable name is registered and has health, the
+   * result is that health, because the unreadable name may be this driver's.
    */
   StorageHealthStatus registeredBackendOf(String driver) {
     if (isRegisteredWithHealth(driver)) {
       return storageHealthOf(driver);
     }
-    // A driver that this CSINode does not name may be the one whose name is unreadable.
+    // In a parsed CSINode, this branch is taken only for a driver that is not registered: if a
+    // health entry has an unreadable name, read() gives each registered driver an entry of its own.
     if (isRegisteredWithHealth(UNREADABLE_NAME)) {
       return storageHealthOf(UNREADABLE_NAME);
     }
