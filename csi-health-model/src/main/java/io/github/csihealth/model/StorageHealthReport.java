@@ -114,24 +114,31 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
     return allConditions().stream().anyMatch(condition -> condition.status() == status);
   }
 
+  /**
+   * Reads the JSON that {@link #shape} writes. JSON that is not a report gives {@link #UNKNOWN}.
+   */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static StorageHealthReport fromJackson(Map<String, Object> json) {
     JsonPart report = MappedJson.storage(json);
     if (!HealthJson.hasConditionList(report)) {
-      // This is not a report. Its field "status", if it has one, must not read as a condition.
+      // The JSON is not a serialized report. Do not read on, because an unrelated field "status"
+      // would be mistaken for a condition.
       return UNKNOWN;
     }
     var status = StorageHealthStatus.read(report);
     if (status.state() == HealthState.NOT_REPORTED) {
-      // The list is empty, although even a healthy report is serialized with one condition.
+      // The list of conditions is empty. That does not mean healthy, because shape() writes one
+      // condition even for a healthy report.
       return UNKNOWN;
     }
     if (status.conditions().equals(UNKNOWN.allConditions())) {
-      // Earlier releases worded this report's problem differently. Return the constant, so that a
-      // report that they serialized still equals UNKNOWN.
+      // Return the constant, so that an UNKNOWN that an earlier release serialized still equals it.
+      // Its problem may quote the condition as "StorageHealthCondition[status=UNKNOWN, ...]", while
+      // readProblems can update only the short form "StorageHealthUnknown/HealthUnknown".
+      // VolumeHealthReport needs no such case, because its problem has the short form there too.
       return UNKNOWN;
     }
-    return ofEarlierReports(
+    return ofAllConditions(
         status.conditions(), ReportedConditions.readProblems(report), StorageHealthReport::new);
   }
 

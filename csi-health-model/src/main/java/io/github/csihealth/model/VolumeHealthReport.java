@@ -135,19 +135,24 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
     return allConditions().stream().anyMatch(condition -> condition.status() == status);
   }
 
+  /**
+   * Reads the JSON that {@link #shape} writes. JSON that is not a report gives {@link #UNKNOWN}.
+   */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static VolumeHealthReport fromJackson(Map<String, Object> json) {
     JsonPart report = MappedJson.volume(json);
     if (!HealthJson.hasConditionList(report)) {
-      // This is not a report. Its field "status", if it has one, must not read as a condition.
+      // The JSON is not a serialized report. Do not read on, because an unrelated field "status"
+      // would be mistaken for a condition.
       return UNKNOWN;
     }
     var status = VolumeHealthStatus.read(report);
     if (status.state() == HealthState.NOT_REPORTED) {
-      // The list is empty, although even a healthy report is serialized with one condition.
+      // The list of conditions is empty. That does not mean healthy, because shape() writes one
+      // condition even for a healthy report.
       return UNKNOWN;
     }
-    return ofEarlierReports(
+    return ofAllConditions(
         status.conditions(), ReportedConditions.readProblems(report), VolumeHealthReport::new);
   }
 
