@@ -4,9 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Set;
 
 /**
- * Checks that the JSON from a user's Jackson mapper is a status, and not some other object. A
- * healthy status may lack its list of conditions or findings, so without this check any other
- * object would read as healthy.
+ * Checks that the JSON from a user's Jackson mapper is a status, and not some other object.
+ *
+ * <p>Terms: a <i>status</i> is a {@link VolumeHealthStatus}, a {@link StorageHealthStatus} or a
+ * {@link PodStorageHealth}. Its <i>list</i> is the field {@code healthConditions} for the first
+ * two, and {@code findings} for the third.
+ *
+ * <p>A healthy status may lack its list, so {@code {}} is a healthy status. Without this check, any
+ * other object, such as a whole PVC passed by mistake, would read as healthy too. JSON that fails
+ * the check is marked as unreadable, and so reads as unknown health.
  */
 final class StatusCheck {
 
@@ -24,8 +30,9 @@ final class StatusCheck {
           "podUid",
           "healthySince",
           "reportedHealthy",
-          // Not written by this version: a mapper's default names for isReportedHealthy() as a
-          // record component, and for isHealthy() as a getter.
+          // A mapper writes these two if it serializes a status without this library's Jackson
+          // annotations: it derives them from isReportedHealthy() and isHealthy(). They are
+          // accepted for compatibility with JSON that was stored that way.
           "isReportedHealthy",
           "healthy");
 
@@ -65,7 +72,7 @@ final class StatusCheck {
     return isHealthyStatusWithoutList(json);
   }
 
-  /** Searches the JSON at any depth. */
+  /** Returns whether the JSON has either kind of list, at any depth. */
   private static boolean containsHealthConditionsOrFindings(JsonNode json) {
     return json.findValue("healthConditions") != null || json.findValue("findings") != null;
   }
@@ -77,12 +84,18 @@ final class StatusCheck {
         && looksLikeStatusFields(json);
   }
 
-  /** Returns whether the field {@code healthy} is true or absent. */
+  /**
+   * Returns false if the JSON says {@code "healthy": false}, and true if that field is true or
+   * absent.
+   */
   private static boolean allowsHealthy(JsonNode json) {
     return json.path("healthy").asBoolean(/* defaultValue= */ true);
   }
 
-  /** Returns whether any field holds a list whose first item looks like a condition. */
+  /**
+   * Returns whether any field holds an array whose first item looks like a condition, as in {@code
+   * {"faults": [{"status": "Degraded"}]}}.
+   */
   private static boolean hasConditionsUnderAnotherName(JsonNode json) {
     for (JsonNode value : json) {
       JsonNode firstItem = value.path(0);
@@ -94,9 +107,10 @@ final class StatusCheck {
   }
 
   /**
-   * Returns whether the fields are those of a status. Beside any of the {@link #STATUS_FIELDS}, one
-   * unrecognized field is tolerated, because a later version may have added it. Each further one
-   * would let more unrelated objects, which may also have a {@code name}, read as healthy.
+   * Returns whether the fields are those of a status. If the JSON has any of the {@link
+   * #STATUS_FIELDS}, one unrecognized field is tolerated, because a later version may have added
+   * it. Tolerating more would let more unrelated objects read as healthy, since many have a {@code
+   * name}.
    */
   private static boolean looksLikeStatusFields(JsonNode json) {
     long knownFields = STATUS_FIELDS.stream().filter(json::has).count();
