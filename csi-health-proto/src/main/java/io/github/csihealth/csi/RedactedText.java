@@ -28,6 +28,7 @@ public final class RedactedText {
    */
   private static final ExtensionLite<FieldOptions, Boolean> IS_SECRET = CsiProto.csiSecret;
 
+  /** Lets {@link #isSecret} parse the {@code csi_secret} option of a field. */
   private static final ExtensionRegistry CSI_OPTIONS = ExtensionRegistry.newInstance();
 
   static {
@@ -39,16 +40,28 @@ public final class RedactedText {
   /**
    * Returns the text with these secrets, and parts of them, replaced by {@code ***}.
    *
-   * <p>A secret of fewer than four characters is redacted only where it stands alone, or after a
-   * short option such as {@code -p}. Text gets truncated and reasons lose their punctuation, so
-   * these forms of a longer secret are redacted too:
+   * <p>A secret of fewer than four characters is redacted only where it is a separate word, or
+   * follows a short option such as {@code -p}.
+   *
+   * <p>Messages get truncated and reasons lose their punctuation, so altered forms and parts of a
+   * longer secret are redacted too. A part is <i>word-like</i> if it has no digits and reads like
+   * words, as {@code correct-horse} does, and <i>random-looking</i> otherwise, as {@code x7Kq92Zt}
+   * is. Word-like parts need a longer match, because ordinary text can contain them by chance.
+   * These forms are redacted:
    *
    * <ul>
-   *   <li>the secret with different case or punctuation
-   *   <li>its first four characters or more, at the end of a text that may have been truncated
-   *   <li>any 8 consecutive letters and digits of a random-looking part
-   *   <li>any 16 consecutive letters of a word-like part, 8 before an ellipsis, or a phrase of 10
-   *   <li>its fields of 8 or more characters, as in a URL, where they stand alone
+   *   <li>The secret with different case or punctuation, such as {@code S3cretPw} for {@code
+   *       s3cret-Pw!}.
+   *   <li>The first four or more characters of the secret, at the end of a text that is long enough
+   *       to have been truncated.
+   *   <li>Any 8 consecutive letters and digits of a random-looking part.
+   *   <li>Any 16 consecutive letters of a word-like part.
+   *   <li>Any 8 consecutive letters of a word-like part, if an ellipsis follows them, as in {@code
+   *       correct-ho...}.
+   *   <li>Several consecutive words of the secret that have at least 10 letters in all, such as
+   *       {@code horse battery} for {@code correct-horse-battery}.
+   *   <li>A field of 8 or more characters in a structured secret, such as the password in a URL,
+   *       where that field is a separate word of the text.
    * </ul>
    *
    * <p>Words that only resemble a secret are kept. An encoded secret, for example in Base64, is not
@@ -61,13 +74,17 @@ public final class RedactedText {
   /**
    * Returns a function that redacts these secrets as {@link #of(String, Collection)} does. For many
    * texts, it is faster than calling that method for each.
+   *
+   * <p>Every string is treated as a credential, so its parts are redacted too. For the entries of a
+   * Kubernetes Secret, which may also hold harmless names, use {@link #withoutValues}.
    */
   public static UnaryOperator<String> without(Collection<String> secrets) {
     return Redactor.ofCredentials(secrets);
   }
 
   /**
-   * Returns a function that redacts the values of a Kubernetes Secret from a text.
+   * Returns a function that redacts the values of a Kubernetes Secret from a text. Unlike {@link
+   * #without}, it uses each entry's key to tell credentials from harmless names.
    *
    * <p>A {@linkplain #isCredential credential} is redacted as by {@link #of(String, Collection)}.
    * Any other value is redacted only where it stands alone and unchanged. For example, with the
@@ -141,7 +158,8 @@ public final class RedactedText {
       return false; // The field has no options.
     }
     try {
-      // Parse the bytes, because another copy of csi.proto has its own class for this option.
+      // Serialize the options and parse them again. The message may have been generated from
+      // another copy of csi.proto, whose options do not recognize this library's IS_SECRET.
       return FieldOptions.parseFrom(options.toByteString(), CSI_OPTIONS).getExtension(IS_SECRET);
     } catch (InvalidProtocolBufferException e) {
       return true; // If in doubt, redact the field.
