@@ -9,14 +9,25 @@ import java.util.Set;
 /**
  * Tracks which volumes the driver should know. Only for these does {@code NOT_FOUND} suggest a
  * deletion, because any other volume may belong to another node's controller.
+ *
+ * <p>Terms:
+ *
+ * <ul>
+ *   <li>A <i>central</i> controller knows every polled volume. A <i>per-node</i> controller knows
+ *       only the volumes of its node.
+ *   <li>The legacy {@code ListVolumes} should include every volume. A <i>health list</i>, from
+ *       {@code ControllerListVolumeHealth}, may omit the healthy ones.
+ *   <li>A volume was <i>seen</i> if this controller is known to have had it: a complete list has
+ *       included it, or in some cases its own call has succeeded; see {@link #recordFound}.
+ * </ul>
  */
 final class ExpectedVolumes {
 
   /** The last complete list. */
   private ListResult lastList = ListResult.EMPTY;
 
-  /** The volumes that the driver is known to have had, besides those in the last list. */
-  private final Set<String> seen = new HashSet<>();
+  /** The volumes that were seen, but are not in the last list. */
+  private final Set<String> seenOutsideLastList = new HashSet<>();
 
   /**
    * The volumes that exist although a central controller's {@code ListVolumes} has never included
@@ -24,29 +35,35 @@ final class ExpectedVolumes {
    */
   private final Set<String> neverListed = new HashSet<>();
 
-  /**
-   * Whether the driver is expected to know every polled volume. That holds if the last list came
-   * from a central controller, unless that list seems to use IDs other than the volume handles.
-   */
-  private boolean driverKnowsAllVolumes;
+  /** Whether the last list came from a central controller, and seems to use the volume handles. */
+  private boolean hasUsableCentralList;
 
   /** Returns whether the driver has had this volume, or is expected to know every volume. */
   boolean shouldExist(String volume) {
-    return wasSeen(volume) || (driverKnowsAllVolumes && neverListed.isEmpty());
+    return wasSeen(volume) || isExpectedToKnowAllVolumes();
+  }
+
+  /**
+   * Returns whether the driver should know even the volumes that were never seen. That takes a
+   * central controller whose list is not known to leave out volumes that exist.
+   */
+  private boolean isExpectedToKnowAllVolumes() {
+    return hasUsableCentralList && neverListed.isEmpty();
   }
 
   private boolean wasSeen(String volume) {
-    return lastList.includes(volume) || seen.contains(volume);
+    return lastList.includes(volume) || seenOutsideLastList.contains(volume);
   }
 
   /** Forgets the volumes that are no longer polled. */
   void retainOnly(FluentIterable<String> polled) {
-    retainOnly(polled, seen);
-    retainOnly(polled, neverListed);
+    removeUnpolled(polled, seenOutsideLastList);
+    removeUnpolled(polled, neverListed);
   }
 
-  private static void retainOnly(FluentIterable<String> polled, Set<String> tracked) {
+  private static void removeUnpolled(FluentIterable<String> polled, Set<String> tracked) {
     if (!tracked.isEmpty()) {
+      // Filter first, so that only the tracked volumes are copied, not all polled ones.
       tracked.retainAll(polled.filter(tracked::contains).toSet());
     }
   }
@@ -59,14 +76,15 @@ final class ExpectedVolumes {
   List<String> recordList(
       FluentIterable<String> polled, ListResult list, ControllerFeatures driver) {
     List<String> dropped = droppedBy(list, polled);
-    seen.addAll(dropped);
+    seenOutsideLastList.addAll(dropped);
     lastList = list;
-    seen.removeIf(list::includes);
+    seenOutsideLastList.removeIf(list::includes);
     neverListed.removeIf(list::includes);
-    driverKnowsAllVolumes = driver.isCentral() && !usesOtherIds(list, polled, driver);
+    hasUsableCentralList = driver.isCentral() && !usesOtherIds(list, polled, driver);
     return dropped;
   }
 
+  /** Returns the polled volumes that {@link #lastList} includes, and the new list omits. */
   private List<String> droppedBy(ListResult list, FluentIterable<String> polled) {
     if (list.hasSameVolumesAs(lastList)) {
       return List.of();
@@ -80,7 +98,10 @@ final class ExpectedVolumes {
     return dropped;
   }
 
-  /** Returns whether a list of all volumes has entries, but none for a polled volume's handle. */
+  /**
+   * Returns whether {@code ListVolumes} seems to name volumes by something other than their
+   * handles: it has entries, but none of them is a polled volume.
+   */
   private static boolean usesOtherIds(
       ListResult list, FluentIterable<String> polled, ControllerFeatures driver) {
     return driver.listsAllVolumes() && !list.isEmpty() && !polled.anyMatch(list::includes);
@@ -108,7 +129,7 @@ final class ExpectedVolumes {
       if (driver.isCentral() && driver.listsAllVolumes()) {
         neverListed.add(volume);
       } else if (!driver.isCentral() && !driver.listsAllVolumes()) {
-        seen.add(volume);
+        seenOutsideLastList.add(volume);
       }
     }
   }

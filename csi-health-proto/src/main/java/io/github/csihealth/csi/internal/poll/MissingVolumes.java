@@ -12,27 +12,41 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Decides which volumes were deleted on the backend. {@code NOT_FOUND} alone is no proof: some
- * drivers return it for backend errors, and a per-node controller returns it for the volumes of
- * other nodes.
+ * Decides which volumes were deleted on the backend. One {@code NOT_FOUND} is no proof: some
+ * drivers return it for backend errors, and a controller that runs on each node returns it for the
+ * volumes of other nodes.
  *
- * <p>A volume becomes a <i>suspect</i> when it leaves the list, or when it is not found although it
- * {@linkplain ExpectedVolumes should exist}. A suspect becomes <i>missing</i> once two calls have
- * returned {@code NOT_FOUND} and the last complete list omits it, unless the poll looks like an
- * outage. A health report for the volume ends both states.
+ * <p>A volume becomes a <i>suspect</i> when it leaves the list, or when it is not found although
+ * the driver should know it. It becomes <i>missing</i> when its deletion is proven. A health report
+ * for the volume ends both states. There are two rules of proof:
+ *
+ * <ul>
+ *   <li><b>With a list</b>, the usual rule: two calls have returned {@code NOT_FOUND}, and the last
+ *       complete list omits the volume.
+ *   <li><b>By calls alone</b>: two calls have returned {@code NOT_FOUND}. This rule is only for a
+ *       <i>central</i> controller, which knows every polled volume, if it has {@code
+ *       ControllerGetVolumeHealth} but no list.
+ * </ul>
+ *
+ * <p>Under either rule, a poll that {@linkplain #looksLikeOutage looks like an outage} marks no
+ * volume as missing. The first rule still counts that poll's responses, since they prove nothing
+ * unless a list omits the volume too. The second rule has no such other evidence, so it restarts
+ * all counts.
  */
 final class MissingVolumes {
 
   /** How many {@code NOT_FOUND} responses it takes to prove a deletion. */
-  private static final int NOT_FOUND_AS_PROOF = 2;
+  private static final int NOT_FOUND_COUNT_FOR_PROOF = 2;
 
   /** What has happened since the last health report of a suspect. */
   private static final class Evidence {
+    /** How many calls have returned {@code NOT_FOUND}. */
     private int notFoundCount;
 
     /** Whether the last complete list omits the volume. False until such a list is recorded. */
     private boolean isUnlisted;
 
+    /** Whether the deletion is proven. */
     private boolean isMissing;
   }
 
@@ -52,9 +66,11 @@ final class MissingVolumes {
   }
 
   /**
-   * Returns whether it takes a list to complete the proof for any of these volumes: it has just had
-   * enough {@code NOT_FOUND} responses, and is not yet known to be unlisted. Later responses do not
-   * count, so that a listed volume that is never found does not cause a list after each call.
+   * Returns whether only a list is still needed to prove the deletion of any of these volumes: it
+   * has just had its second {@code NOT_FOUND}, and is not yet known to be unlisted.
+   *
+   * <p>The result is false for the third and later responses. Otherwise a volume that is listed but
+   * never found would cause a list after each call.
    *
    * @param notFound the volumes that were not found by the calls that were just recorded
    */
@@ -64,7 +80,7 @@ final class MissingVolumes {
       if (evidence == null || !expected.shouldExist(volume)) {
         continue;
       }
-      if (evidence.notFoundCount == NOT_FOUND_AS_PROOF && !evidence.isUnlisted) {
+      if (evidence.notFoundCount == NOT_FOUND_COUNT_FOR_PROOF && !evidence.isUnlisted) {
         return true;
       }
     }
@@ -74,6 +90,7 @@ final class MissingVolumes {
   /** Forgets the volumes that are no longer polled. */
   void retainOnly(FluentIterable<String> polled) {
     if (!suspects.isEmpty()) {
+      // Filter first, so that only the suspects are copied, not all polled volumes.
       suspects.keySet().retainAll(polled.filter(suspects::containsKey).toSet());
     }
     expected.retainOnly(polled);
@@ -95,27 +112,34 @@ final class MissingVolumes {
     }
   }
 
-  /** Records the calls that followed a complete list. */
+  /** Records the per-volume calls that followed a complete list. */
   void recordFollowUp(ListEvidence followUp) {
     GetResults<String> responses = followUp.responses();
     recordFound(responses, followUp.driver());
     if (!responses.notFound().isEmpty()) {
-      recordNotFound(responses.notFound(), followUp.backendFindsVolumes());
+      applyRuleWithList(responses.notFound(), followUp.backendFindsVolumes());
     }
   }
 
   /** Records the calls of a poll that did not list. */
   void recordCalls(GetResults<String> responses, ControllerFeatures driver) {
     recordFound(responses, driver);
-    recordNotFound(responses.notFound(), responses.hasReports());
+    applyRuleWithList(responses.notFound(), responses.hasReports());
   }
 
-  /** Records the calls that replace a failing list. Their {@code NOT_FOUND} proves nothing. */
+  /**
+   * Records the calls that replace a failing list. Their {@code NOT_FOUND} responses are ignored,
+   * and only the volumes that they found are recorded.
+   */
   void recordCallsWhileListsFail(GetResults<String> responses, ControllerFeatures driver) {
     recordFound(responses, driver);
   }
 
-  /** Records the volumes whose call succeeded. They matter only for judging what a list omits. */
+  /**
+   * Records the volumes whose call succeeded, which can change the volumes that {@link
+   * ExpectedVolumes} expects. That is skipped for a driver that cannot list, because the rule with
+   * a list never proves a deletion there.
+   */
   private void recordFound(GetResults<String> responses, ControllerFeatures driver) {
     if (driver.canList()) {
       expected.recordFound(responses.reports().keySet(), driver);
@@ -123,13 +147,12 @@ final class MissingVolumes {
   }
 
   /**
-   * Records the {@code NOT_FOUND} responses of a driver for which the proof of a deletion includes
-   * a list. A poll that looks like an outage marks no volume as missing. Its responses still count,
-   * so the next {@code NOT_FOUND} in a poll that finds another volume can complete the proof.
+   * Counts these {@code NOT_FOUND} responses, and marks the volumes as missing whose proof with a
+   * list is now complete. Volumes that the driver need not know are ignored.
    *
    * @param foundOthers whether the poll found any volume
    */
-  private void recordNotFound(Set<String> volumes, boolean foundOthers) {
+  private void applyRuleWithList(Set<String> volumes, boolean foundOthers) {
     // Add all new suspects first, because the test for an outage counts them.
     var notFound = new ArrayList<Evidence>();
     for (String volume : volumes) {
@@ -140,16 +163,16 @@ final class MissingVolumes {
     boolean isOutage = looksLikeOutage(foundOthers);
     for (Evidence evidence : notFound) {
       evidence.notFoundCount = IntMath.saturatedAdd(evidence.notFoundCount, 1);
-      if (evidence.notFoundCount >= NOT_FOUND_AS_PROOF && evidence.isUnlisted && !isOutage) {
+      if (evidence.notFoundCount >= NOT_FOUND_COUNT_FOR_PROOF && evidence.isUnlisted && !isOutage) {
         evidence.isMissing = true;
       }
     }
   }
 
   /**
-   * Records the calls to a central controller that has no health list. Here {@code NOT_FOUND}
-   * responses alone prove a deletion. A health list would add little evidence, because it omits
-   * healthy volumes too. A poll that looks like an outage discards all responses so far.
+   * Records the calls to a central controller that has no list, and applies the rule of proof by
+   * calls alone. {@code ControllerListVolumeHealth} would add little evidence, because it omits
+   * healthy volumes too.
    */
   void recordCentralCalls(GetResults<String> responses) {
     // Add all new suspects first, because the test for an outage counts them.
@@ -158,14 +181,15 @@ final class MissingVolumes {
       notFound.add(getOrAddSuspect(volume));
     }
     if (looksLikeOutage(responses.hasReports())) {
-      // Restart all counts. The calls are spread over a poll, so the poll in which the outage ends
-      // finds some volumes and misses others. Earlier responses must not complete the proof then.
+      // Restart all counts. An outage usually ends in the middle of a poll, whose early calls get
+      // NOT_FOUND while its later ones succeed. That poll does not look like an outage, so with the
+      // counts from this one, it would mark existing volumes as missing.
       suspects.values().forEach(evidence -> evidence.notFoundCount = 0);
       return;
     }
     for (Evidence evidence : notFound) {
       evidence.notFoundCount = IntMath.saturatedAdd(evidence.notFoundCount, 1);
-      if (evidence.notFoundCount >= NOT_FOUND_AS_PROOF) {
+      if (evidence.notFoundCount >= NOT_FOUND_COUNT_FOR_PROOF) {
         evidence.isMissing = true;
       }
     }
@@ -176,8 +200,8 @@ final class MissingVolumes {
   }
 
   /**
-   * Returns whether several volumes have vanished and none is left, which is more likely an outage
-   * than a deletion. Volumes that are already missing do not count.
+   * Returns whether the poll found no volume while at least two are suspects, which is more likely
+   * an outage than a deletion. Volumes that are already missing do not count.
    */
   private boolean looksLikeOutage(boolean foundOthers) {
     return !foundOthers && suspectsWith(evidence -> !evidence.isMissing).size() > 1;
