@@ -12,6 +12,18 @@ import java.util.Set;
  * <p>Each kind of poll has one method. It makes the calls, and ends by passing their results to the
  * {@link HealthTracker}, which decides what they prove. The choice of a kind depends only on the
  * driver's features and on the {@link ListSchedule}, which no other class uses.
+ *
+ * <p>Terms:
+ *
+ * <ul>
+ *   <li><i>Get</i> is the per-volume call: {@code ControllerGetVolumeHealth}, or {@code
+ *       ControllerGetVolume} for a <i>legacy</i> driver, which is one from before CSI v1.13.
+ *   <li>A list is <i>complete</i> if all of its pages were received, and has <i>failed</i>
+ *       otherwise.
+ *   <li>After two failed lists in a row, a poll <i>falls back</i> to a call for each volume. The
+ *       schedule stays in that state until a list is complete again.
+ *   <li>A <i>central</i> controller knows every polled volume, unlike one that runs on each node.
+ * </ul>
  */
 final class PollStrategy {
 
@@ -38,22 +50,26 @@ final class PollStrategy {
     if (!driver.canGet()) {
       return pollByListAlone(poll);
     }
-    if (!driver.canList()) {
-      boolean callsAloneProveDeletions = driver.isCentral() && !driver.isLegacy();
-      return callsAloneProveDeletions ? pollCentralByGet(poll) : pollWithoutList(poll);
+    if (driver.canList()) {
+      if (schedule.isListDue()) {
+        return pollByListAndGet(poll);
+      }
+      schedule.recordSkippedList();
+    } else if (driver.isCentral() && !driver.isLegacy()) {
+      return pollCentralByGet(poll);
     }
-    if (schedule.isListDue()) {
-      return pollByListAndGet(poll);
+    // The driver cannot list, or this poll skips the list. The schedule can have fallen back in the
+    // first case too, if the driver stopped advertising its list while lists were failing.
+    if (schedule.hasFallenBack()) {
+      return pollByGetWhileListsFail(poll);
     }
-    schedule.recordSkippedList();
-    return pollWithoutList(poll);
+    return pollByGet(poll);
   }
 
-  private PollResult pollWithoutList(Poll poll) {
-    return schedule.hasFallenBack() ? pollByGetWhileListsFail(poll) : pollByGet(poll);
-  }
-
-  /** Calls each volume, because the driver cannot list or its list carries no health. */
+  /**
+   * Calls each volume, because the driver cannot list or its list carries no health. If only a list
+   * is still needed to prove that a volume was deleted, the next poll does not skip its list.
+   */
   private PollResult pollByGet(Poll poll) {
     GetResults<String> responses = callAllVolumes(poll, poll.spread());
     Map<String, VolumeHealthReport> reports = tracker.endWithCalls(poll, responses);
@@ -63,13 +79,19 @@ final class PollStrategy {
     return PollResult.ofCalls(reports);
   }
 
-  /** Calls each volume of a central controller that has no health list. */
+  /**
+   * Calls each volume of a central controller that cannot list. Unlike in {@link #pollByGet},
+   * repeated {@code NOT_FOUND} responses prove a deletion without a list.
+   */
   private PollResult pollCentralByGet(Poll poll) {
     GetResults<String> responses = callAllVolumes(poll, poll.spread());
     return PollResult.ofCalls(tracker.endWithCentralCalls(responses));
   }
 
-  /** Calls each volume without trying a list, because the last lists have failed. */
+  /**
+   * Calls each volume without trying a list, because the last lists have failed. Unlike in {@link
+   * #pollByGet}, {@code NOT_FOUND} responses do not count toward a deletion.
+   */
   private PollResult pollByGetWhileListsFail(Poll poll) {
     GetResults<String> responses = callAllVolumes(poll, poll.spread());
     schedule.recordCallsInPlaceOfList(responses);
@@ -78,29 +100,42 @@ final class PollStrategy {
 
   /** Lists the volumes of a legacy driver that has no per-volume call. */
   private PollResult pollByListAlone(Poll poll) {
-    ListResult list = listOnce(poll, problems);
+    ListResult list = listAndCountFailure(poll, problems);
     if (!list.isComplete()) {
       return PollResult.ofFailedList(tracker.endWithFailedList(poll, list));
     }
-    for (String volume : poll.volumes().filter(each -> !list.reports().containsKey(each)).toSet()) {
+    Set<String> withoutReport =
+        poll.volumes().filter(volume -> !list.reports().containsKey(volume)).toSet();
+    for (String volume : withoutReport) {
       problems.add("no report", "the driver lists none", volume);
     }
     return PollResult.ofListAlone(tracker.endWithListAlone(list));
   }
 
-  /** Lists the volumes, and calls those that need it: all of them after two failed lists. */
+  /**
+   * Lists the volumes, and calls those that need it.
+   *
+   * <p>Two failed lists in a row, in one poll or across two, cause the fallback to a call for each
+   * volume. So a list is retried within the poll only if the previous list had not failed too.
+   */
   private PollResult pollByListAndGet(Poll poll) {
-    ListResult list = schedule.hasFailed() ? listOnce(poll, problems) : listWithRetry(poll);
+    ListResult list =
+        schedule.hasFailed() ? listAndCountFailure(poll, problems) : listWithRetry(poll);
     if (list.isComplete()) {
       return followUpOnList(poll, list);
     }
+    // The schedule's count already includes the lists that have just failed.
     if (schedule.hasFailedTwice() && !isInterrupted()) {
       return fallBackToGet(poll, list);
     }
+    // The poll was interrupted, or its only list was throttled and is left to the next poll.
     return PollResult.ofFailedList(tracker.endWithFailedList(poll, list));
   }
 
-  /** Continues after a complete list, with calls for the volumes that it leaves in doubt. */
+  /**
+   * Continues after a complete list, with calls for the omitted volumes that cannot be assumed
+   * healthy, such as those with stored conditions.
+   */
   private PollResult followUpOnList(Poll poll, ListResult list) {
     if (schedule.hasFallenBack()) {
       // An outage has ended. The backoff from its failed calls must not delay recoveries.
@@ -119,7 +154,8 @@ final class PollStrategy {
   /** Continues after two failed lists in a row, with a call for each volume. */
   private PollResult fallBackToGet(Poll poll, ListResult failed) {
     schedule.recordFallback(failed.outcome());
-    GetResults<String> responses = callAllVolumes(poll, schedule.spreadOfFallback(poll));
+    Duration spread = schedule.spreadOfFallback(poll); // It depends on the fallback just recorded.
+    GetResults<String> responses = callAllVolumes(poll, spread);
     schedule.recordCallsInPlaceOfList(responses);
     return PollResult.ofFallback(tracker.endWithFallback(poll, failed, responses), responses);
   }
@@ -130,19 +166,20 @@ final class PollStrategy {
    * reports of both.
    */
   private ListResult listWithRetry(Poll poll) {
-    var firstProblems = new Problems(); // They are dropped if the list is retried.
-    ListResult first = listOnce(poll, firstProblems);
+    // The first list's problems are collected apart, and are reported only if it is not retried.
+    var firstProblems = new Problems();
+    ListResult first = listAndCountFailure(poll, firstProblems);
     if (first.isComplete() || first.outcome() == Outcome.THROTTLED || isInterrupted()) {
       problems.addAll(firstProblems);
       return first;
     }
     tracker.recordListBeforeRetry(poll);
-    ListResult second = listOnce(poll, problems);
+    ListResult second = listAndCountFailure(poll, problems);
     return second.isComplete() ? second : second.mergedWithFailed(first);
   }
 
   /** Lists once, and counts a failure in the schedule. Every list goes through this method. */
-  private ListResult listOnce(Poll poll, Problems problemsOfList) {
+  private ListResult listAndCountFailure(Poll poll, Problems problemsOfList) {
     ListResult list = listCalls.list(poll.driver().rpcs(), problemsOfList);
     if (!list.isComplete()) {
       schedule.recordFailedList();
@@ -150,6 +187,10 @@ final class PollStrategy {
     return list;
   }
 
+  /**
+   * Calls each polled volume, with the calls spread over the given time. No volume is left for an
+   * {@link Audit}, which samples those that get no call otherwise.
+   */
   private GetResults<String> callAllVolumes(Poll poll, Duration spread) {
     return getCalls.callVolumes(
         poll.driver(), poll.volumes().toSet(), /* audited= */ Set.of(), spread);
