@@ -29,9 +29,9 @@ import java.util.function.Predicate;
  * </ul>
  *
  * <p>Under either rule, a poll that {@linkplain #looksLikeOutage looks like an outage} marks no
- * volume as missing. The first rule still counts that poll's responses, since they prove nothing
- * unless a list omits the volume too. The second rule has no such other evidence, so it restarts
- * all counts.
+ * volume as missing. The second rule also restarts all counts. The first rule keeps them, so an
+ * unlisted volume that returns {@code NOT_FOUND} in the poll in which an outage ends counts as
+ * missing until its next report.
  */
 final class MissingVolumes {
 
