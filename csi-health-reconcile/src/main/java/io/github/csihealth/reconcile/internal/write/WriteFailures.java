@@ -13,14 +13,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the writes to one object after a failure, with exponential backoff. If the API server has
- * rejected the write, or the write is optional, only writes of the same {@linkplain Write#part
- * part} are delayed. Any other failure, such as a timeout, delays all writes.
+ * Delays the writes to one object after a failure, with exponential backoff.
+ *
+ * <p>Each write changes one {@linkplain Write#part part} of the object, such as its status or an
+ * annotation. A failure delays only the writes to that part if the write was {@linkplain #isDenied
+ * denied}, or if it was optional. Any other failure, such as a timeout, delays all writes.
  */
 final class WriteFailures {
   /** The key of a failure that delays all writes. No part has this name. */
   private static final String ALL_PARTS = "";
 
+  /** The minimum time from a rejection to its early retry; see {@link #retryTime}. */
   private static final Duration EARLY_RETRY_DELAY = Duration.ofSeconds(1);
 
   /**
@@ -50,14 +53,34 @@ final class WriteFailures {
 
   /** Records a failed write, and returns the delay of its retry: {@code atLeast} or more. */
   Duration recordFailure(Write write, Reason reason, Response response, Duration atLeast) {
-    boolean isAboutThisWrite = reason == Reason.REFUSED || response.status() == 403;
-    boolean delaysOnlyItsPart = isAboutThisWrite || write.priority() == Priority.OPTIONAL;
-    boolean mayRetryEarly =
-        isAboutThisWrite && response.isRejection() && response.retryAfter().isZero();
+    boolean delaysOnlyItsPart = isDenied(reason, response) || write.priority() == Priority.OPTIONAL;
     String key = delaysOnlyItsPart ? write.part() : ALL_PARTS;
-    Rejection rejection =
-        mayRetryEarly ? new Rejection(write.content(), copies.newestVersion(), time.now()) : null;
+    Rejection rejection = null;
+    if (allowsEarlyRetry(reason, response)) {
+      rejection = new Rejection(write.content(), copies.newestVersion(), time.now());
+    }
     return backOff(key, reason, rejection, atLeast);
+  }
+
+  /**
+   * Whether this particular write was denied, so that a write to another part may still succeed.
+   * Either its content is invalid ({@code REFUSED}), or it is not allowed (403). {@code
+   * Reason.FORBIDDEN} would be too broad here: it includes 401, and invalid credentials make every
+   * write fail.
+   */
+  private static boolean isDenied(Reason reason, Response response) {
+    return reason == Reason.REFUSED || response.status() == 403;
+  }
+
+  /**
+   * Whether the write may be retried before its backoff ends, once its content or the object
+   * changes. That requires a denial by the API server itself, as opposed to an HTML error page from
+   * a proxy. A Retry-After header rules it out, because the server has asked for that delay
+   * whatever the content is.
+   */
+  private static boolean allowsEarlyRetry(Reason reason, Response response) {
+    boolean isDeniedByApiServer = isDenied(reason, response) && response.isRejection();
+    return isDeniedByApiServer && response.retryAfter().isZero();
   }
 
   /**
@@ -115,6 +138,7 @@ final class WriteFailures {
         || !rejection.version.equals(copies.newestVersion());
   }
 
+  /** Whether any retry is still to come, or was due within the last {@link #RECENT_PERIOD}. */
   boolean hasRecentFailure() {
     for (Failure failure : byPart.values()) {
       if (!time.hasReached(failure.retry.due().plus(RECENT_PERIOD))) {
