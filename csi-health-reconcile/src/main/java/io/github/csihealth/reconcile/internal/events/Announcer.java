@@ -168,8 +168,7 @@ final class Announcer implements RequestQueue.Task {
         adoptListedEvent();
       }
       // This announcer tracks the last Event from now on. The history's entry would become
-      // outdated,
-      // and other classes would go on finding a Warning there after the volume has recovered.
+      // outdated, and other classes would still find a Warning there after a recovery.
       history.forget(subject);
     }
     schedule();

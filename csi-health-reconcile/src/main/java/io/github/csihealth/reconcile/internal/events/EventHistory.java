@@ -24,10 +24,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the Events from before a restart. Tenants can create Events, so listed Events never count
- * as health: they only decide which Events to emit.
+ * Remembers the last Event of each object from before a restart. With that, a controller can
+ * announce a recovery that happened while it was down, and need not repeat a Warning. The history
+ * has two sources:
  *
- * <p>The history is in one of these states:
+ * <ul>
+ *   <li><em>Listed</em> Events, which this class requests from the API server. They count once the
+ *       list is complete. Tenants can create Events, so listed Events never count as health: they
+ *       only decide which Events to emit.
+ *   <li><em>Inherited</em> Warnings, which the previous controller in this process hands over. They
+ *       stand in for the listed Events until the list is complete.
+ * </ul>
+ *
+ * <p>An entry is removed when the {@link Announcer} of its object takes it over, because the
+ * announcer tracks the object's Events from then on.
+ *
+ * <p>The list is in one of these states:
  *
  * <ul>
  *   <li>Not started, until {@link #load}.
@@ -68,10 +80,14 @@ public final class EventHistory implements RequestQueue.Task {
    */
   private final Map<EventSubject, HealthEvent> inherited = new HashMap<>();
 
+  /** The component that emits the Events. Only Events from this source are listed. */
   private final String source;
+
   private final RequestQueue queue;
   private final Timeline time;
   private final Retry retry;
+
+  /** The newest listed Event of each object. */
   private final Map<EventSubject, Listed> latest = new HashMap<>();
 
   /** Runs when the list is complete, and when its first attempt fails. */
@@ -83,7 +99,9 @@ public final class EventHistory implements RequestQueue.Task {
   /** When the earlier Events are forgotten; null until the first {@link #tidyUp}. */
   private @Nullable Instant expiresAt;
 
+  /** The token for the next page of the current namespace; empty for its first page. */
   private String continueToken = "";
+
   private boolean isComplete;
   private boolean isStarted;
 
@@ -133,13 +151,14 @@ public final class EventHistory implements RequestQueue.Task {
     return isComplete;
   }
 
+  /** Returns the newest listed Event of the subject. Inherited Warnings do not count. */
   Optional<EventOccurrence> latest(EventSubject subject) {
     return Optional.ofNullable(latest.get(subject)).map(Listed::occurrence);
   }
 
   /**
-   * The conditions of the last Event before a restart, and its time; {@code ABSENT} if there is no
-   * such Event.
+   * The conditions of the newest listed Event, and its time; {@code ABSENT} if there is no such
+   * Event.
    */
   public VolumeHealthStatus lastAnnounced(EventSubject subject) {
     Listed last = latest.get(subject);
@@ -154,8 +173,9 @@ public final class EventHistory implements RequestQueue.Task {
   }
 
   /**
-   * Whether the last Event before a restart was a Warning, and the subject has not been announced
-   * since.
+   * Whether the last Event before a restart was a Warning that no announcer has taken over yet. An
+   * announcer removes the entry with {@link #takeInherited} or {@link #forget}. The answer comes
+   * from the inherited Warnings until the list is complete, and from the listed Events afterwards.
    */
   public boolean hasWarning(EventSubject subject) {
     if (!isComplete) {
@@ -165,12 +185,16 @@ public final class EventHistory implements RequestQueue.Task {
     return last != null && last.occurrence.event().isWarning();
   }
 
+  /** Removes the subject from both sources, because its announcer has taken over or it is gone. */
   void forget(EventSubject subject) {
     latest.remove(subject);
     inherited.remove(subject);
   }
 
-  /** Forgets the earlier Events an hour after the first call, because their objects may be gone. */
+  /**
+   * Forgets all entries once an hour has passed since the first call, because their objects may be
+   * gone. Call this periodically.
+   */
   public void tidyUp() {
     if (expiresAt == null) {
       expiresAt = time.after(LIFETIME);
@@ -244,6 +268,7 @@ public final class EventHistory implements RequestQueue.Task {
     if (!event.isAboutHealth()) {
       return; // The source may emit other Events too.
     }
+    // The count is optional, and an Event without one has occurred once.
     int count = Math.max(1, json.path("count").asInt());
     var listed =
         new Listed(
