@@ -198,7 +198,7 @@ public final class ClaimHealthController extends HealthController {
 
   /** Records that a PV was deleted. */
   public synchronized void forgetVolume(@Nullable String name) {
-    claims.forgetVolume(nullToEmpty(name));
+    claims.forgetPv(nullToEmpty(name));
   }
 
   /**

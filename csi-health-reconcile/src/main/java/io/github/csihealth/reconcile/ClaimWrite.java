@@ -65,7 +65,7 @@ public final class ClaimWrite {
    * read the PVC, this is {@link VolumeHealthStatus#ABSENT}.
    */
   public VolumeHealthStatus stored() {
-    return patch.stored();
+    return patch.healthBefore();
   }
 
   /**
@@ -73,7 +73,7 @@ public final class ClaimWrite {
    * only to read the PVC, this is {@link VolumeHealthStatus#ABSENT}.
    */
   public VolumeHealthStatus health() {
-    return patch.health();
+    return patch.healthAfter();
   }
 
   /**

@@ -26,19 +26,20 @@ import org.jspecify.annotations.Nullable;
  * having no health at all, which is {@code ABSENT}.
  *
  * @param claim the copy of the PVC from which the patch was planned
- * @param stored the health that the PVC has
- * @param health the health that the PVC should have
+ * @param healthBefore the health of the PVC as a whole, which need not come from {@code place}. For
+ *     example, a patch that moves Degraded from the annotation to an empty status has Degraded here
+ * @param healthAfter the health that the PVC as a whole should have
  * @param place the place to write to; {@link HealthPlace#NONE} for a read
- * @param value what to write to that place. This is {@code health}, with two exceptions. It is
- *     {@code ABSENT} if the patch clears the place because the health has moved to the other place.
- *     And it has no messages if they do not fit in the annotation
+ * @param valueToWrite what to write to that place. This is {@code healthAfter}, with two
+ *     exceptions. It is {@code ABSENT} if the patch clears the place because the health has moved
+ *     to the other place. And it has no messages if they do not fit in the annotation
  */
 public record ClaimPatch(
     Claim claim,
-    VolumeHealthStatus stored,
-    VolumeHealthStatus health,
+    VolumeHealthStatus healthBefore,
+    VolumeHealthStatus healthAfter,
     HealthPlace place,
-    VolumeHealthStatus value)
+    VolumeHealthStatus valueToWrite)
     implements Write {
 
   /** The kinds of patch, by what can keep the API server from storing them. */
@@ -62,8 +63,9 @@ public record ClaimPatch(
   /** Kubernetes' limit for the total size of an object's annotations, including their names. */
   private static final int MAX_ANNOTATION_BYTES = 256 * 1024;
 
-  static ClaimPatch toStatus(Claim claim, VolumeHealthStatus stored, VolumeHealthStatus health) {
-    return new ClaimPatch(claim, stored, health, HealthPlace.STATUS, health);
+  static ClaimPatch toStatus(
+      Claim claim, VolumeHealthStatus healthBefore, VolumeHealthStatus healthAfter) {
+    return new ClaimPatch(claim, healthBefore, healthAfter, HealthPlace.STATUS, healthAfter);
   }
 
   /**
@@ -76,26 +78,27 @@ public record ClaimPatch(
 
   /** Returns a patch that removes health that this library no longer keeps up to date. */
   static ClaimPatch removal(Claim claim, HealthPlace place) {
-    return new ClaimPatch(claim, StoredHealth.visible(claim), ABSENT, place, ABSENT);
+    return new ClaimPatch(claim, StoredHealth.inStatusOrAnnotation(claim), ABSENT, place, ABSENT);
   }
 
   /**
-   * Returns a patch that writes this health to the annotation, without messages if they do not fit.
+   * Returns a patch that writes {@code healthAfter} to the annotation, without messages if they do
+   * not fit.
    */
   ClaimPatch toAnnotation() {
     var annotations = new HashMap<String, @Nullable String>(claim.annotations());
-    annotations.putAll(HealthAnnotation.of(health, claim.uid()));
-    int bytes =
+    annotations.putAll(HealthAnnotation.of(healthAfter, claim.uid()));
+    int totalBytes =
         annotations.entrySet().stream()
             .mapToInt(entry -> (entry.getKey() + entry.getValue()).getBytes(UTF_8).length)
             .sum();
-    var fitting = bytes <= MAX_ANNOTATION_BYTES ? health : health.withoutMessages();
-    return new ClaimPatch(claim, stored, health, HealthPlace.ANNOTATION, fitting);
+    var fitting = totalBytes <= MAX_ANNOTATION_BYTES ? healthAfter : healthAfter.withoutMessages();
+    return new ClaimPatch(claim, healthBefore, healthAfter, HealthPlace.ANNOTATION, fitting);
   }
 
-  /** Returns a patch that clears a place, because this health belongs in the other one. */
+  /** Returns a patch that clears a place, because {@code healthAfter} belongs in the other one. */
   ClaimPatch clearing(HealthPlace oldPlace) {
-    return new ClaimPatch(claim, stored, health, oldPlace, ABSENT);
+    return new ClaimPatch(claim, healthBefore, healthAfter, oldPlace, ABSENT);
   }
 
   /** Classifies this patch. The first kind that applies wins, in the order of {@link Kind}. */
@@ -110,8 +113,8 @@ public record ClaimPatch(
   }
 
   /** Whether this patch clears its place, or stores Healthy. Unknown counts as a condition. */
-  boolean hasNoConditions() {
-    return value.conditions().isEmpty();
+  boolean writesNoConditions() {
+    return valueToWrite.conditions().isEmpty();
   }
 
   /**
@@ -120,7 +123,7 @@ public record ClaimPatch(
    * #kind} to tell those two apart.
    */
   boolean addsConditionsToEmptyStatus() {
-    return place == HealthPlace.STATUS && !hasNoConditions() && !StoredHealth.isInStatus(claim);
+    return place == HealthPlace.STATUS && !writesNoConditions() && !StoredHealth.isInStatus(claim);
   }
 
   /**
@@ -130,34 +133,34 @@ public record ClaimPatch(
    */
   public boolean storesHealthyOrUnknown() {
     return place == HealthPlace.STATUS
-        && !value.equals(stored)
-        && (value.isReportedHealthy() || value.state() == HealthState.UNKNOWN);
+        && !valueToWrite.equals(healthBefore)
+        && (valueToWrite.isReportedHealthy() || valueToWrite.state() == HealthState.UNKNOWN);
   }
 
   /** Whether the API server has accepted this patch, but its response lacks what was written. */
   boolean isDroppedFrom(Claim response) {
     VolumeHealthStatus result = response.healthIn(place);
     if (storesHealthyOrUnknown()) {
-      return result.state() != value.state();
+      return result.state() != valueToWrite.state();
     }
-    return result.equals(ABSENT) && !hasNoConditions();
+    return result.equals(ABSENT) && !writesNoConditions();
   }
 
-  /** Whether the place holds something other than this patch's value. */
+  /** Whether this patch changes its own place. What the other place holds does not matter. */
   boolean changesSomething() {
-    if (place == HealthPlace.ANNOTATION && hasNoConditions()) {
+    if (place == HealthPlace.ANNOTATION && writesNoConditions()) {
       // This patch removes the annotation. Look for its key, because healthIn() ignores an
       // annotation that was copied from another PVC, and such an annotation must be removed too.
       return claim.annotations().containsKey(HealthAnnotation.HEALTH);
     }
-    VolumeHealthStatus before = claim.healthIn(place);
-    if (before.state() != value.state()) {
+    VolumeHealthStatus valueInPlace = claim.healthIn(place);
+    if (valueInPlace.state() != valueToWrite.state()) {
       return true;
     }
-    if (hasNoConditions()) {
+    if (writesNoConditions()) {
       return false; // Both are Healthy, or both are absent. The time of Healthy does not count.
     }
-    return !before.equals(value);
+    return !valueInPlace.equals(valueToWrite);
   }
 
   /**
@@ -169,19 +172,20 @@ public record ClaimPatch(
     return storesHealthyOrUnknown() ? "explicit" : place.name();
   }
 
+  /** Returns the conditions to write. A rejected patch is retried early if they change. */
   @Override
   public Object content() {
-    return value.conditions();
+    return valueToWrite.conditions();
   }
 
   @Override
   public HealthChange change() {
-    return HealthChange.between(stored, health);
+    return HealthChange.between(healthBefore, healthAfter);
   }
 
   @Override
   public Priority priority() {
-    return storesHealthyOrUnknown() ? Priority.OPTIONAL : Priority.of(health);
+    return storesHealthyOrUnknown() ? Priority.OPTIONAL : Priority.of(healthAfter);
   }
 
   @Override
@@ -194,7 +198,7 @@ public record ClaimPatch(
     if (place == HealthPlace.STATUS) {
       // V1_38 is right for any cluster here. It differs from V1_37 only for Healthy and Unknown,
       // and gives the same patch for adverse conditions and for a removal.
-      return HealthPatch.ofClaim(claim, value, KubernetesVersion.V1_38);
+      return HealthPatch.ofClaim(claim, valueToWrite, KubernetesVersion.V1_38);
     }
     // The UID makes the API server reject the patch if the PVC was recreated.
     var patch = JsonNodeFactory.instance.objectNode();
@@ -204,7 +208,7 @@ public record ClaimPatch(
     if (isRead()) {
       return new HealthPatch(path + "/status", patch.toString());
     }
-    HealthAnnotation.of(value, claim.uid()).forEach(metadata.putObject("annotations")::put);
+    HealthAnnotation.of(valueToWrite, claim.uid()).forEach(metadata.putObject("annotations")::put);
     return new HealthPatch(path, patch.toString());
   }
 }

@@ -24,9 +24,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Terms: A <em>place</em> is the PVC's status or its health annotation. A place is
  * <em>obsolete</em> if it holds health that is no longer kept up to date, and the patch that clears
  * it is a <em>cleanup</em>. An <em>explicit</em> patch stores Healthy or Unknown, as opposed to
- * <em>adverse</em> conditions, which are faults. The <em>evidence</em> about the feature gate is
- * the set of PVCs whose patches the API server accepted but dropped. All writers share it, and
- * enough of it pauses the patches of other PVCs too.
+ * <em>adverse</em> conditions, which are faults.
+ *
+ * <p>A cluster may accept a patch but <em>drop</em> its health. Two {@link FeatureGate}s, which all
+ * writers share, keep track of that: the <em>status gate</em> for adverse conditions, and the
+ * <em>explicit gate</em> for explicit patches. The <em>evidence</em> of a gate is the set of PVCs
+ * whose patches were dropped. Enough evidence pauses the patches of other PVCs too.
  *
  * <p>Each patch goes through these steps:
  *
@@ -43,8 +46,8 @@ import org.jspecify.annotations.Nullable;
  * in {@link #setReport}, and a change of the adverse conditions in {@link #prepareWrites}.
  */
 public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
-  /** The time until a patch is retried that the API server has rejected. */
-  private static final Duration AFTER_REJECTION = Duration.ofHours(1);
+  /** How long to wait before retrying a patch that the API server has rejected. */
+  private static final Duration RETRY_DELAY_AFTER_REJECTION = Duration.ofHours(1);
 
   private static final String CLIENT_PROBLEM =
       "the Kubernetes client drops status.healthStatus from PVCs, or its cache is stale: use an API that keeps the API server's JSON, such as DynamicKubernetesApi of the official client";
@@ -61,6 +64,11 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   /**
    * The health that the last patch was meant to give the PVC, whether or not it succeeded; null
    * before the first patch. A cleanup sets this to {@code ABSENT}, and a read leaves it unchanged.
+   *
+   * <p>It is read only through {@link #wasLastPatchFor}, which answers two questions. If the
+   * desired conditions differ from it, they count as new and reset the rewrite backoff. So while a
+   * fault lasts, a cleanup also resets that backoff. And if changed conditions on the PVC match it,
+   * {@link TrackedClaim} attributes the change to this writer and not to another one.
    */
   private @Nullable VolumeHealthStatus lastSentHealth;
 
@@ -70,7 +78,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     cache = new CacheCheck(copies(), time);
   }
 
-  /** Returns a PVC of which only the UID is known. */
+  /** Returns a PVC that has only a UID. It stands in until the first {@link #observe}. */
   private static Claim placeholder(String uid) {
     return new Claim(
         /* namespace= */ "",
@@ -96,7 +104,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
 
   /**
    * Sets the report to store. With null, the stored health is left as it is, and the PVC no longer
-   * counts as evidence about the feature gate.
+   * counts as evidence for either gate.
    */
   public void setReport(@Nullable TimedReport next) {
     if (next == null) {
@@ -123,8 +131,8 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
       writes.add(ClaimPatch.read(observed()));
     } else if (report != null) {
       ClaimPatch statusPatch = shared.planner().adverseStatusPatch(newest(), report);
-      resetRewriteBackoffIfNew(statusPatch.health());
-      withdrawEvidenceUnlessGated(statusPatch);
+      resetRewriteBackoffIfNew(statusPatch.healthAfter());
+      withdrawStatusGateEvidenceIfOutdated(statusPatch);
       writes.addAll(shared.planner().missingPatches(report, statusPatch));
     }
     if (obsoletePlace != HealthPlace.NONE) {
@@ -135,23 +143,24 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
 
   /** Resets the rewrite backoff if the last patch was for other adverse conditions than these. */
   private void resetRewriteBackoffIfNew(VolumeHealthStatus health) {
-    if (!hasSent(health)) {
+    if (!wasLastPatchFor(health)) {
       resetRewriteBackoff();
     }
   }
 
   /**
-   * Removes the PVC from the evidence unless it still needs a patch that a disabled feature gate
-   * drops. For example, a PVC whose volume has recovered must not keep other PVCs paused.
+   * Removes the PVC from the evidence of the status gate, unless it still needs conditions added to
+   * an empty status. For example, a PVC whose volume has recovered must not keep other PVCs paused.
+   * The evidence of the explicit gate stays, because that same PVC may now need a Healthy patch.
    */
-  private void withdrawEvidenceUnlessGated(ClaimPatch statusPatch) {
+  private void withdrawStatusGateEvidenceIfOutdated(ClaimPatch statusPatch) {
     if (!statusPatch.addsConditionsToEmptyStatus()) {
       shared.statusGate().forget(statusPatch.claim());
     }
   }
 
   /** Whether the last patch, other than a read, was for these adverse conditions. */
-  boolean hasSent(VolumeHealthStatus health) {
+  boolean wasLastPatchFor(VolumeHealthStatus health) {
     return lastSentHealth != null && AdverseHealth.isSame(health, lastSentHealth);
   }
 
@@ -159,11 +168,12 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   protected Step<ClaimPatch> onReadyToSend(ClaimPatch write) {
     Step<ClaimPatch> step = shared.gates().trySend(write);
     if (step.write().isPresent() && write.kind() != Kind.READ) {
-      lastSentHealth = write.health();
+      lastSentHealth = write.healthAfter();
     }
     return step;
   }
 
+  /** Returns the step for a PVC that needs no patch. */
   @Override
   protected Step<ClaimPatch> onUpToDate() {
     if (cache.isHealthDroppedByClient()) {
@@ -218,7 +228,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
       return super.onDropped(write)
           .withProblem("the API server dropped the annotation " + HealthAnnotation.HEALTH);
     }
-    endBackoff(write);
+    endBackoff(write); // The request itself succeeded, and the gate now sets the delay.
     if (write.kind() == Kind.EXPLICIT) {
       return shared.gates().onExplicitDropped(write);
     }
@@ -247,18 +257,18 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
    */
   @Override
   protected Step<ClaimPatch> onFailed(ClaimPatch write, Reason reason, Response response) {
-    shared.gates().endTrial(write);
+    shared.gates().endTrial(write); // Other PVCs may be waiting for the outcome of this patch.
     boolean isDenied = reason == Reason.REFUSED || reason == Reason.FORBIDDEN;
     if (isDenied && write.kind() == Kind.EXPLICIT) {
       return shared.gates().onExplicitDenied(write, response, id().problem(write, response));
     }
     if (isDenied && willRetryAsCleanup(write)) {
-      Step<ClaimPatch> wait = backOff(write, reason, response, AFTER_REJECTION);
+      Step<ClaimPatch> wait = backOff(write, reason, response, RETRY_DELAY_AFTER_REJECTION);
       return wait.withProblem(
           "cannot remove its unmaintained health: " + wait.problem().orElseThrow());
     }
     if (reason == Reason.REFUSED) {
-      return backOff(write, reason, response, AFTER_REJECTION);
+      return backOff(write, reason, response, RETRY_DELAY_AFTER_REJECTION);
     }
     return super.onFailed(write, reason, response);
   }
@@ -277,7 +287,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     shared.gates().endTrial(write);
   }
 
-  /** Removes the PVC from the evidence about the feature gate. */
+  /** Removes the PVC from the evidence of both the status gate and the explicit gate. */
   public void withdrawGateEvidence() {
     shared.gates().forget(observed());
   }

@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Logs health that is no longer maintained, and decides where it is safe to remove. Health is
  * removed only after it was logged.
+ *
+ * <p>For example, a PVC that loses its volume is no longer polled, so its Degraded condition would
+ * stay forever. {@link #update} notices that and starts a timer. The timer logs a warning and calls
+ * {@code onDue}. From then on, {@link #obsoletePlace} tells the PVC's writer which place to clear:
+ * the status or the annotation.
  */
 final class Cleanup {
   /**
@@ -92,25 +97,37 @@ final class Cleanup {
   }
 
   /**
-   * Whether the annotation is outdated, or the status has replaced it. Otherwise it must stay,
-   * because removing the only record of a lasting fault would look like a recovery.
+   * Whether the annotation may be removed. Removing the only record of a lasting fault would look
+   * like a recovery, so the annotation normally stays until the status has the reported health. If
+   * the PVC cannot get a status, that never happens, and the annotation is removed once it is
+   * outdated.
    */
   private boolean isAnnotationObsolete(TrackedClaim claim) {
     if (!claim.isReported()) {
       return false;
     }
     if (claim.isStored()) {
-      return true;
+      return true; // Annotations are disabled, so it is the status that matches the report.
     }
-    Claim newest = claim.newest();
-    boolean cannotGetStatus =
-        shared.statusGate().isExpectedToDrop(newest) && !StoredHealth.isInStatus(newest);
-    return cannotGetStatus && !AdverseHealth.isSame(claim.visibleHealth(), claim.bestKnownHealth());
+    return cannotGetStatus(claim.newest()) && isAnnotationOutdated(claim);
+  }
+
+  /** Whether the PVC has no health in its status, and the API server would probably drop any. */
+  private boolean cannotGetStatus(Claim claim) {
+    return shared.statusGate().isExpectedToDrop(claim) && !StoredHealth.isInStatus(claim);
+  }
+
+  /**
+   * Whether the annotation shows other faults than the driver reports. This requires a PVC without
+   * health in its status, whose own health therefore comes from the annotation.
+   */
+  private static boolean isAnnotationOutdated(TrackedClaim claim) {
+    return !AdverseHealth.isSame(claim.ownHealth(), claim.bestKnownHealth());
   }
 
   /** Returns why the PVC's health is not maintained; null if it is, or was never ours. */
   private @Nullable Cause causeOf(TrackedClaim claim) {
-    if (claim.visibleHealth().state() == HealthState.NOT_REPORTED) {
+    if (claim.ownHealth().state() == HealthState.NOT_REPORTED) {
       return null;
     }
     return switch (claim.binding()) {
@@ -126,6 +143,7 @@ final class Cleanup {
         && claim.newest().healthByPlace().containsKey(HealthPlace.ANNOTATION);
   }
 
+  /** Whether the PVC had a volume of the driver, and its own phase is no longer Bound. */
   private static boolean hasLostVolume(TrackedClaim claim) {
     return claim.wasEverMonitored() && !claim.newest().isBound();
   }
@@ -137,7 +155,14 @@ final class Cleanup {
   private final class Leftover implements RequestQueue.Task {
     private final TrackedClaim claim;
     private final Cause cause;
+
+    /**
+     * Whether the grace period has yet to start. A monitored PVC needs none, because its binding is
+     * intact.
+     */
     private boolean needsGrace;
+
+    /** Whether the warning was logged, so that the health may be removed. */
     private boolean isDue;
 
     Leftover(TrackedClaim claim, Cause cause) {
@@ -157,7 +182,7 @@ final class Cleanup {
             .log()
             .warn(
                 "the health of PVC %s %s is no longer maintained: %s"
-                    .formatted(claim, claim.visibleHealth().conditions(), cause.text));
+                    .formatted(claim, claim.ownHealth().conditions(), cause.text));
         onDue.accept(claim);
       }
       return Optional.empty();

@@ -109,11 +109,11 @@ final class DesiredHealth {
   }
 
   /** Takes over the adverse conditions that the PVC shows. Call this in the unreported state. */
-  void adopt(VolumeHealthStatus visible) {
-    if (!matches(visible)) {
+  void adopt(VolumeHealthStatus ownHealth) {
+    if (!matches(ownHealth)) {
       revokeConfirmation(); // The last poll confirmed other conditions.
     }
-    setStatus(AdverseHealth.of(visible));
+    setStatus(AdverseHealth.of(ownHealth));
     hasUnstoredTransition = false;
   }
 

@@ -42,9 +42,11 @@ import java.util.Set;
 final class FeatureGate {
   private static final int PVCS_TO_PAUSE_NAMESPACE = 2;
   private static final int NAMESPACES_TO_PAUSE_CLUSTER = 3;
+
+  /** How soon a PVC tries again while the slot is held by, or reserved for, another PVC. */
   private static final Duration RECHECK_DURING_TRIAL = Duration.ofSeconds(1);
 
-  /** The time of the last drop if there was none. It is before all others. */
+  /** Stands for "never dropped". It is earlier than any real time, so it imposes no wait. */
   private static final Instant NO_DROP = Instant.MIN;
 
   private final Timeline time;
@@ -57,7 +59,9 @@ final class FeatureGate {
   /** The namespaces in which a write was dropped. */
   private final Map<String, Scope> namespaces = new HashMap<>();
 
+  /** Whether the API server has stored a first write to any PVC. This is never reset. */
   private boolean hasEverStored;
+
   private boolean seemsDisabled;
 
   FeatureGate(Timeline time, Duration trialInterval) {
@@ -83,7 +87,8 @@ final class FeatureGate {
     Scope scope = scopeOf(claim);
     if (scope.isPaused()) {
       // The PVC whose namespace has gone longest without a dropped write is first in line.
-      var turn = new Turn(cluster.lastDrop(claim.namespace()), lastDrop(claim));
+      Instant lastDropInNamespace = cluster.lastDrop(claim.namespace());
+      var turn = new Turn(lastDropInNamespace, lastDrop(claim));
       return scope.tryTakeTurn(claim.uid(), turn);
     }
     return hasEverStored ? Duration.ZERO : scope.tryOneAtATime(claim.uid());
@@ -196,6 +201,9 @@ final class FeatureGate {
    * gate, so the next write becomes the trial.
    */
   void endTrial(Claim claim) {
+    // The PVC's scope can change while its write is in flight. For example, it may have taken the
+    // cluster's slot before another PVC's drop gave its namespace a scope. So try the cluster as
+    // well as the current scope. Each call does nothing unless this PVC holds that slot.
     cluster.endTrial(claim.uid());
     scopeOf(claim).endTrial(claim.uid());
   }
@@ -232,6 +240,7 @@ final class FeatureGate {
     /** Whether the API server itself has rejected a value, which pauses without a quorum. */
     private boolean isPausedConclusively;
 
+    /** The earliest time for the next trial. It applies only while this scope is paused. */
     private Instant nextTrial = Instant.MIN;
 
     Scope(int quorum) {
@@ -278,6 +287,7 @@ final class FeatureGate {
       return slot.tryStart(uid) ? Duration.ZERO : RECHECK_DURING_TRIAL;
     }
 
+    /** Frees the slot only if this PVC holds it. Its failure says nothing about another's trial. */
     void endTrial(String uid) {
       slot.releaseIfHeldBy(uid);
     }
@@ -286,12 +296,22 @@ final class FeatureGate {
       isPausedConclusively = true;
     }
 
+    /**
+     * Ends the pause after a stored write. This frees the slot whoever holds it, because any stored
+     * write answers the question that the current trial was sent for.
+     */
     void resume() {
       newlyDropped.clear();
       isPausedConclusively = false;
       slot.release();
     }
 
+    /**
+     * Records a dropped write, and starts a new trial interval. This frees the slot whoever holds
+     * it, because the drop is the outcome that the other PVCs were waiting for. It also clears the
+     * line of waiting PVCs, because that is ordered by the times of the last drops, which have just
+     * changed.
+     */
     void recordDropped(String member) {
       if (!lastDropByMember.containsKey(member)) {
         newlyDropped.add(member);

@@ -19,6 +19,11 @@ import java.time.Instant;
  *   <li>{@code EXPLICIT} has the {@link #explicitGate}. If such a patch is dropped or denied, the
  *       PVC does without Healthy and Unknown.
  * </ul>
+ *
+ * <p>Terms: A patch is <em>dropped</em> if the API server responds with 200 but does not store the
+ * health. A <em>trial</em> is a patch that tests whether the cluster stores such health, while the
+ * patches of other PVCs wait for the outcome. <em>Adverse</em> conditions are faults, such as
+ * Degraded. An <em>explicit</em> patch stores Healthy or Unknown.
  */
 final class GatedPatches {
   private static final Duration BETWEEN_STATUS_TRIALS = Duration.ofMinutes(5);
@@ -47,12 +52,18 @@ final class GatedPatches {
     explicitGate = new FeatureGate(time, BETWEEN_EXPLICIT_TRIALS);
   }
 
-  /** Whether the API server stores adverse conditions in the status, which needs v1.37. */
+  /**
+   * Returns the gate that tracks whether the API server stores adverse conditions in the status,
+   * which needs v1.37.
+   */
   FeatureGate statusGate() {
     return statusGate;
   }
 
-  /** Whether the API server stores Healthy and Unknown in the status, which needs v1.38. */
+  /**
+   * Returns the gate that tracks whether the API server stores Healthy and Unknown in the status,
+   * which needs v1.38.
+   */
   FeatureGate explicitGate() {
     return explicitGate;
   }
@@ -72,10 +83,15 @@ final class GatedPatches {
   private Step<ClaimPatch> trySendExplicit(ClaimPatch patch) {
     Duration hold = time.until(explicitHeldUntil);
     if (!hold.isZero()) {
-      return waitForGate(hold);
+      return delayExplicit(hold);
     }
     Duration delay = explicitGate.admitOrDelay(patch.claim());
-    return delay.isZero() ? Step.send(patch) : waitForGate(delay);
+    return delay.isZero() ? Step.send(patch) : delayExplicit(delay);
+  }
+
+  /** Delays an explicit patch. Such a patch is optional, so the PVC is up to date without it. */
+  private static Step<ClaimPatch> delayExplicit(Duration delay) {
+    return Step.after(delay, Reason.UP_TO_DATE);
   }
 
   private Step<ClaimPatch> trySendFirstStatus(ClaimPatch patch) {
@@ -84,17 +100,13 @@ final class GatedPatches {
       return Step.send(patch);
     }
     if (statusGate.isExpectedToDrop(patch.claim())) {
-      return waitForGate(delay);
+      // Wait for the next trial. With annotations, the PVC has its health in the meantime.
+      return Step.after(delay, options.annotates() ? Reason.UP_TO_DATE : Reason.GATE_CLOSED);
     }
     // The trial of another PVC is in flight, and this patch will probably follow it soon. Explicit
     // patches wait twice as long, so that they are still held when this one is planned again.
     explicitHeldUntil = time.after(delay.multipliedBy(2));
     return Step.after(delay, Reason.BUSY);
-  }
-
-  /** Waits for the next trial. That is no problem if the annotation holds the health meanwhile. */
-  private Step<ClaimPatch> waitForGate(Duration delay) {
-    return Step.after(delay, options.annotates() ? Reason.UP_TO_DATE : Reason.GATE_CLOSED);
   }
 
   /** Records that the API server has stored a patch, which shows that its gate is enabled. */
@@ -133,6 +145,8 @@ final class GatedPatches {
 
   /** Handles an explicit patch that was rejected or forbidden, as {@code cause} describes. */
   Step<ClaimPatch> onExplicitDenied(ClaimPatch patch, Response response, String cause) {
+    // The API server's own validation gives this cause if it does not know Healthy or Unknown.
+    // Any other denial may be specific to this PVC, so it counts like a single dropped patch.
     if (response.hasCause("reason", "FieldValueNotSupported")) {
       explicitGate.recordUnsupported(patch.claim());
     } else {
@@ -141,9 +155,12 @@ final class GatedPatches {
     return fallBackToAdverseOnly(patch, cause);
   }
 
-  /** Counts the PVC as up to date although Healthy or Unknown was not stored. */
+  /**
+   * Waits for the next trial after Healthy or Unknown was not stored. The problem is reported only
+   * for the first PVC, because the message is about the cluster.
+   */
   private Step<ClaimPatch> fallBackToAdverseOnly(ClaimPatch patch, String cause) {
-    Reason reason = patch.health().isHealthy() ? Reason.UP_TO_DATE : Reason.UNKNOWN_STATUS;
+    Reason reason = patch.healthAfter().isHealthy() ? Reason.UP_TO_DATE : Reason.UNKNOWN_STATUS;
     Step<ClaimPatch> wait = Step.after(BETWEEN_EXPLICIT_TRIALS, reason);
     if (hasReportedExplicitProblem) {
       return wait;

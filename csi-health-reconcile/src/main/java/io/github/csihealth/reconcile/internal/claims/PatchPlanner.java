@@ -41,7 +41,7 @@ final class PatchPlanner {
 
   /** The patch that brings the report's adverse conditions into the status. It may be a no-op. */
   ClaimPatch adverseStatusPatch(Claim claim, TimedReport report) {
-    VolumeHealthStatus stored = options.maintainedHealth(claim);
+    VolumeHealthStatus stored = options.storedHealth(claim);
     // Use the rules of v1.37 on any cluster, because they never add Healthy or Unknown.
     VolumeHealthStatus next = report.applyTo(stored, KubernetesVersion.V1_37);
     // An unknown report keeps stored conditions without checking them, so they keep their time too.
@@ -73,7 +73,7 @@ final class PatchPlanner {
   List<ClaimPatch> missingPatches(TimedReport report, ClaimPatch statusPatch) {
     List<ClaimPatch> adverse = adversePatches(statusPatch);
     if (adverse.isEmpty() && options.storesExplicitHealth()) {
-      return explicitPatches(report, statusPatch.claim(), statusPatch.stored());
+      return explicitPatches(report, statusPatch.claim(), statusPatch.healthBefore());
     }
     return adverse;
   }
@@ -85,7 +85,7 @@ final class PatchPlanner {
   boolean mayNeedPatchAfter(ClaimPatch patch, Claim response) {
     boolean mayNeedHealthy =
         options.storesExplicitHealth()
-            && patch.hasNoConditions()
+            && patch.writesNoConditions()
             && !patch.storesHealthyOrUnknown();
     boolean hasAnnotation =
         options.annotates() && response.annotations().containsKey(HealthAnnotation.HEALTH);
@@ -95,12 +95,14 @@ final class PatchPlanner {
   /** Returns the patches of the first stage, for the status or the annotation. */
   private List<ClaimPatch> adversePatches(ClaimPatch statusPatch) {
     if (!options.annotates()) {
-      return statusPatch.health().equals(statusPatch.stored()) ? List.of() : List.of(statusPatch);
+      return statusPatch.healthAfter().equals(statusPatch.healthBefore())
+          ? List.of()
+          : List.of(statusPatch);
     }
     if (statusPatch.addsConditionsToEmptyStatus()) {
       return withFallbackToAnnotation(statusPatch);
     }
-    if (statusPatch.hasNoConditions()) {
+    if (statusPatch.writesNoConditions()) {
       return moveToStatus(statusPatch); // The volume has no fault, so neither place may show one.
     }
     // The PVC has health in its status already. If the feature gate was disabled since, the API

@@ -46,7 +46,7 @@ public final class SharedWriterState {
   /** Whether the PVC would be marked Healthy, given a report. */
   public boolean awaitsHealthyReport(Claim claim) {
     return options.storesExplicitHealth()
-        && options.maintainedHealth(claim).state() == HealthState.NOT_REPORTED
+        && options.storedHealth(claim).state() == HealthState.NOT_REPORTED
         && !gates.explicitGate().isWaitingForTrial(claim);
   }
 

@@ -14,10 +14,10 @@ public final class StoredHealth {
   }
 
   /**
-   * Returns the health that readers see: the status, or else this library's annotation, even if
-   * that is no longer maintained.
+   * Returns the health in the status, or else the health in this library's annotation, even if
+   * annotations are disabled.
    */
-  static VolumeHealthStatus visible(Claim claim) {
+  static VolumeHealthStatus inStatusOrAnnotation(Claim claim) {
     return claim.healthIn(isInStatus(claim) ? HealthPlace.STATUS : HealthPlace.ANNOTATION);
   }
 }

@@ -39,7 +39,8 @@ import java.util.function.Predicate;
  * watch or a list delivers it until it is deleted. It is <em>monitored</em> while it and a PV of
  * the driver are bound to each other, and only then is it attached to its volume. A report for a
  * volume without a PVC <em>waits</em> for one to be bound. The <em>heartbeat</em> is a Lease that
- * tells readers which PVCs have up-to-date health.
+ * tells readers which PVCs have up-to-date health. It <em>covers</em> the PVCs up to a
+ * resourceVersion, which has to be determined again if a PVC disappears or its version goes back.
  *
  * <p>The public methods implement those of {@code ClaimHealthController}, which documents them.
  */
@@ -53,7 +54,7 @@ public final class TrackedClaims {
   private final SetupCheck setup;
   private final ClaimTelemetry telemetry;
 
-  /** One instance serves all PVCs, to save memory. */
+  /** The callback for responses to writes. All PVCs share this instance, to save memory. */
   private final BiConsumer<TrackedClaim, Reason> responseHandler = this::onResponse;
 
   private final Map<String, TrackedClaim> claimsByUid = new LinkedHashMap<>();
@@ -85,6 +86,7 @@ public final class TrackedClaims {
     telemetry = new ClaimTelemetry(shared, events, queue.log());
   }
 
+  /** Observes complete lists of PVCs and PVs, and forgets the objects that are not in them. */
   public void observeAll(Collection<Claim> claims, Collection<PersistentVolume> pvs) {
     Set<String> deletedPvs = new LinkedHashSet<>(pvsByName.keySet());
     Set<String> deletedClaims = new LinkedHashSet<>(claimsByUid.keySet());
@@ -97,7 +99,7 @@ public final class TrackedClaims {
       deletedClaims.remove(claim.uid());
     }
     deletedClaims.forEach(this::forgetClaim);
-    deletedPvs.forEach(this::forgetVolume);
+    deletedPvs.forEach(this::forgetPv);
   }
 
   public void observe(Claim claim) {
@@ -149,6 +151,7 @@ public final class TrackedClaims {
         claim.ownerPodUid());
   }
 
+  /** Records that a PVC was deleted. It stays tracked while a bound PV of the driver names it. */
   public void forgetClaim(String uid) {
     TrackedClaim claim = claimsByUid.get(uid);
     if (claim == null) {
@@ -158,8 +161,9 @@ public final class TrackedClaims {
     // This PVC may have had the newest resourceVersion, up to which the heartbeat covers PVCs.
     heartbeat.ifPresent(HeartbeatPublisher::invalidateCoveredVersion);
     volumes.detach(claim);
-    // Discard the volume's report, so that its next PVC does not inherit it. But if this PVC was no
-    // longer observed, it left the volume earlier, and the report may be waiting for another PVC.
+    // Discard the volume's report, so that its next PVC does not inherit it. Do that only the first
+    // time: a deleted PVC stays tracked while a PV names it, and each observeAll forgets it again.
+    // Its handle is outdated by then, and the volume's report may be waiting for another PVC.
     if (claim.isObserved()) {
       volumes.discardIfUnbound(claim.handle());
     }
@@ -184,8 +188,9 @@ public final class TrackedClaims {
     rebindClaimOf(pv);
   }
 
-  public void forgetVolume(String name) {
-    PersistentVolume pv = pvsByName.remove(name);
+  /** Records that the PV with this name was deleted. */
+  public void forgetPv(String pvName) {
+    PersistentVolume pv = pvsByName.remove(pvName);
     if (pv != null) {
       releaseClaimOf(pv);
       volumes.discardIfUnbound(pv.volumeHandle());
@@ -307,6 +312,7 @@ public final class TrackedClaims {
     return current != null && current != claim;
   }
 
+  /** Records the reports of a whole poll, by volume handle. They replace those of the last poll. */
   public void report(Map<String, VolumeHealthReport> reports, Instant now) {
     volumes.dropReportsNotIn(reports);
     reports.forEach((handle, report) -> report(handle, report, now));

@@ -42,12 +42,14 @@ public record WriteOptions(String driver, boolean annotates, boolean storesExpli
   }
 
   /** The PVC's health in the places that are written with these options. */
-  VolumeHealthStatus maintainedHealth(Claim claim) {
-    return annotates ? StoredHealth.visible(claim) : claim.healthIn(HealthPlace.STATUS);
+  VolumeHealthStatus storedHealth(Claim claim) {
+    return annotates
+        ? StoredHealth.inStatusOrAnnotation(claim)
+        : claim.healthIn(HealthPlace.STATUS);
   }
 
-  /** Whether two copies of a PVC have the same {@link #maintainedHealth}. */
+  /** Whether two copies of a PVC have the same {@link #storedHealth}. */
   boolean haveSameHealth(Claim one, Claim other) {
-    return maintainedHealth(one).equals(maintainedHealth(other));
+    return storedHealth(one).equals(storedHealth(other));
   }
 }
