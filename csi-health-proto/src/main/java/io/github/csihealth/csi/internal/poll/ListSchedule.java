@@ -14,6 +14,8 @@ import java.time.Duration;
  *   <li>Fallen back: another list has failed, and a poll has called each volume instead, so {@link
  *       #hasFallenBack} is true too. A list that keeps timing out now skips 1, 3 and then 7 polls.
  * </ul>
+ *
+ * <p>For a legacy driver that only lists, a complete list does not reset the state.
  */
 final class ListSchedule {
 

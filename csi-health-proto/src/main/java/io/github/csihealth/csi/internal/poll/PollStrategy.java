@@ -80,8 +80,8 @@ final class PollStrategy {
   }
 
   /**
-   * Calls each volume of a central controller that cannot list. Unlike in {@link #pollByGet},
-   * repeated {@code NOT_FOUND} responses prove a deletion without a list.
+   * Calls each volume of a central controller that has the health RPC, but cannot list. Unlike in
+   * {@link #pollByGet}, repeated {@code NOT_FOUND} responses prove a deletion without a list.
    */
   private PollResult pollCentralByGet(Poll poll) {
     GetResults<String> responses = callAllVolumes(poll, poll.spread());

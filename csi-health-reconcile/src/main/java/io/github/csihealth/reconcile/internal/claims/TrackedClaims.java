@@ -31,8 +31,8 @@ import java.util.function.Predicate;
 
 /**
  * Matches the driver's reports with PVCs, through their PVs. The status, annotations, Events and
- * metrics all rely on the binding that this class checks. Each input ends in {@link #refresh} for
- * the PVCs that it affects.
+ * metrics all rely on the binding that this class checks. Each input except {@link #confirm} ends
+ * in {@link #refresh} for the PVCs that it affects.
  *
  * <p>Terms: A <em>claim</em> is a PVC. A <em>volume</em> is what the driver reports on, and is
  * identified by the volume <em>handle</em> in a PV. A PVC is <em>observed</em> from the time that a
