@@ -90,7 +90,8 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
     if (checks.isEmpty()) {
       return UNKNOWN;
     }
-    return ofSeparateChecks(checks, StorageHealthReport::new);
+    return HealthReport.combine(
+        checks, (all, problems) -> ofAllConditions(all, problems, StorageHealthReport::new));
   }
 
   /**
@@ -111,7 +112,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has this status.
    */
   public boolean has(@Nullable StorageHealthStatusType status) {
-    return allConditions().stream().anyMatch(condition -> condition.status() == status);
+    return all().stream().anyMatch(condition -> condition.status() == status);
   }
 
   /**
@@ -131,7 +132,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
       // condition even for a healthy report.
       return UNKNOWN;
     }
-    if (status.conditions().equals(UNKNOWN.allConditions())) {
+    if (status.conditions().equals(UNKNOWN.all())) {
       // Return the constant, so that an UNKNOWN that an earlier release serialized still equals it.
       // Its problem may quote the condition as "StorageHealthCondition[status=UNKNOWN, ...]", while
       // readProblems can update only the short form "StorageHealthUnknown/HealthUnknown".
@@ -147,7 +148,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   JsonShapes.StorageReport shape() {
     var asStatus =
         new StorageHealthStatus(
-            allConditions(), /* isReportedHealthy= */ isHealthy(), /* healthySince= */ null);
+            all(), /* isReportedHealthy= */ isHealthy(), /* healthySince= */ null);
     return new JsonShapes.StorageReport(asStatus.shape().healthConditions(), problems());
   }
 }

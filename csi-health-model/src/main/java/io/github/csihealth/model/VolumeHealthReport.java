@@ -111,7 +111,8 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
     if (checks.isEmpty()) {
       return UNKNOWN;
     }
-    return ofSeparateChecks(checks, VolumeHealthReport::new);
+    return HealthReport.combine(
+        checks, (all, problems) -> ofAllConditions(all, problems, VolumeHealthReport::new));
   }
 
   /**
@@ -132,7 +133,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has this status.
    */
   public boolean has(@Nullable VolumeHealthStatusType status) {
-    return allConditions().stream().anyMatch(condition -> condition.status() == status);
+    return all().stream().anyMatch(condition -> condition.status() == status);
   }
 
   /**
@@ -161,7 +162,7 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
   JsonShapes.VolumeReport shape() {
     var asStatus =
         new VolumeHealthStatus(
-            allConditions(), /* lastTransitionTime= */ null, /* isReportedHealthy= */ isHealthy());
+            all(), /* lastTransitionTime= */ null, /* isReportedHealthy= */ isHealthy());
     return new JsonShapes.VolumeReport(asStatus.shape().healthConditions(), problems());
   }
 }
