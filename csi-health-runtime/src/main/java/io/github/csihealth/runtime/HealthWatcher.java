@@ -5,7 +5,6 @@ import static com.google.common.base.Preconditions.checkState;
 import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Stopwatch;
@@ -25,6 +24,7 @@ import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
 import io.github.csihealth.runtime.internal.client.ListWatcher;
 import io.github.csihealth.runtime.internal.client.Responses;
+import io.github.csihealth.runtime.internal.supervision.Durations;
 import io.github.csihealth.runtime.internal.supervision.Log;
 import io.github.csihealth.runtime.internal.supervision.ProbeResults;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
@@ -103,7 +103,7 @@ public class HealthWatcher implements AutoCloseable {
   // Not private, and the class is not final, so that Spring can proxy it.
   HealthWatcher(Builder options) {
     supervisor = new Supervisor(options.logger, options.stallTimeout);
-    log = supervisor.log;
+    log = supervisor.log();
     api = ApiCallers.supervised(options.api, supervisor);
     clock = options.clock;
     watchesPods = options.watchesPods;
@@ -118,7 +118,8 @@ public class HealthWatcher implements AutoCloseable {
             isLimited ? Set.copyOf(options.namespaces) : Set.of(""),
             Set.copyOf(options.trustedNamespaces),
             supervisor);
-    notifier = Threads.daemons("watcher").newThread(supervisor.guarded(this::notifyListeners));
+    notifier =
+        Threads.daemons("watcher").newThread(supervisor.crashOnThrowable(this::notifyListeners));
   }
 
   /**
@@ -182,8 +183,8 @@ public class HealthWatcher implements AutoCloseable {
             .onList(
                 () -> view.listStarted(resource, namespace),
                 () -> view.listEnded(resource, namespace, clock.instant()))
-            .onChange(supervisor.vital(object -> observe(resource, object)))
-            .onDelete(supervisor.vital(id -> forget(resource, id)))
+            .onChange(supervisor.crashOnError(object -> observe(resource, object)))
+            .onDelete(supervisor.crashOnError(id -> forget(resource, id)))
             .build(api, supervisor);
     informers.add(informer);
     try {
@@ -220,23 +221,22 @@ public class HealthWatcher implements AutoCloseable {
     var sinceRefresh = Stopwatch.createStarted();
     try (var task = supervisor.begin("the listener thread")) {
       while (!isClosed) {
-        task.mayWait(MAX_SLEEP);
+        task.expectProgressWithin(MAX_SLEEP);
         awaitInput();
         if (hasNewHeartbeat.getAndSet(false)
-            || Duration.ofNanos(sinceRefresh.elapsed(NANOSECONDS)).compareTo(BETWEEN_REFRESHES)
-                >= 0) {
+            || Durations.elapsed(sinceRefresh).compareTo(BETWEEN_REFRESHES) >= 0) {
           checkWatches();
           view.refresh(clock.instant());
           sinceRefresh.reset().start();
         }
         Map<Pod, Optional<PodOwner>> changed = view.takeChangedPodsWithOwners();
         for (Pod pod : changed.keySet()) {
-          task.progressed();
+          task.reportProgress();
           callListeners(podListeners, pod);
         }
         for (PodOwner owner :
             changed.values().stream().flatMap(Optional::stream).distinct().toList()) {
-          task.progressed();
+          task.reportProgress();
           callListeners(ownerListeners, owner);
         }
       }
@@ -265,7 +265,8 @@ public class HealthWatcher implements AutoCloseable {
 
   private <T> void callListeners(List<Consumer<T>> listeners, T value) {
     for (Consumer<T> listener : listeners) {
-      supervisor.call("a listener of the health watcher", () -> callIfOpen(listener, value));
+      supervisor.callLoggingFailure(
+          "a listener of the health watcher", () -> callIfOpen(listener, value));
     }
   }
 

@@ -345,7 +345,7 @@ class MonitorLivenessTest {
     HealthMonitor standby = startStandby(LONG_LEASE);
     leader
         .supervisor
-        .guarded(
+        .crashOnThrowable(
             () -> {
               throw new OutOfMemoryError("injected");
             })

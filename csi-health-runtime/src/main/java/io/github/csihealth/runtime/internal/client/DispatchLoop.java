@@ -70,8 +70,8 @@ public final class DispatchLoop implements AutoCloseable {
     this.api = api;
     this.mayWrite = mayWrite;
     this.supervisor = supervisor;
-    log = supervisor.log;
-    thread = Threads.foreground("dispatcher", supervisor.guarded(this::run));
+    log = supervisor.log();
+    thread = Threads.foreground("dispatcher", supervisor.crashOnThrowable(this::run));
   }
 
   /** Starts sending requests on background threads, and returns immediately. */
@@ -92,7 +92,7 @@ public final class DispatchLoop implements AutoCloseable {
   private void run() {
     try (var task = supervisor.begin("the dispatcher")) {
       while (!isClosed) {
-        task.mayWait(MAX_SLEEP);
+        task.expectProgressWithin(MAX_SLEEP);
         try {
           if (input.tryAcquire(round().toNanos(), TimeUnit.NANOSECONDS)) {
             input.drainPermits();
@@ -118,7 +118,7 @@ public final class DispatchLoop implements AutoCloseable {
       }
       var sent = new CountDownLatch(due.size());
       for (ControllerRequest request : due) {
-        senders.execute(supervisor.guarded(() -> sendAndCount(request, sent)));
+        senders.execute(supervisor.crashOnThrowable(() -> sendAndCount(request, sent)));
       }
       var unused = sent.await(ROUND.toMillis(), TimeUnit.MILLISECONDS);
       return controller
@@ -181,7 +181,7 @@ public final class DispatchLoop implements AutoCloseable {
     Uninterruptibles.joinUninterruptibly(thread);
     senders.shutdown();
     if (!Uninterruptibles.awaitTerminationUninterruptibly(
-        senders, supervisor.stallTimeout.toNanos(), NANOSECONDS)) {
+        senders, supervisor.stallTimeout().toNanos(), NANOSECONDS)) {
       senders.shutdownNow();
     }
     passOutcomes();

@@ -1,9 +1,8 @@
 package io.github.csihealth.runtime.internal.client;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
 import com.google.common.base.Stopwatch;
 import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.internal.supervision.Durations;
 import java.time.Duration;
 
 /**
@@ -27,7 +26,7 @@ public final class StartupRetries {
     }
     return hasSeenOutage
         && error.status() == 403
-        && Duration.ofNanos(sinceFirstRejection.elapsed(NANOSECONDS)).compareTo(RBAC_LOADING) < 0;
+        && Durations.elapsed(sinceFirstRejection).compareTo(RBAC_LOADING) < 0;
   }
 
   /** Whether the API server was down, so that its answers about permissions may be premature. */

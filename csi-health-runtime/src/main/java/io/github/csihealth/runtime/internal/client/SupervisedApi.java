@@ -33,12 +33,12 @@ public record SupervisedApi(KubernetesApi api, Supervisor supervisor) implements
     return new SupervisedApi(api.withOwnConnections(), supervisor);
   }
 
-  @SuppressWarnings("try") // The task is watched while it is open.
+  @SuppressWarnings("try") // The task is supervised until it is closed.
   private <T> T supervise(Request<T> request) throws IOException, InterruptedException {
     try (var unused = supervisor.begin("a request of the Kubernetes client")) {
       return request.send();
     } catch (Error e) {
-      supervisor.log.errorThrottled("the Kubernetes client failed", e);
+      supervisor.log().errorThrottled("the Kubernetes client failed", e);
       throw new IllegalStateException(e);
     }
   }

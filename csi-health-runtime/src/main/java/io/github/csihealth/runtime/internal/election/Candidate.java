@@ -1,12 +1,12 @@
 package io.github.csihealth.runtime.internal.election;
 
 import static java.util.Objects.requireNonNullElse;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Stopwatch;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.ProbeResult;
+import io.github.csihealth.runtime.internal.supervision.Durations;
 import io.github.csihealth.runtime.internal.supervision.ProbeResults;
 import java.time.Duration;
 import java.util.UUID;
@@ -67,7 +67,7 @@ public final class Candidate {
     boolean isShortOutage =
         error.isRetryable()
             && sinceSuccess.isRunning()
-            && Duration.ofNanos(sinceSuccess.elapsed(NANOSECONDS)).compareTo(OUTAGE_GRACE) < 0;
+            && Durations.elapsed(sinceSuccess).compareTo(OUTAGE_GRACE) < 0;
     if (!isShortOutage) {
       readiness = ProbeResults.failing(problem);
     }

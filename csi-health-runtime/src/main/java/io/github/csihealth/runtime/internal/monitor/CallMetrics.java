@@ -1,9 +1,8 @@
 package io.github.csihealth.runtime.internal.monitor;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
 import com.google.common.base.CaseFormat;
 import com.google.common.base.Stopwatch;
+import io.github.csihealth.runtime.internal.supervision.Durations;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -48,7 +47,7 @@ record CallMetrics(MetricStore metrics, Runnable onEnd) implements ClientInterce
               public void onClose(Status status, Metadata trailers) {
                 try {
                   onEnd.run();
-                  count(method, status, Duration.ofNanos(time.elapsed(NANOSECONDS)));
+                  count(method, status, Durations.elapsed(time));
                 } finally {
                   super.onClose(status, trailers);
                 }

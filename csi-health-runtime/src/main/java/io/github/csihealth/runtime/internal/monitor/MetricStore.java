@@ -83,7 +83,7 @@ public final class MetricStore {
   }
 
   private void runSafely(Runnable listener) {
-    supervisor.call("an observer of the metrics", listener);
+    supervisor.callLoggingFailure("an observer of the metrics", listener);
   }
 
   public List<Sample> samples(ControllerSnapshot now, boolean isLeader) {

@@ -7,9 +7,9 @@ import java.lang.System.Logger.Level;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Writes one line per message, and keeps a lasting problem from filling the log. */
+/** Writes one line per message, and keeps a lasting problem from filling the log. Thread-safe. */
 public final class Log {
-  /** In the text of others, these could begin a line that we did not write. */
+  /** The characters with which text from a server or a driver could forge a log line. */
   private static final CharMatcher LINE_BREAKS =
       CharMatcher.javaIsoControl().or(CharMatcher.inRange('\u2028', '\u2029'));
 
@@ -43,7 +43,7 @@ public final class Log {
     log(Level.WARNING, () -> message);
   }
 
-  /** Logs a message whose text never varies at most every 10 minutes. */
+  /** Logs a warning at most every 10 minutes. The text of the message must not vary. */
   public void warnThrottled(String message) {
     warnThrottled(message, message);
   }
@@ -58,10 +58,14 @@ public final class Log {
     warnThrottled(topic, message, Optional.empty());
   }
 
-  /** Logs a throttled warning with the stack trace of its cause, and returns whether it did. */
+  /**
+   * Logs a throttled warning with the stack trace of its cause.
+   *
+   * @return false if the warning was throttled, and so was logged only at debug level
+   */
   @CanIgnoreReturnValue
   public boolean warnThrottled(String topic, String message, Optional<Throwable> cause) {
-    if (!throttle.isDue(topic, message)) {
+    if (!throttle.tryAcquire(topic, message)) {
       debug(message);
       return false;
     }
@@ -75,22 +79,22 @@ public final class Log {
 
   /** Logs a throttled error with a stack trace. Each class of root cause is a topic of its own. */
   public void errorThrottled(String message, Throwable cause) {
-    errorThrottled(message, "", cause);
+    errorThrottled(message, /* detail= */ "", cause);
   }
 
-  /** Logs a throttled error, and appends a detail that does not make it a different message. */
+  /** Logs a throttled error with a detail appended. The throttle ignores the detail. */
   public void errorThrottled(String message, String detail, Throwable cause) {
-    if (throttle.isDue(message + Causes.kindOf(cause), message + cause)) {
+    if (throttle.tryAcquire(message + Causes.kindOf(cause), message + cause)) {
       error(message + detail, cause);
     }
   }
 
-  /** Lets the messages with this beginning be logged again, because their problem has ended. */
+  /** Lets the messages with this prefix be logged again, because their problem has ended. */
   public void reset(String prefix) {
     throttle.forget(prefix);
   }
 
-  /** For a bug, with its stack trace. */
+  /** Logs an error with a stack trace, without throttling. Use it for bugs. */
   public void error(String message, Throwable cause) {
     logger.log(Level.ERROR, oneLine(message), cause);
   }

@@ -6,10 +6,14 @@ import com.google.common.cache.CacheBuilder;
 import java.time.Duration;
 
 /**
- * Keeps a lasting problem to a few lines of log. A message is not repeated for 10 minutes. Messages
- * may also vary, as with a request ID, so each topic gets three at once and then one every 10
- * minutes. Repetitions have such a limit of their own, so that an old problem cannot hide a new
- * one.
+ * Limits a lasting problem to a few log lines, by two rules. This class is thread-safe.
+ *
+ * <ul>
+ *   <li>The same message is not repeated for 10 minutes.
+ *   <li>Messages may vary, as with a request ID, so each topic is also rate limited by a token
+ *       bucket: a burst of three lines, and then one every 10 minutes. A topic has one bucket for
+ *       new messages and another for repeated ones, so that an old problem cannot hide a new one.
+ * </ul>
  */
 final class LogThrottle {
   private static final long PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
@@ -17,10 +21,12 @@ final class LogThrottle {
   private static final int MAX_ENTRIES = 1000;
 
   private final Ticker clock;
+
+  /** When each message was last logged, by the clock. */
   private final Cache<String, Long> loggedAt =
       CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).build();
 
-  /** When each topic may have a whole burst again. Each line moves that time by one pause. */
+  /** When each bucket is full again, by the clock. Each line delays that time by one pause. */
   private final Cache<String, Long> refilledAt =
       CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).build();
 
@@ -28,24 +34,25 @@ final class LogThrottle {
     this.clock = clock;
   }
 
-  /** Returns whether to log this message now, and counts it if so. */
-  synchronized boolean isDue(String topic, String message) {
+  /** Takes a token for this message, and returns true, if the message may be logged now. */
+  synchronized boolean tryAcquire(String topic, String message) {
     long now = clock.read();
     Long last = loggedAt.getIfPresent(message);
     if (last != null && now - last < PAUSE_NANOS) {
       return false;
     }
-    String limit = last == null ? topic : topic + " repeated";
-    long untilRefilled = Math.max(0, refilledAt.asMap().getOrDefault(limit, now) - now);
-    if (untilRefilled > (BURST - 1) * PAUSE_NANOS) {
+    String bucket = last == null ? topic : topic + " repeated";
+    long untilRefilled = Math.max(0, refilledAt.asMap().getOrDefault(bucket, now) - now);
+    boolean isBucketEmpty = untilRefilled > (BURST - 1) * PAUSE_NANOS;
+    if (isBucketEmpty) {
       return false;
     }
-    refilledAt.put(limit, now + untilRefilled + PAUSE_NANOS);
+    refilledAt.put(bucket, now + untilRefilled + PAUSE_NANOS);
     loggedAt.put(message, now);
     return true;
   }
 
-  /** Lets the messages with this beginning be repeated, within the limit of their topic. */
+  /** Lets the messages with this prefix be repeated, within the rate limit of their topic. */
   synchronized void forget(String prefix) {
     loggedAt.asMap().keySet().removeIf(message -> message.startsWith(prefix));
   }

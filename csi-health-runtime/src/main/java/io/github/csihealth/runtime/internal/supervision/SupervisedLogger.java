@@ -5,8 +5,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user's logger, which may throw or block. Its first failure goes to standard error, and so does
- * a warning that it would lose during a shutdown.
+ * Wraps a user's logger, which may throw or block. Each call that logs is a supervised task. The
+ * logger's first failure is printed to standard error, and so are the warnings and errors that the
+ * logger would lose during a JVM shutdown. This class is thread-safe.
  */
 final class SupervisedLogger implements System.Logger {
   private final System.Logger logger;
@@ -28,7 +29,7 @@ final class SupervisedLogger implements System.Logger {
     try {
       return logger.isLoggable(level);
     } catch (Throwable e) {
-      failed(e);
+      printFirstFailure(e);
       return false;
     }
   }
@@ -55,27 +56,30 @@ final class SupervisedLogger implements System.Logger {
 
   /** {@code java.util.logging} removes its handlers as soon as the JVM begins to shut down. */
   private boolean mayHaveLostItsHandlers() {
-    if (!"java.logging".equals(logger.getClass().getModule().getName())) {
-      return false;
-    }
+    boolean isJavaUtilLogging = "java.logging".equals(logger.getClass().getModule().getName());
+    return isJavaUtilLogging && isJvmShuttingDown();
+  }
+
+  /** Detects a shutdown by removing a hook that was never added, which throws only then. */
+  private static boolean isJvmShuttingDown() {
     try {
       Runtime.getRuntime().removeShutdownHook(new Thread(() -> {}));
       return false;
-    } catch (IllegalStateException isShuttingDown) {
+    } catch (IllegalStateException e) {
       return true;
     }
   }
 
-  @SuppressWarnings("try") // The task is watched while it is open.
+  @SuppressWarnings("try") // The task is supervised until it is closed.
   private void supervise(Runnable call) {
     try (var unused = supervisor.begin("the logger")) {
       call.run();
     } catch (Throwable e) {
-      failed(e);
+      printFirstFailure(e);
     }
   }
 
-  private void failed(Throwable error) {
+  private void printFirstFailure(Throwable error) {
     if (!hasFailed.getAndSet(true)) {
       System.err.println("csi-health: the logger failed, so messages may be lost: " + error);
     }

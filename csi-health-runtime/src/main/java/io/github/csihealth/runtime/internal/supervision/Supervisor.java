@@ -10,33 +10,34 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Notices work that makes no progress, and threads that crash. Each loop of the runtime, and each
- * call of a user's code, is a {@link Task}. It has no thread and takes no lock, so probes can
- * always read it.
+ * Detects work that makes no progress, and threads that crash. Each loop of the runtime, and each
+ * call of a user's code, is a {@link Task}.
+ *
+ * <p>This class is thread-safe. It has no thread and takes no lock, so a probe never blocks on it.
  */
 public final class Supervisor {
 
-  /** Far longer than a request, or a pause for garbage collection. */
+  /** Far longer than a request or a pause for garbage collection takes. */
   public static final Duration DEFAULT_STALL_TIMEOUT = Duration.ofMinutes(2);
 
   /** Work that is stalled if it neither ends nor reports progress in time. */
   public final class Task implements AutoCloseable {
     private final String name;
 
-    /** By {@link System#nanoTime}. */
+    /** The {@link System#nanoTime} after which the task is stalled. */
     private volatile long deadline;
 
     private Task(String name) {
       this.name = name;
-      progressed();
+      reportProgress();
     }
 
-    public void progressed() {
-      mayWait(Duration.ZERO);
+    public void reportProgress() {
+      expectProgressWithin(Duration.ZERO);
     }
 
-    /** Reports progress, after which the task may be idle for this long. */
-    public void mayWait(Duration time) {
+    /** Reports progress. The task may then be idle for this time plus the stall timeout. */
+    public void expectProgressWithin(Duration time) {
       deadline = System.nanoTime() + Durations.capped(time).toNanos() + stallTimeout.toNanos();
     }
 
@@ -50,12 +51,11 @@ public final class Supervisor {
     }
   }
 
-  public final Log log;
-
-  /** How long a task may be late. */
-  public final Duration stallTimeout;
-
+  private final Log log;
+  private final Duration stallTimeout;
   private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
+
+  /** Completes with the cause of the first crash. */
   private final CompletableFuture<Throwable> crash = new CompletableFuture<>();
 
   public Supervisor(System.Logger logger, Duration stallTimeout) {
@@ -63,8 +63,18 @@ public final class Supervisor {
     log = new Log(new SupervisedLogger(logger, this));
   }
 
+  /** Returns a supervisor that logs to the system logger named after this class. */
   public static Supervisor of(Class<?> source) {
     return new Supervisor(System.getLogger(source.getName()), DEFAULT_STALL_TIMEOUT);
+  }
+
+  public Log log() {
+    return log;
+  }
+
+  /** Returns how long a task may be overdue before it counts as stalled. */
+  public Duration stallTimeout() {
+    return stallTimeout;
   }
 
   /** Begins a task, whose name is the subject of a sentence, such as "the poll loop". */
@@ -75,13 +85,17 @@ public final class Supervisor {
   }
 
   /** Runs a user's callback as a task. Whatever it throws is only logged. */
-  public void call(String name, Runnable callback) {
-    call(name, () -> "", callback);
+  public void callLoggingFailure(String name, Runnable callback) {
+    callLoggingFailure(name, () -> "", callback);
   }
 
-  /** Runs a callback, and names what it was called with if that is logged as its failure. */
-  @SuppressWarnings("try") // The task is watched while it is open.
-  public void call(String name, Supplier<String> detail, Runnable callback) {
+  /**
+   * Runs a user's callback as a task. Whatever it throws is only logged.
+   *
+   * @param detail returns the text to append to that log message, such as the callback's argument
+   */
+  @SuppressWarnings("try") // The task is supervised until it is closed.
+  public void callLoggingFailure(String name, Supplier<String> detail, Runnable callback) {
     try (Task unused = begin(name)) {
       callback.run();
     } catch (Throwable e) {
@@ -89,29 +103,32 @@ public final class Supervisor {
     }
   }
 
-  /** The body of a thread, which has crashed if that throws. */
-  public Runnable guarded(Runnable body) {
+  /** Wraps the body of a thread, so that anything that it throws is recorded as a crash. */
+  public Runnable crashOnThrowable(Runnable body) {
     return () -> {
       try {
         body.run();
       } catch (Throwable e) {
-        crashed(e);
+        recordCrash(e);
       }
     };
   }
 
-  /** A callback into the engine, whose state cannot be trusted after an {@link Error}. */
-  public <T> Consumer<T> vital(Consumer<T> callback) {
+  /**
+   * Wraps a callback into the engine, so that an {@link Error} is recorded as a crash. The engine's
+   * state cannot be trusted after an error. Exceptions still reach the caller.
+   */
+  public <T> Consumer<T> crashOnError(Consumer<T> callback) {
     return value -> {
       try {
         callback.accept(value);
       } catch (Error e) {
-        crashed(e);
+        recordCrash(e);
       }
     };
   }
 
-  private void crashed(Throwable cause) {
+  private void recordCrash(Throwable cause) {
     if (crash.complete(cause)) {
       log.error("thread " + Thread.currentThread().getName() + " has crashed", cause);
     }
@@ -122,11 +139,12 @@ public final class Supervisor {
     var unused = crash.thenRun(action);
   }
 
+  /** Returns the cause of the first crash, if there was one. */
   public Optional<Throwable> crash() {
     return Optional.ofNullable(crash.getNow(null));
   }
 
-  /** What has crashed or is stalled. */
+  /** Describes the crash or the stalled tasks, if there are any. */
   public Optional<String> problem() {
     if (crash.isDone()) {
       return Optional.of(Log.oneLine("a thread has crashed: " + crash.join()));

@@ -2,7 +2,7 @@ package io.github.csihealth.runtime.internal.supervision;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Names the threads of this module. */
+/** Creates the threads of this module, whose names share a prefix. */
 public final class Threads {
   private static final String PREFIX = "csi-health-";
 
@@ -16,7 +16,7 @@ public final class Threads {
     };
   }
 
-  /** A thread that keeps the JVM running. It is not started yet. */
+  /** Returns an unstarted thread that keeps the JVM running. */
   public static Thread foreground(String name, Runnable task) {
     var thread = new Thread(task, PREFIX + name);
     thread.setDaemon(false);

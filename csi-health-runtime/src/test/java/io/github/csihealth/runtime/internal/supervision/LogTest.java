@@ -22,7 +22,7 @@ class LogTest {
   private List<Integer> loggedMinutes(IntFunction<String> message) {
     var minutes = new ArrayList<Integer>();
     for (int minute = 0; minute < 60; minute++) {
-      if (throttle.isDue("topic", message.apply(minute))) {
+      if (throttle.tryAcquire("topic", message.apply(minute))) {
         minutes.add(minute);
       }
       clock.advance(Duration.ofMinutes(1));
@@ -33,7 +33,7 @@ class LogTest {
   @Test
   void theSameMessageIsLoggedEveryTenMinutesAndHoldsBackNoOther() {
     assertThat(loggedMinutes(minute -> "refused")).containsExactly(0, 10, 20, 30, 40, 50);
-    assertThat(throttle.isDue("topic", "timed out")).isTrue();
+    assertThat(throttle.tryAcquire("topic", "timed out")).isTrue();
   }
 
   @Test
@@ -48,11 +48,11 @@ class LogTest {
   @Test
   void oldProblemsDoNotHideANewOne() {
     for (int minute = 0; minute < 60; minute += 10) {
-      List.of("a", "b", "c").forEach(message -> throttle.isDue("topic", message));
+      List.of("a", "b", "c").forEach(message -> throttle.tryAcquire("topic", message));
       clock.advance(Duration.ofMinutes(10));
     }
-    List.of("a", "b", "c").forEach(message -> throttle.isDue("topic", message));
-    assertThat(throttle.isDue("topic", "new")).isTrue();
+    List.of("a", "b", "c").forEach(message -> throttle.tryAcquire("topic", message));
+    assertThat(throttle.tryAcquire("topic", "new")).isTrue();
   }
 
   @Test

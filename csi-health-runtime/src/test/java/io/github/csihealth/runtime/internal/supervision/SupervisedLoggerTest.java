@@ -14,7 +14,7 @@ class SupervisedLoggerTest {
   /** Logs while its JVM shuts down. */
   static final class Program {
     public static void main(String[] args) {
-      Log log = Supervisor.of(Program.class).log;
+      Log log = Supervisor.of(Program.class).log();
       Runnable hook =
           () -> {
             log.warn("a warning");
