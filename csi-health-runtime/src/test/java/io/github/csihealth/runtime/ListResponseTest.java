@@ -1,0 +1,56 @@
+package io.github.csihealth.runtime;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
+import io.github.csihealth.runtime.internal.client.ApiCaller;
+import java.io.ByteArrayInputStream;
+import java.util.Map;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which responses count as a list. */
+@Timeout(600)
+class ListResponseTest {
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'metadata': {'resourceVersion': '7'}, 'items': []}",
+        "{'metadata': {'resourceVersion': '7'}, 'items': null}",
+        "{'items': [], 'other': [1], 'metadata': {'resourceVersion': '7'}}"
+      })
+  void emptyListsAreAccepted(String body) {
+    assertThatCode(() -> list(body)).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'metadata': {'resourceVersion': '7'}}",
+        "{'metadata': {'resourceVersion': '7'}, 'items': {}}",
+        "{'metadata': {'resourceVersion': '7'}, 'items': [], 'items': 1}",
+        "{'metadata': {'resourceVersion': '7'}, 'items': []} {}",
+        "{'metadata': null, 'items': []}",
+        "{'items': []}"
+      })
+  void otherJsonIsRejected(String body) {
+    assertThatThrownBy(() -> list(body))
+        .isInstanceOf(ApiException.class)
+        .hasMessageContaining("the response is not a list");
+  }
+
+  private static void list(String singleQuotedJson) throws Exception {
+    var body = new ByteArrayInputStream(singleQuotedJson.replace('\'', '"').getBytes(UTF_8));
+    var api =
+        new StreamInterceptor(
+            Clients.plain("http://127.0.0.1"),
+            path -> new StreamingResponse(200, Map.of(), body, () -> {}, /* isPinged= */ false));
+    try (var informer = Informer.builder(api, ApiCaller.VOLUMES).build()) {
+      informer.list();
+    }
+  }
+}
