@@ -23,6 +23,7 @@ import io.github.csihealth.reconcile.PodOwner;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
 import io.github.csihealth.runtime.internal.client.ListWatcher;
+import io.github.csihealth.runtime.internal.client.ObjectId;
 import io.github.csihealth.runtime.internal.client.Responses;
 import io.github.csihealth.runtime.internal.supervision.Durations;
 import io.github.csihealth.runtime.internal.supervision.Log;
@@ -172,7 +173,7 @@ public class HealthWatcher implements AutoCloseable {
       throws ApiException, InterruptedException {
     ListWatcher.Builder options = reader.informer(resource, namespace).labelSelector(selector);
     try {
-      options.build(api, supervisor).checkAccess();
+      options.checkAccess(api, supervisor);
     } catch (ApiException e) {
       if (!e.isRetryable()) { // Otherwise the informer retries.
         throw e;
@@ -203,7 +204,7 @@ public class HealthWatcher implements AutoCloseable {
     wake(resource);
   }
 
-  private void forget(Resource resource, ListWatcher.ObjectId id) {
+  private void forget(Resource resource, ObjectId id) {
     view.forget(resource, id.namespace(), id.name(), clock.instant());
     wake(resource);
   }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /**
  * Tells the API server's own responses from those of a gateway or proxy, which can have any status
- * code. {@link ListWatcher} checks lists and watches while it parses them.
+ * code. {@link ResourceReader} checks lists and watches while it parses them.
  */
 public final class Responses {
   private static final ObjectMapper JSON = KubernetesJson.newMapper();

@@ -6,30 +6,39 @@ import io.github.csihealth.runtime.internal.supervision.Durations;
 import java.time.Duration;
 
 /**
- * Tells which errors at startup are worth waiting out. An API server that has just started responds
- * with 403 until it has loaded its RBAC rules.
+ * Decides which errors to retry at startup. Besides the usual retryable errors, it retries a 403
+ * for a short time after an outage, because an API server that has just started responds with 403
+ * until it has loaded its RBAC rules. Only one thread may use an instance.
  */
 public final class StartupRetries {
-  private static final Duration RBAC_LOADING = Duration.ofSeconds(10);
+  private static final Duration RBAC_LOADING_TIME = Duration.ofSeconds(10);
 
+  /** Runs from the first error of a series that is not retryable. */
   private final Stopwatch sinceFirstRejection = Stopwatch.createUnstarted();
+
   private boolean hasSeenOutage;
 
+  public void recordFailure(ApiException error) {
+    if (error.isRetryable()) {
+      boolean isThrottled = error.status() == 429;
+      hasSeenOutage |= !isThrottled;
+      sinceFirstRejection.reset();
+    } else if (!sinceFirstRejection.isRunning()) {
+      sinceFirstRejection.start();
+    }
+  }
+
+  /** Returns whether to retry after the error that was last passed to {@link #recordFailure}. */
   public boolean shouldRetry(ApiException error) {
     if (error.isRetryable()) {
-      hasSeenOutage |= error.status() != 429;
-      sinceFirstRejection.reset();
       return true;
-    }
-    if (!sinceFirstRejection.isRunning()) {
-      sinceFirstRejection.start();
     }
     return hasSeenOutage
         && error.status() == 403
-        && Durations.elapsed(sinceFirstRejection).compareTo(RBAC_LOADING) < 0;
+        && Durations.elapsed(sinceFirstRejection).compareTo(RBAC_LOADING_TIME) < 0;
   }
 
-  /** Whether the API server was down, so that its answers about permissions may be premature. */
+  /** Whether the API server was down, so that it may not have loaded its RBAC rules yet. */
   public boolean hasSeenOutage() {
     return hasSeenOutage;
   }

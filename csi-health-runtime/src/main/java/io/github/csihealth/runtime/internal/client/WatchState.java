@@ -6,10 +6,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 
 /**
- * Tracks whether the watches of a {@link ListWatcher} work. An open watch counts as working even if
- * it has delivered no event. But after a watch has failed without any event, the next counts only
- * once it delivers an event or a bookmark, or has been open twice as long. This class is
- * thread-safe.
+ * Tracks whether the watches of a {@link ListWatcher} work.
+ *
+ * <p>An open watch counts as working even if it has delivered no event. But after a watch has
+ * failed without any event, the next watch is on <i>probation</i>: it counts only once it delivers
+ * an event or a bookmark, or has been open about twice as long as the failed watch.
+ *
+ * <p>This class is thread-safe. The informer's thread records, and any thread may query.
  */
 final class WatchState {
   /**
@@ -21,17 +24,19 @@ final class WatchState {
   private final Ticker ticker;
 
   /** A watch that ends sooner than this without an event has failed, even if there was no error. */
-  private final Duration shortest;
+  private final Duration shortestWatch;
 
   private final Duration longestProbation;
 
-  // These three times are readings of the ticker.
+  /** When the last watch was opened, by the ticker. */
   @GuardedBy("this")
   private long openedAt;
 
+  /** When the grace period of {@link #isWatched} began, by the ticker. */
   @GuardedBy("this")
   private long workedAt;
 
+  /** When a list last made progress, by the ticker. */
   @GuardedBy("this")
   private long listedAt;
 
@@ -51,44 +56,44 @@ final class WatchState {
   @GuardedBy("this")
   private Duration probation = Duration.ZERO;
 
-  WatchState(Ticker ticker, Duration shortest, Duration longestProbation) {
+  WatchState(Ticker ticker, Duration shortestWatch, Duration longestProbation) {
     this.ticker = ticker;
-    this.shortest = shortest;
+    this.shortestWatch = shortestWatch;
     this.longestProbation = longestProbation;
     workedAt = ticker.read();
     listedAt = workedAt;
   }
 
   /** Records that a list has completed, or has delivered a change. */
-  synchronized void listed() {
-    if (!keepFailing()) {
+  synchronized void recordListProgress() {
+    if (!areFailingRepeatedly()) {
       listedAt = ticker.read();
     }
   }
 
   /** Whether watches repeatedly fail without an event, even after a relist. */
-  synchronized boolean keepFailing() {
+  synchronized boolean areFailingRepeatedly() {
     return consecutiveFailures >= MAX_FAILURES;
   }
 
-  /** Records the end of the first list, before which no watch was due. */
-  synchronized void synced() {
+  /** Starts the grace period for the first watch, which cannot open before that list has ended. */
+  synchronized void recordFirstListEnd() {
     workedAt = ticker.read();
   }
 
   /** Records that a list or a watch could not be started, as when the API server is down. */
-  synchronized void refused() {
+  synchronized void recordRefusal() {
     isRefused = true;
   }
 
-  synchronized void opened() {
+  synchronized void recordOpen() {
     isRefused = false;
     openedAt = ticker.read();
     isOpen = true;
     hasDelivered = false;
   }
 
-  synchronized void delivered() {
+  synchronized void recordEvent() {
     hasDelivered = true;
   }
 
@@ -98,15 +103,17 @@ final class WatchState {
    * @param wasRejected true if the stream delivered an error; false if it ended or its connection
    *     broke
    */
-  synchronized void ended(boolean wasRejected) {
+  synchronized void recordEnd(boolean wasRejected) {
     Duration time = since(openedAt);
-    boolean hasFailed = !hasDelivered && (wasRejected || time.compareTo(shortest) < 0);
-    if (!hasFailed || consecutiveFailures == 0) {
+    boolean hasFailed = !hasDelivered && (wasRejected || time.compareTo(shortestWatch) < 0);
+    boolean isFirstFailure = hasFailed && consecutiveFailures == 0;
+    // The grace period starts at the first failure, because that watch counted as working so far.
+    if (!hasFailed || isFirstFailure) {
       workedAt = ticker.read();
     }
     if (hasFailed) {
       consecutiveFailures = Math.min(consecutiveFailures + 1, MAX_FAILURES);
-      probation = Comparators.min(time.multipliedBy(2).plus(shortest), longestProbation);
+      probation = Comparators.min(time.multipliedBy(2).plus(shortestWatch), longestProbation);
     } else {
       consecutiveFailures = 0;
       probation = Duration.ZERO;

@@ -55,8 +55,8 @@ record PermissionCheck(ApiCaller api, Supervisor supervisor) {
 
   /** Tries it, because the API server may reject the reviews of a user that it does not know. */
   void requireWatches(String claimSelector) throws ApiException, InterruptedException {
-    informer(ListWatcher.builder(ApiCaller.VOLUMES)).checkAccess();
-    informer(ListWatcher.builder(ApiCaller.CLAIMS).labelSelector(claimSelector)).checkAccess();
+    ListWatcher.builder(ApiCaller.VOLUMES).checkAccess(api, supervisor);
+    ListWatcher.builder(ApiCaller.CLAIMS).labelSelector(claimSelector).checkAccess(api, supervisor);
   }
 
   /**

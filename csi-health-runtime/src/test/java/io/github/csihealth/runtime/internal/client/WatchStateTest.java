@@ -14,9 +14,9 @@ class WatchStateTest {
       new WatchState(ticker, Duration.ofSeconds(1), Duration.ofSeconds(70));
 
   private void watch(int seconds, boolean isRejected) {
-    state.opened();
+    state.recordOpen();
     ticker.advance(Duration.ofSeconds(seconds));
-    state.ended(isRejected);
+    state.recordEnd(isRejected);
   }
 
   @Test
@@ -24,7 +24,7 @@ class WatchStateTest {
     watch(70, false);
     watch(70, false);
     assertThat(state.isWatched(Duration.ofSeconds(1))).isTrue();
-    state.opened();
+    state.recordOpen();
     assertThat(state.isWatched(Duration.ZERO)).isTrue();
   }
 
@@ -33,7 +33,7 @@ class WatchStateTest {
     for (int i = 0; i < 4; i++) {
       watch(20, true);
     }
-    state.opened();
+    state.recordOpen();
     assertThat(state.isOutOfSyncFor(MINUTE)).isTrue();
     ticker.advance(Duration.ofSeconds(40));
     assertThat(state.isWatched(MINUTE)).isFalse();
@@ -44,12 +44,12 @@ class WatchStateTest {
   @Test
   void aWatchAfterARejectedOneCountsOnceItDeliversAnEvent() {
     watch(20, true);
-    state.opened();
+    state.recordOpen();
     assertThat(state.isWatched(Duration.ZERO)).isFalse();
-    state.delivered();
+    state.recordEvent();
     assertThat(state.isWatched(Duration.ZERO)).isTrue();
     ticker.advance(MINUTE);
-    state.ended(true);
+    state.recordEnd(true);
     assertThat(state.areAcceptedWatchesFailing()).isFalse();
     assertThat(state.isWatched(Duration.ofSeconds(1))).isTrue();
   }
@@ -58,7 +58,7 @@ class WatchStateTest {
   void aServerThatEndsAWatchAtOnceAndThenStopsIsAnOutage() {
     watch(0, false);
     assertThat(state.areAcceptedWatchesFailing()).isTrue();
-    state.refused();
+    state.recordRefusal();
     assertThat(state.areAcceptedWatchesFailing()).isFalse();
   }
 
@@ -66,7 +66,7 @@ class WatchStateTest {
   void aListThatMakesProgressIsInSync() {
     ticker.advance(MINUTE);
     assertThat(state.isOutOfSyncFor(MINUTE)).isTrue();
-    state.listed();
+    state.recordListProgress();
     assertThat(state.isOutOfSyncFor(MINUTE)).isFalse();
     assertThat(state.isWatched(MINUTE)).isFalse();
   }

@@ -1,0 +1,239 @@
+package io.github.csihealth.runtime.internal.client;
+
+import static io.github.csihealth.runtime.internal.client.ApiCaller.JSON;
+import static io.github.csihealth.runtime.internal.client.ResourceRequests.parameter;
+import static java.net.HttpURLConnection.HTTP_GATEWAY_TIMEOUT;
+import static java.net.HttpURLConnection.HTTP_GONE;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Stopwatch;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.internal.supervision.LoopTask;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Reads single lists and watches of a resource into {@link KnownObjects}, and tracks whether the
+ * next watch can resume or needs a new list first. {@link ListWatcher} repeats these steps.
+ *
+ * <p>One thread at a time uses it: the informer's thread, or the caller's before that has started.
+ */
+final class ResourceReader {
+  private static final int PAGE_SIZE = 500;
+
+  /** The pause in which further events can arrive, to be read as one batch. */
+  private static final int BATCH_MILLIS = 100;
+
+  /** This many failures in a row count as an outage. Fewer may be just a lost connection. */
+  private static final int OUTAGE_FAILURES = 3;
+
+  /** A watch lasts up to twice as long, so that the watches of many nodes do not end together. */
+  private static final int MIN_WATCH_SECONDS = 300;
+
+  private static final String NO_VERSION = "";
+
+  /** The callbacks for the start of each attempt to list, and for the end of a complete list. */
+  record ListCallbacks(Runnable onStart, Runnable onEnd) {}
+
+  private final ResourceRequests requests;
+  private final KnownObjects objects;
+  private final ListCallbacks listCallbacks;
+  private final WatchState watchState;
+  private final LoopTask task;
+  private final BooleanSupplier isClosed;
+
+  /** Where the next watch resumes, or {@link #NO_VERSION} if a list must come first. */
+  private String resourceVersion = NO_VERSION;
+
+  /** The failures since a list was completed or a watch was opened, not counting throttling. */
+  private long failuresSinceLastSuccess;
+
+  ResourceReader(
+      ResourceRequests requests,
+      KnownObjects objects,
+      ListCallbacks listCallbacks,
+      WatchState watchState,
+      LoopTask task,
+      BooleanSupplier isClosed) {
+    this.requests = requests;
+    this.objects = objects;
+    this.listCallbacks = listCallbacks;
+    this.watchState = watchState;
+    this.task = task;
+    this.isClosed = isClosed;
+  }
+
+  boolean isListNeeded() {
+    return resourceVersion.equals(NO_VERSION);
+  }
+
+  private void scheduleRelist() {
+    resourceVersion = NO_VERSION;
+  }
+
+  /** Counts a failed list or watch, and schedules a relist if the watch cannot resume. */
+  void recordFailure(ApiException error) {
+    if (!requests.isThrottled(error)) {
+      failuresSinceLastSuccess++;
+    }
+    boolean isVersionTooOld = error.status() == HTTP_GONE;
+    boolean isVersionTooNew = error.status() == HTTP_GATEWAY_TIMEOUT;
+    // A resumed watch would receive the same malformed event again.
+    boolean isMalformed = error.getCause() instanceof JsonProcessingException;
+    if (isVersionTooOld || isVersionTooNew || isMalformed) {
+      scheduleRelist();
+    }
+  }
+
+  /** Fails if a list or a watch is rejected. It lists at most one object, so do not watch later. */
+  void checkAccess() throws ApiException, InterruptedException {
+    resourceVersion = readPage("limit=1", /* unlisted= */ new HashSet<>()).resourceVersion();
+    checkWatch();
+  }
+
+  /** Fails if the API server rejects a watch from the version of the last list. */
+  void checkWatch() throws ApiException, InterruptedException {
+    try {
+      requests.get(watchQuery() + "&timeoutSeconds=1").close();
+    } catch (IOException e) {
+      throw requests.failure(e, watchQuery());
+    }
+  }
+
+  /** Reads all pages of a list, and then removes the known objects that it did not contain. */
+  void list() throws ApiException, InterruptedException {
+    listCallbacks.onStart().run();
+    Set<KnownObjects.Key> unlisted = objects.copyOfKeys();
+    ListPage page = readPage("limit=" + PAGE_SIZE, unlisted);
+    while (!page.isLast()) {
+      page = readPage(parameter("continue", page.continueToken()) + "limit=" + PAGE_SIZE, unlisted);
+    }
+    unlisted.forEach(objects::remove);
+    listCallbacks.onEnd().run();
+    resourceVersion = page.resourceVersion();
+    failuresSinceLastSuccess = 0;
+    watchState.recordListProgress();
+  }
+
+  /** Reads one page, and removes the keys of its items from {@code unlisted}. */
+  private ListPage readPage(String query, Set<KnownObjects.Key> unlisted)
+      throws ApiException, InterruptedException {
+    try (InputStream body = requests.get(query);
+        JsonParser parser = JSON.createParser(body)) {
+      return ListPage.read(
+          parser,
+          () -> task.expectProgressWithin(requests.idleLimit()),
+          item -> applyItem(item, unlisted));
+    } catch (IOException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      throw requests.failure(e, query);
+    }
+  }
+
+  private void applyItem(JsonNode item, Set<KnownObjects.Key> unlisted) {
+    unlisted.remove(KnownObjects.Key.of(item));
+    boolean hasChanged = objects.put(item);
+    if (hasChanged) {
+      watchState.recordListProgress();
+    }
+  }
+
+  /** Opens one watch, and applies its events until it ends. */
+  void watch() throws IOException, InterruptedException {
+    long seconds = WatchBackoff.jittered(MIN_WATCH_SECONDS);
+    String query = watchQuery() + "&allowWatchBookmarks=true&timeoutSeconds=" + seconds;
+    try (IdleLimitedStream body = requests.open(query, requests.idleLimit().plusSeconds(seconds))) {
+      body.abortOnClose();
+      if (failuresSinceLastSuccess >= OUTAGE_FAILURES) {
+        // Relist, because etcd may have been restored from a backup. The API server then accepts a
+        // watch from a version that it has not reached yet, and sends nothing.
+        scheduleRelist();
+        return;
+      }
+      failuresSinceLastSuccess = 0;
+      readWatch(body);
+    }
+  }
+
+  private String watchQuery() {
+    return parameter("resourceVersion", resourceVersion) + "watch=true";
+  }
+
+  /** Reads an open watch, and records in the watch state how it ended. */
+  private void readWatch(IdleLimitedStream body) throws IOException, InterruptedException {
+    watchState.recordOpen();
+    boolean wasRejected = true; // An interrupt or an unchecked exception counts as a rejection.
+    try (JsonParser events = createParser(body)) {
+      applyEvents(events, body.limit());
+      wasRejected = false;
+    } catch (IOException e) {
+      wasRejected = isRejection(e);
+      // A timeout is no failure, because the watch of a resource that never changes may be silent.
+      if (!body.hasTimedOut()) {
+        throw e;
+      }
+    } finally {
+      watchState.recordEnd(wasRejected);
+    }
+  }
+
+  private JsonParser createParser(IdleLimitedStream body) throws IOException {
+    // This may block, because Jackson reads the first bytes to detect the encoding.
+    task.expectProgressWithin(body.limit());
+    return JSON.createParser(body);
+  }
+
+  /** Whether a watch delivered malformed JSON, or an error other than an expired version. */
+  private static boolean isRejection(IOException error) {
+    return error instanceof JsonProcessingException
+        || (error instanceof ApiException apiError && apiError.status() != HTTP_GONE);
+  }
+
+  /**
+   * Applies events until the watch ends. It pauses after an event for which it had to wait, so that
+   * a burst is read in batches, which takes far less CPU than waking for each event. A single event
+   * is not delayed.
+   */
+  private void applyEvents(JsonParser events, Duration maxSilence)
+      throws IOException, InterruptedException {
+    var waiting = Stopwatch.createStarted();
+    while (!isClosed.getAsBoolean() && events.nextToken() != null) {
+      boolean hasWaited = waiting.elapsed(MILLISECONDS) > 0;
+      applyEvent(JSON.readTree(events));
+      watchState.recordEvent();
+      task.expectProgressWithin(maxSilence);
+      if (hasWaited) {
+        Thread.sleep(BATCH_MILLIS);
+      }
+      waiting.reset().start();
+    }
+  }
+
+  private void applyEvent(JsonNode event) throws IOException {
+    JsonNode object = event.path("object");
+    switch (event.path("type").asText()) {
+      case "ADDED", "MODIFIED" -> objects.put(object);
+      case "DELETED" -> objects.remove(KnownObjects.Key.of(object));
+      case "BOOKMARK" -> {}
+      case "ERROR" ->
+          throw ApiException.of(
+              new ApiAnswer(object.path("code").asInt(), Map.of(), object.toString()));
+      default -> {
+        scheduleRelist();
+        throw ApiException.of(new IOException("the response is not a watch event"));
+      }
+    }
+    resourceVersion = object.path("metadata").path("resourceVersion").asText();
+  }
+}

@@ -1,0 +1,131 @@
+package io.github.csihealth.runtime.internal.client;
+
+import static io.github.csihealth.runtime.internal.client.ResourceRequests.parameter;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.collect.Comparators;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.internal.supervision.Log;
+import io.github.csihealth.runtime.internal.supervision.LoopTask;
+import java.io.InputStream;
+import java.net.URLEncoder;
+import java.time.Duration;
+
+/**
+ * Sends the list and watch requests of a {@link ListWatcher}. It has no mutable state of its own.
+ */
+final class ResourceRequests {
+  private static final int MAX_THROTTLED_ATTEMPTS = 10;
+  private static final Duration MAX_THROTTLED_WAIT = Duration.ofMinutes(1);
+
+  /**
+   * What to request, and how long to wait.
+   *
+   * @param collectionPath the API path of the resource, without a query
+   * @param labelSelector empty for any labels
+   * @param fieldSelector empty for any field values
+   * @param firstRetry the shortest pause before a throttled request is retried
+   * @param idleLimit how long a read may wait for data
+   */
+  record Options(
+      String collectionPath,
+      String labelSelector,
+      String fieldSelector,
+      Duration firstRetry,
+      Duration idleLimit) {
+
+    /** Returns the name of the resource, such as {@code pods}. */
+    String resource() {
+      return collectionPath.substring(collectionPath.lastIndexOf('/') + 1);
+    }
+  }
+
+  private final ApiCaller api;
+  private final Options options;
+  private final String pathWithSelectors;
+  private final WatchState watchState;
+  private final LoopTask task;
+  private final Log log;
+
+  ResourceRequests(ApiCaller api, Options options, WatchState watchState, LoopTask task, Log log) {
+    this.api = api;
+    this.options = options;
+    this.watchState = watchState;
+    this.task = task;
+    this.log = log;
+    pathWithSelectors =
+        options.collectionPath()
+            + "?"
+            + parameter("labelSelector", options.labelSelector())
+            + parameter("fieldSelector", options.fieldSelector());
+  }
+
+  /** Returns {@code name=value&} for a query, or an empty string if the value is empty. */
+  static String parameter(String name, String value) {
+    return value.isEmpty() ? "" : name + "=" + URLEncoder.encode(value, UTF_8) + "&";
+  }
+
+  /** Returns the start of each request's path, to which a query can be appended. */
+  String pathWithSelectors() {
+    return pathWithSelectors;
+  }
+
+  Duration idleLimit() {
+    return options.idleLimit();
+  }
+
+  /**
+   * Sends a request, and retries it while the API server throttles it. Retrying here keeps a
+   * throttled page from restarting its whole list.
+   */
+  InputStream get(String query) throws ApiException, InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return open(query, options.idleLimit());
+      } catch (ApiException e) {
+        Duration retryAfter = retryAfter(e);
+        if (!isThrottled(e)
+            || attempt == MAX_THROTTLED_ATTEMPTS
+            || retryAfter.compareTo(MAX_THROTTLED_WAIT) > 0) {
+          throw e;
+        }
+        log.warnThrottled(
+            "throttling " + pathWithSelectors,
+            "the API server throttles requests for %s; retrying: %s"
+                .formatted(options.resource(), e.getMessage()));
+        Thread.sleep(Comparators.max(options.firstRetry(), retryAfter).toMillis());
+      }
+    }
+  }
+
+  /**
+   * Sends a request once.
+   *
+   * @param pingedIdleLimit replaces the idle limit if the client detects a dead connection by
+   *     itself
+   */
+  IdleLimitedStream open(String query, Duration pingedIdleLimit)
+      throws ApiException, InterruptedException {
+    task.expectProgressWithin(options.idleLimit().plus(MAX_THROTTLED_WAIT));
+    try {
+      return api.stream(pathWithSelectors + query, options.idleLimit(), pingedIdleLimit);
+    } catch (ApiException e) {
+      watchState.recordRefusal();
+      throw e;
+    }
+  }
+
+  /** Returns how long the API server asked to wait; zero if it did not. */
+  Duration retryAfter(ApiException error) {
+    return api.retryAfter(error);
+  }
+
+  boolean isThrottled(ApiException error) {
+    return error.status() == 429 || (error.isRetryable() && !retryAfter(error).isZero());
+  }
+
+  /** Converts an error, and names the request with this query unless it names one already. */
+  ApiException failure(Throwable error, String query) {
+    return ApiException.of(error).forRequest("GET", pathWithSelectors + query);
+  }
+}
