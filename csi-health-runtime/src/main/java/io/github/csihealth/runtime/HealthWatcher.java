@@ -506,7 +506,8 @@ public class HealthWatcher implements AutoCloseable {
   private Decision unreadable(Decision incomplete, Resource resource, ApiException error) {
     String problem = "cannot list " + resource;
     log.warnThrottled(problem + error.status(), problem + ": " + error.getMessage());
-    String cause = error.status() == 0 ? "the API server does not respond" : error.getMessage();
+    String cause =
+        Responses.hasNoStatus(error) ? "the API server does not respond" : error.getMessage();
     String remedy = Responses.isForbidden(error) ? ". Grant the permission to list them" : "";
     return new Decision(
         incomplete.reason(),

@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime.internal.client;
 
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,41 +16,46 @@ import java.util.function.Function;
 /**
  * Calls a {@link KubernetesApi}, and turns each kind of failure into an {@link ApiException}.
  *
- * @param retryAfterReader reads an exception's {@code Retry-After}, which is not public API
+ * @param retryAfterReader returns an exception's {@code Retry-After} delay. It is passed in because
+ *     that accessor is package-private in another package
  */
-public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retryAfterReader) {
+public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> retryAfterReader) {
 
   public static final ObjectMapper JSON = KubernetesJson.newMapper();
 
   public static final String CLAIMS = "/api/v1/persistentvolumeclaims";
   public static final String VOLUMES = "/api/v1/persistentvolumes";
 
-  private static final int MAX_ERROR_BYTES = 1 << 16;
+  private static final int MAX_ERROR_BYTES = 64 * 1024;
 
-  /** Explains a 400 without a message for a watch. A real API server always gives one. */
+  /**
+   * The message for a watch that is rejected with a 400 without a message, which a real API server
+   * never sends. It follows the status code in the exception's text.
+   */
   private static final String WATCH_NEEDS_WEBSOCKET =
       "without a reason. fabric8's mock server responds like this, because it serves watches only"
           + " over WebSocket. In tests, use InMemoryApiServer from csi-health-testkit instead";
 
+  /** Returns the API path of the Leases in a namespace. */
   public static String leases(String namespace) {
     return "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
   }
 
   /** Returns a caller on separate connections, if the client supports that. */
   public ApiCaller withOwnConnections() {
-    return new ApiCaller(api.withOwnConnections(), retryAfterReader);
+    return new ApiCaller(client.withOwnConnections(), retryAfterReader);
   }
 
   public String server() {
-    return api.server();
+    return client.server();
   }
 
-  /** How long the API server asked to wait; zero if it did not. */
+  /** Returns how long the API server asked to wait; zero if it did not. */
   public Duration retryAfter(ApiException error) {
     return retryAfterReader.apply(error);
   }
 
-  /** What to do about a failed request. */
+  /** Returns what the user can do about a failed request. */
   public static String advice(ApiException error) {
     if (error.isRetryable()) {
       return "check that it is running, and the client's server URL";
@@ -60,7 +66,7 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
     if (error.isUnauthenticated()) {
       return "check the client's credentials";
     }
-    if (error.status() == 400 && error.toString().contains(CLAIMS)) {
+    if (isBadClaimSelector(error)) {
       return "check the PVC label selector";
     }
     return switch (error.status()) {
@@ -70,14 +76,27 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
     };
   }
 
+  /** Whether a request for PVCs got a 400. Only {@code toString} shows an exception's request. */
+  private static boolean isBadClaimSelector(ApiException error) {
+    return error.status() == 400 && error.toString().contains(CLAIMS);
+  }
+
+  /** Gets one object. A 404 is returned like a success, unless its body is an HTML page. */
+  public ApiAnswer getAllowingNotFound(String path) throws ApiException, InterruptedException {
+    return send("GET", path, /* json= */ "", HTTP_NOT_FOUND);
+  }
+
   /**
-   * Sends JSON, or nothing. Fails if the status is neither 2xx nor an expected error. A web page is
-   * never an expected error.
+   * Sends a request, and fails unless its status is 2xx or an expected error.
+   *
+   * @param json the body; empty for none
+   * @param expectedErrors the status codes to return instead of throwing. An error with an HTML
+   *     page always throws, because it comes from a gateway
    */
   public ApiAnswer send(String method, String path, String json, int... expectedErrors)
       throws ApiException, InterruptedException {
     ApiAnswer response = exchange(method, path, json);
-    if (response.status() / 100 == 2) {
+    if (isSuccess(response.status())) {
       return response;
     }
     ApiException error = ApiException.of(response);
@@ -91,7 +110,7 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
   public ApiAnswer exchange(String method, String path, String json)
       throws ApiException, InterruptedException {
     try {
-      return api.send(method, path, "application/json", json);
+      return client.send(method, path, "application/json", json);
     } catch (IOException | RuntimeException e) {
       throw ApiException.of(e).forRequest(method, path);
     }
@@ -107,14 +126,14 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
   public IdleLimitedStream stream(String path, Duration idleLimit, Duration pingedIdleLimit)
       throws ApiException, InterruptedException {
     try {
-      KubernetesApi.StreamingResponse response = api.stream(path);
-      if (response.status() / 100 == 2) {
+      KubernetesApi.StreamingResponse response = client.stream(path);
+      if (isSuccess(response.status())) {
         return new IdleLimitedStream(response, response.isPinged() ? pingedIdleLimit : idleLimit);
       }
       try (var body = new IdleLimitedStream(response, idleLimit)) {
         String text = new String(body.readNBytes(MAX_ERROR_BYTES), UTF_8);
         var error = ApiException.of(new ApiAnswer(response.status(), response.headers(), text));
-        if ("400".equals(error.getMessage()) && path.contains("watch=true")) {
+        if (isBare400(error) && path.contains("watch=true")) {
           throw ApiException.of(new ApiAnswer(400, response.headers(), WATCH_NEEDS_WEBSOCKET));
         }
         throw error;
@@ -122,5 +141,14 @@ public record ApiCaller(KubernetesApi api, Function<ApiException, Duration> retr
     } catch (IOException | RuntimeException e) {
       throw ApiException.of(e).forRequest("GET", path);
     }
+  }
+
+  private static boolean isSuccess(int status) {
+    return status / 100 == 2;
+  }
+
+  /** Whether the response was a 400 without a message, so that the text is only the status code. */
+  private static boolean isBare400(ApiException error) {
+    return "400".equals(error.getMessage());
   }
 }

@@ -16,6 +16,7 @@ import io.github.csihealth.runtime.internal.supervision.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -28,20 +29,28 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Sends the requests of a {@link HealthController} when they are due, and passes the responses back
  * to it in batches. The monitor uses it directly, and users get it through {@code Dispatcher}.
+ *
+ * <p>The dispatcher thread works in rounds: it passes on the outcomes that have arrived, takes the
+ * due requests, and gives each to a sender thread. A sender only queues its outcome, and never
+ * calls the controller. Any thread may call the public methods.
  */
 public final class DispatchLoop implements AutoCloseable {
   private static final Duration MAX_SLEEP = Duration.ofSeconds(1);
 
-  /** How long a round waits for its responses. Later ones are left to a later round. */
-  private static final Duration ROUND = Duration.ofMillis(100);
+  /** How long a round waits for its responses. A later round handles those that take longer. */
+  private static final Duration RESPONSE_WAIT = Duration.ofMillis(100);
 
-  /** A poll that changes nothing would otherwise cause a round for each of its reports. */
-  private static final Duration AFTER_EMPTY_ROUND = Duration.ofMillis(5);
+  /**
+   * The pause after a round without requests. Without it, a poll that changes nothing would cause a
+   * round for each of its reports.
+   */
+  private static final Duration EMPTY_ROUND_PAUSE = Duration.ofMillis(5);
+
+  private static final int LAST_REQUEST_TIMEOUT_SECONDS = 2;
 
   private final HealthController controller;
   private final KubernetesApi api;
@@ -49,8 +58,11 @@ public final class DispatchLoop implements AutoCloseable {
   private final Supervisor supervisor;
   private final Log log;
   private final Thread thread;
-  private final Semaphore input = new Semaphore(0);
+  private final Semaphore wakeUps = new Semaphore(0);
+
+  /** The actions that pass a response or a failure to the controller. */
   private final Queue<Runnable> outcomes = new ConcurrentLinkedQueue<>();
+
   private final ExecutorService senders = Executors.newCachedThreadPool(Threads.daemons("sender"));
 
   private volatile boolean isClosed;
@@ -81,10 +93,10 @@ public final class DispatchLoop implements AutoCloseable {
 
   /** Makes the loop check the controller for due requests. */
   public void wake() {
-    input.release();
+    wakeUps.release();
   }
 
-  /** Returns a callback that runs this one, and then calls {@link #wake}. */
+  /** Wraps a callback, so that {@link #wake} is called after it. */
   public <T> Consumer<T> waking(Consumer<T> callback) {
     return callback.andThen(value -> wake());
   }
@@ -94,8 +106,9 @@ public final class DispatchLoop implements AutoCloseable {
       while (!isClosed) {
         task.expectProgressWithin(MAX_SLEEP);
         try {
-          if (input.tryAcquire(round().toNanos(), TimeUnit.NANOSECONDS)) {
-            input.drainPermits();
+          Duration pause = sendDueRequests();
+          if (wakeUps.tryAcquire(pause.toNanos(), NANOSECONDS)) {
+            wakeUps.drainPermits();
           }
         } catch (InterruptedException e) {
           // Only isClosed ends the loop, because a logger may have set the interrupt flag.
@@ -104,23 +117,19 @@ public final class DispatchLoop implements AutoCloseable {
     }
   }
 
-  /** Returns how long to wait. */
-  private Duration round() throws InterruptedException {
+  /** Runs one round, and returns how long to sleep unless the loop is woken. */
+  private Duration sendDueRequests() throws InterruptedException {
     try {
       passOutcomes();
-      List<ControllerRequest> due =
-          Stream.generate(() -> controller.next(Instant.now()))
-              .takeWhile(Optional::isPresent)
-              .map(Optional::get)
-              .toList();
+      List<ControllerRequest> due = takeDueRequests();
       if (due.isEmpty()) {
-        Thread.sleep(AFTER_EMPTY_ROUND.toMillis());
+        Thread.sleep(EMPTY_ROUND_PAUSE.toMillis());
       }
       var sent = new CountDownLatch(due.size());
       for (ControllerRequest request : due) {
         senders.execute(supervisor.crashOnThrowable(() -> sendAndCount(request, sent)));
       }
-      var unused = sent.await(ROUND.toMillis(), TimeUnit.MILLISECONDS);
+      var unused = sent.await(RESPONSE_WAIT.toMillis(), TimeUnit.MILLISECONDS);
       return controller
           .nextWakeUp()
           .map(time -> Comparators.min(Duration.between(Instant.now(), time), MAX_SLEEP))
@@ -129,6 +138,16 @@ public final class DispatchLoop implements AutoCloseable {
       log.errorThrottled("a request could not be planned", e);
       return MAX_SLEEP;
     }
+  }
+
+  private List<ControllerRequest> takeDueRequests() {
+    var due = new ArrayList<ControllerRequest>();
+    Optional<ControllerRequest> next = controller.next(Instant.now());
+    while (next.isPresent()) {
+      due.add(next.get());
+      next = controller.next(Instant.now());
+    }
+    return due;
   }
 
   private void sendAndCount(ControllerRequest request, CountDownLatch sent) {
@@ -150,17 +169,17 @@ public final class DispatchLoop implements AutoCloseable {
   /** Sends a request, and returns the action that passes its outcome to the controller. */
   private Runnable send(ControllerRequest request) {
     if (!mayWrite.getAsBoolean()) {
-      return failure(request, "another replica may be leader now");
+      return failureOutcome(request, "another replica may be leader now");
     }
     try {
       ApiAnswer response = call(request);
       return () -> controller.completed(request, response, Instant.now());
     } catch (IOException | InterruptedException | RuntimeException e) {
-      return failure(request, String.valueOf(ApiException.of(e).getMessage()));
+      return failureOutcome(request, String.valueOf(ApiException.of(e).getMessage()));
     }
   }
 
-  private Runnable failure(ControllerRequest request, String problem) {
+  private Runnable failureOutcome(ControllerRequest request, String problem) {
     return () -> controller.failed(request, new IOException(problem), Instant.now());
   }
 
@@ -168,7 +187,7 @@ public final class DispatchLoop implements AutoCloseable {
     return api.send(request.method(), request.path(), request.contentType(), request.body());
   }
 
-  /** Ends its loop, and waits for nothing. */
+  /** Stops the loop, without waiting for its thread or for the requests in flight. */
   public void stop() {
     isClosed = true;
     thread.interrupt();
@@ -191,7 +210,7 @@ public final class DispatchLoop implements AutoCloseable {
   public void sendLast(ControllerRequest request) {
     Thread sender = Threads.daemons("last-sender").newThread(new FutureTask<>(() -> call(request)));
     sender.start();
-    Uninterruptibles.joinUninterruptibly(sender, 2, SECONDS);
+    Uninterruptibles.joinUninterruptibly(sender, LAST_REQUEST_TIMEOUT_SECONDS, SECONDS);
     sender.interrupt();
   }
 }

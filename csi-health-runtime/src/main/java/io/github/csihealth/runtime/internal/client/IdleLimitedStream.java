@@ -14,22 +14,28 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a response. A read that waits too long aborts it, since its connection may be dead.
+ * The body of a response, with a limit on how long a read may wait for data. A read that waits
+ * longer aborts the response, because its connection may be dead.
+ *
+ * <p>One thread reads and closes the stream. A shared timer thread checks the limit.
  */
 public final class IdleLimitedStream extends InputStream {
+  /** Gives a check every 5 seconds at the informer's default limit of 70 seconds. */
   private static final int CHECKS_PER_LIMIT = 14;
-  private static final ScheduledThreadPoolExecutor TIMER = timer();
+
+  private static final int TIMER_KEEP_ALIVE_SECONDS = 10;
+  private static final ScheduledThreadPoolExecutor TIMER = newTimer();
 
   private final KubernetesApi.StreamingResponse response;
   private final Duration limit;
   private final Future<?> checks;
 
-  /** By {@link System#nanoTime}; null between two reads. */
+  /** The {@link System#nanoTime} at which the current read began; null between two reads. */
   private volatile @Nullable Long waitingSince;
 
   private volatile boolean hasTimedOut;
 
-  // Only the reading thread uses these.
+  // Only the reading thread uses these two fields.
   private boolean mustAbort;
   private boolean isClosed;
 
@@ -37,18 +43,18 @@ public final class IdleLimitedStream extends InputStream {
     this.response = response;
     this.limit = limit;
     long period = limit.toNanos() / CHECKS_PER_LIMIT;
-    checks = TIMER.scheduleWithFixedDelay(this::check, period, period, NANOSECONDS);
+    checks = TIMER.scheduleWithFixedDelay(this::abortIfIdle, period, period, NANOSECONDS);
   }
 
-  private static ScheduledThreadPoolExecutor timer() {
+  private static ScheduledThreadPoolExecutor newTimer() {
     var timer = new ScheduledThreadPoolExecutor(1, Threads.daemons("idle-timer"));
     timer.setRemoveOnCancelPolicy(true);
-    timer.setKeepAliveTime(10, SECONDS);
+    timer.setKeepAliveTime(TIMER_KEEP_ALIVE_SECONDS, SECONDS);
     timer.allowCoreThreadTimeOut(true);
     return timer;
   }
 
-  private void check() {
+  private void abortIfIdle() {
     Long since = waitingSince;
     if (since != null && System.nanoTime() - since > limit.toNanos()) {
       hasTimedOut = true;
@@ -84,7 +90,7 @@ public final class IdleLimitedStream extends InputStream {
     try {
       int count = response.body().read(buffer, offset, length);
       if (count < 0) {
-        mustAbort = false;
+        mustAbort = false; // The response has ended, so its connection can be reused.
       }
       return count;
     } catch (IOException e) {
@@ -100,7 +106,7 @@ public final class IdleLimitedStream extends InputStream {
       return;
     }
     isClosed = true;
-    checks.cancel(false);
+    checks.cancel(/* mayInterruptIfRunning= */ false);
     if (mustAbort) {
       abortAndClose();
     } else {

@@ -12,11 +12,13 @@ import java.io.IOException;
 import java.util.regex.Pattern;
 
 /**
- * Tells the API server's own responses from those of a gateway or proxy, which can have any status
- * code. {@link ResourceReader} checks lists and watches while it parses them.
+ * Distinguishes the API server's own responses from those of a gateway or proxy, which can have any
+ * status code. {@link ResourceReader} checks lists and watches while it parses them.
  */
 public final class Responses {
   private static final ObjectMapper JSON = KubernetesJson.newMapper();
+
+  /** Matches the message of an {@link ApiException} for an HTML body, as in {@code 502 <html>}. */
   private static final Pattern STATUS_AND_MARKUP = Pattern.compile("\\d+ +<");
 
   private Responses() {}
@@ -25,14 +27,13 @@ public final class Responses {
    * Returns the object in a successful response.
    *
    * @param kind the kind of the object, for the message
-   * @param content the field that the caller needs. A mock may send that without any metadata
+   * @param neededField the field that the caller reads. An object with this field is accepted even
+   *     without metadata, which a mock server may omit
    * @throws ApiException with a retryable error, if the body is anything else
    */
-  public static ObjectNode objectIn(ApiAnswer response, String kind, String content)
+  public static ObjectNode objectIn(ApiAnswer response, String kind, String neededField)
       throws ApiException {
-    if (parse(response) instanceof ObjectNode object
-        && (object.path("metadata").isObject() || object.path(content).isObject())
-        && !object.path("kind").asText().equals("Status")) {
+    if (parse(response) instanceof ObjectNode object && isResource(object, neededField)) {
       return object;
     }
     // The body is not quoted, because it may be a part of a Secret.
@@ -40,7 +41,12 @@ public final class Responses {
         new IOException("the response is not a " + kind + ", so it may be a gateway's"));
   }
 
-  /** Whether the API server says that this object does not exist. A gateway cannot name it. */
+  private static boolean isResource(JsonNode object, String neededField) {
+    boolean hasContent = object.path("metadata").isObject() || object.path(neededField).isObject();
+    return hasContent && !object.path("kind").asText().equals("Status");
+  }
+
+  /** Whether the response is a 404 that names this object, which a gateway's 404 does not. */
   public static boolean isNotFound(ApiAnswer response, String name) {
     return response.status() == 404 && parse(response).at("/details/name").asText().equals(name);
   }
@@ -53,6 +59,11 @@ public final class Responses {
   /** Whether the API server itself has denied a permission. */
   public static boolean isForbidden(ApiException error) {
     return error.status() == 403 && !isWebPage(error);
+  }
+
+  /** Whether the error has no HTTP status code, as after a timeout or a failed connection. */
+  public static boolean hasNoStatus(ApiException error) {
+    return error.status() == 0;
   }
 
   private static JsonNode parse(ApiAnswer response) {

@@ -5,7 +5,10 @@ import io.github.csihealth.runtime.KubernetesApi;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import java.io.IOException;
 
-/** A user's client, which may throw an {@link Error} or ignore its timeouts. */
+/**
+ * Wraps a user's client, which may ignore its timeouts or throw an {@link Error}. Each request is a
+ * supervised task, and an error is logged and rethrown as an exception.
+ */
 public record SupervisedApi(KubernetesApi api, Supervisor supervisor) implements KubernetesApi {
 
   private interface Request<T> {

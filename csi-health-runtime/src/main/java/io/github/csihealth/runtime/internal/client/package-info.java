@@ -1,6 +1,6 @@
 /**
- * Requests to the API server: single calls, lists and watches, and the sending of due writes. Not
- * API; may change in any release.
+ * Requests to the API server: single calls, lists and watches, and the dispatch of a controller's
+ * writes. Not API; may change in any release.
  */
 @NullMarked
 package io.github.csihealth.runtime.internal.client;

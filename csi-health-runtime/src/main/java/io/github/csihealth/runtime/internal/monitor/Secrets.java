@@ -127,7 +127,7 @@ final class Secrets {
   /** Returns the last content of a Secret if the API server is only failing or unreachable. */
   private Optional<Map<String, String>> readFailed(
       SecretName name, String user, ApiException error) {
-    if (error.status() == 0) {
+    if (Responses.hasNoStatus(error)) {
       // Otherwise the poll would wait for one timeout after another, once for each Secret.
       pausedUntil = clock.read() + CACHE_TIME.toNanos();
     }
