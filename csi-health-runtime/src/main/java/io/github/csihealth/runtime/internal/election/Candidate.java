@@ -11,63 +11,77 @@ import io.github.csihealth.runtime.internal.supervision.ProbeResults;
 import java.time.Duration;
 import java.util.UUID;
 
-/** One replica in a leader election, over all its terms. Thread-safe. */
+/**
+ * The state of one replica in a leader election that outlasts a single {@link LeaderElector}: its
+ * identity, its readiness as a standby, and its record of lost responses. This class is
+ * thread-safe, because the election's threads write it and probes read it.
+ */
 public final class Candidate {
   /** How long a standby stays ready while the API server is unreachable. */
   private static final Duration OUTAGE_GRACE = Duration.ofMinutes(1);
 
   private static final int MAX_LOST_RESPONSES = 2;
 
-  /** It stays the same, so that a former leader need not wait for its own Lease to expire. */
-  final String identity =
+  /** Stays the same across terms, so that a former leader need not wait for its Lease to expire. */
+  private final String identity =
       requireNonNullElse(System.getenv("HOSTNAME"), "") + "_" + UUID.randomUUID();
 
-  /** Stopped until the first success. */
+  /** The time since the Lease was last accessed. It does not run before the first access. */
   @GuardedBy("this")
-  private final Stopwatch sinceSuccess = Stopwatch.createUnstarted();
+  private final Stopwatch sinceLeaseAccess = Stopwatch.createUnstarted();
 
   @GuardedBy("this")
   private ProbeResult readiness = ProbeResults.failing("waiting for the Lease");
 
-  /** The last renewTime that this replica knows it has stored. */
+  /** The last renewTime that this replica knows it has stored; empty before the first. */
   @GuardedBy("this")
   private String knownRenewal = "";
 
   @GuardedBy("this")
   private int lostResponses;
 
-  synchronized void confirm(String renewTime) {
+  String identity() {
+    return identity;
+  }
+
+  /** Records a write of the Lease whose response arrived in time. */
+  synchronized void recordConfirmedWrite(String renewTime) {
     knownRenewal = renewTime;
     lostResponses = 0;
   }
 
   /**
-   * Records the renewTime of a Lease that names this replica, and returns whether its writes keep
-   * taking effect without a response. They then keep the others from leading, and it cannot either.
+   * Records the renewTime of a Lease that names this replica. An unknown renewTime shows that a
+   * write was stored although its response was lost or late.
+   *
+   * @return true if this is at least the second such write in a row. Such a replica blocks the
+   *     others, but never learns that it leads
    */
-  synchronized boolean losesResponses(String renewTime) {
+  synchronized boolean recordRenewalAndCheckLost(String renewTime) {
     if (renewTime.equals(knownRenewal)) {
       return false;
     }
     knownRenewal = renewTime;
-    return ++lostResponses >= MAX_LOST_RESPONSES;
+    lostResponses++;
+    return lostResponses >= MAX_LOST_RESPONSES;
   }
 
-  /** Whether it could take over: it is a standby only while it has access to the Lease. */
+  /** Returns the readiness of a standby, which is ready only while it can access the Lease. */
   public synchronized ProbeResult readiness() {
     return readiness;
   }
 
-  synchronized void reachedLease() {
-    readiness = new ProbeResult(true, "ok: standing by");
-    sinceSuccess.reset().start();
+  synchronized void recordLeaseAccess() {
+    readiness = new ProbeResult(/* isOk= */ true, "ok: standing by");
+    sinceLeaseAccess.reset().start();
   }
 
-  synchronized void failed(ApiException error, String problem) {
+  /** Makes the replica unready with this message, unless the error is part of a short outage. */
+  synchronized void recordFailure(ApiException error, String problem) {
     boolean isShortOutage =
         error.isRetryable()
-            && sinceSuccess.isRunning()
-            && Durations.elapsed(sinceSuccess).compareTo(OUTAGE_GRACE) < 0;
+            && sinceLeaseAccess.isRunning()
+            && Durations.elapsed(sinceLeaseAccess).compareTo(OUTAGE_GRACE) < 0;
     if (!isShortOutage) {
       readiness = ProbeResults.failing(problem);
     }

@@ -132,7 +132,7 @@ class LeaseHandoverTest {
     ticker.advance(Duration.ofSeconds(16));
     elector.await(() -> true);
 
-    assertThat(lease()).contains(candidate.identity, "\"leaseTransitions\":5");
+    assertThat(lease()).contains(candidate.identity(), "\"leaseTransitions\":5");
   }
 
   @Test
@@ -252,7 +252,7 @@ class LeaseHandoverTest {
     elector.close();
 
     eventually("the loss is reported", () -> lostTerms.get() == 1);
-    assertThat(lease()).as("it is left to expire").contains(candidate.identity);
+    assertThat(lease()).as("it is left to expire").contains(candidate.identity());
   }
 
   @Test
@@ -302,7 +302,7 @@ class LeaseHandoverTest {
   void aLeaseThatWasWonWithoutAResponseIsReleased() {
     server.failNext(1, CREATE, Fault.answerLost());
     assertCannotAcquire(1, () -> true);
-    assertThat(lease()).contains(candidate.identity);
+    assertThat(lease()).contains(candidate.identity());
 
     elector.close();
 

@@ -1,0 +1,73 @@
+package io.github.csihealth.runtime.internal.election;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.runtime.internal.client.ApiCaller;
+import java.time.Duration;
+
+/**
+ * A mutable copy of a Lease's JSON, which keeps the fields that the election does not use. One
+ * thread at a time uses an instance.
+ */
+record Lease(ObjectNode json) {
+
+  /** Returns a Lease that has no holder, and is not stored yet. */
+  static Lease unstored(String namespace, String name) {
+    ObjectNode json =
+        ApiCaller.JSON
+            .createObjectNode()
+            .put("apiVersion", "coordination.k8s.io/v1")
+            .put("kind", "Lease");
+    json.putObject("metadata").put("namespace", namespace).put("name", name);
+    return new Lease(json);
+  }
+
+  Lease copy() {
+    return new Lease(json.deepCopy());
+  }
+
+  boolean isStored() {
+    return json.path("metadata").has("resourceVersion");
+  }
+
+  /** Returns the identity of the holder, or an empty string if there is none. */
+  String holder() {
+    return json.at("/spec/holderIdentity").asText("");
+  }
+
+  boolean isHeldBy(String identity) {
+    return holder().equals(identity);
+  }
+
+  boolean isHeldByOtherThan(String identity) {
+    return !holder().isEmpty() && !isHeldBy(identity);
+  }
+
+  String renewTime() {
+    return json.at("/spec/renewTime").asText();
+  }
+
+  Duration duration() {
+    return Duration.ofSeconds(json.at("/spec/leaseDurationSeconds").asInt());
+  }
+
+  /** Makes this identity the holder if it is not yet, and renews the Lease. */
+  void acquireOrRenew(String identity, String now, Duration duration) {
+    ObjectNode spec = getOrCreateSpec();
+    if (!isHeldBy(identity)) {
+      int transitions = isStored() ? spec.path("leaseTransitions").asInt() + 1 : 0;
+      spec.put("holderIdentity", identity)
+          .put("acquireTime", now)
+          .put("leaseTransitions", transitions);
+    }
+    spec.put("renewTime", now).put("leaseDurationSeconds", duration.toSeconds());
+  }
+
+  /** Removes the holder, and shortens the duration to one second. */
+  void release() {
+    getOrCreateSpec().put("leaseDurationSeconds", 1).remove("holderIdentity");
+  }
+
+  private ObjectNode getOrCreateSpec() {
+    return json.get("spec") instanceof ObjectNode spec ? spec : json.putObject("spec");
+  }
+}

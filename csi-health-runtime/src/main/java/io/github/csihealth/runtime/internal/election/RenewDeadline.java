@@ -1,0 +1,50 @@
+package io.github.csihealth.runtime.internal.election;
+
+import com.google.common.base.Ticker;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
+/**
+ * The time until which a replica may act as leader, as a reading of a ticker. A new deadline has
+ * already passed. This class is thread-safe.
+ */
+final class RenewDeadline {
+  private final Ticker ticker;
+
+  @GuardedBy("this")
+  private long deadline;
+
+  private volatile boolean hasLed;
+
+  RenewDeadline(Ticker ticker) {
+    this.ticker = ticker;
+    deadline = ticker.read();
+  }
+
+  /** Records that the replica leads. From now on, a deadline that passes is missed for good. */
+  void beginLeadership() {
+    hasLed = true;
+  }
+
+  /**
+   * Moves the deadline to a later time. A missed deadline stays, because another thread may have
+   * acted on the loss already.
+   */
+  synchronized void extendTo(long next) {
+    if (!isMissed() && next - deadline > 0) {
+      deadline = next;
+    }
+  }
+
+  /** Whether the replica has led, and the deadline has passed. */
+  boolean isMissed() {
+    return hasLed && nanosLeft() <= 0;
+  }
+
+  synchronized long nanosLeft() {
+    return deadline - ticker.read();
+  }
+
+  synchronized long get() {
+    return deadline;
+  }
+}
