@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Knows which Secret goes with which call to the driver. */
+/**
+ * Chooses the Secret for each call to the driver. The thread that watches PersistentVolumes (PVs)
+ * records their Secret references, and the polling thread looks them up.
+ */
 final class DriverSecrets {
   private final String driver;
   private final boolean usesVolumeSecrets;
@@ -19,10 +22,11 @@ final class DriverSecrets {
   private final Secrets secrets;
 
   @GuardedBy("this")
-  private final Map<String, String> handleByVolume = new HashMap<>();
+  private final Map<String, String> handleByPvName = new HashMap<>();
 
+  /** The PV's name is part of the key, because several PVs can share a volume handle. */
   @GuardedBy("this")
-  private final Table<String, String, SecretName> byHandleAndVolume = HashBasedTable.create();
+  private final Table<String, String, SecretName> secretByHandleAndPvName = HashBasedTable.create();
 
   DriverSecrets(Settings settings, boolean usesVolumeSecrets, Optional<SecretName> listSecret) {
     this.usesVolumeSecrets = usesVolumeSecrets;
@@ -34,33 +38,38 @@ final class DriverSecrets {
   synchronized void observe(PersistentVolume volume, JsonNode json) {
     forget(volume.name());
     if (usesVolumeSecrets && volume.isBound() && volume.driver().equals(driver)) {
-      SecretName.ofVolume(json)
-          .ifPresent(
-              secret -> {
-                handleByVolume.put(volume.name(), volume.volumeHandle());
-                byHandleAndVolume.put(volume.volumeHandle(), volume.name(), secret);
-              });
+      Optional<SecretName> secret = SecretName.ofVolume(json);
+      if (secret.isPresent()) {
+        handleByPvName.put(volume.name(), volume.volumeHandle());
+        secretByHandleAndPvName.put(volume.volumeHandle(), volume.name(), secret.get());
+      }
     }
   }
 
-  synchronized void forget(String volumeName) {
-    byHandleAndVolume.remove(handleByVolume.remove(volumeName), volumeName);
+  synchronized void forget(String pvName) {
+    String handle = handleByPvName.remove(pvName);
+    if (handle != null) {
+      secretByHandleAndPvName.remove(handle, pvName);
+    }
   }
 
-  private synchronized Optional<SecretName> of(String handle) {
-    return byHandleAndVolume.row(handle).values().stream().findFirst();
+  private synchronized Optional<SecretName> secretNameOf(String handle) {
+    return secretByHandleAndPvName.row(handle).values().stream().findFirst();
   }
 
-  /** Leaves the secrets that the user has set on the poller, unless an option replaces them. */
+  /**
+   * Returns a poller that sends the configured Secrets. For calls without a configured Secret, it
+   * keeps the secrets that the user has set on the poller.
+   */
   HealthPoller addTo(HealthPoller plain) {
     HealthPoller poller =
         listSecret
-            .map(name -> plain.withListSecrets(() -> secrets.get(name, "lists")))
+            .map(name -> plain.withListSecrets(() -> secrets.get(name, /* neededFor= */ "lists")))
             .orElse(plain);
-    return usesVolumeSecrets ? poller.withSecrets(this::secretOf) : poller;
+    return usesVolumeSecrets ? poller.withSecrets(this::secretContentOf) : poller;
   }
 
-  private Map<String, String> secretOf(String handle) {
-    return of(handle).map(name -> secrets.get(name, "volume " + handle)).orElse(Map.of());
+  private Map<String, String> secretContentOf(String handle) {
+    return secretNameOf(handle).map(name -> secrets.get(name, "volume " + handle)).orElse(Map.of());
   }
 }

@@ -1,5 +1,7 @@
 package io.github.csihealth.runtime.internal.monitor;
 
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -17,7 +19,13 @@ record PermissionCheck(ApiCaller api, Supervisor supervisor) {
 
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
 
-  /** The attributes of a SelfSubjectAccessReview. Those that do not apply are empty. */
+  // Kubernetes uses the empty string for each of these attributes of a review.
+  private static final String CORE_GROUP = "";
+  private static final String NO_SUBRESOURCE = "";
+  private static final String ALL_NAMESPACES = "";
+  private static final String ANY_NAME = "";
+
+  /** The attributes of a SelfSubjectAccessReview. */
   private record Access(
       String verb,
       String group,
@@ -26,15 +34,20 @@ record PermissionCheck(ApiCaller api, Supervisor supervisor) {
       String namespace,
       String name) {
 
-    static Access toClaims(String subresource, String namespace) {
-      return new Access("patch", "", "persistentvolumeclaims", subresource, namespace, "");
+    static Access patchClaims(String subresource, String namespace) {
+      return new Access(
+          "patch", CORE_GROUP, "persistentvolumeclaims", subresource, namespace, ANY_NAME);
     }
 
     static Access toLease(String verb, String namespace, String name) {
-      return new Access(verb, "coordination.k8s.io", "leases", "", namespace, name);
+      return new Access(verb, "coordination.k8s.io", "leases", NO_SUBRESOURCE, namespace, name);
     }
 
-    String review() {
+    static Access listEvents() {
+      return new Access("list", CORE_GROUP, "events", NO_SUBRESOURCE, ALL_NAMESPACES, ANY_NAME);
+    }
+
+    String toReviewJson() {
       ObjectNode review =
           ApiCaller.JSON
               .createObjectNode()
@@ -53,27 +66,35 @@ record PermissionCheck(ApiCaller api, Supervisor supervisor) {
     }
   }
 
-  /** Tries it, because the API server may reject the reviews of a user that it does not know. */
+  /**
+   * Requires the permissions to list and watch PVs and PVCs. It sends real lists and watches,
+   * because the API server may reject the access reviews of a user that it does not know.
+   */
   void requireWatches(String claimSelector) throws ApiException, InterruptedException {
     ListWatcher.builder(ApiCaller.VOLUMES).checkAccess(api, supervisor);
     ListWatcher.builder(ApiCaller.CLAIMS).labelSelector(claimSelector).checkAccess(api, supervisor);
   }
 
-  /**
-   * The permission to patch PVCs, everywhere or at least in one namespace that has some.
-   *
-   * @param subresource empty for the PVCs themselves
-   */
-  void requireClaims(String subresource) throws ApiException, MonitorFailure, InterruptedException {
-    Access everywhere = Access.toClaims(subresource, "");
+  void requirePatchClaims() throws ApiException, MonitorFailure, InterruptedException {
+    requirePatch(NO_SUBRESOURCE);
+  }
+
+  void requirePatchClaimStatus() throws ApiException, MonitorFailure, InterruptedException {
+    requirePatch("status");
+  }
+
+  /** Requires the permission to patch PVCs, in all namespaces or in one that has PVCs. */
+  private void requirePatch(String subresource)
+      throws ApiException, MonitorFailure, InterruptedException {
+    Access everywhere = Access.patchClaims(subresource, ALL_NAMESPACES);
     if (!isAllowed(everywhere) && !isAllowedSomewhere(subresource)) {
-      throw missing(everywhere);
+      throw missingPermission(everywhere);
     }
   }
 
   private boolean isAllowedSomewhere(String subresource) throws ApiException, InterruptedException {
     for (String namespace : namespacesOfClaims()) {
-      if (isAllowed(Access.toClaims(subresource, namespace))) {
+      if (isAllowed(Access.patchClaims(subresource, namespace))) {
         return true;
       }
     }
@@ -85,46 +106,43 @@ record PermissionCheck(ApiCaller api, Supervisor supervisor) {
     ListWatcher.Builder claims =
         ListWatcher.builder(ApiCaller.CLAIMS)
             .onChange(claim -> namespaces.add(claim.at("/metadata/namespace").asText()));
-    informer(claims).list();
+    claims.build(api, supervisor).list();
     return List.copyOf(namespaces);
   }
 
-  private ListWatcher informer(ListWatcher.Builder options) {
-    return options.build(api, supervisor);
-  }
-
-  /** The permissions to hold a Lease. Creating it is needed only if it does not exist. */
+  /** Requires the permissions to get and update a Lease, and to create it if it is missing. */
   void requireLease(String namespace, String name)
       throws ApiException, MonitorFailure, InterruptedException {
     for (String verb : List.of("get", "update")) {
       Access access = Access.toLease(verb, namespace, name);
       if (!isAllowed(access)) {
-        throw missing(access);
+        throw missingPermission(access);
       }
     }
-    // No role can name what is to be created.
-    Access create = Access.toLease("create", namespace, "");
-    if (!isAllowed(create) && !exists(namespace, name)) {
-      throw missing(create);
+    // The review has no name, because a role's resourceNames does not apply to create.
+    Access create = Access.toLease("create", namespace, ANY_NAME);
+    if (!isAllowed(create) && !leaseExists(namespace, name)) {
+      throw missingPermission(create);
     }
   }
 
   boolean mayListEvents() throws ApiException, InterruptedException {
-    return isAllowed(new Access("list", "", "events", "", "", ""));
+    return isAllowed(Access.listEvents());
   }
 
-  private boolean exists(String namespace, String name) throws ApiException, InterruptedException {
+  private boolean leaseExists(String namespace, String name)
+      throws ApiException, InterruptedException {
     String path = ApiCaller.leases(namespace) + "/" + name;
-    return api.send("GET", path, "", 404).status() != 404;
+    return api.getAllowingNotFound(path).status() != HTTP_NOT_FOUND;
   }
 
   /**
-   * True also if the API server or a gateway rejects the review: then the requests themselves will
-   * show.
+   * Returns the result of an access review. If the API server or a gateway rejects the review
+   * itself, it returns true, and a missing permission then shows at the first real request.
    */
   private boolean isAllowed(Access access) throws ApiException, InterruptedException {
     try {
-      ApiAnswer response = api.send("POST", REVIEWS, access.review());
+      ApiAnswer response = api.send("POST", REVIEWS, access.toReviewJson());
       JsonNode review = Responses.objectIn(response, "SelfSubjectAccessReview", "status");
       if (!review.has("status")) {
         throw ApiException.of(new IllegalStateException("the response is not an access review"));
@@ -138,7 +156,7 @@ record PermissionCheck(ApiCaller api, Supervisor supervisor) {
     }
   }
 
-  private MonitorFailure missing(Access access) {
+  private MonitorFailure missingPermission(Access access) {
     String what = access.resource + (access.subresource.isEmpty() ? "" : "/" + access.subresource);
     String where = access.namespace.isEmpty() ? "" : " in namespace " + access.namespace;
     return new MonitorFailure(

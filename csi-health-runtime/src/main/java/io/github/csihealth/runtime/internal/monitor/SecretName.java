@@ -6,8 +6,12 @@ import java.util.Optional;
 /** The name of a Secret. */
 public record SecretName(String namespace, String name) {
 
-  /** The external-provisioner writes these, since a PersistentVolume has no field for them. */
-  private static final String PROVISIONER = "volume.kubernetes.io/provisioner-deletion-secret-";
+  /**
+   * The prefix of the two annotations in which the external-provisioner stores the namespace and
+   * the name of the deletion Secret. A PersistentVolume (PV) has no field for that Secret.
+   */
+  private static final String DELETION_SECRET_PREFIX =
+      "volume.kubernetes.io/provisioner-deletion-secret-";
 
   /**
    * Returns the Secret that a PV references for calls to its controller plugin. The expand Secret
@@ -17,14 +21,14 @@ public record SecretName(String namespace, String name) {
    */
   static Optional<SecretName> ofVolume(JsonNode volume) {
     JsonNode csi = volume.path("spec").path("csi");
-    return of(csi.path("controllerExpandSecretRef"), "")
-        .or(() -> of(csi.path("controllerPublishSecretRef"), ""))
-        .or(() -> of(volume.path("metadata").path("annotations"), PROVISIONER));
+    return read(csi.path("controllerExpandSecretRef"), /* keyPrefix= */ "")
+        .or(() -> read(csi.path("controllerPublishSecretRef"), /* keyPrefix= */ ""))
+        .or(() -> read(volume.path("metadata").path("annotations"), DELETION_SECRET_PREFIX));
   }
 
-  private static Optional<SecretName> of(JsonNode fields, String prefix) {
-    String namespace = fields.path(prefix + "namespace").asText("");
-    String name = fields.path(prefix + "name").asText("");
+  private static Optional<SecretName> read(JsonNode fields, String keyPrefix) {
+    String namespace = fields.path(keyPrefix + "namespace").asText("");
+    String name = fields.path(keyPrefix + "name").asText("");
     return namespace.isEmpty() || name.isEmpty()
         ? Optional.empty()
         : Optional.of(new SecretName(namespace, name));

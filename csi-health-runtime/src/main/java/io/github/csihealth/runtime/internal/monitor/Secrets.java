@@ -1,6 +1,7 @@
 package io.github.csihealth.runtime.internal.monitor;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
@@ -21,51 +22,64 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 
 /**
  * Reads and caches the Secrets for a driver's health calls. It gets each by name, so the monitor
- * needs no permission to list or watch them. No message contains their values.
+ * needs no permission to list or watch them. No message contains their values. This class is
+ * thread-safe.
  */
 final class Secrets {
 
-  /** Many volumes share a Secret, and a poll may take long. */
+  /** How long the result of a read is reused, so that volumes that share a Secret share a read. */
   private static final Duration CACHE_TIME = Duration.ofMinutes(1);
 
   /** How long the last content of a Secret is used while the API server cannot return it. */
   private static final Duration MAX_AGE_IN_OUTAGE = Duration.ofHours(1);
 
+  /** Logs warnings, with a rate limit for each topic. */
+  interface ThrottledWarning {
+    void warn(String topic, String message);
+  }
+
+  /** The result of a read. The content is empty if the Secret cannot be used. */
+  private record Lookup(Optional<Map<String, String>> content) {
+    static final Lookup UNUSABLE = new Lookup(Optional.empty());
+
+    static Lookup of(Map<String, String> content) {
+      return new Lookup(Optional.of(content));
+    }
+  }
+
   private final ApiCaller api;
   private final Ticker clock;
-  private final BiConsumer<String, String> problems;
+  private final ThrottledWarning warnings;
 
-  /** What each Secret contained at its last successful read. */
+  /** Recent results. Failures are kept too, so that a read is not repeated for each volume. */
+  private final Cache<SecretName, Lookup> recentLookups;
+
+  /** What each Secret contained at its last successful read, for use in an outage. */
   private final Cache<SecretName, Map<String, String>> lastContent;
 
   /** Until this time of the clock, a Secret whose last content is known is not read again. */
   private volatile long pausedUntil;
 
-  /** Empty for an unusable Secret, so that it is not read again for each volume. */
-  private final Cache<SecretName, Optional<Map<String, String>>> cache;
-
   /**
    * Creates an empty cache.
    *
-   * @param problems receives a topic, and a message with the cause and the remedy for each unusable
-   *     Secret
+   * @param warnings receives the cause and the remedy for each Secret that cannot be read
    */
   @SuppressWarnings("deprecation") // Guava's Android flavor lacks the overload for a Duration.
-  Secrets(ApiCaller api, Ticker clock, BiConsumer<String, String> problems) {
+  Secrets(ApiCaller api, Ticker clock, ThrottledWarning warnings) {
     this.api = api;
     this.clock = clock;
-    this.problems = problems;
+    this.warnings = warnings;
     pausedUntil = clock.read();
     lastContent =
         CacheBuilder.newBuilder()
             .expireAfterWrite(MAX_AGE_IN_OUTAGE.toNanos(), NANOSECONDS)
             .ticker(clock)
             .build();
-    cache =
+    recentLookups =
         CacheBuilder.newBuilder()
             .expireAfterWrite(CACHE_TIME.toNanos(), NANOSECONDS)
             .ticker(clock)
@@ -73,90 +87,104 @@ final class Secrets {
   }
 
   /**
-   * The content of a Secret, as it was at most a minute ago. While the API server fails, the
-   * content may be up to an hour old, so that the driver is still polled.
+   * Returns the content of a Secret, as it was at most a minute ago. While the API server fails,
+   * the content may be up to an hour old, so that the driver is still polled.
    *
-   * @param user what needs it, for the message
-   * @throws IllegalStateException if it cannot be used
+   * @param neededFor what needs the Secret, for the warning, such as {@code volume vol-1}
+   * @throws IllegalStateException if the Secret cannot be used
    */
-  Map<String, String> get(SecretName name, String user) {
-    Optional<Map<String, String>> content = cache.getIfPresent(name);
-    if (content == null) {
-      content = read(name, user);
-      cache.put(name, content);
+  Map<String, String> get(SecretName name, String neededFor) {
+    Lookup lookup = recentLookups.getIfPresent(name);
+    if (lookup == null) {
+      lookup = read(name, neededFor);
+      recentLookups.put(name, lookup);
     }
-    return content.orElseThrow(
-        () -> new IllegalStateException("a Secret cannot be used: see the previous log lines"));
+    return lookup
+        .content()
+        .orElseThrow(
+            () -> new IllegalStateException("a Secret cannot be used: see the previous log lines"));
   }
 
-  private Optional<Map<String, String>> read(SecretName name, String user) {
-    Optional<Map<String, String>> last = Optional.ofNullable(lastContent.getIfPresent(name));
-    if (last.isPresent() && clock.read() - pausedUntil < 0) {
-      return last;
+  private Lookup read(SecretName name, String neededFor) {
+    Map<String, String> last = lastContent.getIfPresent(name);
+    if (last != null && isPaused()) {
+      return Lookup.of(last);
     }
-    String problem;
     try {
-      String path = "/api/v1/namespaces/%s/secrets/%s";
-      Escaper escaper = UrlEscapers.urlPathSegmentEscaper();
-      ApiAnswer response =
-          api.send(
-              "GET",
-              path.formatted(escaper.escape(name.namespace()), escaper.escape(name.name())),
-              "",
-              404);
-      if (response.status() != 404) {
+      ApiAnswer response = api.getAllowingNotFound(pathOf(name));
+      if (response.status() != HTTP_NOT_FOUND) {
         Map<String, String> content = decode(Responses.objectIn(response, "Secret", "data"));
         lastContent.put(name, content);
-        return Optional.of(content);
+        return Lookup.of(content);
       }
-      if (last.isPresent() && !Responses.isNotFound(response, name.name())) {
-        return outdated(name, last.get(), ApiException.of(response));
+      // A 404 that does not name the Secret may be a gateway's.
+      if (last != null && !Responses.isNotFound(response, name.name())) {
+        warnOutdated(name, ApiException.of(response));
+        return Lookup.of(last);
       }
-      problem = "it does not exist: create it";
+      return reject(name, neededFor, "it does not exist: create it");
     } catch (ApiException e) {
-      return readFailed(name, user, e);
+      return handleFailedRead(name, neededFor, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return Optional.empty();
+      return Lookup.UNUSABLE;
     } catch (IllegalArgumentException e) {
-      problem = "its values are not all text, which CSI requires";
+      return reject(name, neededFor, "its values are not all text, which CSI requires");
     }
-    return unusable(name, user, problem, problem);
   }
 
-  /** Returns the last content of a Secret if the API server is only failing or unreachable. */
-  private Optional<Map<String, String>> readFailed(
-      SecretName name, String user, ApiException error) {
+  private boolean isPaused() {
+    return clock.read() - pausedUntil < 0;
+  }
+
+  private static String pathOf(SecretName name) {
+    Escaper escaper = UrlEscapers.urlPathSegmentEscaper();
+    return "/api/v1/namespaces/%s/secrets/%s"
+        .formatted(escaper.escape(name.namespace()), escaper.escape(name.name()));
+  }
+
+  /** Falls back to the last content of a Secret if the API server is failing or unreachable. */
+  private Lookup handleFailedRead(SecretName name, String neededFor, ApiException error) {
     if (Responses.hasNoStatus(error)) {
-      // Otherwise the poll would wait for one timeout after another, once for each Secret.
+      // Pause the reads, or the poll would wait for one timeout for each Secret.
       pausedUntil = clock.read() + CACHE_TIME.toNanos();
     }
     Map<String, String> last = lastContent.getIfPresent(name);
-    if (last != null && (error.isRetryable() || Responses.isWebPage(error))) {
-      return outdated(name, last, error);
+    boolean isOutage = error.isRetryable() || Responses.isWebPage(error);
+    if (last != null && isOutage) {
+      warnOutdated(name, error);
+      return Lookup.of(last);
     }
     String remedy = Responses.isForbidden(error) ? ": allow get on this Secret" : "";
-    return unusable(name, user, String.valueOf(error.status()), error.getMessage() + remedy);
+    return reject(name, neededFor, String.valueOf(error.status()), error.getMessage() + remedy);
   }
 
-  private Optional<Map<String, String>> outdated(
-      SecretName name, Map<String, String> last, ApiException error) {
-    problems.accept(
+  private void warnOutdated(SecretName name, ApiException error) {
+    warnings.warn(
         "outdated Secrets",
         "Secret %s cannot be read; using its last content for up to an hour: %s"
             .formatted(name, error.getMessage()));
-    return Optional.of(last);
   }
 
-  private Optional<Map<String, String>> unusable(
-      SecretName name, String user, String kind, String problem) {
+  /** Rejects a Secret for a problem whose text never varies, and so can be its own topic. */
+  private Lookup reject(SecretName name, String neededFor, String problem) {
+    return reject(name, neededFor, /* topic= */ problem, problem);
+  }
+
+  /** Forgets the last content of a Secret, and logs why the Secret cannot be used. */
+  private Lookup reject(SecretName name, String neededFor, String topic, String problem) {
     lastContent.invalidate(name);
-    problems.accept(
-        "Secrets " + kind, "Secret %s for %s cannot be used: %s".formatted(name, user, problem));
-    return Optional.empty();
+    warnings.warn(
+        "Secrets " + topic,
+        "Secret %s for %s cannot be used: %s".formatted(name, neededFor, problem));
+    return Lookup.UNUSABLE;
   }
 
-  /** Throws IllegalArgumentException, without any value, if one is not text. */
+  /**
+   * Decodes the values of a Secret.
+   *
+   * @throws IllegalArgumentException if a value is not UTF-8 text. The message quotes no value
+   */
   private static Map<String, String> decode(JsonNode secret) {
     var values = new HashMap<String, String>();
     JsonNode data = secret.path("data");
