@@ -23,8 +23,9 @@ import java.util.Set;
 record CallMetrics(MetricStore metrics, Runnable onEnd) implements ClientInterceptor {
 
   /**
-   * The calls that report health, those from before CSI v1.13, and the one with which each poll
-   * begins: if the driver is down, there is no other.
+   * The methods that count as health calls. Besides the health RPCs, these are their equivalents
+   * from before CSI v1.13, and {@code ControllerGetCapabilities}. Each poll begins with that call,
+   * so it is the only one that can count as failed while the driver is down.
    */
   private static final Set<String> HEALTH_CALLS =
       Set.of(
@@ -59,14 +60,14 @@ record CallMetrics(MetricStore metrics, Runnable onEnd) implements ClientInterce
   }
 
   private void count(MethodDescriptor<?, ?> method, Status status, Duration time) {
-    metrics.called("/" + method.getFullMethodName(), nameInGo(status.getCode()), time);
+    metrics.recordGrpcCall("/" + method.getFullMethodName(), nameInGo(status.getCode()), time);
     String name = method.getBareMethodName();
     if (name != null && HEALTH_CALLS.contains(name)) {
-      metrics.probed(name, status.isOk(), time);
+      metrics.recordHealthCall(name, status.isOk(), time);
     }
   }
 
-  /** Such as {@code DeadlineExceeded}. */
+  /** Spells a status code as the CSI sidecars do in Go, such as {@code DeadlineExceeded}. */
   private static String nameInGo(Status.Code code) {
     return switch (code) {
       case OK -> "OK";

@@ -23,12 +23,15 @@ public final class MetricStore {
       Objects.requireNonNullElse(
           MetricStore.class.getPackage().getImplementationVersion(), "(not packaged)");
 
-  private record Probes(LongAdder successes, LongAdder errors) {}
+  private static final double NANOS_PER_SECOND = 1e9;
+
+  /** The counts of one method for {@link Metric#PROBES}. */
+  private record CallCounts(LongAdder successes, LongAdder errors) {}
 
   private final String driver;
   private final Supervisor supervisor;
   private final LongAdder polls = new LongAdder();
-  private final Map<String, Probes> probesByMethod = new ConcurrentHashMap<>();
+  private final Map<String, CallCounts> callCountsByMethod = new ConcurrentHashMap<>();
   private final List<Consumer<Sample>> observers = new CopyOnWriteArrayList<>();
   private final List<Runnable> seriesListeners = new CopyOnWriteArrayList<>();
 
@@ -40,20 +43,21 @@ public final class MetricStore {
     this.supervisor = supervisor;
   }
 
+  /** Registers an observer for each observation of a histogram. */
   public void onObservation(Consumer<Sample> observer) {
     observers.add(observer);
   }
 
-  /** The listener runs when series may have come or gone. */
+  /** Registers a listener that runs when series may have been added or removed. */
   public void onSeriesChange(Runnable listener) {
     seriesListeners.add(listener);
   }
 
-  void seriesChanged() {
+  void notifySeriesListeners() {
     seriesListeners.forEach(this::runSafely);
   }
 
-  void polled() {
+  void countPoll() {
     polls.increment();
   }
 
@@ -66,19 +70,24 @@ public final class MetricStore {
   }
 
   /** Records a call that reports health. */
-  void probed(String method, boolean isSuccess, Duration time) {
-    Probes probes =
-        probesByMethod.computeIfAbsent(method, key -> new Probes(new LongAdder(), new LongAdder()));
-    (isSuccess ? probes.successes : probes.errors).increment();
-    observe(sample(Metric.PROBE_DURATION, time.toNanos() / 1e9, driver, method));
+  void recordHealthCall(String method, boolean isSuccess, Duration time) {
+    CallCounts counts =
+        callCountsByMethod.computeIfAbsent(
+            method, key -> new CallCounts(new LongAdder(), new LongAdder()));
+    LongAdder counter = isSuccess ? counts.successes : counts.errors;
+    counter.increment();
+    notifyObservers(
+        sample(Metric.PROBE_DURATION, time.toNanos() / NANOS_PER_SECOND, driver, method));
   }
 
   /** Records any gRPC call. */
-  void called(String fullMethod, String statusCode, Duration time) {
-    observe(sample(Metric.OPERATIONS, time.toNanos() / 1e9, driver, fullMethod, statusCode));
+  void recordGrpcCall(String fullMethod, String statusCode, Duration time) {
+    notifyObservers(
+        sample(
+            Metric.OPERATIONS, time.toNanos() / NANOS_PER_SECOND, driver, fullMethod, statusCode));
   }
 
-  private void observe(Sample sample) {
+  private void notifyObservers(Sample sample) {
     observers.forEach(observer -> runSafely(() -> observer.accept(sample)));
   }
 
@@ -86,40 +95,48 @@ public final class MetricStore {
     supervisor.callLoggingFailure("an observer of the metrics", listener);
   }
 
-  public List<Sample> samples(ControllerSnapshot now, boolean isLeader) {
+  /** Returns the current value of each gauge and counter. */
+  public List<Sample> samples(ControllerSnapshot snapshot, boolean isLeader) {
     var samples = new ArrayList<Sample>();
     Collections.addAll(
         samples,
         sample(Metric.BUILD_INFO, 1, VERSION),
         sample(Metric.LEADER, isLeader ? 1 : 0, driver),
-        sample(Metric.PENDING_WRITES, (double) now.pendingWrites(), driver),
-        sample(Metric.UNWRITTEN_CLAIMS, (double) now.failingWrites(), driver),
-        sample(Metric.PENDING_EVENTS, (double) now.pendingEvents(), driver),
+        sample(Metric.PENDING_WRITES, (double) snapshot.pendingWrites(), driver),
+        sample(Metric.UNWRITTEN_CLAIMS, (double) snapshot.failingWrites(), driver),
+        sample(Metric.PENDING_EVENTS, (double) snapshot.pendingEvents(), driver),
         sample(Metric.OMITTED_VOLUMES, isLeader ? omittedVolumes : 0, driver),
         sample(Metric.UNCHECKED_VOLUMES, isLeader ? uncheckedVolumes : 0, driver),
-        sample(Metric.WRITES, (double) now.writesTotal(), driver),
-        sample(Metric.EVENTS, (double) now.eventsTotal(), driver),
-        sample(Metric.CONFLICTS, (double) now.conflictsTotal(), driver),
-        sample(Metric.DROPPED_WRITES, (double) now.droppedWritesTotal()),
-        sample(Metric.UNKNOWN_CONDITIONS, (double) now.unknownReportsTotal()));
-    if (polls.sum() > 0) { // Until it appears, the alerts keep what an earlier monitor has found.
+        sample(Metric.WRITES, (double) snapshot.writesTotal(), driver),
+        sample(Metric.EVENTS, (double) snapshot.eventsTotal(), driver),
+        sample(Metric.CONFLICTS, (double) snapshot.conflictsTotal(), driver),
+        sample(Metric.DROPPED_WRITES, (double) snapshot.droppedWritesTotal()),
+        sample(Metric.UNKNOWN_CONDITIONS, (double) snapshot.unknownReportsTotal()));
+    // This series appears only after the first successful poll. Until then, the alerting rules keep
+    // the health that an earlier monitor has reported.
+    if (polls.sum() > 0) {
       samples.add(sample(Metric.POLLS, polls.doubleValue(), driver));
     }
-    // Both series exist from the first call on, since no rate shows how a series begins.
-    probesByMethod.forEach(
-        (method, probes) -> {
+    // Export both results from the first call on, because Prometheus's rate() misses the first
+    // increment of a new series.
+    callCountsByMethod.forEach(
+        (method, counts) -> {
           samples.add(
-              sample(Metric.PROBES, probes.successes.doubleValue(), driver, method, "success"));
-          samples.add(sample(Metric.PROBES, probes.errors.doubleValue(), driver, method, "error"));
+              sample(Metric.PROBES, counts.successes.doubleValue(), driver, method, "success"));
+          samples.add(sample(Metric.PROBES, counts.errors.doubleValue(), driver, method, "error"));
         });
-    for (var claim : now.unhealthyClaims().entrySet()) {
+    for (var claim : snapshot.unhealthyClaims().entrySet()) {
+      List<String> claimLabels = namespaceAndName(claim.getKey());
       var statuses = new LinkedHashSet<String>();
       claim.getValue().conditions().forEach(condition -> statuses.add(condition.status().value()));
       for (String status : statuses) {
-        samples.add(ofClaim(Metric.HEALTH_STATUS, claim.getKey() + "/" + status));
+        samples.add(
+            sample(Metric.HEALTH_STATUS, 1, claimLabels.get(0), claimLabels.get(1), status));
       }
     }
-    now.missingClaims().forEach(claim -> samples.add(ofClaim(Metric.VOLUME_MISSING, claim)));
+    for (String claimKey : snapshot.missingClaims()) {
+      samples.add(new Sample(Metric.VOLUME_MISSING, namespaceAndName(claimKey), 1));
+    }
     return Collections.unmodifiableList(samples);
   }
 
@@ -127,8 +144,8 @@ public final class MetricStore {
     return new Sample(metric, List.of(labelValues), value);
   }
 
-  /** A sample with the value 1, whose label values are separated by slashes. */
-  private static Sample ofClaim(Metric metric, String labelValues) {
-    return new Sample(metric, Splitter.on('/').splitToList(labelValues), 1);
+  /** Splits the key of a PVC, which is {@code namespace/name}. */
+  private static List<String> namespaceAndName(String claimKey) {
+    return Splitter.on('/').splitToList(claimKey);
   }
 }

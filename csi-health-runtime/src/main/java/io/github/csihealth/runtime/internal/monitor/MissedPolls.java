@@ -7,7 +7,7 @@ import java.util.Set;
 
 /** Finds the volumes that several polls in a row have missed. */
 final class MissedPolls {
-  /** Fewer are normal: a storage API may take a moment to list a new volume. */
+  /** A volume is overdue after this many misses. A storage API may be slow to list a new one. */
   static final int LIMIT = 3;
 
   private Map<String, Integer> countByHandle = Map.of();

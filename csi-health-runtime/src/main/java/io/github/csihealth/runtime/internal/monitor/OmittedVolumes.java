@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Notices the volumes for which a source keeps returning no report. */
+/**
+ * Logs the volumes for which a source keeps returning no report. Only the polling thread uses it.
+ */
 final class OmittedVolumes {
   private static final int NAMES_IN_LOG = 3;
 
@@ -17,8 +19,12 @@ final class OmittedVolumes {
     this.log = log;
   }
 
-  /** Records a successful poll, logs the volumes that are new, and returns the number of all. */
-  int polled(List<String> handles, Set<String> reported) {
+  /**
+   * Records a successful poll, and logs the volumes whose omissions have just reached the limit.
+   *
+   * @return the number of volumes that the last {@link MissedPolls#LIMIT} polls have all omitted
+   */
+  int recordPoll(List<String> handles, Set<String> reported) {
     Set<String> before = omissions.overdue();
     omissions.record(handles.stream().filter(handle -> !reported.contains(handle)).toList());
     Set<String> omitted = omissions.overdue();

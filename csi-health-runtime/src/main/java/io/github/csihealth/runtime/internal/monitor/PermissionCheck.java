@@ -163,6 +163,6 @@ record PermissionCheck(ApiCaller api, Supervisor supervisor) {
         Reason.MISSING_PERMISSION,
         "no permission to %s %s%s at %s".formatted(access.verb, what, where, api.server()),
         "grant it to the monitor's service account",
-        null);
+        /* cause= */ null);
   }
 }

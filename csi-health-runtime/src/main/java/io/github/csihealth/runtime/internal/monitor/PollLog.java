@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
 
-/** Logs how the polls of one term go. */
+/**
+ * Logs the start, the failures and the recovery of a term's polls. Only the polling thread uses it.
+ */
 final class PollLog {
   private static final String POLL_FAILED = "health poll failed; keeping the last known status: ";
 
@@ -17,17 +19,18 @@ final class PollLog {
     this.log = log;
   }
 
-  void started(String driver, long claims, Duration interval) {
+  void logStart(String driver, long claims, Duration interval) {
     log.info(
         "monitoring %d PVCs of driver %s, with a poll every %s"
             .formatted(claims, driver, describe(interval)));
   }
 
   /**
-   * Logs a failed poll. The first failure of an outage has a topic of its own, so that it is logged
-   * even after a long outage, and so that a flapping source is throttled too.
+   * Logs a failed poll. The first failure of an outage has a throttling topic of its own. A new
+   * outage is therefore logged even if a long one has used up the rate limit, while a flapping
+   * source is still throttled.
    */
-  void failed(Source.Poll poll, int unchecked, int volumes) {
+  void logFailure(Source.Poll poll, int unchecked, int volumes) {
     Source.Problem problem = poll.problem().orElseThrow();
     failedPolls++;
     String topic = POLL_FAILED + problem.kind();
@@ -35,7 +38,7 @@ final class PollLog {
       topic += " at first";
     }
     String message = POLL_FAILED + problem.text() + "; " + describeUnchecked(unchecked, volumes);
-    if (poll.pause().equals(poll.interval())) {
+    if (poll.pausesForWholeInterval()) {
       message += ", and the next poll is in " + describe(poll.pause());
     }
     if (log.warnThrottled(topic, message, problem.cause())) {
@@ -46,7 +49,7 @@ final class PollLog {
   /**
    * Logs the end of an outage, and the volumes whose health stays unknown although polls succeed.
    */
-  void succeeded(Set<String> unknown, int volumes) {
+  void logSuccess(Set<String> unknown, int volumes) {
     if (isOutageLogged) {
       log.info("health polls succeed again, after " + failedPolls + " failed");
       log.reset(POLL_FAILED);

@@ -12,10 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Where a monitor gets health from. */
+/**
+ * Where a monitor gets health from. A source lasts as long as its monitor, and creates a {@link
+ * Poller} for each term as leader.
+ */
 public abstract class Source {
 
-  /** Polls for one term as leader. Only the term's thread polls. */
+  /** Polls for one term. The term's thread polls, and the thread of the PV watch passes in PVs. */
   interface Poller {
     /** Polls once for these volume handles, and passes the reports to the term. */
     Poll poll(List<String> handles) throws MonitorFailure, InterruptedException;
@@ -26,13 +29,15 @@ public abstract class Source {
   }
 
   /**
-   * How a poll went.
+   * The result of a poll.
    *
    * @param isConfirmed whether the source responded for the volume with this handle
    * @param deleted the handles of the volumes that are known to be deleted on the backend
-   * @param hasReportedHealth whether the source reported health
+   * @param hasReportedHealth whether the poll counts as successful, which it may despite a problem
+   *     with some volumes
    * @param interval the poll interval that applies now
-   * @param pause until the next poll. It is shorter than the interval if calls are spread over that
+   * @param pause the delay until the next poll. It is shorter than the interval if the calls for
+   *     single volumes are spread over the interval
    */
   record Poll(
       Map<String, VolumeHealthReport> reports,
@@ -43,11 +48,21 @@ public abstract class Source {
       Duration interval,
       Duration pause) {
 
-    /** A poll that confirms exactly its reports, and is followed by the whole interval. */
+    /** Returns a poll that confirms only the reported volumes, and pauses for the interval. */
     static Poll of(
         Map<String, VolumeHealthReport> reports, Optional<Problem> problem, Duration interval) {
       return new Poll(
-          reports, reports::containsKey, Set.of(), problem.isEmpty(), problem, interval, interval);
+          reports,
+          /* isConfirmed= */ reports::containsKey,
+          /* deleted= */ Set.of(),
+          /* hasReportedHealth= */ problem.isEmpty(),
+          problem,
+          interval,
+          /* pause= */ interval);
+    }
+
+    boolean pausesForWholeInterval() {
+      return pause.equals(interval);
     }
 
     /** Whether the poll learned nothing about a volume that may still exist. */
@@ -63,7 +78,7 @@ public abstract class Source {
   /**
    * Why a poll failed.
    *
-   * @param kind what stays the same during an outage, even if the text varies
+   * @param kind a key for throttling the log, which stays the same even if the text varies
    * @param cause what the user's code threw
    */
   record Problem(String kind, String text, Optional<Throwable> cause) {
@@ -81,12 +96,12 @@ public abstract class Source {
   /** How long a volume may wait for its next poll. */
   abstract Duration longestInterval(Settings settings);
 
-  /** Why this process can no longer call the source, so that a restart would help. */
+  /** Returns why this process can no longer call the source, if only a restart would help. */
   Optional<String> blockage() {
     return Optional.empty();
   }
 
-  /** Whether this replica can reach its source, and so should lead. It may block this long. */
+  /** Whether the source responds within this time, for which the method may block. */
   boolean respondsWithin(Duration time) {
     return true;
   }
