@@ -91,7 +91,7 @@ public abstract class Source {
     }
   }
 
-  abstract Poller newPoller(Settings settings, Term term, MetricStore metrics);
+  abstract Poller newPoller(Settings settings, PollContext context, MetricStore metrics);
 
   /** How long a volume may wait for its next poll. */
   abstract Duration longestInterval(Settings settings);
