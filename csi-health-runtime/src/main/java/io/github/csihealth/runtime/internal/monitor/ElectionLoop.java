@@ -1,0 +1,135 @@
+package io.github.csihealth.runtime.internal.monitor;
+
+import io.github.csihealth.runtime.ProbeResult;
+import io.github.csihealth.runtime.internal.election.Candidate;
+import io.github.csihealth.runtime.internal.election.ElectionSettings;
+import io.github.csihealth.runtime.internal.election.LeaderElector;
+import io.github.csihealth.runtime.internal.supervision.Log;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Competes for the leadership, runs a term whenever this replica wins, and then competes again. A
+ * term ends when the Lease is lost, or when the leader <i>yields</i>: it releases the Lease because
+ * it has stalled, cannot watch, or has lost its driver.
+ *
+ * <p>The loop runs on the monitor's thread, and each term on a {@link TermThread}. Any thread may
+ * call {@link #standbyReadiness}.
+ */
+final class ElectionLoop {
+  private final Settings settings;
+  private final ElectionSettings election;
+  private final TermRunner terms;
+  private final LivenessCheck liveness;
+  private final DriverAvailability driver;
+  private final Log log;
+  private final Candidate candidate = new Candidate();
+
+  ElectionLoop(
+      Settings settings,
+      ElectionSettings election,
+      TermRunner terms,
+      LivenessCheck liveness,
+      DriverAvailability driver) {
+    this.settings = settings;
+    this.election = election;
+    this.terms = terms;
+    this.liveness = liveness;
+    this.driver = driver;
+    log = settings.log();
+  }
+
+  ProbeResult standbyReadiness() {
+    return candidate.readiness();
+  }
+
+  /** Competes and leads until the thread is interrupted, or a term fails. */
+  void compete() throws MonitorFailure, InterruptedException {
+    while (true) {
+      Optional<String> yieldReason = acquireAndLead();
+      // Log only now that the Lease is released, because the logger may be what has stalled.
+      if (yieldReason.isPresent()) {
+        log.warn(
+            "released %s, because this replica cannot work: %s"
+                .formatted(election.describeLease(), yieldReason.get()));
+        // Stay out for two retry periods, so that a standby can win.
+        Thread.sleep(election.retryPeriod().multipliedBy(2).toMillis());
+      }
+    }
+  }
+
+  /**
+   * Waits for the Lease, runs one term, and releases the Lease unless it was lost.
+   *
+   * @return why this replica has yielded, or empty if the Lease was lost
+   */
+  private Optional<String> acquireAndLead() throws MonitorFailure, InterruptedException {
+    // The callback needs the term, which exists only after the elector has won.
+    var startedTerm = new AtomicReference<@Nullable TermThread>();
+    Runnable onLost = () -> handleLostLease(startedTerm);
+    try (var elector =
+        new LeaderElector(
+            settings.api(), election, candidate, settings.leaseTicker(), log, onLost)) {
+      elector.await(this::checkEligibility);
+      var term = new TermThread(terms, elector::isHeld, settings.supervisor());
+      term.start();
+      startedTerm.set(term);
+      try {
+        return superviseTerm(term, elector);
+      } finally {
+        term.stop();
+      }
+    }
+  }
+
+  /** Runs on a thread of the elector. It interrupts the term if that has started by then. */
+  private void handleLostLease(AtomicReference<@Nullable TermThread> startedTerm) {
+    settings.supervisor().callLoggingFailure("onLeadershipLost", settings.onLeadershipLost());
+    log.warn(election.describeLease() + " was lost; rejoining the election");
+    TermThread term = startedTerm.get();
+    if (term != null) {
+      term.interrupt();
+    }
+  }
+
+  /** Checks whether this standby could work as leader. This may wait for the driver. */
+  private boolean checkEligibility() {
+    return liveness.stall().isEmpty() && driver.checkAsStandby(election.leaseDuration());
+  }
+
+  /**
+   * Checks the leader after each retry period, until its term has to end.
+   *
+   * @return why the leader must yield, or empty if the Lease was lost
+   */
+  private Optional<String> superviseTerm(TermThread term, LeaderElector elector)
+      throws MonitorFailure, InterruptedException {
+    while (true) {
+      boolean hasEnded = term.awaitEnd(election.retryPeriod());
+      if (hasEnded || !elector.isHeld()) {
+        term.rethrowFailure();
+        return Optional.empty();
+      }
+      Optional<String> yieldReason = checkMustYield();
+      if (yieldReason.isPresent()) {
+        term.forbidWrites();
+        return yieldReason;
+      }
+    }
+  }
+
+  /** Returns why the leader must yield, if it must, and records that reason for the probes. */
+  private Optional<String> checkMustYield() throws InterruptedException {
+    Optional<String> watchProblem = liveness.watchProblem();
+    watchProblem.ifPresent(liveness::rememberWatchProblem);
+    Optional<String> problem = liveness.stall().or(() -> watchProblem);
+    if (problem.isPresent()) {
+      return problem;
+    }
+    if (!driver.checkAsLeader(election.leaseDuration())) {
+      return Optional.of(DriverAvailability.LOST_MESSAGE);
+    }
+    return Optional.empty();
+  }
+}
