@@ -4,43 +4,27 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.base.Stopwatch;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.reconcile.ActionGuard;
-import io.github.csihealth.reconcile.ClusterSnapshot;
-import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.ClusterView;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.PodOwner;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
-import io.github.csihealth.runtime.internal.client.ListWatcher;
-import io.github.csihealth.runtime.internal.client.ObjectId;
-import io.github.csihealth.runtime.internal.client.Responses;
-import io.github.csihealth.runtime.internal.supervision.Durations;
-import io.github.csihealth.runtime.internal.supervision.Log;
 import io.github.csihealth.runtime.internal.supervision.ProbeResults;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
-import io.github.csihealth.runtime.internal.supervision.Threads;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,56 +55,38 @@ import org.jspecify.annotations.Nullable;
  * them with any client. It is thread-safe.
  */
 public class HealthWatcher implements AutoCloseable {
-  private static final Duration WATCH_GRACE = Duration.ofSeconds(30);
-
-  /** Heartbeats expire, and watches fail, without an event. */
-  private static final Duration BETWEEN_REFRESHES = Duration.ofSeconds(5);
-
-  private static final Duration MAX_SLEEP = Duration.ofSeconds(1);
-
-  private static final String WITHOUT_VOLUMES =
-      "no volume can be replaced, and a PVC without the annotation volume.kubernetes.io/storage-provisioner is Unknown";
-  private static final String WITHOUT_CSI_NODES =
-      "a condition misses the faults that nodes report about a storage backend";
+  /** The driver name that stands for PersistentVolumes without {@code spec.csi}. */
+  private static final String NON_CSI_DRIVER = "";
 
   private final ClusterView view;
   private final ApiCaller api;
   private final InstantSource clock;
-
-  private final ClusterReader reader;
   private final boolean watchesPods;
-  private final boolean isLimited;
   private final Supervisor supervisor;
-  private final Log log;
-  private final List<ListWatcher> informers = new CopyOnWriteArrayList<>();
-  private final List<Consumer<Pod>> podListeners = new CopyOnWriteArrayList<>();
-  private final List<Consumer<PodOwner>> ownerListeners = new CopyOnWriteArrayList<>();
-  private final List<Consumer<Claim>> claimListeners = new CopyOnWriteArrayList<>();
-  private final Semaphore input = new Semaphore(0);
-  private final AtomicBoolean hasNewHeartbeat = new AtomicBoolean();
-  private final Thread notifier;
+  private final WatcherListeners listeners;
+  private final ClusterWatches watches;
+  private final ReplacementChecker replacements;
   private volatile boolean isClosed;
 
   // Not private, and the class is not final, so that Spring can proxy it.
   HealthWatcher(Builder options) {
     supervisor = new Supervisor(options.logger, options.stallTimeout);
-    log = supervisor.log();
     api = ApiCallers.supervised(options.api, supervisor);
     clock = options.clock;
     watchesPods = options.watchesPods;
-    isLimited = !options.namespaces.isEmpty();
     view = new ClusterView(options.trustedNamespaces, options.settleTime);
     view.setNamespaces(options.namespaces);
     view.setDriversWithoutHeartbeat(options.driversWithoutHeartbeat);
     view.setUnmonitoredDrivers(options.unmonitoredDrivers);
-    reader =
-        new ClusterReader(
-            api,
-            isLimited ? Set.copyOf(options.namespaces) : Set.of(""),
-            Set.copyOf(options.trustedNamespaces),
-            supervisor);
-    notifier =
-        Threads.daemons("watcher").newThread(supervisor.crashOnThrowable(this::notifyListeners));
+    Set<String> namespaces =
+        options.namespaces.isEmpty()
+            ? Set.of(ClusterReader.ALL_NAMESPACES)
+            : Set.copyOf(options.namespaces);
+    var reader =
+        new ClusterReader(api, namespaces, Set.copyOf(options.trustedNamespaces), supervisor);
+    listeners = new WatcherListeners(view, this::refreshView, () -> isClosed, supervisor);
+    watches = new ClusterWatches(reader, view, listeners, clock);
+    replacements = new ReplacementChecker(view, reader, clock, supervisor.log());
   }
 
   /**
@@ -134,147 +100,29 @@ public class HealthWatcher implements AutoCloseable {
     return new Builder(requireNonNull(api, "api"));
   }
 
-  /** Pods come last, so that none is ever seen without its PVCs. */
   private void start(String podSelector) throws ApiException, InterruptedException {
-    if (!watchIfAllowed(Resource.VOLUMES, WITHOUT_VOLUMES)) {
-      view.setVolumesForbidden();
-    }
-    for (String namespace : reader.namespaces()) {
-      watch(Resource.CLAIMS, namespace, "");
-    }
+    watches.watchVolumesAndClaims();
     if (watchesPods) {
-      for (String namespace : reader.trustedNamespaces()) {
-        watch(Resource.HEARTBEATS, namespace, Heartbeat.LABEL);
-      }
-      var unused = watchIfAllowed(Resource.CSI_NODES, WITHOUT_CSI_NODES);
-      for (String namespace : reader.namespaces()) {
-        watch(Resource.PODS, namespace, podSelector);
-      }
-      notifier.start();
+      watches.watchPodHealth(podSelector);
+      listeners.start();
     }
   }
 
-  /** A watcher of some namespaces does without a resource that has none. */
-  private boolean watchIfAllowed(Resource resource, String loss)
-      throws ApiException, InterruptedException {
-    try {
-      watch(resource, "", "");
-      return true;
-    } catch (ApiException e) {
-      if (!isLimited || !Responses.isForbidden(e) || e.isUnauthenticated()) {
-        throw e;
-      }
-      log.warn("no permission to list and watch %s, so %s".formatted(resource, loss));
-      return false;
-    }
+  private void refreshView() {
+    publishWatchState();
+    view.refresh(clock.instant());
   }
 
-  private void watch(Resource resource, String namespace, String selector)
-      throws ApiException, InterruptedException {
-    ListWatcher.Builder options = reader.informer(resource, namespace).labelSelector(selector);
-    try {
-      options.checkAccess(api, supervisor);
-    } catch (ApiException e) {
-      if (!e.isRetryable()) { // Otherwise the informer retries.
-        throw e;
-      }
-    }
-    ListWatcher informer =
-        options
-            .onList(
-                () -> view.listStarted(resource, namespace),
-                () -> view.listEnded(resource, namespace, clock.instant()))
-            .onChange(supervisor.crashOnError(object -> observe(resource, object)))
-            .onDelete(supervisor.crashOnError(id -> forget(resource, id)))
-            .build(api, supervisor);
-    informers.add(informer);
-    try {
-      informer.start();
-    } catch (ApiException e) {
-      informers.remove(informer);
-      throw e;
-    }
-  }
-
-  private void observe(Resource resource, JsonNode object) {
-    view.observe(resource, object, clock.instant());
-    if (resource == Resource.CLAIMS && !claimListeners.isEmpty()) {
-      callListeners(claimListeners, Claim.fromTree(object));
-    }
-    wake(resource);
-  }
-
-  private void forget(Resource resource, ObjectId id) {
-    view.forget(resource, id.namespace(), id.name(), clock.instant());
-    wake(resource);
-  }
-
-  private void wake(Resource changed) {
-    if (changed == Resource.HEARTBEATS) {
-      hasNewHeartbeat.set(true);
-    }
-    if (input.availablePermits() == 0) {
-      input.release();
-    }
-  }
-
-  private void notifyListeners() {
-    var sinceRefresh = Stopwatch.createStarted();
-    try (var task = supervisor.begin("the listener thread")) {
-      while (!isClosed) {
-        task.expectProgressWithin(MAX_SLEEP);
-        awaitInput();
-        if (hasNewHeartbeat.getAndSet(false)
-            || Durations.elapsed(sinceRefresh).compareTo(BETWEEN_REFRESHES) >= 0) {
-          checkWatches();
-          view.refresh(clock.instant());
-          sinceRefresh.reset().start();
-        }
-        Map<Pod, Optional<PodOwner>> changed = view.takeChangedPodsWithOwners();
-        for (Pod pod : changed.keySet()) {
-          task.reportProgress();
-          callListeners(podListeners, pod);
-        }
-        for (PodOwner owner :
-            changed.values().stream().flatMap(Optional::stream).distinct().toList()) {
-          task.reportProgress();
-          callListeners(ownerListeners, owner);
-        }
-      }
-    }
-  }
-
-  private void awaitInput() {
-    try {
-      var unused = input.tryAcquire(MAX_SLEEP.toMillis(), MILLISECONDS);
-    } catch (InterruptedException e) {
-      // Only isClosed ends the loop, because a listener may have set the interrupt flag.
-    }
-  }
-
-  private void checkWatches() {
-    synchronized (view) { // Otherwise an older result could replace a newer one.
+  /** Tells the view whether the watches work. */
+  private void publishWatchState() {
+    // Read and write under the view's lock, or an older result could replace a newer one.
+    synchronized (view) {
       view.setWatched(isWatched());
     }
   }
 
   private boolean isWatched() {
-    return !isClosed
-        && supervisor.crash().isEmpty()
-        && informers.stream().allMatch(informer -> informer.isWatched(WATCH_GRACE));
-  }
-
-  private <T> void callListeners(List<Consumer<T>> listeners, T value) {
-    for (Consumer<T> listener : listeners) {
-      supervisor.callLoggingFailure(
-          "a listener of the health watcher", () -> callIfOpen(listener, value));
-    }
-  }
-
-  private <T> void callIfOpen(Consumer<T> listener, T value) {
-    if (!isClosed) {
-      listener.accept(value);
-    }
+    return !isClosed && supervisor.crash().isEmpty() && watches.areAllWorking();
   }
 
   /**
@@ -283,9 +131,10 @@ public class HealthWatcher implements AutoCloseable {
    */
   public ProbeResult readiness() {
     ProbeResult liveness = liveness();
-    return !liveness.isOk() || isWatched()
-        ? liveness
-        : ProbeResults.failing("waiting to re-establish the watches");
+    if (liveness.isOk() && !isWatched()) {
+      return ProbeResults.failing("waiting to re-establish the watches");
+    }
+    return liveness;
   }
 
   /**
@@ -297,11 +146,7 @@ public class HealthWatcher implements AutoCloseable {
     if (isClosed) {
       return ProbeResults.failing("stopped");
     }
-    return informers.stream()
-        .map(ListWatcher::liveness) // They share the watcher's supervisor.
-        .filter(result -> !result.isOk())
-        .findFirst()
-        .orElse(ProbeResults.OK);
+    return watches.liveness();
   }
 
   /**
@@ -317,7 +162,7 @@ public class HealthWatcher implements AutoCloseable {
    */
   public void onChange(Consumer<Pod> listener) {
     requirePods();
-    podListeners.add(listener);
+    listeners.addPodListener(listener);
   }
 
   /**
@@ -331,7 +176,7 @@ public class HealthWatcher implements AutoCloseable {
    */
   public void onOwnerChange(Consumer<PodOwner> listener) {
     requirePods();
-    ownerListeners.add(listener);
+    listeners.addOwnerListener(listener);
   }
 
   /**
@@ -342,7 +187,7 @@ public class HealthWatcher implements AutoCloseable {
    * <p>Existing PVCs are not replayed, so reconcile each PVC once after you add the listener.
    */
   public void onClaimChange(Consumer<Claim> listener) {
-    claimListeners.add(listener);
+    listeners.addClaimListener(listener);
   }
 
   /**
@@ -362,7 +207,7 @@ public class HealthWatcher implements AutoCloseable {
    */
   public WorkloadHealth ofPods(String namespace, String labelSelector) {
     requirePods();
-    checkWatches();
+    publishWatchState();
     return view.ofPods(namespace, LabelSelector.parse(labelSelector), clock.instant());
   }
 
@@ -377,7 +222,7 @@ public class HealthWatcher implements AutoCloseable {
    */
   public WorkloadHealth ofClaims(@Nullable String namespace, String labelSelector) {
     requirePods();
-    checkWatches();
+    publishWatchState();
     return view.ofClaims(namespace, LabelSelector.parse(labelSelector), clock.instant());
   }
 
@@ -445,12 +290,13 @@ public class HealthWatcher implements AutoCloseable {
    */
   public Decision mayReplace(
       @Nullable String namespace, @Nullable String claimName, ReplacementPolicy policy) {
-    return unsafeIfClosed(decide(nullToEmpty(namespace), nullToEmpty(claimName), policy));
+    Decision decision = replacements.decide(nullToEmpty(namespace), nullToEmpty(claimName), policy);
+    return unsafeIfClosed(decision);
   }
 
   /**
-   * If the watcher is closed, replaces a safe decision, and one that waits for the watches. Its
-   * cache no longer changes.
+   * Returns the decision, unless the watcher is closed and the decision is safe or waits for the
+   * watches. It then returns an unsafe decision that says so, because the cache no longer changes.
    */
   Decision unsafeIfClosed(Decision decision) {
     boolean needsWatches =
@@ -461,60 +307,9 @@ public class HealthWatcher implements AutoCloseable {
     return new Decision(
         Decision.Reason.INCOMPLETE_VIEW,
         "The health watcher is closed",
-        Optional.empty(),
+        /* checkAgain= */ Optional.empty(),
         decision.claimUid(),
         decision.claimVersion());
-  }
-
-  private Decision decide(String namespace, String claimName, ReplacementPolicy policy) {
-    ClusterSnapshot snapshot = ClusterSnapshot.EMPTY;
-    while (true) {
-      Instant now = clock.instant();
-      Resource needed = view.neededList(namespace, claimName, policy, snapshot, now).orElse(null);
-      if (needed == null) {
-        return view.checkReplacement(namespace, claimName, policy, snapshot, now);
-      }
-      try {
-        snapshot = withList(snapshot, needed, namespace);
-      } catch (ApiException e) {
-        return unreadable(
-            view.checkReplacement(namespace, claimName, policy, snapshot, now), needed, e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return view.checkReplacement(namespace, claimName, policy, snapshot, now);
-      }
-    }
-  }
-
-  /** Reads one more list. A policy may do without Leases or CSINodes that RBAC forbids. */
-  private ClusterSnapshot withList(ClusterSnapshot snapshot, Resource resource, String namespace)
-      throws ApiException, InterruptedException {
-    try {
-      return snapshot.with(resource, reader.list(resource, namespace));
-    } catch (ApiException e) {
-      boolean mayBeOptional = resource == Resource.HEARTBEATS || resource == Resource.CSI_NODES;
-      if (!Responses.isForbidden(e) || !mayBeOptional) {
-        throw e;
-      }
-      String problem = "no permission to list " + resource;
-      log.warnThrottled(problem, problem + ": " + e.getMessage());
-      return snapshot.withForbidden(resource);
-    }
-  }
-
-  /** The cause of a failed connection varies from call to call, so it goes only to the log. */
-  private Decision unreadable(Decision incomplete, Resource resource, ApiException error) {
-    String problem = "cannot list " + resource;
-    log.warnThrottled(problem + error.status(), problem + ": " + error.getMessage());
-    String cause =
-        Responses.hasNoStatus(error) ? "the API server does not respond" : error.getMessage();
-    String remedy = Responses.isForbidden(error) ? ". Grant the permission to list them" : "";
-    return new Decision(
-        incomplete.reason(),
-        incomplete.message() + ", because it cannot be read: " + cause + remedy,
-        incomplete.checkAgain(),
-        incomplete.claimUid(),
-        incomplete.claimVersion());
   }
 
   /**
@@ -525,8 +320,8 @@ public class HealthWatcher implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    informers.forEach(ListWatcher::close);
-    notifier.interrupt();
+    watches.close();
+    listeners.interrupt();
   }
 
   /**
@@ -609,7 +404,7 @@ public class HealthWatcher implements AutoCloseable {
      */
     public Builder ignoreUnmonitored(String... drivers) {
       unmonitoredDrivers.addAll(checkDrivers(drivers));
-      unmonitoredDrivers.add("");
+      unmonitoredDrivers.add(NON_CSI_DRIVER);
       return this;
     }
 
@@ -642,6 +437,7 @@ public class HealthWatcher implements AutoCloseable {
       return this;
     }
 
+    /** Sets the stall timeout, for tests. */
     Builder stallTimeout(Duration stallTimeout) {
       this.stallTimeout = stallTimeout;
       return this;

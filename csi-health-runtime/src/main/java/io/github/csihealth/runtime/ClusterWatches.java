@@ -1,0 +1,159 @@
+package io.github.csihealth.runtime;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
+import io.github.csihealth.reconcile.ClusterView;
+import io.github.csihealth.runtime.internal.client.ListWatcher;
+import io.github.csihealth.runtime.internal.client.ObjectId;
+import io.github.csihealth.runtime.internal.client.Responses;
+import io.github.csihealth.runtime.internal.supervision.ProbeResults;
+import io.github.csihealth.runtime.internal.supervision.Supervisor;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Runs the watches of a {@link HealthWatcher}, and feeds their objects to its view. One thread
+ * starts the watches, and each then calls back on its own thread. Any thread may query or close
+ * them.
+ */
+final class ClusterWatches {
+  /** How long reopening a watch may take before the view counts as not watched. */
+  private static final Duration WATCH_GRACE = Duration.ofSeconds(30);
+
+  private static final String WITHOUT_VOLUMES =
+      "no volume can be replaced, and a PVC without the annotation volume.kubernetes.io/storage-provisioner is Unknown";
+  private static final String WITHOUT_CSI_NODES =
+      "a condition misses the faults that nodes report about a storage backend";
+
+  private final ClusterReader reader;
+  private final ClusterView view;
+  private final WatcherListeners listeners;
+  private final InstantSource clock;
+  private final Supervisor supervisor;
+  private final List<ListWatcher> informers = new CopyOnWriteArrayList<>();
+
+  ClusterWatches(
+      ClusterReader reader, ClusterView view, WatcherListeners listeners, InstantSource clock) {
+    this.reader = reader;
+    this.view = view;
+    this.listeners = listeners;
+    this.clock = clock;
+    supervisor = reader.supervisor();
+  }
+
+  /** Starts the watches of PVs and PVCs, and blocks until they are listed. */
+  void watchVolumesAndClaims() throws ApiException, InterruptedException {
+    if (!watchIfAllowed(Resource.VOLUMES, WITHOUT_VOLUMES)) {
+      view.setVolumesForbidden();
+    }
+    for (String namespace : reader.namespaces()) {
+      watch(Resource.CLAIMS, namespace);
+    }
+  }
+
+  /**
+   * Starts the watches of heartbeats, CSINodes and pods, and blocks until they are listed. Call it
+   * after {@link #watchVolumesAndClaims}, so that no pod is ever seen without its PVCs.
+   *
+   * @param podSelector a label selector; empty for all pods
+   */
+  void watchPodHealth(String podSelector) throws ApiException, InterruptedException {
+    for (String namespace : reader.trustedNamespaces()) {
+      watch(Resource.HEARTBEATS, namespace);
+    }
+    var unused = watchIfAllowed(Resource.CSI_NODES, WITHOUT_CSI_NODES);
+    for (String namespace : reader.namespaces()) {
+      ListWatcher.Builder pods =
+          reader.informer(Resource.PODS, namespace).labelSelector(podSelector);
+      watch(Resource.PODS, namespace, pods);
+    }
+  }
+
+  /**
+   * Watches a cluster-scoped resource. If RBAC forbids that, a namespace-scoped watcher logs a
+   * warning and returns false.
+   *
+   * @param consequence what does not work without the resource, for the warning
+   */
+  private boolean watchIfAllowed(Resource resource, String consequence)
+      throws ApiException, InterruptedException {
+    try {
+      watch(resource, ClusterReader.ALL_NAMESPACES);
+      return true;
+    } catch (ApiException e) {
+      boolean lacksPermission = Responses.isForbidden(e) && !e.isUnauthenticated();
+      if (!reader.isNamespaceScoped() || !lacksPermission) {
+        throw e;
+      }
+      supervisor
+          .log()
+          .warn("no permission to list and watch %s, so %s".formatted(resource, consequence));
+      return false;
+    }
+  }
+
+  private void watch(Resource resource, String namespace)
+      throws ApiException, InterruptedException {
+    watch(resource, namespace, reader.informer(resource, namespace));
+  }
+
+  private void watch(Resource resource, String namespace, ListWatcher.Builder options)
+      throws ApiException, InterruptedException {
+    try {
+      options.checkAccess(reader.api(), supervisor);
+    } catch (ApiException e) {
+      // A retryable error is ignored here, because the informer retries it.
+      if (!e.isRetryable()) {
+        throw e;
+      }
+    }
+    ListWatcher informer =
+        options
+            .onList(
+                () -> view.listStarted(resource, namespace),
+                () -> view.listEnded(resource, namespace, clock.instant()))
+            .onChange(supervisor.crashOnError(object -> observe(resource, object)))
+            .onDelete(supervisor.crashOnError(id -> forget(resource, id)))
+            .build(reader.api(), supervisor);
+    informers.add(informer);
+    try {
+      informer.start();
+    } catch (ApiException e) {
+      informers.remove(informer);
+      throw e;
+    }
+  }
+
+  private void observe(Resource resource, JsonNode object) {
+    view.observe(resource, object, clock.instant());
+    if (resource == Resource.CLAIMS) {
+      listeners.notifyClaimListeners(object);
+    }
+    listeners.wake(resource);
+  }
+
+  private void forget(Resource resource, ObjectId id) {
+    view.forget(resource, id.namespace(), id.name(), clock.instant());
+    listeners.wake(resource);
+  }
+
+  /** Whether each watch works, or has worked within the grace period. */
+  boolean areAllWorking() {
+    return informers.stream().allMatch(informer -> informer.isWatched(WATCH_GRACE));
+  }
+
+  /** Fails if a watch has failed for too long, or if the shared supervisor has found a problem. */
+  ProbeResult liveness() {
+    return informers.stream()
+        .map(ListWatcher::liveness)
+        .filter(result -> !result.isOk())
+        .findFirst()
+        .orElse(ProbeResults.OK);
+  }
+
+  void close() {
+    informers.forEach(ListWatcher::close);
+  }
+}

@@ -1,0 +1,154 @@
+package io.github.csihealth.runtime;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Stopwatch;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.Pod;
+import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
+import io.github.csihealth.reconcile.ClusterView;
+import io.github.csihealth.reconcile.PodOwner;
+import io.github.csihealth.runtime.internal.supervision.Durations;
+import io.github.csihealth.runtime.internal.supervision.Supervisor;
+import io.github.csihealth.runtime.internal.supervision.Threads;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Calls the listeners of a {@link HealthWatcher}. Pod and owner listeners run on this class's
+ * listener thread, which also refreshes the view regularly. PVC listeners run on the thread of the
+ * PVC watch. Any thread may add a listener, or call {@link #wake}.
+ */
+final class WatcherListeners {
+  /**
+   * The view needs regular refreshes, because heartbeats expire and watches fail without an event.
+   */
+  private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
+
+  private static final Duration MAX_SLEEP = Duration.ofSeconds(1);
+
+  private final ClusterView view;
+  private final Runnable refreshView;
+  private final BooleanSupplier isClosed;
+  private final Supervisor supervisor;
+  private final List<Consumer<Pod>> podListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<PodOwner>> ownerListeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<Claim>> claimListeners = new CopyOnWriteArrayList<>();
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final AtomicBoolean hasNewHeartbeat = new AtomicBoolean();
+  private final Thread thread;
+
+  /**
+   * Creates the listener thread, but does not start it.
+   *
+   * @param isClosed once this is true, the thread ends and no listener is called
+   */
+  WatcherListeners(
+      ClusterView view, Runnable refreshView, BooleanSupplier isClosed, Supervisor supervisor) {
+    this.view = view;
+    this.refreshView = refreshView;
+    this.isClosed = isClosed;
+    this.supervisor = supervisor;
+    thread = Threads.daemons("watcher").newThread(supervisor.crashOnThrowable(this::run));
+  }
+
+  void addPodListener(Consumer<Pod> listener) {
+    podListeners.add(listener);
+  }
+
+  void addOwnerListener(Consumer<PodOwner> listener) {
+    ownerListeners.add(listener);
+  }
+
+  void addClaimListener(Consumer<Claim> listener) {
+    claimListeners.add(listener);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Interrupts the listener thread, so that it notices at once that the watcher is closed. */
+  void interrupt() {
+    thread.interrupt();
+  }
+
+  /** Calls the PVC listeners on this thread. Without a listener, the PVC is not parsed. */
+  void notifyClaimListeners(JsonNode claim) {
+    if (!claimListeners.isEmpty()) {
+      callListeners(claimListeners, Claim.fromTree(claim));
+    }
+  }
+
+  /** Wakes the listener thread, after an object of this resource has changed in the view. */
+  void wake(Resource changed) {
+    if (changed == Resource.HEARTBEATS) {
+      hasNewHeartbeat.set(true);
+    }
+    if (wakeUps.availablePermits() == 0) {
+      wakeUps.release();
+    }
+  }
+
+  private void run() {
+    var sinceRefresh = Stopwatch.createStarted();
+    try (var task = supervisor.begin("the listener thread")) {
+      while (!isClosed.getAsBoolean()) {
+        task.expectProgressWithin(MAX_SLEEP);
+        awaitWakeUp();
+        boolean hasHeartbeatChanged = hasNewHeartbeat.getAndSet(false);
+        if (hasHeartbeatChanged || isRefreshDue(sinceRefresh)) {
+          refreshView.run();
+          sinceRefresh.reset().start();
+        }
+        notifyPodAndOwnerListeners(task);
+      }
+    }
+  }
+
+  private static boolean isRefreshDue(Stopwatch sinceRefresh) {
+    return Durations.elapsed(sinceRefresh).compareTo(REFRESH_INTERVAL) >= 0;
+  }
+
+  private void awaitWakeUp() {
+    try {
+      var unused = wakeUps.tryAcquire(MAX_SLEEP.toMillis(), MILLISECONDS);
+    } catch (InterruptedException e) {
+      // Only isClosed ends the loop, because a listener may have set the interrupt flag.
+    }
+  }
+
+  private void notifyPodAndOwnerListeners(Supervisor.Task task) {
+    Map<Pod, Optional<PodOwner>> changed = view.takeChangedPodsWithOwners();
+    for (Pod pod : changed.keySet()) {
+      task.reportProgress();
+      callListeners(podListeners, pod);
+    }
+    List<PodOwner> owners = changed.values().stream().flatMap(Optional::stream).distinct().toList();
+    for (PodOwner owner : owners) {
+      task.reportProgress();
+      callListeners(ownerListeners, owner);
+    }
+  }
+
+  private <T> void callListeners(List<Consumer<T>> listeners, T value) {
+    for (Consumer<T> listener : listeners) {
+      supervisor.callLoggingFailure(
+          "a listener of the health watcher", () -> callIfOpen(listener, value));
+    }
+  }
+
+  private <T> void callIfOpen(Consumer<T> listener, T value) {
+    if (!isClosed.getAsBoolean()) {
+      listener.accept(value);
+    }
+  }
+}
