@@ -4,7 +4,7 @@ import io.github.csihealth.runtime.internal.client.ApiCaller;
 import io.github.csihealth.runtime.internal.client.SupervisedApi;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 
-/** Hands a user's client to the internal packages. */
+/** Wraps a user's client for the internal packages, which cannot read an error's Retry-After. */
 final class ApiCallers {
 
   private ApiCallers() {}

@@ -30,6 +30,13 @@ import org.jspecify.annotations.Nullable;
 public final class ApiException extends IOException {
   private static final long serialVersionUID = 1L;
   private static final int NO_RESPONSE = 0;
+
+  /** The same limit as {@link ApiAnswer#retryDelay} has for the header. */
+  private static final int MAX_RETRY_AFTER_SECONDS = 3600;
+
+  /** How many characters of a body that is not JSON go into the message. */
+  private static final int MAX_BODY_IN_MESSAGE = 200;
+
   private static final ObjectMapper JSON = KubernetesJson.newMapper();
 
   private final int status;
@@ -39,7 +46,7 @@ public final class ApiException extends IOException {
   private final @Nullable String request;
 
   private ApiException(int status, Duration retryAfter, String message, @Nullable Throwable cause) {
-    this(status, retryAfter, message, cause, null);
+    this(status, retryAfter, message, cause, /* request= */ null);
   }
 
   private ApiException(
@@ -61,14 +68,16 @@ public final class ApiException extends IOException {
     try {
       JsonNode status = JSON.readTree(response.body());
       message = status.path("message").asText();
-      if (retryAfter.isZero()) { // An error in a watch has no headers.
+      // Fall back to the delay in the body, because an error in a watch has no headers.
+      if (retryAfter.isZero()) {
         int seconds = status.at("/details/retryAfterSeconds").asInt();
-        retryAfter = Duration.ofSeconds(Ints.constrainToRange(seconds, 0, 3600));
+        retryAfter = Duration.ofSeconds(Ints.constrainToRange(seconds, 0, MAX_RETRY_AFTER_SECONDS));
       }
     } catch (JsonProcessingException e) {
-      message = Ascii.truncate(response.body(), 200, "...");
+      message = Ascii.truncate(response.body(), MAX_BODY_IN_MESSAGE, "...");
     }
-    return new ApiException(response.status(), retryAfter, response.status() + " " + message, null);
+    return new ApiException(
+        response.status(), retryAfter, response.status() + " " + message, /* cause= */ null);
   }
 
   /**
@@ -83,7 +92,8 @@ public final class ApiException extends IOException {
       }
     }
     if (Iterables.getLast(causes) instanceof IllegalArgumentException && !isIoFailure(causes)) {
-      // Its message may quote the Authorization header.
+      // HTTP clients reject an invalid header value with this exception, and quote the value, which
+      // may be the token. So the result keeps neither the message nor the cause.
       return new ApiException(
           NO_RESPONSE,
           Duration.ZERO,
@@ -94,16 +104,26 @@ public final class ApiException extends IOException {
   }
 
   private static String describe(List<Throwable> causes) {
-    Throwable root =
-        causes.stream()
-            .filter(cause -> !(cause instanceof ClosedChannelException)) // It says nothing.
-            .reduce(causes.get(0), (outer, inner) -> inner);
+    Throwable root = innermostInformativeCause(causes);
     String name = root.getClass().getSimpleName();
     if (name.equals("StreamResetException")) {
-      // OkHttp says PROTOCOL_ERROR even for a connection that has missed a ping.
+      // Replace OkHttp's message, which says PROTOCOL_ERROR even if only a ping was missed.
       return "the connection was lost, or the API server reset the request";
     }
     return root.getMessage() == null ? name : name + ": " + root.getMessage();
+  }
+
+  /**
+   * Returns the innermost cause other than a {@code ClosedChannelException}, which has no detail.
+   */
+  private static Throwable innermostInformativeCause(List<Throwable> causes) {
+    Throwable innermost = causes.get(0);
+    for (Throwable cause : causes) {
+      if (!(cause instanceof ClosedChannelException)) {
+        innermost = cause;
+      }
+    }
+    return innermost;
   }
 
   private static boolean isIoFailure(List<Throwable> causes) {
@@ -133,7 +153,8 @@ public final class ApiException extends IOException {
 
   /** Returns the class name and the message, followed by the request if it is known. */
   @Override
-  @SuppressWarnings("OverrideThrowableToString") // Released programs compare the message.
+  @SuppressWarnings(
+      "OverrideThrowableToString") // Callers compare getMessage(), so it must not change.
   public String toString() {
     return request == null ? super.toString() : super.toString() + " [" + request + "]";
   }
@@ -173,9 +194,12 @@ public final class ApiException extends IOException {
       return true; // A response without a status code, such as a proxy's error in a watch.
     }
     List<Throwable> causes = Causes.chainOf(cause);
-    return isIoFailure(causes)
-        && causes.stream().noneMatch(GeneralSecurityException.class::isInstance)
-        && !(Iterables.getLast(causes) instanceof SSLException);
+    return isIoFailure(causes) && !isTlsFailure(causes);
+  }
+
+  private static boolean isTlsFailure(List<Throwable> causes) {
+    return causes.stream().anyMatch(GeneralSecurityException.class::isInstance)
+        || Iterables.getLast(causes) instanceof SSLException;
   }
 
   /** How long the API server asked to wait; zero if it did not. */
