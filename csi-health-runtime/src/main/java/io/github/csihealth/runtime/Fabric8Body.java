@@ -13,30 +13,41 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Reads an asynchronous response body as a stream. It requests data only when it has none. */
+/**
+ * Reads an asynchronous response body as a stream. It requests data only when it has none. The HTTP
+ * client's threads add chunks to a queue, and one thread reads them. Any thread may close it.
+ */
 final class Fabric8Body extends InputStream implements AsyncBody.Consumer<List<ByteBuffer>> {
 
-  /** Data, or else the end of the body, with its error if it has one. */
-  private record Chunk(@Nullable ByteBuffer data, @Nullable Throwable error) {}
+  private sealed interface Chunk {}
+
+  private record Data(ByteBuffer bytes) implements Chunk {}
+
+  /** The end of the body. The error is null if the body is complete. */
+  private record End(@Nullable Throwable error) implements Chunk {}
 
   private final BlockingQueue<Chunk> chunks = new LinkedBlockingQueue<>();
   private final AtomicBoolean isClosed = new AtomicBoolean();
-  private ByteBuffer current = ByteBuffer.allocate(0);
-  private volatile @Nullable AsyncBody source;
-  private @Nullable Chunk end;
 
-  /** Call this before the first read. */
+  /** Null until {@link #readFrom} is called. */
+  private volatile @Nullable AsyncBody source;
+
+  // Only the reading thread uses these two fields. The end is null until that thread reaches it.
+  private ByteBuffer current = ByteBuffer.allocate(0);
+  private @Nullable End end;
+
+  /** Sets the body to read. Call this before the first read. */
   void readFrom(AsyncBody body) {
     source = body;
-    var unused = body.done().whenComplete((done, error) -> chunks.add(new Chunk(null, error)));
+    var unused = body.done().whenComplete((done, error) -> chunks.add(new End(error)));
   }
 
   @Override
   public void consume(List<ByteBuffer> buffers, AsyncBody body) {
-    // An HTTP client may reuse its buffers.
+    // Copy the data, because an HTTP client may reuse its buffers.
     var copy = ByteBuffer.allocate(buffers.stream().mapToInt(ByteBuffer::remaining).sum());
     buffers.forEach(buffer -> copy.put(buffer.duplicate()));
-    chunks.add(new Chunk(copy.flip(), null));
+    chunks.add(new Data(copy.flip()));
   }
 
   @Override
@@ -54,14 +65,14 @@ final class Fabric8Body extends InputStream implements AsyncBody.Consumer<List<B
     return count;
   }
 
-  /** Returns false at the end of the body. */
+  /** Waits until the current buffer has data. Returns false at the end of the body. */
   private boolean fill() throws IOException {
     while (end == null && !current.hasRemaining()) {
       Chunk next = take();
-      if (next.data == null) {
-        end = next;
+      if (next instanceof Data data) {
+        current = data.bytes();
       } else {
-        current = next.data;
+        end = (End) next;
       }
     }
     if (end != null && end.error != null) {
@@ -82,10 +93,10 @@ final class Fabric8Body extends InputStream implements AsyncBody.Consumer<List<B
     }
   }
 
-  /** Any thread may call it. */
+  /** Cancels the response, and makes a waiting read fail. */
   @Override
   public void close() {
-    chunks.add(new Chunk(null, new IOException("the response was closed")));
+    chunks.add(new End(new IOException("the response was closed")));
     AsyncBody body = requireNonNull(source);
     // After the end of the body, cancelling could close a connection that is in use again.
     if (!isClosed.getAndSet(true) && !body.done().isDone()) {

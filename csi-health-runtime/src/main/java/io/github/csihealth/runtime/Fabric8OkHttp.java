@@ -12,6 +12,8 @@ import io.fabric8.kubernetes.client.utils.URLUtils;
 import io.github.csihealth.runtime.internal.client.Timeouts;
 import io.github.csihealth.runtime.internal.supervision.Causes;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import okhttp3.Headers;
@@ -20,31 +22,34 @@ import okhttp3.Request;
 import okhttp3.Response;
 
 /**
- * Calls the OkHttp client inside of fabric8 directly. fabric8 aborts a stream by closing it while
- * another thread reads it, which can corrupt the buffer pool of every OkHttp client in the JVM.
+ * Calls the OkHttp client inside of fabric8 directly. fabric8's own calls are not used, because
+ * they abort a stream by closing it while another thread reads it, which can corrupt the buffer
+ * pool of every OkHttp client in the JVM.
  */
 final class Fabric8OkHttp {
 
   private Fabric8OkHttp() {}
 
   static KubernetesApi api(HttpClient http, String url) {
-    HttpClient dryRun =
-        http.newBuilder().addOrReplaceInterceptor("dry-run", new StopBeforeSending()).build();
+    HttpClient headerCapture =
+        http.newBuilder().addOrReplaceInterceptor("dry-run", new CaptureRequest()).build();
     return OkHttp.separateApi(
-        ((OkHttpClientImpl) http).getOkHttpClient(), url, chain -> send(chain, http, dryRun, url));
+        ((OkHttpClientImpl) http).getOkHttpClient(),
+        url,
+        chain -> send(chain, http, headerCapture, url));
   }
 
   /** Sends a request again if its token was rejected and there is a new one, as fabric8 does. */
-  private static Response send(Chain chain, HttpClient http, HttpClient dryRun, String url)
+  private static Response send(Chain chain, HttpClient http, HttpClient headerCapture, String url)
       throws IOException {
-    Request first = withHeaders(dryRun, chain.request());
+    Request first = withHeaders(headerCapture, chain.request());
     Response response = chain.proceed(first);
     if (response.code() != 401) {
       return response;
     }
     try {
       renewToken(http, url);
-      Request second = withHeaders(dryRun, chain.request());
+      Request second = withHeaders(headerCapture, chain.request());
       if (second.headers().equals(first.headers())) {
         return response;
       }
@@ -56,7 +61,10 @@ final class Fabric8OkHttp {
     }
   }
 
-  /** The client renews its token only when one of its own requests is rejected. */
+  /**
+   * Sends a request through fabric8 itself, which renews its token only when one of its own
+   * requests is rejected.
+   */
   private static void renewToken(HttpClient http, String url) {
     HttpRequest request = http.newHttpRequestBuilder().uri(URLUtils.join(url, "version")).build();
     try {
@@ -64,44 +72,56 @@ final class Fabric8OkHttp {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      // The caller gets the 401.
+      // Without a new token, the caller returns the original 401.
     }
   }
 
-  /** Lets the client's interceptors add credentials and impersonation, also those of the user. */
-  private static Request withHeaders(HttpClient dryRun, Request request) {
+  /**
+   * Adds the headers that the interceptors of fabric8 and of the user would set, such as
+   * credentials and impersonation. To learn them, it starts a request on {@code headerCapture}.
+   * That client's {@link CaptureRequest} interceptor throws the prepared request back, so nothing
+   * is sent.
+   */
+  private static Request withHeaders(HttpClient headerCapture, Request request) {
     Headers.Builder headers = request.headers().newBuilder();
     try {
-      dryRun
-          .sendAsync(dryRun.newHttpRequestBuilder().uri(request.url().uri()).build(), String.class)
-          .join();
+      HttpRequest probe = headerCapture.newHttpRequestBuilder().uri(request.url().uri()).build();
+      headerCapture.sendAsync(probe, String.class).join();
     } catch (RuntimeException e) {
-      if (!(Causes.rootOf(e) instanceof Stopped stopped)) {
+      if (!(Causes.rootOf(e) instanceof CapturedRequest captured)) {
         throw e;
       }
-      stopped
-          .request
+      captured
           .headers()
           .forEach((name, values) -> values.forEach(value -> headers.add(name, value)));
     }
     return request.newBuilder().headers(headers.build()).build();
   }
 
-  private static final class StopBeforeSending implements Interceptor {
+  private static final class CaptureRequest implements Interceptor {
     @Override
     public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
-      throw new Stopped(request);
+      throw new CapturedRequest(request);
     }
   }
 
-  private static final class Stopped extends RuntimeException {
+  /** Carries a request from {@link CaptureRequest} back to {@link #withHeaders}. */
+  private static final class CapturedRequest extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    final transient HttpRequest request;
+    private final transient HttpRequest request;
 
-    Stopped(HttpRequest request) {
-      super(null, null, false, false);
+    CapturedRequest(HttpRequest request) {
+      super(
+          /* message= */ null,
+          /* cause= */ null,
+          /* enableSuppression= */ false,
+          /* writableStackTrace= */ false);
       this.request = request;
+    }
+
+    Map<String, List<String>> headers() {
+      return request.headers();
     }
   }
 }

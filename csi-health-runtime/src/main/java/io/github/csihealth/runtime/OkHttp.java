@@ -68,21 +68,27 @@ public final class OkHttp {
     return new Api(http.build(), url, requestTimeout, streamTimeout);
   }
 
-  /** An API on its own connections, since an interrupt closes the one that its thread writes to. */
+  /**
+   * Returns an API with a connection pool of its own. An interrupt closes the connection that the
+   * thread writes to, which must not break the other requests of the user's client.
+   *
+   * @param credentials adds the credentials to each request
+   */
   static KubernetesApi separateApi(OkHttpClient client, String server, Interceptor credentials) {
     OkHttpClient.Builder http =
         client
             .newBuilder()
             .connectionPool(new ConnectionPool(MAX_IDLE_CONNECTIONS, 1, MINUTES))
             .pingInterval(PING_INTERVAL);
-    // First, so that the client's own interceptors can replace the token.
+    // Add it first, so that the client's own interceptors can replace the token.
     http.interceptors().add(0, credentials);
     return api(http.build(), server, Timeouts.REQUEST, Timeouts.STREAM);
   }
 
   /**
-   * OkHttp would resend a write whose connection breaks, though it may have been applied, and this
-   * replica may no longer lead. It gives up on a {@link ProtocolException}.
+   * Keeps OkHttp from resending a write whose connection breaks, by converting the error to a
+   * {@link ProtocolException}, which OkHttp does not retry. The write may have been applied, and
+   * this replica may no longer lead.
    */
   private static Response writeOnce(Interceptor.Chain chain) throws IOException {
     try {
@@ -114,23 +120,22 @@ public final class OkHttp {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // The only overload that OkHttp 3, in fabric8 6, has too.
     public ApiAnswer send(String method, String path, String contentType, String body)
         throws IOException, InterruptedException {
       Request.Builder request = request(path);
       if (body.isEmpty()) {
         boolean needsBody = List.of("POST", "PUT", "PATCH").contains(method);
-        request.method(method, needsBody ? RequestBody.create(null, new byte[0]) : null);
+        request.method(method, needsBody ? untypedBody(new byte[0]) : null);
       } else {
         request
-            .method(method, RequestBody.create(null, body.getBytes(UTF_8)))
+            .method(method, untypedBody(body.getBytes(UTF_8)))
             .header(HttpHeaders.CONTENT_TYPE, contentType);
       }
       Call call = http.newCall(request.build());
       call.timeout().timeout(Durations.capped(requestTimeout).toMillis(), MILLISECONDS);
       try (Response response = call.execute()) {
         return new ApiAnswer(
-            response.code(), retryAfter(response), response.body().source().readUtf8());
+            response.code(), retryAfterHeader(response), response.body().source().readUtf8());
       } catch (IOException e) {
         throw failure(call, requestTimeout, e);
       }
@@ -139,35 +144,47 @@ public final class OkHttp {
     @Override
     public StreamingResponse stream(String path) throws IOException, InterruptedException {
       Call call = http.newCall(request(path).build());
-      var isLate = new CompletableFuture<Boolean>();
+      // The timer cancels the call unless the response begins in time. It does not limit the body.
+      var cancelTimer = new CompletableFuture<Boolean>();
       var unused =
-          isLate
+          cancelTimer
               .completeOnTimeout(true, Durations.capped(streamTimeout).toMillis(), MILLISECONDS)
               .thenRun(call::cancel);
       try {
         Response response = call.execute();
+        boolean isPinged = response.protocol() == Protocol.HTTP_2 && http.pingIntervalMillis() > 0;
         return new StreamingResponse(
             response.code(),
-            retryAfter(response),
+            retryAfterHeader(response),
             response.body().byteStream(),
             call::cancel,
-            response.protocol() == Protocol.HTTP_2 && http.pingIntervalMillis() > 0);
+            isPinged);
       } catch (IOException e) {
         throw failure(call, streamTimeout, e);
       } finally {
-        isLate.cancel(false);
+        cancelTimer.cancel(/* mayInterruptIfRunning= */ false);
       }
+    }
+
+    /** Returns a body without a media type, for which OkHttp sets no Content-Type header. */
+    // This overload is deprecated, but it is the only one that OkHttp 3, in fabric8 6, has too.
+    @SuppressWarnings("deprecation")
+    private static RequestBody untypedBody(byte[] content) {
+      return RequestBody.create(null, content);
     }
 
     private Request.Builder request(String path) {
       return new Request.Builder().url(requireNonNull(url.resolve(path.substring(1))));
     }
 
-    private static Map<String, List<String>> retryAfter(Response response) {
+    private static Map<String, List<String>> retryAfterHeader(Response response) {
       return Map.of(HttpHeaders.RETRY_AFTER, response.headers(HttpHeaders.RETRY_AFTER));
     }
 
-    /** An interrupt or a timeout closes the socket, and the error then says only that. */
+    /**
+     * Returns the error to throw for a failed call, or throws for an interrupt. After an interrupt
+     * or a timeout, the original error says only that the socket was closed.
+     */
     private static IOException failure(Call call, Duration timeout, IOException error)
         throws InterruptedException {
       if (Thread.interrupted()) {
@@ -176,21 +193,21 @@ public final class OkHttp {
       return call.isCanceled() ? Timeouts.noResponseWithin(timeout) : error;
     }
 
-    /** The default would print the URL, which may have a password. */
+    /** Omits the URL's password, which the record's default method would print. */
     @Override
     public String toString() {
       return server();
     }
   }
 
-  /** A thread that waits on the socket of a channel can be interrupted, unlike on a plain one. */
+  /** Creates sockets that are backed by channels, so that an interrupt ends a blocked read. */
   private static final class InterruptibleSockets extends SocketFactory {
     @Override
     public Socket createSocket() throws IOException {
       return SocketChannel.open().socket();
     }
 
-    // OkHttp connects the sockets itself.
+    // OkHttp connects the sockets itself, so it never calls the following methods.
 
     @Override
     public Socket createSocket(String host, int port) {
