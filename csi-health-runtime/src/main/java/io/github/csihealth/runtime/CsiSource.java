@@ -70,9 +70,9 @@ public final class CsiSource {
     return new CsiSource(
         requireNonNull(channel, "channel"),
         UnaryOperator.identity(),
-        Optional.empty(),
-        false,
-        Optional.empty());
+        /* perVolumeInterval= */ Optional.empty(),
+        /* usesVolumeSecrets= */ false,
+        /* listSecret= */ Optional.empty());
   }
 
   /**
@@ -107,7 +107,8 @@ public final class CsiSource {
    * {@code get} permission on those Secrets.
    */
   public CsiSource withVolumeSecrets() {
-    return new CsiSource(channel, pollerOptions, perVolumeInterval, true, listSecret);
+    return new CsiSource(
+        channel, pollerOptions, perVolumeInterval, /* usesVolumeSecrets= */ true, listSecret);
   }
 
   /**

@@ -40,7 +40,9 @@ public final class Dispatcher implements AutoCloseable {
 
   /** Creates a dispatcher, which sends nothing until you call {@link #start}. */
   public Dispatcher(HealthController controller, KubernetesApi api) {
-    loop = new DispatchLoop(controller, new SupervisedApi(api, supervisor), () -> true, supervisor);
+    loop =
+        new DispatchLoop(
+            controller, new SupervisedApi(api, supervisor), /* mayWrite= */ () -> true, supervisor);
   }
 
   /** Starts sending requests on background threads, and returns immediately. */

@@ -175,11 +175,13 @@ public final class Informer implements AutoCloseable {
       return this;
     }
 
+    /** Replaces the default supervisor, for tests. */
     Builder supervisor(Supervisor supervisor) {
       this.supervisor = supervisor;
       return this;
     }
 
+    /** Sets the first delay of the backoff and the limit for a silent response, for tests. */
     Builder timing(Duration firstRetry, Duration idleLimit) {
       settings.timing(firstRetry, idleLimit);
       return this;

@@ -9,6 +9,7 @@ import io.github.csihealth.runtime.internal.election.ElectionSettings;
 import io.github.csihealth.runtime.internal.supervision.Durations;
 import java.time.Duration;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leader election settings of a {@link HealthMonitor}: the namespace and name of the Lease, and
@@ -35,17 +36,26 @@ import java.util.Locale;
  */
 @CheckReturnValue
 public final class LeaderElection {
+  private static final Duration DEFAULT_LEASE_DURATION = Duration.ofSeconds(15);
+  private static final Duration DEFAULT_RENEW_DEADLINE = Duration.ofSeconds(10);
+  private static final Duration DEFAULT_RETRY_PERIOD = Duration.ofSeconds(5);
+
+  /** The renew deadline must be longer than this many retry periods, as in client-go. */
+  private static final double MIN_RETRY_PERIODS = 1.2;
+
+  private static final int HASH_LENGTH = 8;
+
   private final String namespace;
   private final Duration leaseDuration;
   private final Duration renewDeadline;
   private final Duration retryPeriod;
 
-  /** Empty for the default. */
-  private final String leaseName;
+  /** Null for the default name, which depends on the driver and the selector. */
+  private final @Nullable String leaseName;
 
   private LeaderElection(
       String namespace,
-      String leaseName,
+      @Nullable String leaseName,
       Duration leaseDuration,
       Duration renewDeadline,
       Duration retryPeriod) {
@@ -65,10 +75,10 @@ public final class LeaderElection {
   public static LeaderElection in(String namespace) {
     return new LeaderElection(
         checkNamespace(namespace),
-        "",
-        Duration.ofSeconds(15),
-        Duration.ofSeconds(10),
-        Duration.ofSeconds(5));
+        /* leaseName= */ null,
+        DEFAULT_LEASE_DURATION,
+        DEFAULT_RENEW_DEADLINE,
+        DEFAULT_RETRY_PERIOD);
   }
 
   static String checkNamespace(String namespace) {
@@ -112,7 +122,7 @@ public final class LeaderElection {
     checkArgument(retryPeriod.compareTo(Duration.ZERO) > 0, "the retry period must be positive");
     checkArgument(
         leaseDuration.compareTo(renewDeadline) > 0
-            && millis(renewDeadline) > 1.2 * millis(retryPeriod),
+            && millis(renewDeadline) > MIN_RETRY_PERIODS * millis(retryPeriod),
         "the lease duration must be longer than the renew deadline, which must be longer than 1.2"
             + " times the retry period");
     return new LeaderElection(
@@ -123,7 +133,7 @@ public final class LeaderElection {
         Durations.capped(retryPeriod));
   }
 
-  /** Unlike {@link Duration#toMillis}, this does not overflow. */
+  /** Converts to milliseconds. Unlike {@link Duration#toMillis}, this does not overflow. */
   private static double millis(Duration duration) {
     return duration.toSeconds() * 1000.0 + duration.toMillisPart();
   }
@@ -141,7 +151,7 @@ public final class LeaderElection {
     String name =
         "external-health-monitor-leader-"
             + driver.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
-    return driver.matches("[a-z0-9.]*[a-z0-9]") ? name : name + hash(driver);
+    return driver.matches("[a-z0-9.]*[a-z0-9]") ? name : name + hashSuffix(driver);
   }
 
   ElectionSettings settingsFor(String driver, String claimSelector) {
@@ -151,13 +161,13 @@ public final class LeaderElection {
 
   /** Each selector has its own default Lease, because monitors of different PVCs must all lead. */
   private String leaseName(String driver, String claimSelector) {
-    if (!leaseName.isEmpty()) {
+    if (leaseName != null) {
       return leaseName;
     }
-    return defaultLeaseName(driver) + (claimSelector.isEmpty() ? "" : hash(claimSelector));
+    return defaultLeaseName(driver) + (claimSelector.isEmpty() ? "" : hashSuffix(claimSelector));
   }
 
-  private static String hash(String text) {
-    return "-" + Hashing.sha256().hashString(text, UTF_8).toString().substring(0, 8);
+  private static String hashSuffix(String text) {
+    return "-" + Hashing.sha256().hashString(text, UTF_8).toString().substring(0, HASH_LENGTH);
   }
 }

@@ -5,12 +5,15 @@ import static com.google.common.base.Preconditions.checkState;
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
 import com.google.common.collect.ImmutableMap;
 
-/** Rejects libraries on which a background thread would fail later. */
+/** Fails fast if Guava or Jackson is too old. Otherwise a background thread would fail later. */
 final class LibraryCheck {
+  private static final int MIN_JACKSON_MINOR_VERSION = 12;
+
   private LibraryCheck() {}
 
   static void requireGuava() {
     try {
+      // Call a method that older versions of Guava lack.
       var unused = ImmutableMap.builder().buildOrThrow();
     } catch (NoSuchMethodError e) {
       throw new IllegalStateException(
@@ -22,7 +25,7 @@ final class LibraryCheck {
 
   static void requireJackson() {
     checkState(
-        PackageVersion.VERSION.getMinorVersion() >= 12,
+        PackageVersion.VERSION.getMinorVersion() >= MIN_JACKSON_MINOR_VERSION,
         "jackson-databind %s is too old. Import com.fasterxml.jackson:jackson-bom 2.12 or later",
         PackageVersion.VERSION);
   }
