@@ -153,8 +153,7 @@ public final class ApiException extends IOException {
 
   /** Returns the class name and the message, followed by the request if it is known. */
   @Override
-  @SuppressWarnings(
-      "OverrideThrowableToString") // Callers compare getMessage(), so it must not change.
+  @SuppressWarnings("OverrideThrowableToString") // Callers compare the text of getMessage().
   public String toString() {
     return request == null ? super.toString() : super.toString() + " [" + request + "]";
   }

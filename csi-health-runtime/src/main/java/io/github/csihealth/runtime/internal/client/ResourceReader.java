@@ -94,7 +94,10 @@ final class ResourceReader {
     }
   }
 
-  /** Fails if a list or a watch is rejected. It lists at most one object, so do not watch later. */
+  /**
+   * Fails if a list or a watch is rejected. Discard this reader afterwards, because its list has
+   * stopped after one object.
+   */
   void checkAccess() throws ApiException, InterruptedException {
     resourceVersion = readPage("limit=1", /* unlisted= */ new HashSet<>()).resourceVersion();
     checkWatch();

@@ -25,8 +25,8 @@ final class LeaseClient {
   }
 
   /**
-   * Returns the stored Lease, or an unstored one after a 404. Even a gateway's 404 does no harm: if
-   * the Lease exists after all, its creation causes a conflict.
+   * Returns the stored Lease, or an unstored one after a 404. A false 404 from a gateway does no
+   * harm: if the Lease exists after all, its creation causes a conflict.
    */
   Lease read() throws ApiException, InterruptedException {
     ApiAnswer response = api.getAllowingNotFound(leasePath);

@@ -58,8 +58,8 @@ final class DriverSecrets {
   }
 
   /**
-   * Returns a poller that sends the configured Secrets. For calls without a configured Secret, it
-   * keeps the secrets that the user has set on the poller.
+   * Returns a poller that sends the list Secret and the volumes' Secrets, if those options are set.
+   * Each option replaces the secrets that the user has set on the poller for that kind of call.
    */
   HealthPoller addTo(HealthPoller plain) {
     HealthPoller poller =

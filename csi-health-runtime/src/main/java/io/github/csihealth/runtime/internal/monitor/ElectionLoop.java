@@ -66,7 +66,7 @@ final class ElectionLoop {
    */
   private Optional<String> acquireAndLead() throws MonitorFailure, InterruptedException {
     // The callback needs the term, which exists only after the elector has won.
-    var startedTerm = new AtomicReference<@Nullable TermThread>();
+    AtomicReference<@Nullable TermThread> startedTerm = new AtomicReference<>();
     Runnable onLost = () -> handleLostLease(startedTerm);
     try (var elector =
         new LeaderElector(
