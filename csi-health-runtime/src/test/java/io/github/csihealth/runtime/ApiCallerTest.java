@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.ApiPaths;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.InputStream;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(600)
 class ApiCallerTest {
-  private static final String WATCH = ApiCaller.VOLUMES + "?watch=true";
+  private static final String WATCH = ApiPaths.VOLUMES + "?watch=true";
 
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
   private final ApiCaller api = TestCallers.of(server.url());

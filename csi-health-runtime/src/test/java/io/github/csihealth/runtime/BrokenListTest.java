@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.ApiPaths;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import java.io.IOException;
@@ -86,7 +86,7 @@ class BrokenListTest {
     KubernetesApi api = Clients.plain("http://127.0.0.1:" + server.getAddress().getPort());
     Queue<Object> seen = new ConcurrentLinkedQueue<>();
     try (var informer =
-        Informer.builder(api, ApiCaller.VOLUMES)
+        Informer.builder(api, ApiPaths.VOLUMES)
             .timing(Duration.ofMillis(20), Duration.ofMinutes(5))
             .supervisor(new Supervisor(new RecordingLogger(), Supervisor.DEFAULT_STALL_TIMEOUT))
             .onChange(seen::add)

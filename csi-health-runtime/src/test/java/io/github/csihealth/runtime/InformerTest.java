@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.ApiPaths;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
@@ -56,7 +56,7 @@ class InformerTest {
   void watch() throws Exception {
     relay = new Relay(server.url());
     claims =
-        informer(Clients.plain(relay.url(), Duration.ofSeconds(2)), ApiCaller.CLAIMS)
+        informer(Clients.plain(relay.url(), Duration.ofSeconds(2)), ApiPaths.CLAIMS)
             .timing(Duration.ofMillis(10), Duration.ofMillis(500))
             .onDelete(
                 id -> seen.add("deleted " + id.namespace() + "/" + id.name() + " " + id.uid()))
@@ -136,7 +136,7 @@ class InformerTest {
             return new KubernetesApi.StreamingResponse(200, Map.of(), whole, () -> {}, false);
           }
         };
-    return Informer.builder(new StreamInterceptor(api, streams), ApiCaller.VOLUMES)
+    return Informer.builder(new StreamInterceptor(api, streams), ApiPaths.VOLUMES)
         .supervisor(new Supervisor(volumesLog, NEVER))
         .timing(Duration.ofMillis(10), Duration.ofMillis(500));
   }
@@ -144,7 +144,7 @@ class InformerTest {
   @Test
   void changesArriveWithoutTheHelpOfTheIdleLimit() throws Exception {
     claims.close();
-    claims = informer(ApiCaller.CLAIMS).build();
+    claims = informer(ApiPaths.CLAIMS).build();
     claims.start();
 
     for (Runnable interruption :
@@ -209,7 +209,7 @@ class InformerTest {
     IntStream.range(0, 502).forEach(i -> create("data-" + i, i == 0 ? "c" : "a"));
     server.failNext(
         1, request -> request.query().contains("continue="), Fault.status(410, "Expired"));
-    claims = informer(ApiCaller.CLAIMS).labelSelector("tier in (a, b)").build();
+    claims = informer(ApiPaths.CLAIMS).labelSelector("tier in (a, b)").build();
     claims.start();
     assertThat(seen).hasSize(501);
     assertThat(server.unusedFaults()).isEmpty();
@@ -219,7 +219,7 @@ class InformerTest {
   @ValueSource(ints = {400, 401, 403, 404})
   void aRejectedFirstListIsNotRetried(int status) {
     server.failNext(1, LIST_VOLUMES, Fault.status(status, "Rejected"));
-    try (var volumes = informer(ApiCaller.VOLUMES).build()) {
+    try (var volumes = informer(ApiPaths.VOLUMES).build()) {
       assertThatThrownBy(volumes::start)
           .isInstanceOfSatisfying(
               ApiException.class, e -> assertThat(e.status()).isEqualTo(status));
@@ -246,7 +246,7 @@ class InformerTest {
         ApiRequest.matching(verb, "persistentvolumes", ""),
         Fault.status(status, "Busy").withRetryAfter(1));
     try (var volumes =
-        informer(timed, ApiCaller.VOLUMES)
+        informer(timed, ApiPaths.VOLUMES)
             .timing(Duration.ofMillis(1), Duration.ofMinutes(5))
             .build()) {
       volumes.start();
@@ -262,7 +262,7 @@ class InformerTest {
     IntStream.range(0, 501).forEach(i -> create("data-" + i, "a"));
     server.clearRequests();
     server.failNext(2, request -> request.query().contains("continue="), Fault.status(429, "Busy"));
-    informer(ApiCaller.CLAIMS).build().list();
+    informer(ApiPaths.CLAIMS).build().list();
     assertThat(latest).hasSize(501);
     assertThat(server.requestCount("list", CLAIMS, "")).isEqualTo(4);
   }
@@ -272,7 +272,7 @@ class InformerTest {
   void aSingleListGivesUpOnAServerThatStaysBusy(int retryAfter, int attempts) {
     Fault busy = Fault.status(429, "Busy");
     server.failNext(99, LIST_VOLUMES, retryAfter == 0 ? busy : busy.withRetryAfter(retryAfter));
-    assertThatThrownBy(informer(ApiCaller.VOLUMES).build()::list).hasMessageStartingWith("429 ");
+    assertThatThrownBy(informer(ApiPaths.VOLUMES).build()::list).hasMessageStartingWith("429 ");
     assertThat(server.requests()).filteredOn(LIST_VOLUMES).hasSize(attempts);
   }
 
@@ -291,7 +291,7 @@ class InformerTest {
   void aWatchOnAPingedConnectionLastsFiveToTenMinutes() throws Exception {
     KubernetesApi pinged = StreamInterceptor.pinged(Clients.plain(server.url()));
     try (var volumes =
-        informer(pinged, ApiCaller.VOLUMES)
+        informer(pinged, ApiPaths.VOLUMES)
             .timing(Duration.ofMillis(10), Duration.ofMillis(500))
             .build()) {
       volumes.start();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
-import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.ApiPaths;
 import java.io.ByteArrayInputStream;
 import java.util.Map;
 import org.junit.jupiter.api.Timeout;
@@ -49,7 +49,7 @@ class ListResponseTest {
         new StreamInterceptor(
             Clients.plain("http://127.0.0.1"),
             path -> new StreamingResponse(200, Map.of(), body, () -> {}, /* isPinged= */ false));
-    try (var informer = Informer.builder(api, ApiCaller.VOLUMES).build()) {
+    try (var informer = Informer.builder(api, ApiPaths.VOLUMES).build()) {
       informer.list();
     }
   }

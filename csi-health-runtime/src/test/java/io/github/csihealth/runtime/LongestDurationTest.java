@@ -10,7 +10,7 @@ import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.Decision;
-import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.ApiPaths;
 import io.github.csihealth.runtime.testing.MonitorRig;
 import java.time.Duration;
 import java.time.Instant;
@@ -125,7 +125,7 @@ class LongestDurationTest {
   }
 
   private void informer() throws Exception {
-    try (var informer = Informer.builder(rig.api, ApiCaller.CLAIMS).build()) {
+    try (var informer = Informer.builder(rig.api, ApiPaths.CLAIMS).build()) {
       informer.start();
       assertThat(informer.isWatched(FOREVER)).isTrue();
     }

@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
-import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.ApiPaths;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import java.io.ByteArrayInputStream;
@@ -57,7 +57,7 @@ class RelistTest {
     var api = new StreamInterceptor(Clients.plain("http://127.0.0.1"), this::respond);
 
     try (var informer =
-        Informer.builder(api, ApiCaller.CLAIMS)
+        Informer.builder(api, ApiPaths.CLAIMS)
             .supervisor(new Supervisor(new RecordingLogger(), NEVER))
             .timing(Duration.ofMillis(1), NEVER)
             .build()) {
@@ -92,7 +92,7 @@ class RelistTest {
 
     try (var informer =
         Informer.builder(
-                new StreamInterceptor(Clients.plain("http://127.0.0.1"), streams), ApiCaller.CLAIMS)
+                new StreamInterceptor(Clients.plain("http://127.0.0.1"), streams), ApiPaths.CLAIMS)
             .supervisor(new Supervisor(log, NEVER))
             .timing(Duration.ofMillis(1), NEVER)
             .build()) {
@@ -120,7 +120,7 @@ class RelistTest {
 
     try (var informer =
         Informer.builder(
-                new StreamInterceptor(Clients.plain("http://127.0.0.1"), streams), ApiCaller.CLAIMS)
+                new StreamInterceptor(Clients.plain("http://127.0.0.1"), streams), ApiPaths.CLAIMS)
             .timing(Duration.ofMillis(1), NEVER)
             .build()) {
       informer.start();

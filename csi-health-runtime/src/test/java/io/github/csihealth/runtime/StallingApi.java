@@ -1,6 +1,6 @@
 package io.github.csihealth.runtime;
 
-import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.ApiPaths;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -29,7 +29,7 @@ final class StallingApi extends StreamInterceptor {
   @Override
   public StreamingResponse stream(String path) throws IOException, InterruptedException {
     StreamingResponse response = super.stream(path);
-    if (!path.startsWith(ApiCaller.CLAIMS) || !path.contains("allowWatchBookmarks")) {
+    if (!path.startsWith(ApiPaths.CLAIMS) || !path.contains("allowWatchBookmarks")) {
       return response;
     }
     var body =

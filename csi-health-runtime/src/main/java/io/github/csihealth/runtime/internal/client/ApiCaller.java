@@ -3,9 +3,7 @@ package io.github.csihealth.runtime.internal.client;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.primitives.Ints;
-import io.github.csihealth.model.KubernetesJson;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
@@ -21,11 +19,6 @@ import java.util.function.Function;
  */
 public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> retryAfterReader) {
 
-  public static final ObjectMapper JSON = KubernetesJson.newMapper();
-
-  public static final String CLAIMS = "/api/v1/persistentvolumeclaims";
-  public static final String VOLUMES = "/api/v1/persistentvolumes";
-
   private static final int MAX_ERROR_BYTES = 64 * 1024;
 
   /**
@@ -35,11 +28,6 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
   private static final String WATCH_NEEDS_WEBSOCKET =
       "without a reason. fabric8's mock server responds like this, because it serves watches only"
           + " over WebSocket. In tests, use InMemoryApiServer from csi-health-testkit instead";
-
-  /** Returns the API path of the Leases in a namespace. */
-  public static String leases(String namespace) {
-    return "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases";
-  }
 
   /** Returns a caller on separate connections, if the client supports that. */
   public ApiCaller withOwnConnections() {
@@ -53,32 +41,6 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
   /** Returns how long the API server asked to wait; zero if it did not. */
   public Duration retryAfter(ApiException error) {
     return retryAfterReader.apply(error);
-  }
-
-  /** Returns what the user can do about a failed request. */
-  public static String advice(ApiException error) {
-    if (error.isRetryable()) {
-      return "check that it is running, and the client's server URL";
-    }
-    if (Responses.isWebPage(error)) {
-      return "that page is from a gateway or proxy, so check the client's server URL and credentials";
-    }
-    if (error.isUnauthenticated()) {
-      return "check the client's credentials";
-    }
-    if (isBadClaimSelector(error)) {
-      return "check the PVC label selector";
-    }
-    return switch (error.status()) {
-      case 403 -> "grant that permission";
-      case 404 -> "check the namespace, and the client's server URL";
-      default -> "check the client's server URL, certificates and credentials";
-    };
-  }
-
-  /** Whether a request for PVCs got a 400. Only {@code toString} shows an exception's request. */
-  private static boolean isBadClaimSelector(ApiException error) {
-    return error.status() == 400 && error.toString().contains(CLAIMS);
   }
 
   /** Gets one object. A 404 is returned like a success, unless its body is an HTML page. */
@@ -133,7 +95,7 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
       try (var body = new IdleLimitedStream(response, idleLimit)) {
         String text = new String(body.readNBytes(MAX_ERROR_BYTES), UTF_8);
         var error = ApiException.of(new ApiAnswer(response.status(), response.headers(), text));
-        if (isBare400(error) && path.contains("watch=true")) {
+        if (isBadRequestWithoutMessage(error) && path.contains("watch=true")) {
           throw ApiException.of(new ApiAnswer(400, response.headers(), WATCH_NEEDS_WEBSOCKET));
         }
         throw error;
@@ -147,8 +109,11 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
     return status / 100 == 2;
   }
 
-  /** Whether the response was a 400 without a message, so that the text is only the status code. */
-  private static boolean isBare400(ApiException error) {
+  /**
+   * Whether the response was a 400 without a message. An exception's message is the status code
+   * followed by the response's message, so only the code is left in this case.
+   */
+  private static boolean isBadRequestWithoutMessage(ApiException error) {
     return "400".equals(error.getMessage());
   }
 }

@@ -1,7 +1,5 @@
 package io.github.csihealth.runtime.internal.client;
 
-import static io.github.csihealth.runtime.internal.client.ApiCaller.JSON;
-
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -33,7 +31,7 @@ record ListPage(String resourceVersion, String continueToken) {
         readItems(parser, beforeItem, onItem);
         hasItems = true;
       } else {
-        JsonNode value = JSON.readTree(parser);
+        JsonNode value = Json.MAPPER.readTree(parser);
         if (field.equals("items")) {
           hasItems = value.isNull(); // Go may write an empty list as null.
         } else if (field.equals("metadata")) {
@@ -53,7 +51,7 @@ record ListPage(String resourceVersion, String continueToken) {
       throws IOException {
     while (parser.nextToken() != JsonToken.END_ARRAY) {
       beforeItem.run();
-      JsonNode item = JSON.readTree(parser);
+      JsonNode item = Json.MAPPER.readTree(parser);
       onItem.accept(item);
     }
   }

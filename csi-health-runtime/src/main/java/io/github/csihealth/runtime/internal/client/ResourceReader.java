@@ -1,6 +1,5 @@
 package io.github.csihealth.runtime.internal.client;
 
-import static io.github.csihealth.runtime.internal.client.ApiCaller.JSON;
 import static io.github.csihealth.runtime.internal.client.ResourceRequests.parameter;
 import static java.net.HttpURLConnection.HTTP_GATEWAY_TIMEOUT;
 import static java.net.HttpURLConnection.HTTP_GONE;
@@ -131,7 +130,7 @@ final class ResourceReader {
   private ListPage readPage(String query, Set<KnownObjects.Key> unlisted)
       throws ApiException, InterruptedException {
     try (InputStream body = requests.get(query);
-        JsonParser parser = JSON.createParser(body)) {
+        JsonParser parser = Json.MAPPER.createParser(body)) {
       return ListPage.read(
           parser,
           () -> task.expectProgressWithin(requests.idleLimit()),
@@ -194,7 +193,7 @@ final class ResourceReader {
   private JsonParser createParser(IdleLimitedStream body) throws IOException {
     // This may block, because Jackson reads the first bytes to detect the encoding.
     task.expectProgressWithin(body.limit());
-    return JSON.createParser(body);
+    return Json.MAPPER.createParser(body);
   }
 
   /** Whether a watch delivered malformed JSON, or an error other than an expired version. */
@@ -213,7 +212,7 @@ final class ResourceReader {
     var waiting = Stopwatch.createStarted();
     while (!isClosed.getAsBoolean() && events.nextToken() != null) {
       boolean hasWaited = waiting.elapsed(MILLISECONDS) > 0;
-      applyEvent(JSON.readTree(events));
+      applyEvent(Json.MAPPER.readTree(events));
       watchState.recordEvent();
       task.expectProgressWithin(maxSilence);
       if (hasWaited) {

@@ -1,7 +1,7 @@
 package io.github.csihealth.runtime.internal.election;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.Json;
 import java.time.Duration;
 
 /**
@@ -13,7 +13,7 @@ record Lease(ObjectNode json) {
   /** Returns a Lease that has no holder, and is not stored yet. */
   static Lease unstored(String namespace, String name) {
     ObjectNode json =
-        ApiCaller.JSON
+        Json.MAPPER
             .createObjectNode()
             .put("apiVersion", "coordination.k8s.io/v1")
             .put("kind", "Lease");

@@ -6,6 +6,7 @@ import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.ApiPaths;
 import io.github.csihealth.runtime.internal.client.Responses;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,7 +21,7 @@ final class LeaseClient {
   LeaseClient(ApiCaller api, ElectionSettings election) {
     this.api = api;
     this.election = election;
-    collectionPath = ApiCaller.leases(election.namespace());
+    collectionPath = ApiPaths.leases(election.namespace());
     leasePath = collectionPath + "/" + election.leaseName();
   }
 

@@ -1,7 +1,7 @@
 package io.github.csihealth.runtime.internal.election;
 
 import com.google.common.base.Ticker;
-import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.Json;
 import io.github.csihealth.runtime.internal.supervision.Log;
 
 /**
@@ -16,7 +16,7 @@ final class ObservedLease {
   private final Log log;
 
   /** The last observed state. At first, it is an empty Lease without a holder. */
-  private Lease last = new Lease(ApiCaller.JSON.createObjectNode());
+  private Lease last = new Lease(Json.MAPPER.createObjectNode());
 
   /** When {@link #last} was first seen, by the ticker. */
   private long changedAt;

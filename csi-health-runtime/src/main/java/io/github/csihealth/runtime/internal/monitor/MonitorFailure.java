@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.MonitorException;
 import io.github.csihealth.runtime.MonitorException.Reason;
+import io.github.csihealth.runtime.internal.client.Advice;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
 import io.github.csihealth.runtime.internal.supervision.Log;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ public final class MonitorFailure extends Exception {
     return new MonitorFailure(
         Reason.REQUEST_FAILED,
         "the API server at %s cannot be used (%s)".formatted(api.server(), error.getMessage()),
-        ApiCaller.advice(error),
+        Advice.forError(error),
         error);
   }
 

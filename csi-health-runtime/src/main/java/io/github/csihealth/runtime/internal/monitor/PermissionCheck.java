@@ -8,6 +8,8 @@ import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.MonitorException.Reason;
 import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.ApiPaths;
+import io.github.csihealth.runtime.internal.client.Json;
 import io.github.csihealth.runtime.internal.client.ListWatcher;
 import io.github.csihealth.runtime.internal.client.Responses;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
@@ -49,7 +51,7 @@ record PermissionCheck(ApiCaller api, Supervisor supervisor) {
 
     String toReviewJson() {
       ObjectNode review =
-          ApiCaller.JSON
+          Json.MAPPER
               .createObjectNode()
               .put("apiVersion", "authorization.k8s.io/v1")
               .put("kind", "SelfSubjectAccessReview");
@@ -71,8 +73,8 @@ record PermissionCheck(ApiCaller api, Supervisor supervisor) {
    * because the API server may reject the access reviews of a user that it does not know.
    */
   void requireWatches(String claimSelector) throws ApiException, InterruptedException {
-    ListWatcher.builder(ApiCaller.VOLUMES).checkAccess(api, supervisor);
-    ListWatcher.builder(ApiCaller.CLAIMS).labelSelector(claimSelector).checkAccess(api, supervisor);
+    ListWatcher.builder(ApiPaths.VOLUMES).checkAccess(api, supervisor);
+    ListWatcher.builder(ApiPaths.CLAIMS).labelSelector(claimSelector).checkAccess(api, supervisor);
   }
 
   void requirePatchClaims() throws ApiException, MonitorFailure, InterruptedException {
@@ -104,7 +106,7 @@ record PermissionCheck(ApiCaller api, Supervisor supervisor) {
   private List<String> namespacesOfClaims() throws ApiException, InterruptedException {
     var namespaces = new LinkedHashSet<String>();
     ListWatcher.Builder claims =
-        ListWatcher.builder(ApiCaller.CLAIMS)
+        ListWatcher.builder(ApiPaths.CLAIMS)
             .onChange(claim -> namespaces.add(claim.at("/metadata/namespace").asText()));
     claims.build(api, supervisor).list();
     return List.copyOf(namespaces);
@@ -132,7 +134,7 @@ record PermissionCheck(ApiCaller api, Supervisor supervisor) {
 
   private boolean leaseExists(String namespace, String name)
       throws ApiException, InterruptedException {
-    String path = ApiCaller.leases(namespace) + "/" + name;
+    String path = ApiPaths.leases(namespace) + "/" + name;
     return api.getAllowingNotFound(path).status() != HTTP_NOT_FOUND;
   }
 

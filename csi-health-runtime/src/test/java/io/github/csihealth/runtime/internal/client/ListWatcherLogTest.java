@@ -26,7 +26,7 @@ class ListWatcherLogTest {
     server.failNext(1, request -> true, Fault.status(502, "Error").withMessage("another kind"));
     var log = new RecordingLogger();
     try (ListWatcher watcher =
-        ListWatcher.builder(ApiCaller.CLAIMS)
+        ListWatcher.builder(ApiPaths.CLAIMS)
             .timing(Duration.ofMillis(1), Duration.ofMinutes(1))
             .build(
                 TestCallers.of(server.url()),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import io.fabric8.kubernetes.api.model.SecretReference;
-import io.github.csihealth.runtime.internal.client.ApiCaller;
+import io.github.csihealth.runtime.internal.client.Json;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -49,6 +49,6 @@ class SecretNameTest {
   }
 
   private Optional<SecretName> secret() {
-    return SecretName.ofVolume(ApiCaller.JSON.valueToTree(volume));
+    return SecretName.ofVolume(Json.MAPPER.valueToTree(volume));
   }
 }

@@ -1,0 +1,38 @@
+package io.github.csihealth.runtime.internal.client;
+
+import io.github.csihealth.runtime.ApiException;
+
+/** Chooses the advice that a log line or an exception gives for a failed request. */
+public final class Advice {
+  private Advice() {}
+
+  /** Returns what the user can do about a failed request. */
+  public static String forError(ApiException error) {
+    if (error.isRetryable()) {
+      return "check that it is running, and the client's server URL";
+    }
+    if (Responses.isWebPage(error)) {
+      return "that page is from a gateway or proxy, so check the client's server URL and credentials";
+    }
+    if (error.isUnauthenticated()) {
+      return "check the client's credentials";
+    }
+    if (isBadClaimSelector(error)) {
+      return "check the PVC label selector";
+    }
+    return switch (error.status()) {
+      case 403 -> "grant that permission";
+      case 404 -> "check the namespace, and the client's server URL";
+      default -> "check the client's server URL, certificates and credentials";
+    };
+  }
+
+  /**
+   * Whether a request for PVCs got a 400. The path is searched in the exception's text, as in
+   * {@code 400 invalid selector [GET /api/v1/persistentvolumeclaims]}, because it has no public
+   * accessor.
+   */
+  private static boolean isBadClaimSelector(ApiException error) {
+    return error.status() == 400 && error.toString().contains(ApiPaths.CLAIMS);
+  }
+}
