@@ -71,7 +71,7 @@ public final class DispatchLoop implements AutoCloseable {
    * Creates a loop that sends nothing yet.
    *
    * @param api a client that is already supervised
-   * @param mayWrite checked before each request
+   * @param mayWrite checked before each request, except that of {@link #sendLast}
    */
   public DispatchLoop(
       HealthController controller,
@@ -206,8 +206,13 @@ public final class DispatchLoop implements AutoCloseable {
     passOutcomes();
   }
 
-  /** Makes one short attempt to send a request after {@link #close}. */
+  /**
+   * Makes one short attempt to send a request after {@link #close}, and ignores its outcome. It
+   * does not check {@code mayWrite}, so the request must be safe even if another replica leads. The
+   * withdrawal of a heartbeat is safe, because it cannot overwrite the heartbeat of a successor.
+   */
   public void sendLast(ControllerRequest request) {
+    // The FutureTask only serves to discard the response, or the exception.
     Thread sender = Threads.daemons("last-sender").newThread(new FutureTask<>(() -> call(request)));
     sender.start();
     Uninterruptibles.joinUninterruptibly(sender, LAST_REQUEST_TIMEOUT_SECONDS, SECONDS);

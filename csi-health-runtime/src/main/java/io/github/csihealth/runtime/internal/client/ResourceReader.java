@@ -35,7 +35,10 @@ final class ResourceReader {
   /** This many failures in a row count as an outage. Fewer may be just a lost connection. */
   private static final int OUTAGE_FAILURES = 3;
 
-  /** A watch lasts up to twice as long, so that the watches of many nodes do not end together. */
+  /**
+   * Each watch lasts a random time between this and twice this, so that the watches of many nodes
+   * do not end together.
+   */
   private static final int MIN_WATCH_SECONDS = 300;
 
   private static final String NO_VERSION = "";
@@ -85,6 +88,7 @@ final class ResourceReader {
       failuresSinceLastSuccess++;
     }
     boolean isVersionTooOld = error.status() == HTTP_GONE;
+    // The API server responds with 504 if it has not reached the requested version.
     boolean isVersionTooNew = error.status() == HTTP_GATEWAY_TIMEOUT;
     // A resumed watch would receive the same malformed event again.
     boolean isMalformed = error.getCause() instanceof JsonProcessingException;
@@ -155,10 +159,13 @@ final class ResourceReader {
   void watch() throws IOException, InterruptedException {
     long seconds = WatchBackoff.jittered(MIN_WATCH_SECONDS);
     String query = watchQuery() + "&allowWatchBookmarks=true&timeoutSeconds=" + seconds;
-    try (IdleLimitedStream body = requests.open(query, requests.idleLimit().plusSeconds(seconds))) {
+    // If the client detects a dead connection with pings, the watch may be silent until it ends.
+    Duration pingedIdleLimit = requests.idleLimit().plusSeconds(seconds);
+    try (IdleLimitedStream body = requests.open(query, pingedIdleLimit)) {
       body.abortOnClose();
       if (failuresSinceLastSuccess >= OUTAGE_FAILURES) {
-        // Relist, because etcd may have been restored from a backup. The API server then accepts a
+        // The accepted watch shows that the API server is back after an outage. Drop the watch and
+        // relist, because etcd may have been restored from a backup. The API server then accepts a
         // watch from a version that it has not reached yet, and sends nothing.
         scheduleRelist();
         return;

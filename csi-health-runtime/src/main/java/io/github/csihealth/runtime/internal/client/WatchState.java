@@ -15,10 +15,7 @@ import java.time.Duration;
  * <p>This class is thread-safe. The informer's thread records, and any thread may query.
  */
 final class WatchState {
-  /**
-   * After this many consecutive failed watches, a successful list no longer counts as being in
-   * sync.
-   */
+  /** After this many consecutive failed watches, the watches count as failing repeatedly. */
   private static final int MAX_FAILURES = 3;
 
   private final Ticker ticker;
@@ -43,12 +40,15 @@ final class WatchState {
   @GuardedBy("this")
   private boolean isOpen;
 
+  /** Whether the last watch has delivered an event or a bookmark. */
   @GuardedBy("this")
   private boolean hasDelivered;
 
+  /** Whether a list or a watch has failed to start since the last watch was opened. */
   @GuardedBy("this")
-  private boolean isRefused;
+  private boolean hasRequestFailedToStart;
 
+  /** How many watches in a row were opened and then failed, up to {@link #MAX_FAILURES}. */
   @GuardedBy("this")
   private int consecutiveFailures;
 
@@ -64,7 +64,10 @@ final class WatchState {
     listedAt = workedAt;
   }
 
-  /** Records that a list has completed, or has delivered a change. */
+  /**
+   * Records that a list has completed, or has delivered a change. This is ignored while watches
+   * fail repeatedly, because their relists would otherwise hide that from the liveness check.
+   */
   synchronized void recordListProgress() {
     if (!areFailingRepeatedly()) {
       listedAt = ticker.read();
@@ -83,11 +86,11 @@ final class WatchState {
 
   /** Records that a list or a watch could not be started, as when the API server is down. */
   synchronized void recordRefusal() {
-    isRefused = true;
+    hasRequestFailedToStart = true;
   }
 
   synchronized void recordOpen() {
-    isRefused = false;
+    hasRequestFailedToStart = false;
     openedAt = ticker.read();
     isOpen = true;
     hasDelivered = false;
@@ -134,7 +137,7 @@ final class WatchState {
 
   /** Whether the API server accepts watches, but the last one failed without an event. */
   synchronized boolean areAcceptedWatchesFailing() {
-    return consecutiveFailures > 0 && !isRefused;
+    return consecutiveFailures > 0 && !hasRequestFailedToStart;
   }
 
   private Duration since(long time) {
