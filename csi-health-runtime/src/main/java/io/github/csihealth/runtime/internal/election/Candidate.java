@@ -37,6 +37,7 @@ public final class Candidate {
   @GuardedBy("this")
   private String knownRenewal = "";
 
+  /** How many writes in a row were stored although their responses were lost or late. */
   @GuardedBy("this")
   private int lostResponses;
 
@@ -54,10 +55,11 @@ public final class Candidate {
    * Records the renewTime of a Lease that names this replica. An unknown renewTime shows that a
    * write was stored although its response was lost or late.
    *
-   * @return true if this is at least the second such write in a row. Such a replica blocks the
-   *     others, but never learns that it leads
+   * @return whether this replica keeps losing responses: true if this renewTime is at least the
+   *     second unknown one in a row. Such a replica blocks the others, but never learns that it
+   *     leads
    */
-  synchronized boolean recordRenewalAndCheckLost(String renewTime) {
+  synchronized boolean recordStoredRenewal(String renewTime) {
     if (renewTime.equals(knownRenewal)) {
       return false;
     }

@@ -62,7 +62,7 @@ record Lease(ObjectNode json) {
     spec.put("renewTime", now).put("leaseDurationSeconds", duration.toSeconds());
   }
 
-  /** Removes the holder, and shortens the duration to one second. */
+  /** Removes the holder, and shortens the duration to one second, as client-go does. */
   void release() {
     getOrCreateSpec().put("leaseDurationSeconds", 1).remove("holderIdentity");
   }

@@ -43,6 +43,7 @@ final class LeaseClient {
     if (response.status() == HTTP_CONFLICT) {
       return Optional.empty();
     }
+    // The error for an unreadable response names a PUT, even if a POST has created the Lease.
     return Optional.of(parse("PUT", response));
   }
 
