@@ -146,6 +146,8 @@ record PermissionCheck(ApiCaller api, Supervisor supervisor) {
     try {
       ApiAnswer response = api.send("POST", REVIEWS, access.toReviewJson());
       JsonNode review = Responses.objectIn(response, "SelfSubjectAccessReview", "status");
+      // objectIn also accepts an object that has only metadata. Unlike the errors of objectIn, the
+      // following error is not retryable, because its cause is not an I/O error.
       if (!review.has("status")) {
         throw ApiException.of(new IllegalStateException("the response is not an access review"));
       }

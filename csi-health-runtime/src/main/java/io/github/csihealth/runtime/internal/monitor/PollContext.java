@@ -67,7 +67,10 @@ final class PollContext {
     dispatcher.wake();
   }
 
-  /** Passes on the reports of a whole poll. {@link #endPoll} then wakes the dispatcher. */
+  /**
+   * Passes on the reports of a whole poll, which replace those of the last poll. {@link #endPoll}
+   * then wakes the dispatcher.
+   */
   void reportAll(Map<String, VolumeHealthReport> reports) {
     controller.report(reports, Instant.now());
   }

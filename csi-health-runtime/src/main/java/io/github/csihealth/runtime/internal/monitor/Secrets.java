@@ -156,7 +156,8 @@ final class Secrets {
       return Lookup.of(last);
     }
     String remedy = Responses.isForbidden(error) ? ": allow get on this Secret" : "";
-    return reject(name, neededFor, String.valueOf(error.status()), error.getMessage() + remedy);
+    return reject(
+        name, neededFor, /* topic= */ String.valueOf(error.status()), error.getMessage() + remedy);
   }
 
   private void warnOutdated(SecretName name, ApiException error) {

@@ -111,7 +111,7 @@ final class StartupChecks {
         }
         String message = "waiting for the API server: " + failure.getMessage();
         onWaiting.accept(message);
-        log.warnThrottled("startup " + e.status(), message);
+        log.warnThrottled(/* topic= */ "startup " + e.status(), message);
         Thread.sleep(Comparators.max(pause, settings.api().retryAfter(e)).toMillis());
       }
       pause = Comparators.min(pause.multipliedBy(2), LONGEST_PAUSE);
