@@ -93,7 +93,9 @@ public final class ApiException extends IOException {
     }
     if (Iterables.getLast(causes) instanceof IllegalArgumentException && !isIoFailure(causes)) {
       // HTTP clients reject an invalid header value with this exception, and quote the value, which
-      // may be the token. So the result keeps neither the message nor the cause.
+      // may be the token. So the result keeps neither that exception nor its message. It gets a
+      // blank
+      // cause instead, because isRetryable() is true for an exception without a status and a cause.
       return new ApiException(
           NO_RESPONSE,
           Duration.ZERO,

@@ -216,6 +216,8 @@ public class HealthWatcher implements AutoCloseable {
    * follows the rules of {@link #ofPods}, and includes the conditions that pods and their nodes
    * report for these PVCs.
    *
+   * @param namespace may be null, which a Kubernetes client returns for a field that is not set.
+   *     Null counts as an empty name, and does not mean all namespaces
    * @param labelSelector a selector in kubectl's syntax, such as {@code app=db}
    * @throws IllegalArgumentException if the selector is invalid, or the namespace is not watched
    * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
@@ -244,7 +246,8 @@ public class HealthWatcher implements AutoCloseable {
 
   /**
    * Returns the last observed version of a PVC from the watcher's cache, or empty if it is not
-   * there.
+   * there. The result is also empty if an argument is null, which a Kubernetes client returns for a
+   * field that is not set.
    */
   public Optional<Claim> claim(@Nullable String namespace, @Nullable String name) {
     return view.claim(namespace, name);
@@ -286,6 +289,9 @@ public class HealthWatcher implements AutoCloseable {
    * reached the minimum age, and only if its cache does not already show an outage. If a request
    * fails, the thread is interrupted, or the watcher is closed, the decision is not safe.
    *
+   * <p>The namespace and the name may be null, which a Kubernetes client returns for a field that
+   * is not set. Null counts as an empty name, which no PVC has.
+   *
    * @throws IllegalArgumentException if the namespace is not watched
    */
   public Decision mayReplace(
@@ -295,8 +301,9 @@ public class HealthWatcher implements AutoCloseable {
   }
 
   /**
-   * Returns the decision, unless the watcher is closed and the decision is safe or waits for the
-   * watches. It then returns an unsafe decision that says so, because the cache no longer changes.
+   * Overrides a decision that relies on the watches, if the watcher is closed. Such a decision is
+   * either safe, or waits for a complete view. The cache no longer changes, so the result is then
+   * an unsafe decision that says that the watcher is closed.
    */
   Decision unsafeIfClosed(Decision decision) {
     boolean needsWatches =
@@ -476,8 +483,9 @@ public class HealthWatcher implements AutoCloseable {
     }
 
     /**
-     * Sets the clock, for tests. While the clock shows the time at which a replacement began, the
-     * wait for {@code Retain} is skipped.
+     * Sets the clock, for tests. A {@link VolumeReplacer} uses this clock too. It normally waits up
+     * to 30 seconds after setting the reclaim policy to {@code Retain}. If the clock stands still
+     * from the start of a replacement, it skips that wait, which would otherwise never end.
      */
     public Builder clock(InstantSource clock) {
       this.clock = requireNonNull(clock, "clock");

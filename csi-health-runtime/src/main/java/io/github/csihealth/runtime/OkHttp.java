@@ -41,6 +41,7 @@ public final class OkHttp {
   /** More than a controller has requests in flight, so that HTTP/1.1 needs no new handshakes. */
   private static final int MAX_IDLE_CONNECTIONS = 32;
 
+  private static final int KEEP_ALIVE_MINUTES = 1;
   private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
 
   private OkHttp() {}
@@ -78,7 +79,7 @@ public final class OkHttp {
     OkHttpClient.Builder http =
         client
             .newBuilder()
-            .connectionPool(new ConnectionPool(MAX_IDLE_CONNECTIONS, 1, MINUTES))
+            .connectionPool(new ConnectionPool(MAX_IDLE_CONNECTIONS, KEEP_ALIVE_MINUTES, MINUTES))
             .pingInterval(PING_INTERVAL);
     // Add it first, so that the client's own interceptors can replace the token.
     http.interceptors().add(0, credentials);
@@ -112,7 +113,11 @@ public final class OkHttp {
       return url.newBuilder().username("").password("").toString();
     }
 
-    /** Uses HTTP/1.1, so that a request that hangs on a dead connection holds up no other. */
+    /**
+     * Uses HTTP/1.1, which has one request at a time on a connection, so that a request that hangs
+     * on a dead connection holds up no other. The pool is still shared, but OkHttp reuses a
+     * connection only for a client with the same list of protocols.
+     */
     @Override
     public KubernetesApi withOwnConnections() {
       OkHttpClient separate = http.newBuilder().protocols(List.of(Protocol.HTTP_1_1)).build();
@@ -167,13 +172,15 @@ public final class OkHttp {
     }
 
     /** Returns a body without a media type, for which OkHttp sets no Content-Type header. */
-    // This overload is deprecated, but it is the only one that OkHttp 3, in fabric8 6, has too.
+    // This overload is deprecated, but its replacement is missing in OkHttp 3. fabric8 6.13 brings
+    // that version, and works with the SDK if Jackson is pinned; see docs/compatibility.md.
     @SuppressWarnings("deprecation")
     private static RequestBody untypedBody(byte[] content) {
       return RequestBody.create(null, content);
     }
 
     private Request.Builder request(String path) {
+      // Drop the leading slash, so that a path prefix in the server's URL is kept.
       return new Request.Builder().url(requireNonNull(url.resolve(path.substring(1))));
     }
 

@@ -62,19 +62,19 @@ final class ReplacementChecker {
     try {
       return snapshot.with(resource, reader.list(resource, namespace));
     } catch (ApiException e) {
-      boolean mayBeOptional = resource == Resource.HEARTBEATS || resource == Resource.CSI_NODES;
-      if (!Responses.isForbidden(e) || !mayBeOptional) {
+      boolean mayBeWaived = resource == Resource.HEARTBEATS || resource == Resource.CSI_NODES;
+      if (!Responses.isForbidden(e) || !mayBeWaived) {
         throw e;
       }
       String problem = "no permission to list " + resource;
-      log.warnThrottled(problem, problem + ": " + e.getMessage());
+      log.warnThrottled(/* topic= */ problem, problem + ": " + e.getMessage());
       return snapshot.withForbidden(resource);
     }
   }
 
   private void logFailedList(Resource resource, ApiException error) {
     String problem = "cannot list " + resource;
-    log.warnThrottled(problem + error.status(), problem + ": " + error.getMessage());
+    log.warnThrottled(/* topic= */ problem + error.status(), problem + ": " + error.getMessage());
   }
 
   /**
