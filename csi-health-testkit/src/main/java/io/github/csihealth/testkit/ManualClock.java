@@ -25,11 +25,12 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public final class ManualClock extends Clock {
 
+  /** The pending tasks of all schedulers, earliest first. This clock's lock guards all fields. */
   private final PriorityQueue<ManualScheduler.Task<?>> tasks = new PriorityQueue<>();
 
   private Instant now;
 
-  /** The time that has passed since the start, whatever the clock was set to. */
+  /** How far the clock has advanced since its creation. {@link #set} does not change this value. */
   private Duration elapsed = Duration.ZERO;
 
   /** Creates a clock in UTC that starts at the given time. */
@@ -60,23 +61,27 @@ public final class ManualClock extends Clock {
         return set(now.plus(time));
       }
     }
-    Duration left = time;
+    Duration remaining = time;
     while (true) {
       ManualScheduler.Task<?> next;
       synchronized (this) {
         next = tasks.peek();
-        if (next == null || next.due().compareTo(elapsed.plus(left)) > 0) {
-          return pass(left);
+        if (next == null || !isDueWithin(next, remaining)) {
+          return moveForward(remaining);
         }
-        Duration wait = next.due().minus(elapsed);
-        if (!wait.isNegative()) {
-          pass(wait);
-          left = left.minus(wait);
+        Duration wait = next.dueAtElapsed().minus(elapsed);
+        if (!wait.isNegative()) { // An overdue task must not set the clock back.
+          moveForward(wait);
+          remaining = remaining.minus(wait);
         }
         tasks.remove();
       }
       next.run();
     }
+  }
+
+  private synchronized boolean isDueWithin(ManualScheduler.Task<?> task, Duration time) {
+    return task.dueAtElapsed().compareTo(elapsed.plus(time)) <= 0;
   }
 
   private void checkRange(Duration time) {
@@ -88,7 +93,8 @@ public final class ManualClock extends Clock {
     }
   }
 
-  private synchronized Instant pass(Duration time) {
+  /** Moves the clock forward without running tasks, and returns the new time. */
+  private synchronized Instant moveForward(Duration time) {
     elapsed = elapsed.plus(time);
     return set(now.plus(time));
   }
@@ -125,9 +131,9 @@ public final class ManualClock extends Clock {
     tasks.add(task);
   }
 
-  /** Removes what a scheduler has not run, and returns it. */
+  /** Removes and returns the pending tasks of a scheduler. */
   synchronized List<ManualScheduler.Task<?>> removeTasks(ManualScheduler scheduler) {
-    var removed = tasks.stream().filter(task -> task.isOf(scheduler)).toList();
+    var removed = tasks.stream().filter(task -> task.belongsTo(scheduler)).toList();
     tasks.removeAll(removed);
     return removed;
   }
