@@ -24,15 +24,20 @@ public final class HealthSchema {
   }
 
   /**
-   * Returns the statuses that the contracts and generators use by default, the mildest first. These
-   * are the statuses of the oldest version, because a later one would be a new demand on users'
-   * code.
+   * Returns the statuses that the contracts and generators use by default, the mildest first. Only
+   * the statuses of v1.37 are included, so that a status of a later version does not fail users'
+   * existing tests.
    */
   public static List<VolumeHealthStatusType> defaultStatuses() {
     return Stream.of(VolumeHealthStatusType.values())
         .filter(status -> hasStatus(V1_37, status))
         .sorted(Comparator.reverseOrder())
         .toList();
+  }
+
+  /** Whether the kubelet stores an explicit healthy status, instead of removing the entry. */
+  public static boolean storesHealthy(KubernetesVersion version) {
+    return version != V1_37;
   }
 
   /** Returns the field of a pod's status that has the health of its volumes. */

@@ -32,7 +32,8 @@ public final class JsonTrees {
 
   /**
    * Returns the array at a JSON pointer, and creates it and the objects on the way if they are
-   * missing or null. It replaces {@code withArray}, which takes a pointer for a name before 2.14.
+   * missing or null. It replaces {@code withArray}, which before Jackson 2.14 treats a pointer as a
+   * field name.
    */
   public static ArrayNode arrayAt(JsonNode root, String pointer) {
     int lastSlash = pointer.lastIndexOf('/');
@@ -53,7 +54,7 @@ public final class JsonTrees {
   public static Collection<Map.Entry<String, JsonNode>> properties(JsonNode node) {
     return new AbstractCollection<>() {
       @Override
-      @SuppressWarnings("deprecation") // Its successor needs Jackson 2.15.
+      @SuppressWarnings("deprecation") // The replacement, properties(), needs Jackson 2.15.
       public Iterator<Map.Entry<String, JsonNode>> iterator() {
         return node.fields();
       }

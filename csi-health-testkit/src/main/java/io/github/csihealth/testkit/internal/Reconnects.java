@@ -7,26 +7,36 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import java.util.concurrent.CountDownLatch;
 
-/** Lets a channel find a driver that has come back. */
+/** Makes a gRPC channel reconnect to a driver that was unreachable. */
 public final class Reconnects {
-
   /**
-   * Another user of the channel may make it fail again at once, and then its state never changes.
+   * The longest wait for a channel to leave TRANSIENT_FAILURE. The wait needs a limit, because a
+   * call of another thread can put the channel back into that state before the wait begins.
    */
   private static final int MAX_WAIT_SECONDS = 10;
 
   private Reconnects() {}
 
-  /** Makes the next call connect anew. Otherwise it may fail because the last one did. */
+  /**
+   * Makes the next call open a new connection, instead of failing with the last connection error.
+   */
   public static void forgetFailures(ManagedChannel channel) {
     channel.enterIdle();
-    // gRPC may do that later, on another thread, but it keeps the order.
-    var isDone = new CountDownLatch(1);
+    awaitIdle(channel);
+  }
+
+  /**
+   * Waits until {@code enterIdle} has taken effect, which gRPC may do later on another thread. gRPC
+   * registers the callback only after that, and runs it as soon as the state is not
+   * TRANSIENT_FAILURE.
+   */
+  private static void awaitIdle(ManagedChannel channel) {
+    var stateChanged = new CountDownLatch(1);
     try {
-      channel.notifyWhenStateChanged(ConnectivityState.TRANSIENT_FAILURE, isDone::countDown);
+      channel.notifyWhenStateChanged(ConnectivityState.TRANSIENT_FAILURE, stateChanged::countDown);
     } catch (UnsupportedOperationException e) {
-      return; // Such a channel has no state to forget.
+      return; // This channel does not track its connectivity, so there is nothing to wait for.
     }
-    var unused = Uninterruptibles.awaitUninterruptibly(isDone, MAX_WAIT_SECONDS, SECONDS);
+    var unused = Uninterruptibles.awaitUninterruptibly(stateChanged, MAX_WAIT_SECONDS, SECONDS);
   }
 }

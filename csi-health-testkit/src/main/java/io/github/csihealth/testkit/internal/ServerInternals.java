@@ -9,17 +9,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the testkit's other packages need of an {@code InMemoryApiServer} beyond its public methods.
- * This package may not depend on the server's, so the server registers itself.
+ * Gives the testkit's other packages access to methods of {@code InMemoryApiServer} that are not
+ * public API. This package must not depend on the server's package, so the server's class calls
+ * {@link #register}, and {@link #of} takes the server as an {@code Object}.
  */
 public final class ServerInternals {
 
-  private static volatile @Nullable Function<Object, ServerInternals> access;
+  /** Null until the server's class is initialized, which happens before any server exists. */
+  private static volatile @Nullable Function<Object, ServerInternals> accessor;
 
-  private final Consumer<Runnable> lock;
+  private final Consumer<Runnable> exclusiveRunner;
   private final Supplier<List<Deletion>> deletions;
 
-  /** An object that a client has deleted or evicted. An empty name stands for a collection. */
+  /**
+   * An object that a client has deleted or evicted.
+   *
+   * @param plural the resource, such as {@code pods}
+   * @param name the name of the object; empty for the deletion of a whole collection
+   */
   public record Deletion(String plural, String namespace, String name) {
     @Override
     public String toString() {
@@ -27,23 +34,26 @@ public final class ServerInternals {
     }
   }
 
-  public ServerInternals(Consumer<Runnable> lock, Supplier<List<Deletion>> deletions) {
-    this.lock = lock;
+  public ServerInternals(Consumer<Runnable> exclusiveRunner, Supplier<List<Deletion>> deletions) {
+    this.exclusiveRunner = exclusiveRunner;
     this.deletions = deletions;
   }
 
-  /** The server's class calls this when it is initialized. */
+  /**
+   * Sets how {@link #of} gets the internals of a server. The server's static initializer calls it.
+   */
   public static <S> void register(Class<S> type, Function<S, ServerInternals> internals) {
-    access = server -> internals.apply(type.cast(server));
+    accessor = server -> internals.apply(type.cast(server));
   }
 
+  /** Returns the internals of an {@code InMemoryApiServer}. */
   public static ServerInternals of(Object server) {
-    return requireNonNull(access).apply(server);
+    return requireNonNull(accessor).apply(server);
   }
 
   /** Runs an action while no request or simulated controller can change the server's objects. */
   public void exclusively(Runnable action) {
-    lock.accept(action);
+    exclusiveRunner.accept(action);
   }
 
   /** Returns the deletions since the server's requests were last cleared, oldest first. */

@@ -11,9 +11,14 @@ import io.github.csihealth.model.VolumeHealthStatus;
 /** Writes the JSON of a PVC of 1 GiB, and of a PV for it. */
 public record VolumeObjects(String namespace, String claimName, String claimUid) {
 
-  /** An empty volume name is left out, and so is absent health. */
+  /**
+   * Returns the PVC.
+   *
+   * @param volumeName the name of its PV; empty to omit {@code spec.volumeName}
+   * @param health its health; {@link VolumeHealthStatus#ABSENT} to omit {@code healthStatus}
+   */
   public ObjectNode claim(String volumeName, String phase, VolumeHealthStatus health) {
-    ObjectNode claim = object("PersistentVolumeClaim", claimName, phase);
+    ObjectNode claim = newObject("PersistentVolumeClaim", claimName, phase);
     objectAt(claim, "/metadata").put("namespace", namespace).put("uid", claimUid);
     objectAt(claim, "/spec/resources/requests").put("storage", "1Gi");
     objectAt(claim, "/status/capacity").put("storage", "1Gi");
@@ -27,9 +32,12 @@ public record VolumeObjects(String namespace, String claimName, String claimUid)
     return claim;
   }
 
-  /** Without a driver and a handle it is an NFS volume. An Available one has no claimRef. */
+  /**
+   * Returns a PV whose {@code claimRef} names the PVC, unless its phase is Available. It is a CSI
+   * volume, or an in-tree NFS volume if both {@code driver} and {@code handle} are empty.
+   */
   public ObjectNode volume(String name, String driver, String handle, String phase) {
-    ObjectNode volume = object("PersistentVolume", name, phase);
+    ObjectNode volume = newObject("PersistentVolume", name, phase);
     ObjectNode spec = objectAt(volume, "/spec");
     spec.putObject("capacity").put("storage", "1Gi");
     if (driver.isEmpty() && handle.isEmpty()) {
@@ -48,7 +56,7 @@ public record VolumeObjects(String namespace, String claimName, String claimUid)
     return volume;
   }
 
-  private static ObjectNode object(String kind, String name, String phase) {
+  private static ObjectNode newObject(String kind, String name, String phase) {
     ObjectNode object =
         JsonNodeFactory.instance.objectNode().put("apiVersion", "v1").put("kind", kind);
     object.putObject("metadata").put("name", name);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The ways in which the bound PVCs and PVs of real clusters differ. A pod can use each of them, so
- * each needs its health.
+ * One of the forms that a bound PVC and its PV have in real clusters. Pods use volumes of every
+ * variant, so a controller must store health for all variants.
  *
  * @param handlePattern the form of the volume handle, with {@code %s} for the part that is unique
  * @param isProvisioned whether a provisioner created the PV, as opposed to an administrator
@@ -18,9 +18,14 @@ import java.util.Set;
 public record VolumeVariant(String handlePattern, boolean isProvisioned, State state) {
 
   /** A static PV with a simple handle. */
-  public static final VolumeVariant PLAIN = new VolumeVariant("vol-%s-Ab", false, State.ORDINARY);
+  public static final VolumeVariant PLAIN =
+      new VolumeVariant("vol-%s-Ab", /* isProvisioned= */ false, State.ORDINARY);
 
-  /** Several end alike, so that a controller that keeps only a part mixes up volumes. */
+  /**
+   * The forms of real drivers' volume handles. Several forms have a fixed suffix, so a controller
+   * that compares only the end of a handle mixes up volumes. {@link #varying} needs as many entries
+   * as there are {@link State}s.
+   */
   private static final List<String> HANDLE_PATTERNS =
       List.of(
           "projects/shop/zones/%s/disks/data", // Google Persistent Disk
@@ -32,6 +37,12 @@ public record VolumeVariant(String handlePattern, boolean isProvisioned, State s
           "pvc-%s", // Longhorn and Trident use the name of the PV.
           "smb.example.com/Büro$#%s#data", // SMB
           "%s:data");
+
+  /**
+   * Where the static variants begin in {@link #HANDLE_PATTERNS}. The provisioned variants begin at
+   * 0, so each state is combined with two forms of handle.
+   */
+  private static final int FIRST_STATIC_PATTERN = 3;
 
   /** What is special about a PVC that is in use. */
   public enum State {
@@ -60,15 +71,17 @@ public record VolumeVariant(String handlePattern, boolean isProvisioned, State s
   }
 
   /**
-   * Returns variants that differ only in these aspects. Each state and form of handle occurs once
-   * in each half of the list. If the states vary, the first half has provisioned PVs.
+   * Returns two variants for each {@link State}, which differ from {@link #PLAIN} only in the given
+   * aspects. If the handles vary, each form occurs once in each half of the list. If the states
+   * vary, each state occurs once in each half; the first half then has provisioned PVs, and the
+   * second static PVs.
    */
   public static List<VolumeVariant> varying(Set<Aspect> aspects) {
     List<String> patterns =
         aspects.contains(Aspect.HANDLE) ? HANDLE_PATTERNS : List.of(PLAIN.handlePattern);
     var variants = new ArrayList<VolumeVariant>();
     for (boolean isProvisioned : List.of(true, false)) {
-      int nextPattern = isProvisioned ? 0 : 3; // So that a state meets two forms of handle.
+      int nextPattern = isProvisioned ? 0 : FIRST_STATIC_PATTERN;
       for (State state : State.values()) {
         String pattern = patterns.get(nextPattern++ % patterns.size());
         if (aspects.contains(Aspect.STATE)) {
