@@ -13,17 +13,17 @@ public final class PodManifests {
   private PodManifests() {}
 
   /** Returns the container of this name, and adds it if the pod has none. */
-  static ObjectNode container(ObjectNode pod, String name) {
-    return containerIn(arrayAt(pod, "/spec/containers"), name);
+  static ObjectNode getOrAddContainer(ObjectNode pod, String name) {
+    return getOrAdd(arrayAt(pod, "/spec/containers"), name);
   }
 
   /** Returns the init container of this name, and adds it if the pod has none. */
   @CanIgnoreReturnValue
-  static ObjectNode initContainer(ObjectNode pod, String name) {
-    return containerIn(arrayAt(pod, "/spec/initContainers"), name);
+  static ObjectNode getOrAddInitContainer(ObjectNode pod, String name) {
+    return getOrAdd(arrayAt(pod, "/spec/initContainers"), name);
   }
 
-  private static ObjectNode containerIn(ArrayNode containers, String name) {
+  private static ObjectNode getOrAdd(ArrayNode containers, String name) {
     for (JsonNode container : containers) {
       if (container.path("name").asText().equals(name)) {
         return (ObjectNode) container;
@@ -46,7 +46,9 @@ public final class PodManifests {
     volume.putObject("csi").put("driver", driver);
   }
 
-  /** Adds the volume with the service account's token. It comes last, as Kubernetes adds it. */
+  /**
+   * Adds the volume with the service account's token. Call it last, because Kubernetes appends it.
+   */
   @CanIgnoreReturnValue
   public static ObjectNode addToken(ObjectNode pod) {
     ObjectNode volume = arrayAt(pod, "/spec/volumes").addObject();

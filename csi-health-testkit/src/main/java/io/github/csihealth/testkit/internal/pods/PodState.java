@@ -21,6 +21,15 @@ public enum PodState {
   private static final String STARTED = "2023-01-01T00:00:00Z";
   private static final String ENDED = "2026-01-01T00:00:00Z";
 
+  private static final int CRASH_LOOP_RESTARTS = 7;
+
+  private enum ContainerKind {
+    APP,
+    INIT,
+    /** An init container with a {@code restartPolicy}, which keeps running beside the app. */
+    SIDECAR
+  }
+
   private final String phase;
   private final String description;
 
@@ -46,7 +55,7 @@ public enum PodState {
   /** Puts a pod with a complete spec into this state. It keeps the health in the pod's status. */
   public void applyTo(ObjectNode pod) {
     if (this == INITIALIZING) {
-      PodManifests.initContainer(pod, "restore");
+      PodManifests.getOrAddInitContainer(pod, "restore");
     }
     if (this == TERMINATING) {
       ObjectNode metadata = objectAt(pod, "/metadata");
@@ -58,19 +67,19 @@ public enum PodState {
     }
     ObjectNode status = objectAt(pod, "/status").put("phase", phase);
     status.put("hostIP", "192.0.2.1").put("startTime", STARTED).put("qosClass", "BestEffort");
-    setConditions(status, pod.path("spec").has("initContainers"));
+    setConditions(status, pod.path("spec"));
     setContainerStatuses(pod, "initContainers", "initContainerStatuses");
     setContainerStatuses(pod, "containers", "containerStatuses");
   }
 
-  private void setConditions(ObjectNode status, boolean hasInitContainers) {
-    boolean isInitialized = !hasInitContainers || !phase.equals("Pending");
+  private void setConditions(ObjectNode status, JsonNode spec) {
+    boolean isInitialized = !spec.has("initContainers") || !phase.equals("Pending");
     ArrayNode conditions = status.putArray("conditions");
     addCondition(conditions, "PodReadyToStartContainers", !waitsForSandbox() && !isFinished());
     addCondition(conditions, "Initialized", isInitialized);
     addCondition(conditions, "Ready", this == READY);
     addCondition(conditions, "ContainersReady", this == READY);
-    addCondition(conditions, "PodScheduled", true);
+    addCondition(conditions, "PodScheduled", /* holds= */ true);
   }
 
   private boolean waitsForSandbox() {
@@ -91,23 +100,31 @@ public enum PodState {
       ObjectNode status = arrayAt(pod, "/status/" + statusField).addObject();
       status.put("name", container.path("name").asText());
       status.put("image", container.path("image").asText()).put("imageID", "");
-      status.put("ready", this == READY).put("restartCount", this == CRASH_LOOPING ? 7 : 0);
-      setState(status, specField.equals("initContainers"), container.has("restartPolicy"));
+      status.put("ready", this == READY);
+      status.put("restartCount", this == CRASH_LOOPING ? CRASH_LOOP_RESTARTS : 0);
+      setContainerState(status, kindOf(container, specField));
     }
   }
 
-  private void setState(ObjectNode status, boolean isInit, boolean isSidecar) {
+  private static ContainerKind kindOf(JsonNode container, String specField) {
+    if (!specField.equals("initContainers")) {
+      return ContainerKind.APP;
+    }
+    return container.has("restartPolicy") ? ContainerKind.SIDECAR : ContainerKind.INIT;
+  }
+
+  private void setContainerState(ObjectNode status, ContainerKind kind) {
     ObjectNode state = status.putObject("state");
     if (waitsForSandbox()) {
       state.putObject("waiting").put("reason", "ContainerCreating");
       return;
     }
-    if (this == INITIALIZING && !isInit) {
+    if (this == INITIALIZING && kind == ContainerKind.APP) {
       state.putObject("waiting").put("reason", "PodInitializing");
       return;
     }
     status.put("containerID", "containerd://" + status.path("name").asText());
-    boolean hasCompleted = isInit && !isSidecar && this != INITIALIZING;
+    boolean hasCompleted = kind == ContainerKind.INIT && this != INITIALIZING;
     if (hasCompleted || this == SUCCEEDED) {
       state.putObject("terminated").put("exitCode", 0).put("reason", "Completed");
     } else if (this == FAILED) {

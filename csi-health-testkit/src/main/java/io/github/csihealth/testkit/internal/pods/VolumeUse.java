@@ -30,40 +30,53 @@ public enum VolumeUse {
 
   /** Adds this use of an entry of {@code spec.volumes}, and the containers that it needs. */
   public void addTo(ObjectNode pod, ObjectNode volume) {
-    ObjectNode app = PodManifests.container(pod, "app");
+    ObjectNode app = PodManifests.getOrAddContainer(pod, "app");
     switch (this) {
-      case MOUNT -> mount(app, volume, "");
-      case READ_ONLY_MOUNT -> mount(app, volume, "").put("readOnly", true);
+      case MOUNT -> mount(app, volume);
+      case READ_ONLY_MOUNT -> mount(app, volume).put("readOnly", true);
       case SUB_PATHS -> {
-        mount(app, volume, "/db").put("subPath", "db");
-        mount(app, volume, "/wal").put("subPath", "wal");
+        mountSubPath(app, volume, "db");
+        mountSubPath(app, volume, "wal");
       }
-      case BLOCK_DEVICE -> attach(app, volume);
-      case SECOND_CONTAINER -> mount(PodManifests.container(pod, "backup"), volume, "");
+      case BLOCK_DEVICE -> addBlockDevice(app, volume);
+      case SECOND_CONTAINER -> mount(PodManifests.getOrAddContainer(pod, "backup"), volume);
       case TWO_CONTAINERS -> {
-        mount(app, volume, "");
-        mount(PodManifests.container(pod, "backup"), volume, "");
+        mount(app, volume);
+        mount(PodManifests.getOrAddContainer(pod, "backup"), volume);
       }
-      case INIT_CONTAINER -> mount(PodManifests.initContainer(pod, "restore"), volume, "");
-      case SIDECAR ->
-          mount(PodManifests.initContainer(pod, "sync").put("restartPolicy", "Always"), volume, "");
+      case INIT_CONTAINER -> mount(PodManifests.getOrAddInitContainer(pod, "restore"), volume);
+      case SIDECAR -> {
+        ObjectNode sidecar = PodManifests.getOrAddInitContainer(pod, "sync");
+        sidecar.put("restartPolicy", "Always"); // This makes an init container a sidecar.
+        mount(sidecar, volume);
+      }
       case NO_CONTAINER -> {}
     }
   }
 
+  /** Adds an entry to the container's {@code volumeMounts}, and returns the entry. */
   @CanIgnoreReturnValue
-  private static ObjectNode mount(ObjectNode container, ObjectNode volume, String suffix) {
+  private static ObjectNode mount(ObjectNode container, ObjectNode volume) {
     String name = volume.path("name").asText();
     return arrayAt(container, "/volumeMounts")
         .addObject()
         .put("name", name)
-        .put("mountPath", "/mnt/" + name + suffix);
+        .put("mountPath", "/mnt/" + name);
   }
 
-  /** Only a volume with a PVC can be a block device, so an inline CSI volume is mounted instead. */
-  private static void attach(ObjectNode container, ObjectNode volume) {
+  private static void mountSubPath(ObjectNode container, ObjectNode volume, String subPath) {
+    ObjectNode mount = mount(container, volume);
+    mount.put("mountPath", mount.path("mountPath").asText() + "/" + subPath);
+    mount.put("subPath", subPath);
+  }
+
+  /**
+   * Adds the volume to the container's {@code volumeDevices}. An inline CSI volume is mounted
+   * instead, because only a volume with a PVC can be a block device.
+   */
+  private static void addBlockDevice(ObjectNode container, ObjectNode volume) {
     if (volume.has("csi")) {
-      mount(container, volume, "");
+      mount(container, volume);
       return;
     }
     if (volume.has("ephemeral")) {
