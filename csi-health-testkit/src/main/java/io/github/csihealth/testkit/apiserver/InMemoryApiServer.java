@@ -575,7 +575,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    * get 410 Gone and must relist.
    */
   public void expireWatches() {
-    store.forgetChanges();
+    store.compact();
     store.closeWatches();
   }
 

@@ -16,6 +16,7 @@ import io.github.csihealth.testkit.apiserver.writes.StrategicExample;
 import io.github.csihealth.testkit.apiserver.writes.UnusualRequests;
 import io.github.csihealth.testkit.internal.apiserver.base.BuiltInTypes;
 import io.github.csihealth.testkit.internal.apiserver.base.EventConversion;
+import io.github.csihealth.testkit.internal.apiserver.base.HealthField;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import io.github.csihealth.testkit.internal.apiserver.store.MergePatch;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
@@ -175,8 +176,8 @@ class DifferentialRealTest {
       String group = isNew ? "/apis/events.k8s.io/v1" : "/api/v1";
       ObjectNode event = events.next("event-" + seed);
       JsonNode change = events.change();
-      String created = (isNew ? EventConversion.of(newType, event) : event).toString();
-      String patch = (isNew ? EventConversion.of(newType, change) : change).toString();
+      String created = (isNew ? EventConversion.toGroupOf(newType, event) : event).toString();
+      String patch = (isNew ? EventConversion.toGroupOf(newType, change) : change).toString();
       compare(real, "POST", group + namespace + "/events", created);
       compare(real, "PATCH", group + namespace + "/events/event-" + seed, patch);
       compare(real, "PATCH", "/api/v1" + namespace + "/events/event-" + seed, change.toString());
@@ -310,7 +311,7 @@ class DifferentialRealTest {
     void compareVersionDifferences(Rest real) {
       for (KubernetesVersion shape : KubernetesVersion.values()) {
         for (String status : RandomWrites.ODD_STATUSES) {
-          String field = type.healthField(shape);
+          String field = type.healthField(shape).jsonName();
           String conditions =
               "'healthConditions': [{'status': '%s', 'reason': 'A'}]".formatted(status);
           String health =
@@ -353,6 +354,7 @@ class DifferentialRealTest {
       String health =
           Stream.of(KubernetesVersion.values())
               .map(type::healthField)
+              .map(HealthField::jsonName)
               .distinct()
               .map(field -> after.path("status").path(field).toString())
               .reduce("", String::concat);

@@ -63,13 +63,15 @@ final class RandomWrites {
     if (oneIn(3)) {
       metadata.put("resourceVersion", oneIn(5) ? "1" : "VERSION");
     }
-    patch.putObject("status").set(type.healthField(version), oneIn(8) ? nothing() : health());
+    patch
+        .putObject("status")
+        .set(type.healthField(version).jsonName(), oneIn(8) ? nothing() : health());
     return new Write(oneIn(4) ? "PUT" : "PATCH", Rest.MERGE, patch);
   }
 
   private ArrayNode operations() {
     ArrayNode operations = JsonNodeFactory.instance.arrayNode();
-    String path = "/status/" + type.healthField(version);
+    String path = "/status/" + type.healthField(version).jsonName();
     if (oneIn(3)) {
       operations
           .addObject()

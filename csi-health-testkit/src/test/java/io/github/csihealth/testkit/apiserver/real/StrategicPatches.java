@@ -42,7 +42,7 @@ final class StrategicPatches {
 
   Write next() {
     ObjectNode status = Json.object();
-    String field = type.healthField(version);
+    String field = type.healthField(version).jsonName();
     switch (field) {
       case "healthStatus" -> status.set(field, volumeHealth(version == V1_37));
       case "volumeHealth" -> list(status, field, false, "name", VOLUMES, () -> volumeHealth(false));

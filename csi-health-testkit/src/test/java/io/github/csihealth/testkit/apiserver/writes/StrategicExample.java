@@ -190,7 +190,7 @@ public record StrategicExample(
 
   /** JSON merge patches that store the health from before the patch, whatever is stored. */
   public List<JsonNode> setUp() {
-    String status = "{'status': {'" + type.healthField(V1_37) + "': %s}}";
+    String status = "{'status': {'" + type.healthField(V1_37).jsonName() + "': %s}}";
     return List.of(json(status.formatted("null")), json(status.formatted(stored)));
   }
 

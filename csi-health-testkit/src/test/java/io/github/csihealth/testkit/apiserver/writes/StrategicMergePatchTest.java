@@ -31,7 +31,7 @@ class StrategicMergePatchTest extends ServerFixture {
     Rest.Answer answer = rest.patch(path, STRATEGIC, example.body().toString());
 
     assertThat(answer.code()).as(answer.text()).isEqualTo(example.code());
-    JsonNode health = status(rest, path).get(example.type().healthField(V1_37));
+    JsonNode health = status(rest, path).get(example.type().healthField(V1_37).jsonName());
     assertThat(String.valueOf(health)).isEqualTo(json(example.result()).toString());
   }
 

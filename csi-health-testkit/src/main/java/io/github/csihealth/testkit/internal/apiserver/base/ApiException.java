@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
-/** A refused request: an HTTP code and a Kubernetes {@code Status}. */
+/** An error response of the API server: an HTTP status code and a Kubernetes {@code Status}. */
 public final class ApiException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -29,7 +29,9 @@ public final class ApiException extends RuntimeException {
     return of(400, "BadRequest", message);
   }
 
-  /** A version or page that is too old: the client must list again. */
+  /**
+   * Returns the error for an expired resource version or continue token. The client must relist.
+   */
   public static ApiException expired(String message) {
     return of(410, "Expired", message);
   }
@@ -39,48 +41,41 @@ public final class ApiException extends RuntimeException {
   }
 
   public static ApiException notFound(ObjectKey key) {
-    return about(key, 404, "NotFound", named(key) + " not found");
+    return forObject(key, 404, "NotFound", describe(key) + " not found");
   }
 
   public static ApiException alreadyExists(ObjectKey key) {
-    return about(key, 409, "AlreadyExists", named(key) + " already exists");
+    return forObject(key, 409, "AlreadyExists", describe(key) + " already exists");
   }
 
   public static ApiException conflict(ObjectKey key, String why) {
-    return about(
-        key, 409, "Conflict", "Operation cannot be fulfilled on " + named(key) + ": " + why);
+    return forObject(
+        key, 409, "Conflict", "Operation cannot be fulfilled on " + describe(key) + ": " + why);
   }
 
-  /** The object would not be valid. */
+  /** Returns the error for a write that would make an object invalid. */
   public static ApiException invalid(ObjectKey key, List<StatusCause> causes) {
     String kind = key.type().kind();
     String group = key.type().group();
-    Object why = causes.size() == 1 ? causes.get(0) : causes;
-    ApiException invalid =
-        about(
-            key,
-            422,
-            "Invalid",
-            kind
-                + (group.isEmpty() ? "" : "." + group)
-                + " \""
-                + key.name()
-                + "\" is invalid: "
-                + why);
+    String qualifiedKind = group.isEmpty() ? kind : kind + "." + group;
+    String why = causes.size() == 1 ? causes.get(0).toString() : causes.toString();
+    String message = qualifiedKind + " \"" + key.name() + "\" is invalid: " + why;
+    ApiException invalid = forObject(key, 422, "Invalid", message);
+    // As in Kubernetes, this error has the kind where the other errors have the plural.
     invalid.details.put("kind", kind);
     ArrayNode list = invalid.details.putArray("causes");
     causes.forEach(cause -> list.add(cause.toJson()));
     return invalid;
   }
 
-  /** An option of the request is not valid. */
+  /** Returns the error for an invalid option of a request. */
   public static ApiException invalidOptions(StatusCause cause) {
     ApiException invalid = of(422, "Invalid", "the options are invalid: " + cause);
     invalid.details.putArray("causes").add(cause.toJson());
     return invalid;
   }
 
-  private static ApiException about(ObjectKey key, int code, String reason, String message) {
+  private static ApiException forObject(ObjectKey key, int code, String reason, String message) {
     ObjectNode details = Json.object().put("name", key.name());
     if (!key.type().group().isEmpty()) {
       details.put("group", key.type().group());
@@ -88,7 +83,7 @@ public final class ApiException extends RuntimeException {
     return new ApiException(code, reason, message, details.put("kind", key.type().plural()));
   }
 
-  private static String named(ObjectKey key) {
+  private static String describe(ObjectKey key) {
     return key.type().fullName() + " \"" + key.name() + "\"";
   }
 
@@ -101,7 +96,7 @@ public final class ApiException extends RuntimeException {
     return code;
   }
 
-  /** The body of the answer. */
+  /** Returns the body of the response. */
   public ObjectNode toStatus() {
     ObjectNode status = Json.object().put("kind", "Status").put("apiVersion", "v1");
     status.putObject("metadata");

@@ -17,8 +17,7 @@ public final class BuiltInTypes {
   public static final ResourceType CLAIM = named("persistentvolumeclaims");
   public static final ResourceType POD = named("pods");
   public static final ResourceType CSI_NODE = named("csinodes.storage.k8s.io");
-  public static final ResourceType DEFINITION =
-      named("customresourcedefinitions.apiextensions.k8s.io");
+  public static final ResourceType CRD = named("customresourcedefinitions.apiextensions.k8s.io");
 
   private BuiltInTypes() {}
 
@@ -41,21 +40,32 @@ public final class BuiltInTypes {
 
   private static ResourceType parseRow(List<String> columns) {
     String apiVersion = columns.get(0);
+    String plural = columns.get(1);
+    String kind = columns.get(2);
+    boolean namespaced = columns.get(3).equals("Namespaced");
+    ImmutableSet<String> shortNames = parseNames(columns.get(4));
+    ImmutableSet<String> subresources = parseNames(columns.get(5));
+    ImmutableSet<String> categories = parseNames(columns.get(6));
+
     int slash = apiVersion.indexOf('/');
+    String group = slash < 0 ? "" : apiVersion.substring(0, slash);
+    String version = apiVersion.substring(slash + 1);
+    String singular = kind.toLowerCase(Locale.ROOT);
     return new ResourceType(
-        apiVersion.substring(0, Math.max(slash, 0)),
-        apiVersion.substring(slash + 1),
-        columns.get(1),
-        columns.get(2).toLowerCase(Locale.ROOT),
-        columns.get(2),
-        columns.get(3).equals("Namespaced"),
-        names(columns.get(4)),
-        names(columns.get(5)),
-        Scale.USUAL,
-        names(columns.get(6)));
+        group,
+        version,
+        plural,
+        singular,
+        kind,
+        namespaced,
+        shortNames,
+        subresources,
+        Scale.DEFAULT,
+        categories);
   }
 
-  private static ImmutableSet<String> names(String column) {
+  /** Parses a column with comma-separated names, or with a hyphen for none. */
+  private static ImmutableSet<String> parseNames(String column) {
     return column.equals("-")
         ? ImmutableSet.of()
         : ImmutableSet.copyOf(Splitter.on(',').split(column));

@@ -16,10 +16,10 @@ public record DeleteOptions(
   public static final DeleteOptions NONE =
       new DeleteOptions(Optional.empty(), Optional.empty(), /* isDryRun= */ false);
 
-  private static final String ALL = "All";
+  private static final String DRY_RUN_ALL = "All";
 
   /**
-   * Reads the Kubernetes object of this name. A missing node stands for no options.
+   * Parses the JSON of a Kubernetes {@code DeleteOptions}. A missing node gives the defaults.
    *
    * @throws ApiException if {@code dryRun} is invalid
    */
@@ -29,15 +29,15 @@ public record DeleteOptions(
       throw ApiException.badRequest("dryRun must be a list, such as [\"All\"]: " + dryRun);
     }
     for (JsonNode stage : dryRun) {
-      if (!stage.asText().equals(ALL)) {
+      if (!stage.asText().equals(DRY_RUN_ALL)) {
         throw ApiException.invalidOptions(
-            StatusCause.notSupported("dryRun", stage.asText(), List.of(ALL)));
+            StatusCause.notSupported("dryRun", stage.asText(), List.of(DRY_RUN_ALL)));
       }
     }
     return new DeleteOptions(
         Optional.ofNullable(options.at("/preconditions/uid").textValue()),
         Optional.ofNullable(options.at("/preconditions/resourceVersion").textValue()),
-        !dryRun.isEmpty());
+        /* isDryRun= */ !dryRun.isEmpty());
   }
 
   public DeleteOptions asDryRun() {

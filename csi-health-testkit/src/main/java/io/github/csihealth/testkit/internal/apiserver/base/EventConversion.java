@@ -7,9 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableBiMap;
 import java.util.Map;
 
-/** Events have other names for some fields in the group {@code events.k8s.io}. */
+/** Converts Events between the core group and {@code events.k8s.io}, which renames some fields. */
 public final class EventConversion {
-  private static final ImmutableBiMap<String, String> NEW_NAMES =
+  /** Maps each name in the core group to the name in {@code events.k8s.io}. */
+  private static final ImmutableBiMap<String, String> EVENTS_GROUP_NAMES =
       ImmutableBiMap.of(
           "involvedObject", "regarding",
           "message", "note",
@@ -21,26 +22,26 @@ public final class EventConversion {
 
   private EventConversion() {}
 
-  public static boolean isNew(ResourceType type) {
+  /** Whether the type is the Event of {@code events.k8s.io}. */
+  public static boolean isEventsApiGroup(ResourceType type) {
     return type.fullName().equals("events.events.k8s.io");
   }
 
-  /** An event with the names of the core group. */
+  /** Returns the Event with the field names of the core group. */
   public static ObjectNode toCore(JsonNode event) {
-    return renamed(event, NEW_NAMES.inverse());
+    return withRenamedFields(event, EVENTS_GROUP_NAMES.inverse());
   }
 
-  /** An event with the names of a group. */
-  public static ObjectNode of(ResourceType type, JsonNode event) {
-    return isNew(type) ? renamed(event, NEW_NAMES) : toCore(event);
+  /** Returns the Event with the field names of the given type's group. */
+  public static ObjectNode toGroupOf(ResourceType type, JsonNode event) {
+    return isEventsApiGroup(type) ? withRenamedFields(event, EVENTS_GROUP_NAMES) : toCore(event);
   }
 
-  private static ObjectNode renamed(JsonNode event, Map<String, String> names) {
+  private static ObjectNode withRenamedFields(JsonNode event, Map<String, String> names) {
     ObjectNode renamed = Json.object();
-    properties(event)
-        .forEach(
-            field ->
-                renamed.set(names.getOrDefault(field.getKey(), field.getKey()), field.getValue()));
+    for (Map.Entry<String, JsonNode> field : properties(event)) {
+      renamed.set(names.getOrDefault(field.getKey(), field.getKey()), field.getValue());
+    }
     return renamed;
   }
 }

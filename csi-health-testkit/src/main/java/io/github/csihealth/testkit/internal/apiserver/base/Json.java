@@ -52,12 +52,12 @@ public final class Json {
     }
   }
 
-  /** A text as JSON, in quotation marks. */
+  /** Returns a string as a JSON literal, with quotation marks and escapes. */
   public static String quote(String text) {
     return write(TextNode.valueOf(text));
   }
 
-  /** A text in an object's metadata; empty if there is none. */
+  /** Returns a string field of an object's metadata, or an empty string if the field is missing. */
   public static String metadata(JsonNode object, String field) {
     return object.path("metadata").path(field).asText();
   }
@@ -70,8 +70,8 @@ public final class Json {
     node.forEach(Json::removeNulls);
   }
 
-  /** The elements of an array; none if the node is missing. */
+  /** Returns the elements of an array, or none if the node is missing. */
   public static Stream<JsonNode> elements(Iterable<JsonNode> array) {
-    return StreamSupport.stream(array.spliterator(), false);
+    return StreamSupport.stream(array.spliterator(), /* parallel= */ false);
   }
 }

@@ -1,6 +1,6 @@
 package io.github.csihealth.testkit.internal.apiserver.base;
 
-/** Content that is not JSON, or not an object of its kind. */
+/** Thrown if content is not JSON, or does not have the structure that its kind requires. */
 public final class MalformedContentException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 

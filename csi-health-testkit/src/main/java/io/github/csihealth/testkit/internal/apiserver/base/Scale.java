@@ -10,40 +10,46 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * How the scale subresource shows a workload, and changes it.
+ * The scale subresource of a resource: converts between a workload, such as a StatefulSet, and the
+ * {@code Scale} object that clients read and write.
  *
- * @param wanted where the workload says how many replicas it is to have
- * @param actual where it says how many it has
+ * @param specReplicas where the workload has its desired number of replicas
+ * @param statusReplicas where the workload has its current number of replicas
  */
-public record Scale(JsonPointer wanted, JsonPointer actual) {
+public record Scale(JsonPointer specReplicas, JsonPointer statusReplicas) {
   public static final String NAME = "scale";
 
-  static final Scale USUAL =
+  static final Scale DEFAULT =
       new Scale(JsonPointer.compile("/spec/replicas"), JsonPointer.compile("/status/replicas"));
 
-  private static final List<String> METADATA =
+  private static final int DEFAULT_REPLICAS = 1;
+  private static final List<String> COPIED_METADATA =
       List.of("name", "namespace", "uid", "resourceVersion", "creationTimestamp");
 
-  /** As a CustomResourceDefinition says it, with paths such as {@code .spec.replicas}. */
+  /**
+   * Parses the scale subresource of a CustomResourceDefinition, which has paths such as {@code
+   * .spec.replicas}.
+   */
   public static Scale of(JsonNode subresource) {
     return new Scale(
-        pointer(subresource, "specReplicasPath", USUAL.wanted),
-        pointer(subresource, "statusReplicasPath", USUAL.actual));
+        pointer(subresource, "specReplicasPath", DEFAULT.specReplicas),
+        pointer(subresource, "statusReplicasPath", DEFAULT.statusReplicas));
   }
 
-  private static JsonPointer pointer(JsonNode subresource, String field, JsonPointer usual) {
+  private static JsonPointer pointer(JsonNode subresource, String field, JsonPointer fallback) {
     String path = subresource.path(field).asText();
-    return path.isEmpty() ? usual : JsonPointer.compile(path.replace('.', '/'));
+    return path.isEmpty() ? fallback : JsonPointer.compile(path.replace('.', '/'));
   }
 
-  /** The object that clients see. */
-  public ObjectNode show(JsonNode workload) {
+  /** Returns the {@code Scale} object of a workload. */
+  public ObjectNode toScale(JsonNode workload) {
     ObjectNode scale = Json.object().put("kind", "Scale").put("apiVersion", "autoscaling/v1");
     ObjectNode metadata = scale.putObject("metadata");
     metadata.setAll((ObjectNode) workload.path("metadata"));
-    metadata.retain(METADATA);
-    scale.putObject("spec").put("replicas", workload.at(wanted).asInt(1));
-    ObjectNode status = scale.putObject("status").put("replicas", workload.at(actual).asInt());
+    metadata.retain(COPIED_METADATA);
+    scale.putObject("spec").put("replicas", workload.at(specReplicas).asInt(DEFAULT_REPLICAS));
+    ObjectNode status =
+        scale.putObject("status").put("replicas", workload.at(statusReplicas).asInt());
     String selector =
         properties(workload.at("/spec/selector/matchLabels")).stream()
             .map(label -> label.getKey() + "=" + label.getValue().asText())
@@ -55,14 +61,15 @@ public record Scale(JsonPointer wanted, JsonPointer actual) {
   }
 
   /**
-   * Returns a copy of a workload with the replicas that a client wants.
+   * Returns a copy of a workload with the replicas that a client has set in a {@code Scale}.
    *
-   * @param scale an object as {@link #show} returns it
-   * @throws ApiException if their number is not valid
+   * @param scale an object as {@link #toScale} returns it
+   * @throws ApiException if the number of replicas is invalid
    */
-  public ObjectNode set(ObjectKey key, JsonNode workload, JsonNode scale) {
+  public ObjectNode withReplicas(ObjectKey key, JsonNode workload, JsonNode scale) {
     JsonNode replicas = scale.path("spec").path("replicas");
-    if (!replicas.isMissingNode() && (!replicas.isInt() || replicas.intValue() < 0)) {
+    boolean isValid = replicas.isMissingNode() || (replicas.isInt() && replicas.intValue() >= 0);
+    if (!isValid) {
       throw ApiException.invalid(
           key,
           List.of(
@@ -70,8 +77,9 @@ public record Scale(JsonPointer wanted, JsonPointer actual) {
                   "spec.replicas", replicas.asText(), "must be greater than or equal to 0")));
     }
     ObjectNode changed = workload.deepCopy();
-    objectAt(changed, wanted.head().toString())
-        .put(wanted.last().getMatchingProperty(), replicas.asInt());
+    objectAt(changed, specReplicas.head().toString())
+        .put(specReplicas.last().getMatchingProperty(), replicas.asInt());
+    // Copy the client's UID and resource version, so that the write checks them.
     for (String precondition : List.of("uid", "resourceVersion")) {
       String given = Json.metadata(scale, precondition);
       if (!given.isEmpty()) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
 /**
- * Why one field was refused, as in {@code details.causes} of a {@code Status}.
+ * Why one field was rejected, as in {@code details.causes} of a {@code Status}.
  *
  * @param reason a constant of the Kubernetes API, such as {@code FieldValueInvalid}
  * @param field the path, such as {@code status.healthStatus.healthConditions[0].reason}
@@ -20,7 +20,9 @@ public record StatusCause(String reason, String field, String message) {
         "FieldValueInvalid", field, "Invalid value: " + Json.quote(value) + ": " + rule);
   }
 
-  /** As v1.38 words it, without the value. */
+  /**
+   * Returns the cause for a changed immutable field in the wording of v1.38, which omits the value.
+   */
   public static StatusCause immutable(String field) {
     return new StatusCause("FieldValueInvalid", field, "Invalid value: null: field is immutable");
   }
@@ -60,7 +62,7 @@ public record StatusCause(String reason, String field, String message) {
     return Json.object().put("reason", reason).put("message", message).put("field", field);
   }
 
-  /** One line for the message of the {@code Status}. */
+  /** Returns one line for the message of the {@code Status}. */
   @Override
   public String toString() {
     return field + ": " + message;

@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.http;
 
+import static java.net.HttpURLConnection.HTTP_CREATED;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -14,7 +16,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Serves delete, deletecollection and eviction, and remembers what they have deleted. */
+/** Serves delete, deletecollection and eviction, and records what they delete. Thread-safe. */
 final class DeleteRequests {
   private final ObjectStore store;
   private final Writes writes;
@@ -27,12 +29,15 @@ final class DeleteRequests {
     this.lists = lists;
   }
 
-  /** A key without a name follows the objects of each collection. */
+  /**
+   * Returns the deleted objects, oldest first. A deletecollection contributes each of its objects,
+   * and then the collection itself as a key with an empty name.
+   */
   List<ObjectKey> deleted() {
     return store.exclusively(() -> List.copyOf(deleted));
   }
 
-  void forgetDeleted() {
+  void clearDeleted() {
     deleted.clear();
   }
 
@@ -40,7 +45,7 @@ final class DeleteRequests {
     return delete(key, options(query, body));
   }
 
-  /** Deletes what a list with the same query has, and returns that list. */
+  /** Deletes the objects that a list request with the same query returns, and returns that list. */
   ObjectNode deleteAll(ObjectKey scope, Query query, String body) {
     DeleteOptions options = options(query, body);
     return store.exclusively(
@@ -57,7 +62,9 @@ final class DeleteRequests {
         });
   }
 
-  /** If a DELETE has a body, kube-apiserver ignores the options in its query. */
+  /**
+   * Reads the options from the body, or from the query if there is no body, as kube-apiserver does.
+   */
   private static DeleteOptions options(Query query, String body) {
     return body.isEmpty() ? optionsIn(query) : DeleteOptions.of(Json.parse(body));
   }
@@ -76,7 +83,7 @@ final class DeleteRequests {
     return DeleteOptions.of(options);
   }
 
-  /** Deletes a pod; disruption budgets do not protect it. */
+  /** Serves an eviction by deleting the pod. It ignores PodDisruptionBudgets. */
   Answer evict(ObjectKey pod, Query query, JsonNode eviction) {
     if (!Json.metadata(eviction, "name").equals(pod.name())) {
       throw ApiException.badRequest("name in URL does not match name in Eviction object");
@@ -85,15 +92,15 @@ final class DeleteRequests {
     delete(pod, optionsIn(query).isDryRun() ? options.asDryRun() : options);
     ObjectNode success = Json.object().put("kind", "Status").put("apiVersion", "v1");
     success.putObject("metadata");
-    return new Answer(201, success.put("status", "Success").put("code", 201));
+    return new Answer(HTTP_CREATED, success.put("status", "Success").put("code", HTTP_CREATED));
   }
 
   @CanIgnoreReturnValue
   private ObjectNode delete(ObjectKey key, DeleteOptions options) {
-    ObjectNode last = writes.delete(key, options);
+    ObjectNode lastState = writes.delete(key, options);
     if (!options.isDryRun()) {
       deleted.add(key);
     }
-    return last;
+    return lastState;
   }
 }

@@ -13,8 +13,9 @@ import io.github.csihealth.testkit.internal.apiserver.store.ResourceTypes;
 import java.util.List;
 import java.util.Optional;
 
-/** What clients ask about the server before they ask for objects. */
+/** Builds the discovery documents, from which clients learn the server's version and resources. */
 final class Discovery {
+  private static final String GROUP_PREFIX = "/apis/";
   private static final List<String> VERBS =
       List.of("create", "delete", "deletecollection", "get", "list", "patch", "update", "watch");
   private static final List<String> SUBRESOURCE_VERBS = List.of("get", "patch", "update");
@@ -27,6 +28,7 @@ final class Discovery {
     this.version = version;
   }
 
+  /** Returns the discovery document at a URL path, or empty if there is none. */
   static Optional<ObjectNode> document(
       String path, ResourceTypes types, KubernetesVersion version) {
     return new Discovery(types.all(), version).document(CharMatcher.is('/').trimTrailingFrom(path));
@@ -34,22 +36,27 @@ final class Discovery {
 
   private Optional<ObjectNode> document(String path) {
     return switch (path) {
-      case "/version" ->
-          Optional.of(version == V1_37 ? release("37", "v1.37.2") : release("38", "v1.38.0"));
+      case "/version" -> Optional.of(serverVersion());
       case "/api" -> Optional.of(coreVersions());
       case "/api/v1" -> Optional.of(resources("v1"));
       case "/apis" -> Optional.of(groups());
-      default -> path.startsWith("/apis/") ? ofGroup(path.substring(6)) : Optional.empty();
+      default -> groupDocument(path);
     };
   }
 
-  private Optional<ObjectNode> ofGroup(String groupOrVersion) {
-    if (types.stream().anyMatch(type -> type.group().equals(groupOrVersion))) {
-      return Optional.of(group(groupOrVersion));
+  /** Returns the document for a path such as {@code /apis/apps} or {@code /apis/apps/v1}. */
+  private Optional<ObjectNode> groupDocument(String path) {
+    if (!path.startsWith(GROUP_PREFIX)) {
+      return Optional.empty();
     }
-    return types.stream().anyMatch(type -> type.apiVersion().equals(groupOrVersion))
-        ? Optional.of(resources(groupOrVersion))
-        : Optional.empty();
+    String groupOrApiVersion = path.substring(GROUP_PREFIX.length());
+    if (types.stream().anyMatch(type -> type.group().equals(groupOrApiVersion))) {
+      return Optional.of(group(groupOrApiVersion));
+    }
+    if (types.stream().anyMatch(type -> type.apiVersion().equals(groupOrApiVersion))) {
+      return Optional.of(resources(groupOrApiVersion));
+    }
+    return Optional.empty();
   }
 
   private static ObjectNode coreVersions() {
@@ -138,6 +145,10 @@ final class Discovery {
     }
     verbs.forEach(resource.putArray("verbs")::add);
     return resource;
+  }
+
+  private ObjectNode serverVersion() {
+    return version == V1_37 ? release("37", "v1.37.2") : release("38", "v1.38.0");
   }
 
   private static ObjectNode release(String minor, String gitVersion) {

@@ -7,50 +7,65 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * Which of the coming requests fail, and how. May be called from any thread. No lock is held while
- * a test looks at a request, since it may take its time.
+ * The faults that a test has planned for future requests. Thread-safe. The test's predicates run
+ * without a lock, because they may block.
  */
 public final class FaultPlan {
   private final List<Rule> rules = new CopyOnWriteArrayList<>();
 
+  /** A fault for the next {@code times} matching requests, of which some are {@code remaining}. */
   private record Rule(
-      int times, AtomicInteger left, Predicate<Request> requests, FaultSpec fault, String origin) {
+      int times,
+      AtomicInteger remaining,
+      Predicate<Request> matcher,
+      FaultSpec fault,
+      String origin) {
 
-    /** Whether the fault is due once more; counts it if so. */
-    boolean take() {
-      return left.getAndUpdate(count -> Math.max(0, count - 1)) > 0;
+    boolean isUnused() {
+      return remaining.get() == times;
+    }
+
+    boolean appliesTo(Request request) {
+      return remaining.get() > 0 && matcher.test(request);
+    }
+
+    /** Uses the fault once. Returns false if a concurrent request has taken the last use. */
+    boolean tryConsume() {
+      return remaining.getAndUpdate(count -> Math.max(0, count - 1)) > 0;
     }
   }
 
   /**
-   * Adds a fault.
+   * Plans a fault for the next {@code times} matching requests.
    *
-   * @param origin the line of the test that wants it
+   * @param origin the source line of the test that planned the fault
    */
-  public void add(int times, Predicate<Request> requests, FaultSpec fault, String origin) {
+  public void add(int times, Predicate<Request> matcher, FaultSpec fault, String origin) {
     if (times < 1) {
       throw new IllegalArgumentException("times must be at least 1: " + times);
     }
-    rules.add(new Rule(times, new AtomicInteger(times), requests, fault, origin));
+    rules.add(new Rule(times, new AtomicInteger(times), matcher, fault, origin));
   }
 
   public void clear() {
     rules.clear();
   }
 
-  /** Those that no request has met, each with its origin. */
+  /** Describes each fault that no request has triggered, with its origin. */
   public List<String> unused() {
     return rules.stream()
-        .filter(rule -> rule.left.get() == rule.times)
-        .map(rule -> rule.fault + " at " + rule.origin)
+        .filter(Rule::isUnused)
+        .map(rule -> rule.fault() + " at " + rule.origin())
         .toList();
   }
 
-  /** Takes the fault that is due for a request: that of the oldest rule which matches. */
+  /** Consumes and returns the oldest pending fault that matches the request. */
   Optional<FaultSpec> take(Request request) {
-    return rules.stream()
-        .filter(rule -> rule.left.get() > 0 && rule.requests.test(request) && rule.take())
-        .findFirst()
-        .map(Rule::fault);
+    for (Rule rule : rules) {
+      if (rule.appliesTo(request) && rule.tryConsume()) {
+        return Optional.of(rule.fault());
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.http;
 
+import static java.net.HttpURLConnection.HTTP_BAD_REQUEST;
+import static java.net.HttpURLConnection.HTTP_OK;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Strings;
@@ -20,13 +22,20 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Takes requests over HTTP on loopback, and lets some fail as planned. */
+/**
+ * Serves HTTP on loopback, and injects the planned faults. Each request has its own thread, and is
+ * executed and logged while that thread holds the store's lock.
+ */
 public final class HttpEndpoint {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(4);
   private static final String NO_DELAY = "sun.net.httpserver.nodelay";
 
+  // The special response lengths of HttpExchange.sendResponseHeaders.
+  private static final long NO_BODY = -1;
+  private static final long CHUNKED_BODY = 0;
+
   static {
-    // The JDK's server reads this once. Without it, most responses wait for a delayed ACK.
+    // Enable TCP_NODELAY, or most responses wait for a delayed ACK. The JDK reads this only once.
     if (System.getProperty(NO_DELAY) == null) {
       System.setProperty(NO_DELAY, "true");
     }
@@ -45,7 +54,7 @@ public final class HttpEndpoint {
     /**
      * Records a request.
      *
-     * @param code the status code of the response; 0 if there is none
+     * @param code the status code of the response, or {@link Reply#NO_RESPONSE}
      * @param rejection why the server rejected the request; empty if it did not, or if a fault was
      *     injected
      */
@@ -59,8 +68,9 @@ public final class HttpEndpoint {
     this.router = router;
     this.faults = faults;
     this.log = log;
-    server = HttpServer.create(new InetSocketAddress(InetAddresses.forString("127.0.0.1"), 0), 0);
-    // Not a bounded pool, since each watch holds a thread.
+    var anyFreePort = new InetSocketAddress(InetAddresses.forString("127.0.0.1"), 0);
+    server = HttpServer.create(anyFreePort, /* backlog= */ 0);
+    // The pool is unbounded, because each open watch holds a thread.
     threads =
         Executors.newCachedThreadPool(
             new ThreadFactoryBuilder()
@@ -76,19 +86,22 @@ public final class HttpEndpoint {
     return server.getAddress().getPort();
   }
 
-  /** Lets answers under way end, then closes all connections. Watches must have been closed. */
+  /**
+   * Waits for the responses in progress, and then closes all connections. The caller must close the
+   * watches first.
+   */
   public void close() {
     closing.countDown();
     MoreExecutors.shutdownAndAwaitTermination(threads, CLOSE_TIMEOUT.toNanos(), NANOSECONDS);
     server.stop(0);
   }
 
-  /** Closing the exchange without an answer closes the connection. */
+  /** Serves one request. Returning without a response closes the connection. */
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       if (header(exchange, "Upgrade").equalsIgnoreCase("websocket")) {
-        // An empty answer makes clients watch without a WebSocket.
-        exchange.sendResponseHeaders(200, -1);
+        // Decline the upgrade with an empty response, so that the client watches over plain HTTP.
+        exchange.sendResponseHeaders(HTTP_OK, NO_BODY);
         return;
       }
       Request request = read(exchange);
@@ -96,11 +109,12 @@ public final class HttpEndpoint {
       Optional<Reply> reply = store.exclusively(() -> replyAndLog(request, fault));
       Duration delay = fault.map(FaultSpec::delay).orElse(Duration.ZERO);
       if (!delay.isZero() && closing.await(NANOSECONDS.convert(delay), NANOSECONDS)) {
-        return;
+        return; // The server has closed during the delay.
       }
+      boolean hangs = fault.isPresent() && fault.get().kind() == FaultSpec.Kind.HANG;
       if (reply.isPresent()) {
         write(exchange, reply.get());
-      } else if (fault.filter(f -> f.kind() == FaultSpec.Kind.HANG).isPresent()) {
+      } else if (hangs) {
         closing.await();
       }
     } catch (InterruptedException e) {
@@ -108,22 +122,29 @@ public final class HttpEndpoint {
     }
   }
 
+  /** Executes and logs a request. Returns empty if a fault suppresses the response. */
   private Optional<Reply> replyAndLog(Request request, Optional<FaultSpec> fault) {
-    Optional<Reply> reply = reply(request, fault);
-    String rejection =
-        fault.isEmpty() && reply.orElseThrow() instanceof Answer answer && answer.code() >= 400
-            ? answer.body().path("message").asText()
-            : "";
-    log.record(request, reply.map(Reply::code).orElse(0), rejection);
+    if (fault.isEmpty()) {
+      Reply reply = router.reply(request);
+      log.record(request, reply.code(), rejectionOf(reply));
+      return Optional.of(reply);
+    }
+    Optional<Reply> reply = replyWithFault(request, fault.get());
+    log.record(request, reply.map(Reply::code).orElse(Reply.NO_RESPONSE), /* rejection= */ "");
     return reply;
   }
 
-  private Optional<Reply> reply(Request request, Optional<FaultSpec> fault) {
-    if (fault.isEmpty()) {
-      return Optional.of(router.reply(request));
+  /** Returns the message of an error response, or an empty string for a success. */
+  private static String rejectionOf(Reply reply) {
+    if (reply instanceof Answer answer && answer.code() >= HTTP_BAD_REQUEST) {
+      return answer.body().path("message").asText();
     }
-    return switch (fault.get().kind()) {
-      case STATUS -> Optional.of(Answer.refusal(fault.get().toException()));
+    return "";
+  }
+
+  private Optional<Reply> replyWithFault(Request request, FaultSpec fault) {
+    return switch (fault.kind()) {
+      case STATUS -> Optional.of(Answer.error(fault.toException()));
       case CUT, HANG -> Optional.empty();
       case DELAY -> Optional.of(router.reply(request));
       case ANSWER_LOST -> {
@@ -138,8 +159,13 @@ public final class HttpEndpoint {
         exchange.getRequestMethod(),
         exchange.getRequestURI().getPath(),
         Strings.nullToEmpty(exchange.getRequestURI().getRawQuery()),
-        header(exchange, "Content-Type").replaceFirst("\\s*;.*", ""),
+        withoutParameters(header(exchange, "Content-Type")),
         new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+  }
+
+  /** Removes the parameters of a content type, such as {@code ; charset=utf-8}. */
+  private static String withoutParameters(String contentType) {
+    return contentType.replaceFirst("\\s*;.*", "");
   }
 
   private static String header(HttpExchange exchange, String name) {
@@ -150,7 +176,7 @@ public final class HttpEndpoint {
       throws IOException, InterruptedException {
     exchange.getResponseHeaders().set("Content-Type", "application/json");
     if (reply instanceof Watch watch) {
-      exchange.sendResponseHeaders(watch.code(), 0);
+      exchange.sendResponseHeaders(watch.code(), CHUNKED_BODY);
       try (OutputStream out = exchange.getResponseBody()) {
         out.flush();
         watch.run(out);

@@ -11,35 +11,42 @@ import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import java.util.List;
 import java.util.UUID;
 
-/** Lists objects, in pages if the client wants them. All pages show the state of the first. */
+/**
+ * Serves list requests, in pages if the client sets a limit. All pages of a list come from the
+ * snapshot that was taken for its first page. Thread-safe.
+ */
 final class ListPager {
-  private final ObjectStore store;
-  // What is left of a list, by the token for the next page.
-  private final Cache<String, ObjectStore.Snapshot> rests =
-      CacheBuilder.newBuilder().maximumSize(100).build();
+  /** How many continue tokens are kept. An evicted token gets 410 Gone. */
+  private static final int MAX_TOKENS = 100;
 
-  volatile boolean hasShortPages;
+  private final ObjectStore store;
+
+  /** The objects that a list has yet to return, by the continue token of its next page. */
+  private final Cache<String, ObjectStore.Snapshot> remainingByToken =
+      CacheBuilder.newBuilder().maximumSize(MAX_TOKENS).build();
+
+  private volatile boolean hasShortPages;
 
   ListPager(ObjectStore store) {
     this.store = store;
   }
 
+  /** If enabled, a list with a limit returns an empty page, and then one object per page. */
+  void setShortPages(boolean enabled) {
+    hasShortPages = enabled;
+  }
+
   /**
-   * Lists the objects that match a query.
+   * Returns one page of the objects that match a query.
    *
-   * @param scope where to look; an empty namespace stands for all
+   * @param scope the resource and the namespace; an empty namespace selects all namespaces
    */
   ObjectNode list(ObjectKey scope, Query query) {
-    var unused = query.timeout(); // It rejects a malformed value.
-    String token = query.text("continue");
-    ObjectStore.Snapshot found = token.isEmpty() ? find(scope, query) : rests.getIfPresent(token);
-    if (found == null) {
-      throw ApiException.expired("the continue parameter is too old; list again without it");
-    }
+    var unused = query.timeout(); // A list has no timeout, but must reject a malformed value.
+    ObjectStore.Snapshot found =
+        isFirstPage(query) ? find(scope, query) : remainingFor(query.text("continue"));
     List<ObjectNode> objects = found.objects();
-    long limit = query.number("limit");
-    long pageSize = hasShortPages ? (token.isEmpty() ? 0 : 1) : limit;
-    int size = limit == 0 ? objects.size() : (int) Math.min(pageSize, objects.size());
+    int size = pageSize(query, objects.size());
 
     ObjectNode list =
         Json.object()
@@ -48,19 +55,42 @@ final class ListPager {
     ObjectNode metadata = list.putObject("metadata");
     metadata.put("resourceVersion", Long.toString(found.revision()));
     if (size < objects.size()) {
-      String next = UUID.randomUUID().toString();
-      List<ObjectNode> rest = objects.subList(size, objects.size());
-      rests.put(next, new ObjectStore.Snapshot(rest, found.revision()));
-      metadata.put("continue", next).put("remainingItemCount", rest.size());
+      String nextToken = UUID.randomUUID().toString();
+      List<ObjectNode> remaining = objects.subList(size, objects.size());
+      remainingByToken.put(nextToken, new ObjectStore.Snapshot(remaining, found.revision()));
+      metadata.put("continue", nextToken).put("remainingItemCount", remaining.size());
     }
     ArrayNode items = list.putArray("items");
     for (ObjectNode object : objects.subList(0, size)) {
-      // Only the list names the kind.
+      // The items of a list omit their kind and apiVersion.
       ObjectNode item = Json.object();
       item.setAll(object);
       items.add(item.without(List.of("kind", "apiVersion")));
     }
     return list;
+  }
+
+  private static boolean isFirstPage(Query query) {
+    return query.text("continue").isEmpty();
+  }
+
+  private ObjectStore.Snapshot remainingFor(String token) {
+    ObjectStore.Snapshot remaining = remainingByToken.getIfPresent(token);
+    if (remaining == null) {
+      throw ApiException.expired("the continue parameter is too old; list again without it");
+    }
+    return remaining;
+  }
+
+  private int pageSize(Query query, int available) {
+    long limit = query.number("limit");
+    if (limit == 0) { // The client has set no limit.
+      return available;
+    }
+    if (hasShortPages) {
+      return isFirstPage(query) ? 0 : Math.min(1, available);
+    }
+    return (int) Math.min(limit, available);
   }
 
   private ObjectStore.Snapshot find(ObjectKey scope, Query query) {

@@ -10,15 +10,16 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Refuses names that no request can have, since a test that counts such requests, or lets them
- * fail, would pass whatever the tested code does.
+ * Validates the arguments of {@code ApiRequest.matching}. It rejects names that no request can
+ * have, because a test that counts or fails such requests would pass whatever the code under test
+ * does.
  */
 public final class MatcherValidation {
   private static final ImmutableSet<String> VERBS =
       ImmutableSet.of(
           "get", "list", "watch", "create", "update", "patch", "delete", "deletecollection");
 
-  /** Those of Kubernetes, served here or not. */
+  /** The subresources of Kubernetes, including those that this server does not serve. */
   private static final ImmutableSet<String> SUBRESOURCES =
       ImmutableSet.of(
           "status",
@@ -36,6 +37,7 @@ public final class MatcherValidation {
           "resize",
           "token");
 
+  /** A plural with an optional group, such as {@code widgets.example.com}. */
   private static final Pattern RESOURCE = Pattern.compile("[a-z0-9-]*(\\.[a-z0-9.-]+)?");
 
   private MatcherValidation() {}
@@ -56,15 +58,17 @@ public final class MatcherValidation {
     }
   }
 
-  /** An unknown plural may be that of a custom resource, unless it looks like a slip. */
+  /**
+   * Rejects a malformed name, and an alias or misspelling of a built-in resource. Any other name is
+   * accepted, because it may be the plural of a custom resource.
+   */
   public static void requireResource(String resource) {
-    if (resource.isEmpty()
-        || find(type -> resource.equals(type.plural()) || resource.equals(type.fullName()))
-            .isPresent()) {
+    if (resource.isEmpty() || isBuiltIn(resource)) {
       return;
     }
     Optional<String> meant =
-        find(type -> isOtherName(resource, type)).or(() -> find(type -> isSlip(resource, type)));
+        findPlural(type -> isAlias(resource, type))
+            .or(() -> findPlural(type -> looksLikeTypo(resource, type)));
     if (meant.isPresent() || !RESOURCE.matcher(resource).matches()) {
       throw new IllegalArgumentException(
           "no request has the resource \"%s\"; use \"%s\", or name a custom resource with its group"
@@ -72,25 +76,35 @@ public final class MatcherValidation {
     }
   }
 
-  private static Optional<String> find(Predicate<ResourceType> wanted) {
+  private static boolean isBuiltIn(String resource) {
+    return BuiltInTypes.ALL.stream()
+        .anyMatch(type -> resource.equals(type.plural()) || resource.equals(type.fullName()));
+  }
+
+  private static Optional<String> findPlural(Predicate<ResourceType> wanted) {
     return BuiltInTypes.ALL.stream().filter(wanted).findFirst().map(ResourceType::plural);
   }
 
-  private static boolean isOtherName(String name, ResourceType type) {
+  private static boolean isAlias(String name, ResourceType type) {
     String lowerCase = Ascii.toLowerCase(name);
     return lowerCase.equals(type.singular())
         || lowerCase.equals(type.plural())
         || type.shortNames().contains(lowerCase);
   }
 
-  private static boolean isSlip(String name, ResourceType type) {
-    return !name.contains(".")
-        && (type.plural().endsWith(name)
-            || distance(name, type.plural()) <= Math.min(2, name.length() / 5));
+  /**
+   * Whether a name without a group is the end of the type's plural, or a few edits away from it.
+   */
+  private static boolean looksLikeTypo(String name, ResourceType type) {
+    if (name.contains(".")) {
+      return false;
+    }
+    int maxEdits = Math.min(2, name.length() / 5); // One per five letters, and at most two.
+    return type.plural().endsWith(name) || editDistance(name, type.plural()) <= maxEdits;
   }
 
-  /** How many letters must be added, removed or replaced to get from one text to the other. */
-  private static int distance(String from, String to) {
+  /** Returns the Levenshtein distance: how many letters must be added, removed or replaced. */
+  private static int editDistance(String from, String to) {
     int[] previous = IntStream.rangeClosed(0, to.length()).toArray();
     for (int i = 1; i <= from.length(); i++) {
       int[] row = new int[to.length() + 1];

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The parameters of a query; of those that are repeated the first counts. */
+/** The parameters of a URL's query. If a parameter is repeated, its first value counts. */
 record Query(Map<String, String> parameters) {
 
   static Query parse(String query) {
@@ -26,7 +26,7 @@ record Query(Map<String, String> parameters) {
     return URLDecoder.decode(text, StandardCharsets.UTF_8);
   }
 
-  /** The value; empty if there is none. */
+  /** Returns the value of a parameter, or an empty string if it is absent. */
   String text(String name) {
     return parameters.getOrDefault(name, "");
   }
@@ -39,16 +39,16 @@ record Query(Map<String, String> parameters) {
     return text(name).equals("true") || text(name).equals("1");
   }
 
-  /** The value; 0 if there is none. */
+  /** Returns the value of a non-negative integer parameter, or 0 if it is absent or empty. */
   long number(String name) {
     String value = text(name);
-    if (!value.matches("\\d{0,18}")) {
+    if (!value.matches("\\d{0,18}")) { // Any number with up to 18 digits fits in a long.
       throw ApiException.badRequest(name + " must be a number: \"" + value + "\"");
     }
     return value.isEmpty() ? 0 : Long.parseLong(value);
   }
 
-  /** The {@code timeoutSeconds}; empty if there is no timeout. It may be negative. */
+  /** Returns {@code timeoutSeconds}, which may be negative, or empty if it is absent or 0. */
   Optional<Duration> timeout() {
     String value = text("timeoutSeconds");
     try {

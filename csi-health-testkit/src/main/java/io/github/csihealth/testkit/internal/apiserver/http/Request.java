@@ -21,15 +21,23 @@ public record Request(
     String contentType,
     String body) {
 
-  // In /namespaces/shop/status, the namespace is the object itself.
-  // The last alternative lets paths that name no resource match without any group.
+  /** Matches {@code /api/v1} or {@code /apis/apps/v1}. */
+  private static final String API_PREFIX = "/(?:api|apis/(?<group>[^/]+))/(?<version>v\\d[^/]*)";
+
+  /**
+   * Matches {@code /namespaces/shop} if a resource follows. In {@code /namespaces/shop} alone, or
+   * before the subresource {@code status} or {@code finalize}, the Namespace is the object itself.
+   */
+  private static final String NAMESPACE_SCOPE =
+      "(?:/namespaces/(?<namespace>[^/]+)(?=/[^/])(?!/(?:status|finalize)/?$))?";
+
+  /** Matches {@code /pods}, {@code /pods/web} or {@code /pods/web/status}. */
+  private static final String RESOURCE_PATH =
+      "/(?<resource>[^/]+)(?:/(?<name>[^/]+)(?:/(?<subresource>[^/]+))?)?/?";
+
+  /** Matches any path. If the path names no resource, all groups of the match are null. */
   private static final Pattern PATH =
-      Pattern.compile(
-          "/(?:api|apis/(?<group>[^/]+))/(?<version>v\\d[^/]*)"
-              + "(?:/namespaces/(?<namespace>[^/]+)(?=/[^/])(?!/(?:status|finalize)/?$))?"
-              + "/(?<resource>[^/]+)(?:/(?<name>[^/]+)(?:/(?<subresource>[^/]+))?)?/?"
-              + "|.*",
-          Pattern.DOTALL);
+      Pattern.compile(API_PREFIX + NAMESPACE_SCOPE + RESOURCE_PATH + "|.*", Pattern.DOTALL);
 
   public static Request parse(
       String method, String path, String query, String contentType, String body) {
@@ -52,6 +60,7 @@ public record Request(
         body);
   }
 
+  /** Returns the Kubernetes verb of a request for a resource. */
   private static String verb(String method, String name, String query) {
     return switch (method) {
       case "GET" -> {

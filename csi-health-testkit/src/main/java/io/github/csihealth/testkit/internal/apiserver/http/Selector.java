@@ -13,32 +13,36 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The objects that a list or watch asks for. */
+/** Builds the predicate that selects the objects of a list or watch request. */
 final class Selector {
   private static final Splitter TERMS = Splitter.on(',').trimResults().omitEmptyStrings();
-  private static final Pattern EQUALITY = Pattern.compile("([^\\s=!]+)\\s*(==?|!=)\\s*(\\S*)");
+
+  /** One term of a field selector, such as {@code status.phase!=Running}. */
+  private static final Pattern FIELD_TERM =
+      Pattern.compile("(?<field>[^\\s=!]+)\\s*(?<operator>==?|!=)\\s*(?<value>\\S*)");
 
   private Selector() {}
 
   /**
-   * Selects by labels and fields.
+   * Returns a predicate for the scope, and for the label and field selectors of the query.
    *
-   * @param scope where to look; an empty namespace or name stands for all
+   * @param scope the resource, namespace and name in the path; an empty namespace or name matches
+   *     any
    */
   static Predicate<JsonNode> of(ObjectKey scope, Query query) {
     Predicate<JsonNode> selector =
         object ->
-            isAllOr(scope.namespace(), Json.metadata(object, "namespace"))
-                && isAllOr(scope.name(), Json.metadata(object, "name"));
+            matchesIfGiven(scope.namespace(), Json.metadata(object, "namespace"))
+                && matchesIfGiven(scope.name(), Json.metadata(object, "name"));
     LabelSelector labels = labelSelector(query.text("labelSelector"));
     selector = selector.and(object -> labels.matches(labelsOf(object)));
     for (String term : TERMS.split(query.text("fieldSelector"))) {
-      selector = selector.and(field(scope.type(), term));
+      selector = selector.and(parseFieldTerm(scope.type(), term));
     }
     return selector;
   }
 
-  private static boolean isAllOr(String wanted, String actual) {
+  private static boolean matchesIfGiven(String wanted, String actual) {
     return wanted.isEmpty() || wanted.equals(actual);
   }
 
@@ -55,31 +59,28 @@ final class Selector {
     return Maps.toMap(labels.fieldNames(), name -> labels.path(name).asText());
   }
 
-  private static Predicate<JsonNode> field(ResourceType type, String term) {
-    Matcher equality = equality(term);
-    String field = equality.group(1);
+  private static Predicate<JsonNode> parseFieldTerm(ResourceType type, String term) {
+    Matcher parts = FIELD_TERM.matcher(term);
+    if (!parts.matches()) {
+      throw ApiException.badRequest("cannot parse the selector \"" + term + "\"");
+    }
+    String field = parts.group("field");
     if (!type.selectableFields().contains(field)) {
       throw ApiException.badRequest(
           "field selectors of %s support %s, not %s"
               .formatted(type.plural(), type.selectableFields(), field));
     }
-    boolean wanted = !equality.group(2).equals("!=");
-    return object -> valueOf(object, field).equals(equality.group(3)) == wanted;
+    String value = parts.group("value");
+    Predicate<JsonNode> hasValue = object -> valueOf(object, field).equals(value);
+    return parts.group("operator").equals("!=") ? hasValue.negate() : hasValue;
   }
 
   private static String valueOf(JsonNode object, String field) {
     if (field.equals("source")) {
+      // The source of an Event is the component that emitted it, which is in one of two fields.
       String component = object.at("/source/component").asText();
       return component.isEmpty() ? object.path("reportingComponent").asText() : component;
     }
     return object.at("/" + field.replace('.', '/')).asText();
-  }
-
-  private static Matcher equality(String term) {
-    Matcher equality = EQUALITY.matcher(term);
-    if (!equality.matches()) {
-      throw ApiException.badRequest("cannot parse the selector \"" + term + "\"");
-    }
-    return equality;
   }
 }

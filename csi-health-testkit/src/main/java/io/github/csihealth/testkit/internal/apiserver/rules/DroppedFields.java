@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.testkit.internal.apiserver.base.HealthField;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.List;
  * An object that already holds such a field keeps it.
  */
 public final class DroppedFields {
-  private static final String VOLUME_STATUSES = "volumeStatuses";
+  private static final String VOLUME_STATUSES = HealthField.POD_VOLUME_STATUSES.jsonName();
 
   private final ObjectNode status;
   private final JsonNode oldStatus;
@@ -23,27 +24,32 @@ public final class DroppedFields {
     this.oldStatus = oldStatus;
   }
 
+  /** Removes the fields from the new status, in place. */
   public void drop(ResourceType type, KubernetesVersion version, boolean healthEnabled) {
-    String field = type.healthField(version);
+    HealthField field = type.healthField(version);
     for (KubernetesVersion other : KubernetesVersion.values()) {
-      if (!type.healthField(other).equals(field)) {
+      if (type.healthField(other) != field) {
         dropIfNew(type.healthField(other));
       }
     }
-    if (field.equals(VOLUME_STATUSES)) {
+    if (field == HealthField.POD_VOLUME_STATUSES) {
       dropFromVolumeStatuses(healthEnabled);
     } else if (!healthEnabled) {
       dropIfNew(field);
     }
   }
 
-  private void dropIfNew(String field) {
-    if (!oldStatus.has(field)) {
-      status.remove(field);
+  private void dropIfNew(HealthField field) {
+    if (!oldStatus.has(field.jsonName())) {
+      status.remove(field.jsonName());
     }
   }
 
-  /** Two features share this list. The gate of the other one, for hostPhase, is always disabled. */
+  /**
+   * Drops the fields of disabled features from each entry of a pod's {@code volumeStatuses}. Two
+   * features share that list: volume health owns {@code healthStatus}, and a feature whose gate is
+   * always disabled here owns {@code hostPhase}. An entry that this reduces to its name is dropped.
+   */
   private void dropFromVolumeStatuses(boolean healthEnabled) {
     var allowed = new ArrayList<>(List.of("name"));
     if (healthEnabled || wasInUse("healthStatus")) {
@@ -54,12 +60,14 @@ public final class DroppedFields {
     }
     ArrayNode kept = status.arrayNode();
     for (JsonNode entry : status.path(VOLUME_STATUSES)) {
-      ObjectNode rest = ((ObjectNode) entry).deepCopy().retain(allowed);
-      if (rest.equals(entry) || rest.size() > 1) {
-        kept.add(rest);
+      ObjectNode reduced = ((ObjectNode) entry).deepCopy().retain(allowed);
+      boolean hasMoreThanName = reduced.size() > 1;
+      if (reduced.equals(entry) || hasMoreThanName) {
+        kept.add(reduced);
       }
     }
-    if (kept.isEmpty() || allowed.size() == 1) {
+    boolean allowsOnlyName = allowed.size() == 1;
+    if (kept.isEmpty() || allowsOnlyName) {
       status.remove(VOLUME_STATUSES);
     } else {
       status.set(VOLUME_STATUSES, kept);

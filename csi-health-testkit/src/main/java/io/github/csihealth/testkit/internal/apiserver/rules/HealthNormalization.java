@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.testkit.internal.apiserver.base.HealthField;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.MalformedContentException;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
@@ -18,115 +19,128 @@ import java.time.temporal.ChronoUnit;
 import java.util.function.Consumer;
 
 /**
- * Health as an API server stores it: unknown fields and empty lists are gone, and times are in UTC
- * without fractions of a second.
+ * Normalizes health as an API server stores it: unknown fields and empty lists are dropped, and
+ * times are in UTC without fractions of a second.
+ *
+ * <p>An instance handles one JSON object. It copies the known fields from {@code given} to {@code
+ * stored}, with a new instance for each nested object.
  */
 final class HealthNormalization {
   private static final DateTimeFormatter RFC_3339 =
       new DateTimeFormatterBuilder()
           .appendPattern("uuuu-MM-dd'T'HH:mm:ss")
-          .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true)
+          .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, /* decimalPoint= */ true)
           .appendOffset("+HH:MM", "Z")
           .toFormatter()
           .withResolverStyle(ResolverStyle.STRICT);
 
-  /** Go's time without a value, which it writes as null. */
+  /** The zero value of a time in Go, which Kubernetes writes as null. */
   private static final Instant ZERO_TIME = Instant.parse("0001-01-01T00:00:00Z");
 
   private final ObjectNode given;
+
+  /** The path of {@link #given} in the Kubernetes object, for error messages. */
   private final String path;
+
   private final ObjectNode stored = Json.object();
 
   private HealthNormalization(JsonNode given, String path) {
-    this.given = given.isNull() ? Json.object() : require(given, ObjectNode.class, path);
+    this.given = given.isNull() ? Json.object() : requireType(given, ObjectNode.class, path);
     this.path = path;
   }
 
   /**
-   * Brings the health in an object's status into this form.
+   * Normalizes the health in an object's status, in place.
    *
    * @throws MalformedContentException if a value is of a wrong type
    */
   static void normalize(ResourceType type, ObjectNode object, KubernetesVersion version) {
-    if (!object.path("status").has(type.healthField(version))) {
+    HealthField field = type.healthField(version);
+    String name = field.jsonName();
+    if (!(object.path("status") instanceof ObjectNode status) || !status.has(name)) {
       return;
     }
-    HealthNormalization status = new HealthNormalization(object.path("status"), "status");
-    switch (type.healthField(version)) {
-      case "healthStatus" -> status.object("healthStatus", HealthNormalization::volumeHealth);
-      case "volumeHealth" -> status.list("volumeHealth", HealthNormalization::podVolume);
-      case "volumeStatuses" -> status.list("volumeStatuses", HealthNormalization::podVolumeStatus);
-      case "storageHealth" -> status.list("storageHealth", HealthNormalization::driver);
-      default -> {}
+    ObjectNode health = normalizedCopy(status, "status", copier -> copier.copyHealth(field));
+    status.remove(name);
+    status.setAll(health);
+  }
+
+  private void copyHealth(HealthField field) {
+    String name = field.jsonName();
+    switch (field) {
+      case CLAIM_HEALTH_STATUS -> copyObject(name, HealthNormalization::copyVolumeHealth);
+      case POD_VOLUME_HEALTH -> copyList(name, HealthNormalization::copyPodVolume);
+      case POD_VOLUME_STATUSES -> copyList(name, HealthNormalization::copyPodVolumeStatus);
+      case NODE_STORAGE_HEALTH -> copyList(name, HealthNormalization::copyDriver);
+      case NONE -> {}
     }
-    status.given.remove(type.healthField(version));
-    status.given.setAll(status.stored);
   }
 
-  private void podVolume() {
-    text("name");
-    volumeHealth();
+  private void copyPodVolume() {
+    copyText("name");
+    copyVolumeHealth();
   }
 
-  private void podVolumeStatus() {
-    text("name");
-    object("healthStatus", HealthNormalization::volumeHealth);
-    optionalText("hostPhase");
+  private void copyPodVolumeStatus() {
+    copyText("name");
+    copyObject("healthStatus", HealthNormalization::copyVolumeHealth);
+    copyOptionalText("hostPhase");
   }
 
-  private void volumeHealth() {
-    list(
+  private void copyVolumeHealth() {
+    copyList(
         "healthConditions",
         condition -> {
-          condition.text("status");
-          condition.text("reason");
-          condition.optionalText("message");
+          condition.copyText("status");
+          condition.copyText("reason");
+          condition.copyOptionalText("message");
         });
-    time("lastTransitionTime");
+    copyTime("lastTransitionTime");
   }
 
-  private void driver() {
-    text("name");
-    list(
+  private void copyDriver() {
+    copyText("name");
+    copyList(
         "healthConditions",
         condition -> {
-          condition.text("status");
-          condition.text("reason");
-          condition.optionalText("message");
-          condition.optionalText("accessMode");
-          condition.optionalText("volumeMode");
-          condition.time("lastTransitionTime");
+          condition.copyText("status");
+          condition.copyText("reason");
+          condition.copyOptionalText("message");
+          condition.copyOptionalText("accessMode");
+          condition.copyOptionalText("volumeMode");
+          condition.copyTime("lastTransitionTime");
         });
   }
 
-  private void object(String field, Consumer<HealthNormalization> fields) {
+  private void copyObject(String field, Consumer<HealthNormalization> copyFields) {
     if (given.hasNonNull(field)) {
-      stored.set(field, stored(given.path(field), path + "." + field, fields));
+      stored.set(field, normalizedCopy(given.path(field), path + "." + field, copyFields));
     }
   }
 
-  private static ObjectNode stored(
-      JsonNode given, String path, Consumer<HealthNormalization> fields) {
-    HealthNormalization form = new HealthNormalization(given, path);
-    fields.accept(form);
-    return form.stored;
+  private static ObjectNode normalizedCopy(
+      JsonNode given, String path, Consumer<HealthNormalization> copyFields) {
+    HealthNormalization copier = new HealthNormalization(given, path);
+    copyFields.accept(copier);
+    return copier.stored;
   }
 
-  private void list(String field, Consumer<HealthNormalization> fieldsOfEntry) {
+  private void copyList(String field, Consumer<HealthNormalization> copyFields) {
     if (!given.hasNonNull(field)) {
       return;
     }
     String listPath = path + "." + field;
     ArrayNode entries = JsonNodeFactory.instance.arrayNode();
-    for (JsonNode entry : require(given.path(field), ArrayNode.class, listPath)) {
-      entries.add(stored(entry, listPath + "[" + entries.size() + "]", fieldsOfEntry));
+    for (JsonNode entry : requireType(given.path(field), ArrayNode.class, listPath)) {
+      entries.add(normalizedCopy(entry, listPath + "[" + entries.size() + "]", copyFields));
     }
     if (!entries.isEmpty()) {
       stored.set(field, entries);
     }
   }
 
-  private void text(String field) {
+  /** Copies a string. A missing string is stored as empty. */
+  private void copyText(String field) {
     JsonNode value = given.path(field);
     if (given.hasNonNull(field) && !value.isTextual()) {
       throw new MalformedContentException(path + "." + field + " must be a string: " + value);
@@ -134,15 +148,16 @@ final class HealthNormalization {
     stored.put(field, value.isTextual() ? value.textValue() : "");
   }
 
-  private void optionalText(String field) {
-    text(field);
+  private void copyOptionalText(String field) {
+    copyText(field);
     if (stored.path(field).asText().isEmpty()) {
       stored.remove(field);
     }
   }
 
-  private void time(String field) {
-    text(field);
+  /** Copies a time. A missing time is stored as null. */
+  private void copyTime(String field) {
+    copyText(field); // This rejects a value that is not a string.
     if (!given.hasNonNull(field)) {
       stored.putNull(field);
       return;
@@ -157,7 +172,7 @@ final class HealthNormalization {
     }
   }
 
-  private static <T extends JsonNode> T require(JsonNode node, Class<T> type, String path) {
+  private static <T extends JsonNode> T requireType(JsonNode node, Class<T> type, String path) {
     if (!type.isInstance(node)) {
       String expected = type == ObjectNode.class ? "an object" : "a list";
       throw new MalformedContentException(path + " must be " + expected + ": " + node);

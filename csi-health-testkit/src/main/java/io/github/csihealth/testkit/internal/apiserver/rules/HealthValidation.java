@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.testkit.internal.apiserver.base.HealthField;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import io.github.csihealth.testkit.internal.apiserver.base.StatusCause;
 import java.nio.charset.StandardCharsets;
@@ -18,10 +19,10 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * What a kube-apiserver rejects in health.
+ * Validates health as kube-apiserver does.
  *
- * <p>Claims and pods may keep what they hold: entries and conditions that are stored already are
- * not checked again, so that an object with content of a newer server can still be updated.
+ * <p>The conditions that a PVC or pod already has are not checked again, so that an object with a
+ * status from a newer server can still be updated.
  */
 public final class HealthValidation {
   private static final int MAX_CONDITIONS = 16;
@@ -29,9 +30,9 @@ public final class HealthValidation {
   private static final int MAX_MESSAGE_BYTES = 1024;
   private static final int MAX_DRIVER_NAME_BYTES = 63;
 
-  private static final List<String> VOLUME_STATUSES =
+  private static final List<String> VOLUME_STATUSES_V1_37 =
       List.of("DataLoss", "Degraded", "Inaccessible");
-  private static final List<String> STORAGE_STATUSES =
+  private static final List<String> STORAGE_STATUSES_V1_37 =
       List.of("StorageDegraded", "StorageUnreachable");
   private static final List<String> VOLUME_STATUSES_V1_38 =
       List.of("DataLoss", "Degraded", "Healthy", "Inaccessible", "Unknown");
@@ -54,138 +55,153 @@ public final class HealthValidation {
   public static List<StatusCause> causes(
       ResourceType type, ObjectNode object, ObjectNode old, KubernetesVersion version) {
     HealthValidation validation = new HealthValidation(version);
-    JsonNode health = object.path("status").path(type.healthField(version));
-    JsonNode oldHealth = old.path("status").path(type.healthField(version));
-    String path = "status." + type.healthField(version);
-    switch (type.healthField(version)) {
-      case "healthStatus" -> validation.volumeHealth(health, oldHealth, path);
-      case "volumeHealth", "volumeStatuses" ->
-          validation.pod(health, oldHealth, path, object.path("spec").path("volumes"));
-      case "storageHealth" -> validation.csiNode(health, path);
-      default -> {}
+    HealthField field = type.healthField(version);
+    JsonNode health = object.path("status").path(field.jsonName());
+    JsonNode oldHealth = old.path("status").path(field.jsonName());
+    String path = "status." + field.jsonName();
+    switch (field) {
+      case CLAIM_HEALTH_STATUS -> validation.checkVolumeHealth(health, oldHealth, path);
+      case POD_VOLUME_HEALTH, POD_VOLUME_STATUSES ->
+          validation.checkPodVolumes(health, oldHealth, path, object.path("spec").path("volumes"));
+      case NODE_STORAGE_HEALTH -> validation.checkDrivers(health, path);
+      case NONE -> {}
     }
     return validation.causes;
   }
 
-  private void pod(JsonNode entries, JsonNode oldEntries, String path, JsonNode volumes) {
-    unique(entries, HealthValidation::name, path);
+  private void checkPodVolumes(
+      JsonNode entries, JsonNode oldEntries, String path, JsonNode volumes) {
+    checkUnique(entries, HealthValidation::name, path);
     for (int i = 0; i < entries.size(); i++) {
       JsonNode entry = entries.get(i);
-      String at = path + "[" + i + "]";
+      String entryPath = path + "[" + i + "]";
       if (name(entry).isEmpty()) {
-        causes.add(StatusCause.required(at + ".name"));
-      } else if (find(volumes, HealthValidation::name, name(entry)).isMissingNode()
-          && !isMountStateOnly(entry)) {
-        causes.add(StatusCause.notFound(at + ".name", name(entry)));
+        causes.add(StatusCause.required(entryPath + ".name"));
+      } else if (!isInSpec(entry, volumes) && !mayOutliveItsVolume(entry)) {
+        causes.add(StatusCause.notFound(entryPath + ".name", name(entry)));
       }
       JsonNode old = find(oldEntries, HealthValidation::name, name(entry));
       if (version == V1_37) {
-        volumeHealth(entry, old, at);
+        checkVolumeHealth(entry, old, entryPath);
       } else {
-        volumeHealth(entry.path("healthStatus"), old.path("healthStatus"), at + ".healthStatus");
+        checkVolumeHealth(
+            entry.path("healthStatus"), old.path("healthStatus"), entryPath + ".healthStatus");
       }
     }
   }
 
-  /** Such an entry may outlive its volume. */
-  private static boolean isMountStateOnly(JsonNode entry) {
+  private static boolean isInSpec(JsonNode entry, JsonNode volumes) {
+    return !find(volumes, HealthValidation::name, name(entry)).isMissingNode();
+  }
+
+  /**
+   * An entry with a mount state but no health may stay after its volume has left the pod's spec.
+   */
+  private static boolean mayOutliveItsVolume(JsonNode entry) {
     return entry.has("hostPhase") && !entry.has("healthStatus");
   }
 
-  private void volumeHealth(JsonNode health, JsonNode old, String path) {
+  private void checkVolumeHealth(JsonNode health, JsonNode old, String path) {
     JsonNode conditions = health.path("healthConditions");
     JsonNode oldConditions = old.path("healthConditions");
-    String at = path + ".healthConditions";
-    if (conditions.equals(oldConditions) || hasTooMany(conditions, at)) {
+    String listPath = path + ".healthConditions";
+    if (conditions.equals(oldConditions)) {
       return;
     }
-    Function<JsonNode, String> key =
-        condition -> text(condition, "status") + "/" + text(condition, "reason");
-    unique(conditions, key, at);
+    if (conditions.size() > MAX_CONDITIONS) {
+      causes.add(StatusCause.tooMany(listPath, conditions.size(), MAX_CONDITIONS));
+      return;
+    }
+    checkUnique(conditions, HealthValidation::conditionKey, listPath);
     for (int i = 0; i < conditions.size(); i++) {
       JsonNode condition = conditions.get(i);
-      JsonNode oldCondition = find(oldConditions, key, key.apply(condition));
-      if (oldCondition.isMissingNode()) {
-        requiredStatus(
-            condition,
-            version == V1_37 ? VOLUME_STATUSES : VOLUME_STATUSES_V1_38,
-            at + "[" + i + "]");
-        reason(condition, at + "[" + i + "]");
-      }
-      if (!text(condition, "message").equals(text(oldCondition, "message"))) {
-        maxBytes(condition, "message", MAX_MESSAGE_BYTES, at + "[" + i + "]");
-      }
+      JsonNode oldCondition =
+          find(oldConditions, HealthValidation::conditionKey, conditionKey(condition));
+      checkVolumeCondition(condition, oldCondition, listPath + "[" + i + "]");
     }
   }
 
-  private void csiNode(JsonNode drivers, String path) {
-    unique(drivers, HealthValidation::name, path);
+  private static String conditionKey(JsonNode condition) {
+    return text(condition, "status") + "/" + text(condition, "reason");
+  }
+
+  /** Checks what has changed in a condition. For a new condition, {@code old} is a missing node. */
+  private void checkVolumeCondition(JsonNode condition, JsonNode old, String path) {
+    if (old.isMissingNode()) {
+      checkRequiredStatus(
+          condition, version == V1_37 ? VOLUME_STATUSES_V1_37 : VOLUME_STATUSES_V1_38, path);
+      checkReason(condition, path);
+    }
+    if (!text(condition, "message").equals(text(old, "message"))) {
+      checkMaxBytes(condition, "message", MAX_MESSAGE_BYTES, path);
+    }
+  }
+
+  private void checkDrivers(JsonNode drivers, String path) {
+    checkUnique(drivers, HealthValidation::name, path);
     for (int i = 0; i < drivers.size(); i++) {
-      String at = path + "[" + i + "]";
-      driverName(drivers.get(i), at);
+      String entryPath = path + "[" + i + "]";
+      checkDriverName(drivers.get(i), entryPath);
       JsonNode conditions = drivers.get(i).path("healthConditions");
-      if (!hasTooMany(conditions, at + ".healthConditions")) {
+      if (conditions.size() > MAX_CONDITIONS) {
+        causes.add(
+            StatusCause.tooMany(
+                entryPath + ".healthConditions", conditions.size(), MAX_CONDITIONS));
+      } else {
         for (int j = 0; j < conditions.size(); j++) {
-          storageCondition(conditions.get(j), at + ".healthConditions[" + j + "]");
+          checkStorageCondition(conditions.get(j), entryPath + ".healthConditions[" + j + "]");
         }
       }
     }
   }
 
-  private void driverName(JsonNode driver, String path) {
+  private void checkDriverName(JsonNode driver, String path) {
     if (name(driver).isEmpty()) {
       causes.add(StatusCause.required(path + ".name"));
       return;
     }
-    maxBytes(driver, "name", MAX_DRIVER_NAME_BYTES, path);
+    checkMaxBytes(driver, "name", MAX_DRIVER_NAME_BYTES, path);
     if (!NameValidation.isSubdomain(name(driver).toLowerCase(Locale.ROOT))) {
       causes.add(StatusCause.invalid(path + ".name", name(driver), "must be a DNS subdomain"));
     }
   }
 
-  private void storageCondition(JsonNode condition, String path) {
+  private void checkStorageCondition(JsonNode condition, String path) {
     if (version == V1_37) {
-      oneOf(condition, "status", STORAGE_STATUSES, path);
+      // Version 1.37 reports an empty status as unsupported, and v1.38 as required.
+      checkOneOf(condition, "status", STORAGE_STATUSES_V1_37, path);
     } else {
-      requiredStatus(condition, STORAGE_STATUSES_V1_38, path);
+      checkRequiredStatus(condition, STORAGE_STATUSES_V1_38, path);
     }
-    reason(condition, path);
-    maxBytes(condition, "message", MAX_MESSAGE_BYTES, path);
+    checkReason(condition, path);
+    checkMaxBytes(condition, "message", MAX_MESSAGE_BYTES, path);
     if (condition.has("accessMode")) {
-      oneOf(condition, "accessMode", ACCESS_MODES, path);
+      checkOneOf(condition, "accessMode", ACCESS_MODES, path);
     }
     if (condition.has("volumeMode")) {
-      oneOf(condition, "volumeMode", VOLUME_MODES, path);
+      checkOneOf(condition, "volumeMode", VOLUME_MODES, path);
     }
   }
 
-  private void requiredStatus(JsonNode condition, List<String> supported, String path) {
+  private void checkRequiredStatus(JsonNode condition, List<String> supported, String path) {
     if (text(condition, "status").isEmpty()) {
       causes.add(StatusCause.required(path + ".status"));
     } else {
-      oneOf(condition, "status", supported, path);
+      checkOneOf(condition, "status", supported, path);
     }
   }
 
-  private void reason(JsonNode condition, String path) {
+  private void checkReason(JsonNode condition, String path) {
     String reason = text(condition, "reason");
     if (reason.isEmpty()) {
       causes.add(StatusCause.required(path + ".reason"));
     } else if (!REASON.matcher(reason).matches()) {
       causes.add(StatusCause.invalid(path + ".reason", reason, "must match " + REASON));
     }
-    maxBytes(condition, "reason", MAX_REASON_BYTES, path);
+    checkMaxBytes(condition, "reason", MAX_REASON_BYTES, path);
   }
 
-  private boolean hasTooMany(JsonNode conditions, String path) {
-    boolean tooMany = conditions.size() > MAX_CONDITIONS;
-    if (tooMany) {
-      causes.add(StatusCause.tooMany(path, conditions.size(), MAX_CONDITIONS));
-    }
-    return tooMany;
-  }
-
-  private void unique(JsonNode entries, Function<JsonNode, String> key, String path) {
+  private void checkUnique(JsonNode entries, Function<JsonNode, String> key, String path) {
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < entries.size(); i++) {
       if (!seen.add(key.apply(entries.get(i)))) {
@@ -194,18 +210,19 @@ public final class HealthValidation {
     }
   }
 
-  private void oneOf(JsonNode node, String field, List<String> supported, String path) {
+  private void checkOneOf(JsonNode node, String field, List<String> supported, String path) {
     if (!supported.contains(text(node, field))) {
       causes.add(StatusCause.notSupported(path + "." + field, text(node, field), supported));
     }
   }
 
-  private void maxBytes(JsonNode node, String field, int max, String path) {
+  private void checkMaxBytes(JsonNode node, String field, int max, String path) {
     if (text(node, field).getBytes(StandardCharsets.UTF_8).length > max) {
       causes.add(StatusCause.tooLong(path + "." + field, max));
     }
   }
 
+  /** Returns the first entry with the wanted key, or a missing node. */
   private static JsonNode find(JsonNode list, Function<JsonNode, String> key, String wanted) {
     for (JsonNode entry : list) {
       if (key.apply(entry).equals(wanted)) {

@@ -10,37 +10,39 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What a kube-apiserver does not let anyone change in claims, volumes and StatefulSets. */
+/** Finds changes to the immutable fields of PVCs, PVs and StatefulSets, as kube-apiserver does. */
 final class ImmutableFields {
-  /** The values that mean the same as an absent field. An empty storageClassName does not. */
+  /**
+   * The default values by field name, which are equivalent to an absent field. {@code
+   * storageClassName} has no entry, because an empty class differs from an absent class.
+   */
   private static final Map<String, String> DEFAULTS =
       Map.of("volumeMode", "Filesystem", "volumeName", "", "fsType", "", "readOnly", "false");
 
   private final JsonNode spec;
-  private final JsonNode old;
+  private final JsonNode oldSpec;
   private final List<StatusCause> causes = new ArrayList<>();
 
-  private ImmutableFields(JsonNode spec, JsonNode old) {
+  private ImmutableFields(JsonNode spec, JsonNode oldSpec) {
     this.spec = spec;
-    this.old = old;
+    this.oldSpec = oldSpec;
   }
 
-  /** Returns what a write must not change, but does. */
+  /** Returns a cause for each immutable field that differs between the objects. */
   static List<StatusCause> causes(ResourceType type, JsonNode object, JsonNode old) {
     ImmutableFields fields =
         new ImmutableFields(
             withoutDefaults(object.path("spec")), withoutDefaults(old.path("spec")));
     switch (type.fullName()) {
-      case "persistentvolumeclaims" ->
-          fields.claim(old.path("status").path("phase").asText().equals("Bound"));
-      case "persistentvolumes" -> fields.volume();
-      case "statefulsets.apps" -> fields.statefulSet();
+      case "persistentvolumeclaims" -> fields.checkClaim(old.path("status").path("phase").asText());
+      case "persistentvolumes" -> fields.checkVolume();
+      case "statefulsets.apps" -> fields.checkStatefulSet();
       default -> {}
     }
     return fields.causes;
   }
 
-  /** Clients may leave out what is empty or usual. */
+  /** Returns a copy of a spec without empty and default values, which clients may add or omit. */
   private static JsonNode withoutDefaults(JsonNode spec) {
     JsonNode copy = spec.deepCopy();
     for (JsonNode template : copy.path("volumeClaimTemplates")) {
@@ -53,54 +55,61 @@ final class ImmutableFields {
   private static void removeDefaults(JsonNode node) {
     node.forEach(ImmutableFields::removeDefaults);
     if (node instanceof ObjectNode object) {
-      properties(object)
-          .removeIf(
-              field ->
-                  (field.getValue().isContainerNode() && field.getValue().isEmpty())
-                      || field.getValue().asText().equals(DEFAULTS.get(field.getKey())));
+      properties(object).removeIf(field -> isDefault(field.getKey(), field.getValue()));
     }
   }
 
-  private void claim(boolean isBound) {
+  private static boolean isDefault(String field, JsonNode value) {
+    boolean isEmptyContainer = value.isContainerNode() && value.isEmpty();
+    return isEmptyContainer || value.asText().equals(DEFAULTS.get(field));
+  }
+
+  private void checkClaim(String oldPhase) {
     List<String> mutable = new ArrayList<>();
-    if (isBound) {
+    if (oldPhase.equals("Bound")) {
       mutable.addAll(List.of("resources", "volumeAttributesClassName"));
     }
+    // These fields can be set once.
     for (String field : List.of("volumeName", "storageClassName")) {
-      if (!old.has(field)) {
+      if (!oldSpec.has(field)) {
         mutable.add(field);
       }
     }
-    if (!without(spec, mutable).equals(without(old, mutable))) {
+    if (!without(spec, mutable).equals(without(oldSpec, mutable))) {
       causes.add(
           StatusCause.forbidden(
               "spec",
               "spec is immutable after creation except resources.requests and"
                   + " volumeAttributesClassName for bound claims"));
     }
-    requireSame("volumeMode", "volumeMode");
+    checkVolumeMode();
   }
 
-  private void volume() {
+  private void checkVolume() {
     List<String> mutable = List.of("controllerExpandSecretRef");
-    if (!without(spec.path("csi"), mutable).equals(without(old.path("csi"), mutable))) {
+    if (!without(spec.path("csi"), mutable).equals(without(oldSpec.path("csi"), mutable))) {
       causes.add(
           StatusCause.forbidden(
               "spec.persistentvolumesource",
               "spec.persistentvolumesource is immutable after creation"));
     }
-    requireSame("volumeMode", "volumeMode");
+    checkVolumeMode();
   }
 
-  private void statefulSet() {
+  private void checkStatefulSet() {
     for (String field : List.of("selector", "serviceName", "volumeClaimTemplates")) {
-      requireSame(field, "spec." + field);
+      checkUnchanged(field, "spec." + field);
     }
   }
 
-  private void requireSame(String field, String path) {
-    if (!spec.path(field).equals(old.path(field))) {
-      causes.add(StatusCause.invalid(path, spec.path(field).asText(), "field is immutable"));
+  private void checkVolumeMode() {
+    // kube-apiserver reports this field without the prefix "spec.".
+    checkUnchanged("volumeMode", /* pathInError= */ "volumeMode");
+  }
+
+  private void checkUnchanged(String field, String pathInError) {
+    if (!spec.path(field).equals(oldSpec.path(field))) {
+      causes.add(StatusCause.invalid(pathInError, spec.path(field).asText(), "field is immutable"));
     }
   }
 

@@ -4,15 +4,17 @@ import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The forms of names in Kubernetes. */
+/** Checks the syntax of Kubernetes names, label keys and label values. */
 final class NameValidation {
   private static final Pattern SUBDOMAIN =
       Pattern.compile("[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*");
-  private static final Pattern LABEL = Pattern.compile("[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?");
-  private static final int MAX_LABEL = 63;
+  private static final Pattern LABEL_VALUE =
+      Pattern.compile("[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?");
+  private static final int MAX_LABEL_LENGTH = 63;
+  private static final int MAX_SUBDOMAIN_LENGTH = 253;
 
-  /** Beside roles and their bindings, the resources whose names need not be DNS subdomains. */
-  private static final Set<String> WITH_OTHER_NAMES =
+  /** The resources outside the RBAC group whose names need not be DNS subdomains. */
+  private static final Set<String> PATH_SEGMENT_RESOURCES =
       Set.of(
           "apiservices.apiregistration.k8s.io",
           "certificatesigningrequests.certificates.k8s.io",
@@ -26,7 +28,7 @@ final class NameValidation {
   /** Whether objects of this resource may have a name such as {@code system:node}. */
   static boolean allowsAnyPathSegment(ResourceType type) {
     return type.group().equals("rbac.authorization.k8s.io")
-        || WITH_OTHER_NAMES.contains(type.fullName());
+        || PATH_SEGMENT_RESOURCES.contains(type.fullName());
   }
 
   static boolean isPathSegment(String name) {
@@ -35,12 +37,13 @@ final class NameValidation {
 
   /** Whether a text is a DNS subdomain, as the names of most objects must be. */
   static boolean isSubdomain(String name) {
-    return name.length() <= 253 && SUBDOMAIN.matcher(name).matches();
+    return name.length() <= MAX_SUBDOMAIN_LENGTH && SUBDOMAIN.matcher(name).matches();
   }
 
   /** Whether a text may be the value of a label. */
   static boolean isLabelValue(String value) {
-    return value.isEmpty() || (value.length() <= MAX_LABEL && LABEL.matcher(value).matches());
+    return value.isEmpty()
+        || (value.length() <= MAX_LABEL_LENGTH && LABEL_VALUE.matcher(value).matches());
   }
 
   /** Whether a text may be the key of a label or annotation, such as {@code example.com/name}. */

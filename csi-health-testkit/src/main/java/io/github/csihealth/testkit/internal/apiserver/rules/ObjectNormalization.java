@@ -10,91 +10,105 @@ import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.MalformedContentException;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * The form in which objects are stored: with their kind, without nulls, and with health as in
- * {@link HealthNormalization}. All other content is stored as it was sent.
+ * Normalizes objects for storage: adds their kind and apiVersion, removes nulls, and applies {@link
+ * HealthNormalization}. All other content is stored as it was sent.
  */
 public final class ObjectNormalization {
-  private static final List<String> IDENTITY =
+  private static final List<String> IDENTITY_FIELDS =
       List.of("name", "namespace", "uid", "resourceVersion");
 
-  private static final List<String> MICRO_TIMES =
+  /** The fields of Events and Leases of the type MicroTime, which needs six fractional digits. */
+  private static final List<String> MICRO_TIME_PATHS =
       List.of("/eventTime", "/series/lastObservedTime", "/spec/acquireTime", "/spec/renewTime");
+
   private static final Pattern MICRO_TIME =
       Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}(Z|[+-]\\d\\d:\\d\\d)");
 
   private ObjectNormalization() {}
 
   /**
-   * Returns a copy in this form.
+   * Returns a normalized copy of an object.
    *
-   * @throws MalformedContentException if it is not an object of the type
+   * @throws MalformedContentException if the JSON is not an object of the type
    */
-  public static ObjectNode of(ResourceType type, JsonNode given, KubernetesVersion version) {
+  public static ObjectNode normalize(ResourceType type, JsonNode given, KubernetesVersion version) {
     ObjectNode object = Json.object().put("kind", type.kind()).put("apiVersion", type.apiVersion());
-    requireObject(given, "an object of the kind " + type.kind());
-    properties(given)
-        .forEach(
-            member -> {
-              JsonNode kindOrVersion = object.get(member.getKey());
-              if (kindOrVersion != null && !kindOrVersion.equals(member.getValue())) {
-                throw new MalformedContentException(
-                    "%s must be %s: %s"
-                        .formatted(member.getKey(), kindOrVersion, member.getValue()));
-              }
-              object.set(member.getKey(), member.getValue().deepCopy());
-            });
+    requireObjectOrMissing(given, "an object of the kind " + type.kind());
+    requireTypeMeta(given, object);
+    for (Map.Entry<String, JsonNode> member : properties(given)) {
+      object.set(member.getKey(), member.getValue().deepCopy());
+    }
     Json.removeNulls(object);
     for (String part : List.of("metadata", "spec", "status")) {
-      requireObject(object.path(part), part);
+      requireObjectOrMissing(object.path(part), part);
     }
     if (type.hasStatus() && !type.isCustom()) {
-      objectAt(object, "/status");
+      objectAt(object, "/status"); // Adds an empty status if there is none.
     }
-    metadata(object);
+    normalizeMetadata(object);
     HealthNormalization.normalize(type, object, version);
     return object;
   }
 
   /**
-   * Returns a copy in this form of what a client sent.
+   * Returns a normalized copy of an object that a client sent, and also checks its times.
    *
-   * @throws MalformedContentException if it is not an object of the type, or has a time in another
-   *     form than a real server reads
+   * @throws MalformedContentException if the JSON is not an object of the type, or has a time in a
+   *     format that a real server rejects
    */
-  public static ObjectNode ofClient(ResourceType type, JsonNode given, KubernetesVersion version) {
-    ObjectNode object = of(type, given, version);
-    for (String path : MICRO_TIMES) {
+  public static ObjectNode normalizeAndCheckTimes(
+      ResourceType type, JsonNode given, KubernetesVersion version) {
+    ObjectNode object = normalize(type, given, version);
+    if (isEventOrLease(type)) {
+      requireMicroTimes(object);
+    }
+    return object;
+  }
+
+  /**
+   * Rejects a {@code kind} or {@code apiVersion} that differs from its value in {@code typeMeta}.
+   */
+  private static void requireTypeMeta(JsonNode given, ObjectNode typeMeta) {
+    for (Map.Entry<String, JsonNode> member : properties(given)) {
+      String name = member.getKey();
+      if (typeMeta.has(name) && !typeMeta.path(name).equals(member.getValue())) {
+        throw new MalformedContentException(
+            "%s must be %s: %s".formatted(name, typeMeta.path(name), member.getValue()));
+      }
+    }
+  }
+
+  private static void requireMicroTimes(ObjectNode object) {
+    for (String path : MICRO_TIME_PATHS) {
       JsonNode time = object.at(path);
-      if (isEventOrLease(type)
-          && time.isTextual()
-          && !MICRO_TIME.matcher(time.asText()).matches()) {
+      if (time.isTextual() && !MICRO_TIME.matcher(time.asText()).matches()) {
         throw new MalformedContentException(
             path
                 + " must be a time with microseconds, such as 2026-01-01T00:00:00.000000Z: "
                 + time);
       }
     }
-    return object;
   }
 
   private static boolean isEventOrLease(ResourceType type) {
     return type.kind().equals("Event") || type.kind().equals("Lease");
   }
 
-  private static void requireObject(JsonNode node, String what) {
+  private static void requireObjectOrMissing(JsonNode node, String what) {
     if (!node.isObject() && !node.isMissingNode()) {
       throw new MalformedContentException("expected " + what + ", got " + node);
     }
   }
 
-  private static void metadata(ObjectNode object) {
+  private static void normalizeMetadata(ObjectNode object) {
     ObjectNode metadata = objectAt(object, "/metadata");
     properties(metadata)
         .removeIf(member -> member.getValue().isEmpty() && member.getValue().isContainerNode());
-    for (String field : IDENTITY) {
+    for (String field : IDENTITY_FIELDS) {
       if (metadata.has(field) && !metadata.path(field).isTextual()) {
         throw new MalformedContentException("metadata." + field + " must be a string");
       }

@@ -9,17 +9,21 @@ import io.github.csihealth.testkit.internal.apiserver.base.StatusCause;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
- * What a kube-apiserver requires of the objects that health tools write, apart from health: of
- * metadata, claims, volumes, leases and Events.
+ * Validates metadata, PVCs, PVs, Leases and Events as kube-apiserver does. {@link HealthValidation}
+ * validates health.
  */
 public final class ObjectValidation {
-  /** What all annotations of an object may have together, names included. */
-  private static final int MAX_ANNOTATION_BYTES = 256 << 10;
+  /** The limit for the total size of an object's annotations, including their keys. */
+  private static final int MAX_ANNOTATION_BYTES = 256 * 1024;
 
   private final JsonNode object;
+
+  /** The stored object; an empty object for a create. */
   private final JsonNode old;
+
   private final List<StatusCause> causes = new ArrayList<>();
 
   private ObjectValidation(JsonNode object, JsonNode old) {
@@ -27,36 +31,37 @@ public final class ObjectValidation {
     this.old = old;
   }
 
-  /** Returns what is wrong with an object, whoever stores it. */
-  public static List<StatusCause> always(ResourceType type, JsonNode object) {
+  /** Checks only the name and the size of the annotations, for an object that a test creates. */
+  public static List<StatusCause> causesForTestSetup(ResourceType type, JsonNode object) {
     ObjectValidation validation = new ObjectValidation(object, Json.object());
-    validation.nameAndSize(type);
+    validation.checkNameAndSize(type);
     return validation.causes;
   }
 
   /** Returns what is wrong with an object that a client creates. */
-  public static List<StatusCause> created(ResourceType type, JsonNode object) {
+  public static List<StatusCause> causesForCreate(ResourceType type, JsonNode object) {
     ObjectValidation validation = new ObjectValidation(object, Json.object());
-    validation.metadata(type);
+    validation.checkMetadata(type);
     switch (type.fullName()) {
-      case "persistentvolumeclaims" -> validation.newClaim();
-      case "persistentvolumes" -> validation.newVolume();
-      default -> validation.content(type);
+      case "persistentvolumeclaims" -> validation.checkNewClaim();
+      case "persistentvolumes" -> validation.checkNewVolume();
+      default -> validation.checkEventOrLease(type);
     }
     return validation.causes;
   }
 
   /** Returns what is wrong with an object that a client puts in the place of {@code old}. */
-  public static List<StatusCause> updated(ResourceType type, JsonNode object, JsonNode old) {
+  public static List<StatusCause> causesForUpdate(
+      ResourceType type, JsonNode object, JsonNode old) {
     ObjectValidation validation = new ObjectValidation(object, old);
-    validation.metadata(type);
-    validation.content(type);
+    validation.checkMetadata(type);
+    validation.checkEventOrLease(type);
     validation.causes.addAll(ImmutableFields.causes(type, object, old));
     return validation.causes;
   }
 
   /** Returns a cause if a write adds a finalizer to an object that is being deleted. */
-  public static List<StatusCause> lateFinalizers(JsonNode object, JsonNode old) {
+  public static List<StatusCause> causesForLateFinalizers(JsonNode object, JsonNode old) {
     if (!old.path("metadata").has("deletionTimestamp")
         || finalizers(old).containsAll(finalizers(object))) {
       return List.of();
@@ -71,13 +76,13 @@ public final class ObjectValidation {
     return Json.elements(object.at("/metadata/finalizers")).toList();
   }
 
-  private void nameAndSize(ResourceType type) {
+  private void checkNameAndSize(ResourceType type) {
     String name = Json.metadata(object, "name");
     if (name.isEmpty()) {
       causes.add(StatusCause.required("metadata.name"));
     } else if (NameValidation.allowsAnyPathSegment(type)) {
       if (!NameValidation.isPathSegment(name)) {
-        invalid("metadata.name", name, "may not be . or .., and may not contain / or %");
+        addInvalid("metadata.name", name, "may not be . or .., and may not contain / or %");
       }
     } else if (!NameValidation.isSubdomain(name)) {
       causes.add(StatusCause.invalid("metadata.name", name, "must be a DNS subdomain"));
@@ -92,77 +97,85 @@ public final class ObjectValidation {
     }
   }
 
-  private void metadata(ResourceType type) {
-    nameAndSize(type);
+  private void checkMetadata(ResourceType type) {
+    checkNameAndSize(type);
     String prefix = Json.metadata(object, "generateName");
-    // One hyphen at the end is fine, since more follows.
-    if (!prefix.isEmpty()
-        && !NameValidation.allowsAnyPathSegment(type)
-        && !NameValidation.isSubdomain(prefix.replaceFirst("(?<=.)-$", "a"))) {
+    if (!prefix.isEmpty() && !isValidNamePrefix(type, prefix)) {
       causes.add(
           StatusCause.invalid("metadata.generateName", prefix, "must begin a DNS subdomain"));
     }
     for (String field : List.of("labels", "annotations")) {
-      changed(field)
-          .fieldNames()
-          .forEachRemaining(
-              key -> {
-                if (!NameValidation.isQualified(key)) {
-                  invalid("metadata." + field, key, "must be a qualified name");
-                }
-              });
+      for (Map.Entry<String, JsonNode> entry : properties(metadataIfChanged(field))) {
+        if (!NameValidation.isQualified(entry.getKey())) {
+          addInvalid("metadata." + field, entry.getKey(), "must be a qualified name");
+        }
+      }
     }
-    for (JsonNode value : changed("labels")) {
+    for (JsonNode value : metadataIfChanged("labels")) {
       if (!NameValidation.isLabelValue(value.asText())) {
-        invalid("metadata.labels", value.asText(), "must be at most 63 letters, digits, -, _ or .");
+        addInvalid(
+            "metadata.labels", value.asText(), "must be at most 63 letters, digits, -, _ or .");
       }
     }
   }
 
-  /** A part of the metadata; empty if it is as it was. */
-  private JsonNode changed(String field) {
+  /** Whether a {@code generateName} gives a valid name once a random suffix is appended. */
+  private static boolean isValidNamePrefix(ResourceType type, String prefix) {
+    if (NameValidation.allowsAnyPathSegment(type)) {
+      return true;
+    }
+    // Unlike a name, a prefix may end with a hyphen, so check "web-" as "weba". "-" stays invalid.
+    return NameValidation.isSubdomain(prefix.replaceFirst("(?<=.)-$", "a"));
+  }
+
+  /**
+   * Returns a field of the metadata, or an empty object if the write leaves the field unchanged.
+   */
+  private JsonNode metadataIfChanged(String field) {
     JsonNode value = object.path("metadata").path(field);
     return value.equals(old.path("metadata").path(field)) ? Json.object() : value;
   }
 
-  private void newClaim() {
+  private void checkNewClaim() {
     JsonNode spec = object.path("spec");
-    requireSome(spec.path("accessModes"), "spec.accessModes");
-    requireSome(spec.path("resources").path("requests").path("storage"), "spec.resources[storage]");
+    checkNotEmpty(spec.path("accessModes"), "spec.accessModes");
+    checkNotEmpty(
+        spec.path("resources").path("requests").path("storage"), "spec.resources[storage]");
   }
 
-  private void newVolume() {
+  private void checkNewVolume() {
     JsonNode spec = object.path("spec");
-    requireSome(spec.path("accessModes"), "spec.accessModes");
-    requireSome(spec.path("capacity"), "spec.capacity");
+    checkNotEmpty(spec.path("accessModes"), "spec.accessModes");
+    checkNotEmpty(spec.path("capacity"), "spec.capacity");
   }
 
-  private void requireSome(JsonNode value, String field) {
-    if (value.isContainerNode() ? value.isEmpty() : value.asText().isEmpty()) {
+  private void checkNotEmpty(JsonNode value, String field) {
+    boolean isEmpty = value.isContainerNode() ? value.isEmpty() : value.asText().isEmpty();
+    if (isEmpty) {
       causes.add(StatusCause.required(field));
     }
   }
 
-  private void content(ResourceType type) {
+  private void checkEventOrLease(ResourceType type) {
     switch (type.fullName()) {
       case "events", "events.events.k8s.io" ->
           causes.addAll(EventValidation.causes(type, object, old));
       case "leases.coordination.k8s.io" -> {
-        atLeast(1, "leaseDurationSeconds");
-        atLeast(0, "leaseTransitions");
+        checkSpecMinimum("leaseDurationSeconds", 1);
+        checkSpecMinimum("leaseTransitions", 0);
       }
       default -> {}
     }
   }
 
-  private void atLeast(int min, String field) {
+  private void checkSpecMinimum(String field, int min) {
     JsonNode value = object.path("spec").path(field);
-    if (value.asInt(min) < min) {
-      invalid("spec." + field, value.asText(), "must be at least " + min);
+    if (value.asInt(/* defaultValue= */ min) < min) {
+      addInvalid("spec." + field, value.asText(), "must be at least " + min);
     }
   }
 
-  private void invalid(String field, String value, String rule) {
+  private void addInvalid(String field, String value, String rule) {
     causes.add(StatusCause.invalid(field, value, rule));
   }
 }

@@ -11,12 +11,15 @@ import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Creates missing CSINodes and registers drivers in them. Other CSINodes keep their spec. */
+/**
+ * Registers drivers in CSINodes, for a test that sets storage health. It creates a missing CSINode,
+ * and changes only the CSINodes that it has created itself.
+ */
 final class DriverRegistrar {
   private final ObjectStore store;
   private final Writes writes;
 
-  /** Guarded by the store's lock. */
+  /** The UIDs of the CSINodes that this class has created. Guarded by the store's lock. */
   private final Set<String> createdUids = new HashSet<>();
 
   DriverRegistrar(ObjectStore store, Writes writes) {
@@ -25,15 +28,20 @@ final class DriverRegistrar {
   }
 
   void register(ObjectKey key, String driver) {
-    store.exclusively(
+    store.runExclusively(
         () -> {
           ObjectNode node = store.get(key).orElseGet(() -> create(key, driver));
-          if (!createdUids.contains(Json.metadata(node, "uid"))
-              || CsiNode.parse(Json.write(node)).drivers().contains(driver)) {
-            return node;
+          boolean wasCreatedHere = createdUids.contains(Json.metadata(node, "uid"));
+          if (wasCreatedHere && !hasDriver(node, driver)) {
+            writes.patch(
+                WriteTarget.ofTest(key, WriteTarget.NO_SUBRESOURCE),
+                old -> withDriver(old, driver));
           }
-          return writes.patch(WriteTarget.ofTest(key, ""), old -> withDriver(old, driver));
         });
+  }
+
+  private static boolean hasDriver(ObjectNode node, String driver) {
+    return CsiNode.parse(Json.write(node)).drivers().contains(driver);
   }
 
   private ObjectNode create(ObjectKey key, String driver) {

@@ -13,6 +13,7 @@ import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.internal.HealthSchema;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
@@ -21,7 +22,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Stores health where Kubernetes itself does. Only a kubelet v1.38 stores healthy. */
+/**
+ * Writes the health that a test sets to the status of a PVC, pod or CSINode, as the health monitor
+ * or the kubelet would. Without conditions, it removes the stored health, except that a v1.38 pod
+ * or CSINode gets an explicit healthy status.
+ */
 public final class HealthSetter {
   private final Writes writes;
   private final InstantSource clock;
@@ -49,17 +54,18 @@ public final class HealthSetter {
 
   public void setOnPod(
       ObjectKey pod, String volume, Instant since, List<VolumeHealthCondition> conditions) {
-    var health = new VolumeHealthStatus(conditions, since, version != V1_37);
+    var health = new VolumeHealthStatus(conditions, since, HealthSchema.storesHealthy(version));
     ObjectNode entry =
         health.state() == HealthState.NOT_REPORTED
             ? Json.object()
             : withDuplicates(health.toJson(volume, version), conditions);
-    write(pod, status -> replaceEntry(status, pod.type().healthField(version), volume, entry));
+    write(pod, status -> replaceEntry(status, HealthSchema.podField(version), volume, entry));
   }
 
   public void setOnNode(ObjectKey csiNode, String driver, List<StorageHealthCondition> given) {
-    var conditions = given.stream().map(this::withTime).toList();
-    var health = new StorageHealthStatus(conditions, version != V1_37, clock.instant());
+    var conditions = given.stream().map(this::withDefaultTime).toList();
+    var health =
+        new StorageHealthStatus(conditions, HealthSchema.storesHealthy(version), clock.instant());
     ObjectNode entry =
         health.state() == HealthState.NOT_REPORTED
             ? Json.object()
@@ -69,13 +75,17 @@ public final class HealthSetter {
     write(csiNode, status -> replaceEntry(status, "storageHealth", driver, entry));
   }
 
-  private StorageHealthCondition withTime(StorageHealthCondition condition) {
+  /** On v1.38, gives a condition without a transition time the current time. */
+  private StorageHealthCondition withDefaultTime(StorageHealthCondition condition) {
     return version == V1_37 || condition.lastTransitionTime() != null
         ? condition
         : condition.since(clock.instant());
   }
 
-  /** A status omits duplicate conditions, but validation has to see them. */
+  /**
+   * Parses the JSON of a health status, and replaces its conditions with all given conditions. The
+   * model drops duplicate conditions, but the server's validation has to see them.
+   */
   private static ObjectNode withDuplicates(
       String status, List<? extends HealthCondition<?>> conditions) {
     var json = (ObjectNode) Json.parse(status);
@@ -86,6 +96,12 @@ public final class HealthSetter {
     return json;
   }
 
+  /**
+   * Replaces the entry of a volume or driver in a list of the status. The new entry inherits the
+   * old entry's {@code hostPhase}, which belongs to another Kubernetes feature.
+   *
+   * @param entry the new entry, or an empty object to remove the old entry
+   */
   private static void replaceEntry(ObjectNode status, String field, String name, ObjectNode entry) {
     JsonNode old = status.path(field);
     ArrayNode entries = status.putArray(field);

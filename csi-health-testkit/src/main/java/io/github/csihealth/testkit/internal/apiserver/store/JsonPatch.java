@@ -35,32 +35,34 @@ final class JsonPatch {
   private static void applyOne(JsonNode document, JsonNode operation) {
     if (operation.path("op").asText().equals("move")) {
       // The removal comes first, because it shifts the indexes in the path.
-      JsonNode moved = Place.of(document, operation, "from").remove();
-      Place.of(document, operation, "path").add(moved);
+      JsonNode moved = Location.of(document, operation, "from").remove();
+      Location.of(document, operation, "path").add(moved);
       return;
     }
-    Place path = Place.of(document, operation, "path");
+    Location path = Location.of(document, operation, "path");
     JsonNode value =
         operation.has("value") ? operation.path("value").deepCopy() : NullNode.getInstance();
     switch (operation.path("op").asText()) {
       case "add" -> path.add(value);
       case "remove" -> path.remove();
       case "replace" -> path.replace(value);
-      case "copy" -> path.add(Place.of(document, operation, "from").get().deepCopy());
+      case "copy" -> path.add(Location.of(document, operation, "from").get().deepCopy());
       case "test" -> path.test(value);
       default -> throw notApplicable(operation, "unknown operation");
     }
   }
 
   /**
-   * A member of an object or an entry of a list, there or not.
+   * The member of an object, or the entry of a list, that an operation points to. It need not
+   * exist.
    *
-   * @param parent the object or list
-   * @param last the name or index in it
+   * @param parent the object or list that contains the location
+   * @param last the last segment of the pointer: a name or an index in {@code parent}
+   * @param operation the operation, for error messages
    */
-  private record Place(JsonNode parent, JsonPointer last, JsonNode operation) {
+  private record Location(JsonNode parent, JsonPointer last, JsonNode operation) {
 
-    static Place of(JsonNode document, JsonNode operation, String field) {
+    static Location of(JsonNode document, JsonNode operation, String field) {
       String text = operation.path(field).asText();
       if (!text.startsWith("/")) {
         throw notApplicable(operation, field + " must begin with a slash");
@@ -70,20 +72,20 @@ final class JsonPatch {
       if (!parent.isContainerNode()) {
         throw notApplicable(operation, field + " does not exist");
       }
-      return new Place(parent, pointer.last(), operation);
+      return new Location(parent, pointer.last(), operation);
     }
 
     JsonNode get() {
-      return found(parent.at(last));
+      return requireExisting(parent.at(last));
     }
 
     JsonNode remove() {
       return parent instanceof ObjectNode object
-          ? found(object.remove(last.getMatchingProperty()))
-          : found(((ArrayNode) parent).remove(last.getMatchingIndex()));
+          ? requireExisting(object.remove(last.getMatchingProperty()))
+          : requireExisting(((ArrayNode) parent).remove(last.getMatchingIndex()));
     }
 
-    private JsonNode found(@Nullable JsonNode node) {
+    private JsonNode requireExisting(@Nullable JsonNode node) {
       if (node == null || node.isMissingNode()) {
         throw notApplicable(operation, "path does not exist");
       }

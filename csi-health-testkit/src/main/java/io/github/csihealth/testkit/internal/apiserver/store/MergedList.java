@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
+import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,8 +20,11 @@ import java.util.List;
 import java.util.function.BinaryOperator;
 
 /**
- * A list of objects that a strategic merge patch merges by a key. Several entries may have the same
- * key: a patch then changes the first of them, but deletes all.
+ * Merges a list of objects by a key, for a strategic merge patch. If several stored entries have
+ * the same key, a patch changes only the first of them, but deletes all of them.
+ *
+ * <p>A <em>directive</em> is an entry of the patch with a {@code $patch} field. It deletes the
+ * stored entries with its key, or makes the patch replace the whole list.
  */
 final class MergedList {
   private static final String DELETE = "delete";
@@ -30,14 +34,18 @@ final class MergedList {
   private final BinaryOperator<ObjectNode> mergeEntries;
 
   /**
-   * @param mergeEntries merges an entry of the patch, the second argument, into a stored one
+   * Creates a merger for one list.
+   *
+   * @param mergeKey the field that identifies an entry
+   * @param mergeEntries takes a stored entry and an entry of the patch, and returns the merged
+   *     entry
    */
   MergedList(String mergeKey, BinaryOperator<ObjectNode> mergeEntries) {
     this.mergeKey = mergeKey;
     this.mergeEntries = mergeEntries;
   }
 
-  /** Merges a patch into a stored list. The entries that it names come in its order. */
+  /** Merges a patch into a stored list. The entries that the patch names get the patch's order. */
   ArrayNode merge(JsonNode stored, JsonNode patch) {
     List<JsonNode> merged = mergeUnsorted(stored, patch);
     List<String> storedOrder = keys(withoutDeleted(stored, patch));
@@ -61,8 +69,10 @@ final class MergedList {
       return sort(Json.elements(entries).toList(), order, List.of());
     }
     List<JsonNode> merged = mergeUnsorted(stored, patch);
-    // On a real server, new entries count as stored as far as they fill the places of deleted ones.
-    return sort(merged, order, keys(Iterables.limit(merged, stored.size())));
+    // A real server takes the stored order from the first merged entries, as many as were stored.
+    // If [a, b] is stored, and the patch deletes a and adds c and d, that order is [b, c].
+    List<String> storedOrder = keys(Iterables.limit(merged, stored.size()));
+    return sort(merged, order, storedOrder);
   }
 
   /** The entries of the patch, apart from deletions, must be a subsequence of the order. */
@@ -73,24 +83,34 @@ final class MergedList {
       }
       return;
     }
-    List<String> rest = order;
+    List<String> remainingOrder = order;
     for (JsonNode entry : Iterables.filter(patch, each -> !hasAction(each, DELETE))) {
-      if (rest.isEmpty() || (!entry.has(PATCH) && !rest.contains(key(entry)))) {
-        throw invalid("the list %s does not match its $setElementOrder %s".formatted(patch, order));
+      if (remainingOrder.isEmpty()) {
+        throw orderMismatch(patch, order);
       }
-      if (!entry.has(PATCH)) {
-        rest = rest.subList(rest.indexOf(key(entry)) + 1, rest.size());
+      if (isDirective(entry)) {
+        continue;
       }
+      int index = remainingOrder.indexOf(key(entry));
+      if (index < 0) {
+        throw orderMismatch(patch, order);
+      }
+      remainingOrder = remainingOrder.subList(index + 1, remainingOrder.size());
     }
   }
 
-  /** Returns the stored entries that stay, followed by the new ones. */
+  private static ApiException orderMismatch(JsonNode patch, List<String> order) {
+    return invalid("the list %s does not match its $setElementOrder %s".formatted(patch, order));
+  }
+
+  /** Returns the stored entries that stay, followed by the new entries. */
   private List<JsonNode> mergeUnsorted(JsonNode stored, JsonNode patch) {
     for (JsonNode entry : patch) {
-      if (entry.has(PATCH) && !hasAction(entry, DELETE) && !hasAction(entry, REPLACE)) {
+      if (isDirective(entry) && !hasAction(entry, DELETE) && !hasAction(entry, REPLACE)) {
         throw unknownAction(entry.path(PATCH).asText());
       }
     }
+    // This comes before the check for a replacement, because it also rejects entries without a key.
     List<JsonNode> merged = new ArrayList<>(withoutDeleted(stored, patch));
     if (Iterables.any(patch, entry -> hasAction(entry, REPLACE))) {
       return withoutDirectives(patch);
@@ -112,7 +132,11 @@ final class MergedList {
   }
 
   private static List<JsonNode> withoutDirectives(JsonNode patch) {
-    return Json.elements(patch).filter(entry -> !entry.has(PATCH)).toList();
+    return Json.elements(patch).filter(entry -> !isDirective(entry)).toList();
+  }
+
+  private static boolean isDirective(JsonNode entry) {
+    return entry.has(PATCH);
   }
 
   private static boolean hasAction(JsonNode entry, String action) {
@@ -120,8 +144,10 @@ final class MergedList {
   }
 
   /**
-   * Puts the entries that the patch names in its order, and the others in their stored order. One
-   * of the others goes before the next named entry only if it was stored before it.
+   * Interleaves two sequences: the entries that {@code order} names, in that order, and the other
+   * entries, in their stored order. An unnamed entry precedes the next named entry only if it was
+   * stored before that entry. For example, the stored order [a, x, b] and the order [b, a] give [x,
+   * b, a].
    */
   private ArrayNode sort(List<JsonNode> entries, List<String> order, List<String> storedOrder) {
     Deque<JsonNode> named = select(entries, order);

@@ -21,26 +21,35 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored objects, and their latest changes for watches. Thread-safe.
+ * The stored objects, and their latest changes for watches. Thread-safe: this object's monitor is
+ * the server's lock, and guards all fields that are not volatile.
  *
  * <p>Stored trees are replaced, never changed. Callers must not change them either.
  */
 public final class ObjectStore {
-  private static final int KEPT_CHANGES = 50_000;
+  private static final int MAX_RETAINED_CHANGES = 50_000;
 
   private final NavigableMap<ObjectKey, ObjectNode> objects = new TreeMap<>();
   private final Deque<Change> changes = new ArrayDeque<>();
   private final List<Consumer<Change>> listeners = new ArrayList<>();
-  // Not near 0, so that a small resourceVersion is an old one, as on any server that ran a while.
+
+  /**
+   * The resource version of the latest change. It starts well above 0, so that a small resource
+   * version is too old, as on a server that has run for a while.
+   */
   private long revision = 1000;
-  private long forgotten = revision;
-  private long epoch;
+
+  /** The changes up to this revision have been dropped, so no watch can start before it. */
+  private long compactedRevision = revision;
+
+  /** The number of calls of {@link #closeWatches} so far. */
+  private long watchEpoch;
 
   /** Whether watches send a bookmark after each change of any resource. */
   private volatile boolean hasEagerBookmarks;
 
   /**
-   * One change.
+   * The creation, update or deletion of an object.
    *
    * @param before null if the object was created
    * @param after the object as it is now; if it was deleted, its last state
@@ -52,12 +61,17 @@ public final class ObjectStore {
       ObjectNode after,
       boolean isDeletion) {}
 
-  /** All objects of a resource, by namespace and name. */
+  /** The objects of a resource at a revision, sorted by namespace and name. */
   public record Snapshot(List<ObjectNode> objects, long revision) {}
 
-  /** Runs an action that no other one interrupts. */
+  /** Runs an action while holding the lock, so that no other thread reads or changes the store. */
   public synchronized <T> T exclusively(Supplier<T> action) {
     return action.get();
+  }
+
+  /** Runs an action without a result, as {@link #exclusively} does. */
+  public synchronized void runExclusively(Runnable action) {
+    action.run();
   }
 
   public synchronized Optional<ObjectNode> get(ObjectKey key) {
@@ -79,20 +93,23 @@ public final class ObjectStore {
 
   /** Stores an object under the next revision, and returns it as stored. */
   synchronized ObjectNode put(ObjectKey key, ObjectNode object) {
-    ObjectNode stored = withNextRevision(object);
-    remember(new Change(key, revision, objects.put(key, stored), stored, false));
+    revision++;
+    ObjectNode stored = withCurrentRevision(object);
+    ObjectNode before = objects.put(key, stored);
+    publish(new Change(key, revision, before, stored, /* isDeletion= */ false));
     return stored;
   }
 
   /** Removes an object, and returns its last state under the revision of the removal. */
   synchronized ObjectNode remove(ObjectKey key, ObjectNode last) {
-    ObjectNode removed = withNextRevision(last);
-    remember(new Change(key, revision, objects.remove(key), removed, true));
+    revision++;
+    ObjectNode removed = withCurrentRevision(last);
+    ObjectNode before = objects.remove(key);
+    publish(new Change(key, revision, before, removed, /* isDeletion= */ true));
     return removed;
   }
 
-  private ObjectNode withNextRevision(ObjectNode object) {
-    revision++;
+  private ObjectNode withCurrentRevision(ObjectNode object) {
     ObjectNode copy = object.deepCopy();
     objectAt(copy, "/metadata").put("resourceVersion", Long.toString(revision));
     return copy;
@@ -103,18 +120,22 @@ public final class ObjectStore {
     listeners.add(listener);
   }
 
-  private void remember(Change change) {
+  /** Passes a change to the listeners, retains it for watches, and wakes the waiting watches. */
+  private void publish(Change change) {
     listeners.forEach(listener -> listener.accept(change));
     changes.addLast(change);
-    if (changes.size() > KEPT_CHANGES) {
-      forgotten = changes.removeFirst().revision();
+    if (changes.size() > MAX_RETAINED_CHANGES) {
+      compactedRevision = changes.removeFirst().revision();
     }
     notifyAll();
   }
 
-  /** Changes with each {@link #closeWatches}: a watch ends when its epoch is over. */
-  public synchronized long epoch() {
-    return epoch;
+  /**
+   * Returns a number that each {@link #closeWatches} increments. A watch reads it when it opens,
+   * and is closed once the number has changed.
+   */
+  public synchronized long watchEpoch() {
+    return watchEpoch;
   }
 
   public synchronized long revision() {
@@ -122,15 +143,16 @@ public final class ObjectStore {
   }
 
   /**
-   * Waits for changes after a revision. Returns none if the time is up or the epoch is over.
+   * Waits for changes after a revision. Returns none if the deadline passes or the watch is closed.
    *
-   * @param deadline in the time of {@link System#nanoTime}
-   * @throws ApiException with the code 410 if some of the changes are forgotten
+   * @param epochOfWatch the {@link #watchEpoch()} when the watch was opened
+   * @param deadline a value of {@link System#nanoTime}
+   * @throws ApiException with the code 410 if some of the changes have been compacted
    */
-  public synchronized List<Change> awaitChanges(long since, long watchEpoch, long deadline)
+  public synchronized List<Change> awaitChanges(long since, long epochOfWatch, long deadline)
       throws InterruptedException {
-    while (epoch == watchEpoch) {
-      if (since < forgotten) {
+    while (watchEpoch == epochOfWatch) {
+      if (since < compactedRevision) {
         throw ApiException.expired("too old resource version: " + since + " (" + revision + ")");
       }
       if (since < revision) {
@@ -160,14 +182,14 @@ public final class ObjectStore {
   }
 
   public synchronized void closeWatches() {
-    epoch++;
+    watchEpoch++;
     notifyAll();
   }
 
-  /** Makes all revisions so far too old for a watch. */
-  public synchronized void forgetChanges() {
+  /** Drops the retained changes, so that all revisions so far are too old for a watch. */
+  public synchronized void compact() {
     changes.clear();
-    forgotten = ++revision;
+    compactedRevision = ++revision;
   }
 
   public boolean hasEagerBookmarks() {

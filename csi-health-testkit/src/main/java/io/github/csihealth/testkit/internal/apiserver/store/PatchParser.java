@@ -9,24 +9,24 @@ import io.github.csihealth.testkit.internal.apiserver.base.MalformedContentExcep
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import java.util.function.UnaryOperator;
 
-/** The patches that clients send, apart from server-side apply. */
+/** Parses the patches that clients send. */
 public final class PatchParser {
   private PatchParser() {}
 
-  /** Returns what makes a patched copy of an object. */
+  /** Parses a patch other than a server-side apply into a function that returns a patched copy. */
   public static UnaryOperator<JsonNode> parse(
       String contentType, String body, ResourceType type, KubernetesVersion version) {
     return switch (contentType) {
       case "application/merge-patch+json" -> {
-        JsonNode patch = parse(body, JsonNodeType.OBJECT);
+        JsonNode patch = parseBody(body, JsonNodeType.OBJECT);
         yield old -> MergePatch.apply(old, patch);
       }
       case "application/strategic-merge-patch+json" -> {
-        JsonNode patch = parse(body, JsonNodeType.OBJECT);
+        JsonNode patch = parseBody(body, JsonNodeType.OBJECT);
         yield old -> new StrategicMergePatch(type, version).apply(old, patch);
       }
       case "application/json-patch+json" -> {
-        JsonNode patch = parse(body, JsonNodeType.ARRAY);
+        JsonNode patch = parseBody(body, JsonNodeType.ARRAY);
         yield old -> JsonPatch.apply(old, patch);
       }
       default ->
@@ -40,7 +40,8 @@ public final class PatchParser {
     };
   }
 
-  public static JsonNode parse(String body, JsonNodeType type) {
+  /** Parses the body of a patch, which must be JSON of the given type. */
+  public static JsonNode parseBody(String body, JsonNodeType type) {
     JsonNode patch = Json.parse(body);
     if (patch.getNodeType() != type) {
       throw new MalformedContentException("the patch must be of type " + type + ": " + patch);

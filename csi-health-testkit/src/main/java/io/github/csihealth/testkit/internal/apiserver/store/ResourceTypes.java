@@ -23,17 +23,18 @@ public final class ResourceTypes {
     this.store = store;
   }
 
-  /** All, in all versions; the preferred version of a resource comes first. */
+  /** Returns each resource in each of its versions, with its preferred version first. */
   public List<ResourceType> all() {
-    return Stream.concat(BuiltInTypes.ALL.stream(), custom()).toList();
+    return Stream.concat(BuiltInTypes.ALL.stream(), customTypes()).toList();
   }
 
-  private Stream<ResourceType> custom() {
-    return store.list(BuiltInTypes.DEFINITION).objects().stream()
-        .flatMap(definition -> defined(definition.path("spec")).stream());
+  private Stream<ResourceType> customTypes() {
+    return store.list(BuiltInTypes.CRD).objects().stream()
+        .flatMap(definition -> servedVersions(definition.path("spec")).stream());
   }
 
-  private static List<ResourceType> defined(JsonNode definition) {
+  /** Returns a type for each served version in the spec of a CustomResourceDefinition. */
+  private static List<ResourceType> servedVersions(JsonNode definition) {
     JsonNode names = definition.path("names");
     String kind = names.path("kind").asText();
     List<ResourceType> types = new ArrayList<>();
@@ -70,22 +71,22 @@ public final class ResourceTypes {
                 && type.version().equals(version));
   }
 
-  /** Definitions are only read for what Kubernetes does not have, since that takes longer. */
+  /** Searches the built-in resources first, because reading the stored definitions is slower. */
   private Optional<ResourceType> find(Predicate<ResourceType> wanted) {
     return BuiltInTypes.ALL.stream()
         .filter(wanted)
         .findFirst()
-        .or(() -> custom().filter(wanted).findFirst());
+        .or(() -> customTypes().filter(wanted).findFirst());
   }
 
-  /** The resource that a test names by its plural, with or without the group, or its kind. */
+  /** Returns the resource with this plural, plural and group, or kind. */
   public ResourceType named(String name) {
     return find(type ->
             type.plural().equals(name) || type.kind().equals(name) || type.fullName().equals(name))
         .orElseThrow(() -> unknown("resource \"" + name + "\""));
   }
 
-  /** The resource that an object belongs to, which may do without its apiVersion. */
+  /** Returns the resource of an object, by its kind and, if the object has one, its apiVersion. */
   ResourceType of(JsonNode object) {
     String kind = object.path("kind").asText();
     String apiVersion = object.path("apiVersion").asText();

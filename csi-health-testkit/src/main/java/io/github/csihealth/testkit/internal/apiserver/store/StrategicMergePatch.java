@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
+import io.github.csihealth.testkit.internal.apiserver.base.HealthField;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import java.util.HashSet;
@@ -27,7 +28,7 @@ final class StrategicMergePatch {
   private static final String SET_ORDER = "$setElementOrder/";
   private static final String STATUS = "/status";
 
-  private final String healthField;
+  private final HealthField healthField;
 
   /** The patch merge key by the path of its list. A patch replaces any other list of health. */
   private final Map<String, String> mergeKeys;
@@ -36,12 +37,13 @@ final class StrategicMergePatch {
     healthField = type.healthField(version);
     mergeKeys =
         switch (healthField) {
-          case "healthStatus" ->
+          case CLAIM_HEALTH_STATUS ->
               version == V1_37
                   ? Map.of("/status/healthStatus/healthConditions", "status")
                   : Map.of();
-          case "volumeStatuses", "storageHealth" -> Map.of(STATUS + "/" + healthField, "name");
-          default -> Map.of();
+          case POD_VOLUME_STATUSES, NODE_STORAGE_HEALTH ->
+              Map.of(STATUS + "/" + healthField.jsonName(), "name");
+          case POD_VOLUME_HEALTH, NONE -> Map.of();
         };
   }
 
@@ -78,17 +80,16 @@ final class StrategicMergePatch {
   }
 
   private boolean isSupportedDirective(JsonNode patch, String directive, String path) {
-    boolean isStatusWithHealth = path.equals(STATUS) && !healthField.isEmpty();
+    boolean isStatusWithHealth = path.equals(STATUS) && healthField != HealthField.NONE;
     if (!isStatusWithHealth && !isHealth(path)) {
       return false;
     }
     JsonNode value = patch.path(directive);
     if (directive.startsWith(SET_ORDER)) {
       String list = directive.substring(SET_ORDER.length());
-      return mergeKeys.containsKey(path + "/" + list)
-          && value.isArray()
-          && Iterables.all(value, JsonNode::isObject)
-          && (!patch.has(list) || patch.path(list).isArray());
+      boolean isListOfObjects = value.isArray() && Iterables.all(value, JsonNode::isObject);
+      boolean isTargetListOrAbsent = !patch.has(list) || patch.path(list).isArray();
+      return mergeKeys.containsKey(path + "/" + list) && isListOfObjects && isTargetListOrAbsent;
     }
     return switch (directive) {
       case PATCH -> value.isTextual();
@@ -98,7 +99,8 @@ final class StrategicMergePatch {
   }
 
   private boolean isHealth(String path) {
-    return !healthField.isEmpty() && (path + "/").startsWith(STATUS + "/" + healthField + "/");
+    return healthField != HealthField.NONE
+        && (path + "/").startsWith(STATUS + "/" + healthField.jsonName() + "/");
   }
 
   private static boolean isDirective(String name) {
@@ -151,7 +153,7 @@ final class StrategicMergePatch {
       return Optional.of(mergeObjects(object, members, path));
     }
     if (stored.isArray() && patch.isArray()) {
-      return Optional.of(mergeKeys.containsKey(path) ? list(path).merge(stored, patch) : patch);
+      return Optional.of(mergeKeys.containsKey(path) ? listAt(path).merge(stored, patch) : patch);
     }
     return asNewValue(patch);
   }
@@ -162,11 +164,11 @@ final class StrategicMergePatch {
       JsonNode order = patch.path(SET_ORDER + field);
       stored.set(
           field,
-          list(path + "/" + field).mergeInOrder(stored.path(field), patch.path(field), order));
+          listAt(path + "/" + field).mergeInOrder(stored.path(field), patch.path(field), order));
     }
   }
 
-  private MergedList list(String path) {
+  private MergedList listAt(String path) {
     return new MergedList(
         requireNonNull(mergeKeys.get(path)), (stored, patch) -> mergeObjects(stored, patch, path));
   }

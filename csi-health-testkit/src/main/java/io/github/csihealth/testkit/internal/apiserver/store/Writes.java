@@ -30,22 +30,17 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Creates, changes and deletes objects by the rules of a kube-apiserver. */
+/**
+ * Creates, changes and deletes objects by the rules of kube-apiserver. Thread-safe: each write
+ * reads and replaces its object while holding the store's lock.
+ */
 public final class Writes {
   private static final String STATUS = WriteTarget.STATUS;
   private static final String DELETION_TIME = "deletionTimestamp";
 
-  /** Those of Kubernetes that a PUT without a resourceVersion does not replace. */
-  private static final Set<String> NEED_VERSION =
-      Set.of(
-          "csidrivers.storage.k8s.io",
-          "csinodes.storage.k8s.io",
-          "csistoragecapacities.storage.k8s.io",
-          "leases.coordination.k8s.io",
-          "poddisruptionbudgets.policy",
-          "volumeattachments.storage.k8s.io");
+  private static final int GENERATED_SUFFIX_LENGTH = 5;
 
-  /** Those of Kubernetes that count the changes of their spec. */
+  /** The built-in API groups whose objects count the changes of their spec in a generation. */
   private static final Set<String> GROUPS_WITH_GENERATION = Set.of("apps", "batch", "policy");
 
   private final ObjectStore store;
@@ -66,7 +61,7 @@ public final class Writes {
     return version;
   }
 
-  /** Whether the feature gate CSIVolumeHealth is on. */
+  /** Whether the CSIVolumeHealth feature gate is enabled. */
   public boolean isHealthEnabled() {
     return healthEnabled;
   }
@@ -77,7 +72,7 @@ public final class Writes {
 
   /** Creates an object that a client sent, with a new uid and status. */
   public ObjectNode create(ResourceType type, String namespace, JsonNode given) {
-    ObjectNode created = ObjectNormalization.ofClient(type, given, version);
+    ObjectNode created = ObjectNormalization.normalizeAndCheckTimes(type, given, version);
     ObjectNode metadata = objectAt(created, "/metadata");
     metadata.remove(List.of("uid", "resourceVersion", "creationTimestamp", DELETION_TIME));
     if (hasGeneration(type)) {
@@ -87,8 +82,8 @@ public final class Writes {
       created.remove(STATUS);
       newStatus(type).ifPresent(status -> created.set(STATUS, status));
     }
-    setNamespace(metadata, namespace);
-    return insert(type, created, object -> ObjectValidation.created(type, object));
+    checkAndSetNamespace(metadata, namespace);
+    return insert(type, created, object -> ObjectValidation.causesForCreate(type, object));
   }
 
   private static Optional<ObjectNode> newStatus(ResourceType type) {
@@ -106,16 +101,17 @@ public final class Writes {
    */
   public ObjectNode createAsGiven(JsonNode given) {
     ResourceType type = types.of(given);
-    ObjectNode created = ObjectNormalization.of(type, given, version);
+    ObjectNode created = ObjectNormalization.normalize(type, given, version);
     ObjectNode metadata = objectAt(created, "/metadata");
     if (!type.namespaced()) {
       metadata.remove("namespace");
     } else if (!metadata.has("namespace")) {
       metadata.put("namespace", "default");
     }
-    return insert(type, created, object -> ObjectValidation.always(type, object));
+    return insert(type, created, object -> ObjectValidation.causesForTestSetup(type, object));
   }
 
+  /** Fills in the missing metadata of a new object, and validates and stores the object. */
   private ObjectNode insert(
       ResourceType type, ObjectNode created, Function<ObjectNode, List<StatusCause>> validation) {
     ObjectNode metadata = objectAt(created, "/metadata");
@@ -126,14 +122,14 @@ public final class Writes {
       metadata.put("creationTimestamp", now());
     }
     if (!metadata.has("name") && metadata.has("generateName")) {
-      String suffix = UUID.randomUUID().toString().substring(0, 5);
+      String suffix = UUID.randomUUID().toString().substring(0, GENERATED_SUFFIX_LENGTH);
       metadata.put("name", Json.metadata(created, "generateName") + suffix);
     }
     if (hasGeneration(type) && metadata.path("generation").asLong() < 1) {
       metadata.put("generation", 1);
     }
-    if (type.equals(BuiltInTypes.DEFINITION)) {
-      establish(created);
+    if (type.equals(BuiltInTypes.CRD)) {
+      markEstablished(created);
     }
     String name = Json.metadata(created, "name");
     ObjectKey key = new ObjectKey(type, Json.metadata(created, "namespace"), name);
@@ -154,8 +150,8 @@ public final class Writes {
     return GROUPS_WITH_GENERATION.contains(type.group()) || type.isCustom();
   }
 
-  /** Says that the resource is served from now on, which clients wait for. */
-  private static void establish(ObjectNode definition) {
+  /** Adds the conditions for which clients wait before they use a CustomResourceDefinition. */
+  private static void markEstablished(ObjectNode definition) {
     ArrayNode conditions = objectAt(definition, "/status").putArray("conditions");
     for (String type : List.of("NamesAccepted", "Established")) {
       conditions.addObject().put("type", type).put("status", "True");
@@ -164,12 +160,13 @@ public final class Writes {
 
   /** Carries out a PUT. */
   public ObjectNode replace(WriteTarget target, JsonNode given) {
-    ObjectNode replacement = ObjectNormalization.ofClient(target.type(), given, version);
-    return change(
+    ObjectNode replacement =
+        ObjectNormalization.normalizeAndCheckTimes(target.type(), given, version);
+    return update(
         target,
         old -> {
-          requireIfGiven(target.key(), old, replacement, "uid");
-          new ManagedFields(target, version).update(old, replacement);
+          WritePreconditions.checkUid(target.key(), old, replacement);
+          new ManagedFields(target, version).recordUpdate(old, replacement);
           return replacement;
         });
   }
@@ -180,18 +177,19 @@ public final class Writes {
    * @param patch returns a patched copy
    */
   public ObjectNode patch(WriteTarget target, UnaryOperator<JsonNode> patch) {
-    return change(
+    return update(
         target,
         old -> {
-          ObjectNode patched = patched(target.key(), patch.apply(old));
-          new ManagedFields(target, version).update(old, patched);
+          ObjectNode patched = normalizePatched(target.key(), patch.apply(old));
+          new ManagedFields(target, version).recordUpdate(old, patched);
           return patched;
         });
   }
 
-  private ObjectNode patched(ObjectKey key, JsonNode patched) {
+  /** Normalizes a patched object. A malformed result is reported as an invalid patch, with 422. */
+  private ObjectNode normalizePatched(ObjectKey key, JsonNode patched) {
     try {
-      return ObjectNormalization.ofClient(key.type(), patched, version);
+      return ObjectNormalization.normalizeAndCheckTimes(key.type(), patched, version);
     } catch (MalformedContentException e) {
       String why = String.valueOf(e.getMessage());
       throw ApiException.invalid(key, List.of(new StatusCause("FieldValueInvalid", "patch", why)));
@@ -204,46 +202,40 @@ public final class Writes {
   /** Carries out a server-side apply, which creates an object that is missing. */
   public Applied apply(WriteTarget target, JsonNode given) {
     ObjectKey key = target.key();
-    ObjectNode configuration = ObjectNormalization.ofClient(key.type(), given, version);
-    UnaryOperator<ObjectNode> apply =
+    ObjectNode configuration =
+        ObjectNormalization.normalizeAndCheckTimes(key.type(), given, version);
+    UnaryOperator<ObjectNode> merge =
         old ->
-            ObjectNormalization.of(
+            ObjectNormalization.normalize(
                 key.type(), new ManagedFields(target, version).apply(old, configuration), version);
     return store.exclusively(
         () -> {
           if (!target.isStatus() && store.get(key).isEmpty()) {
-            requireNoUid(key, configuration);
-            ObjectNode created = apply.apply(Json.object());
-            setName(key, created);
+            WritePreconditions.requireNoUid(key, configuration);
+            ObjectNode created = merge.apply(Json.object());
+            checkAndSetName(key, created);
             return new Applied(create(key.type(), key.namespace(), created), /* isCreated= */ true);
           }
-          return new Applied(change(target, apply), /* isCreated= */ false);
+          return new Applied(update(target, merge), /* isCreated= */ false);
         });
   }
 
-  /** An apply with a UID is meant for an object that has since been deleted. */
-  private static void requireNoUid(ObjectKey key, ObjectNode configuration) {
-    String uid = Json.metadata(configuration, "uid");
-    if (!uid.isEmpty()) {
-      throw ApiException.conflict(key, "uid mismatch: no object has the applied uid " + uid);
-    }
-  }
-
   /**
-   * Changes an object as far as a write to the target may.
+   * Updates an object: checks the preconditions, ignores changes that the target does not allow,
+   * and validates and stores the result. Removing the last finalizer completes a deletion.
    *
    * @param change returns a changed copy
    */
-  private ObjectNode change(WriteTarget target, UnaryOperator<ObjectNode> change) {
+  private ObjectNode update(WriteTarget target, UnaryOperator<ObjectNode> change) {
     ObjectKey key = target.key();
     return store.exclusively(
         () -> {
           ObjectNode old = store.require(key);
           ObjectNode changed = change.apply(old);
-          setName(key, changed);
-          setNamespace(objectAt(changed, "/metadata"), key.namespace());
-          requireVersion(key, changed, old);
-          restoreTheRest(target, changed, old);
+          checkAndSetName(key, changed);
+          checkAndSetNamespace(objectAt(changed, "/metadata"), key.namespace());
+          WritePreconditions.checkResourceVersion(key, old, changed);
+          setServerControlledFields(target, changed, old);
           if (target.isStatus() && changed.path(STATUS) instanceof ObjectNode status) {
             new DroppedFields(status, old.path(STATUS)).drop(key.type(), version, healthEnabled);
           }
@@ -255,7 +247,7 @@ public final class Writes {
         });
   }
 
-  private static void setName(ObjectKey key, ObjectNode object) {
+  private static void checkAndSetName(ObjectKey key, ObjectNode object) {
     String name = Json.metadata(object, "name");
     if (!name.isEmpty() && !name.equals(key.name())) {
       throw ApiException.badRequest(
@@ -264,7 +256,7 @@ public final class Writes {
     objectAt(object, "/metadata").put("name", key.name());
   }
 
-  private static void setNamespace(ObjectNode metadata, String namespace) {
+  private static void checkAndSetNamespace(ObjectNode metadata, String namespace) {
     String given = metadata.path("namespace").asText();
     if (!given.isEmpty() && !given.equals(namespace)) {
       throw ApiException.badRequest(
@@ -279,43 +271,12 @@ public final class Writes {
     }
   }
 
-  private static void requireVersion(ObjectKey key, ObjectNode changed, ObjectNode old) {
-    boolean isRequired = NEED_VERSION.contains(key.type().fullName()) || key.type().isCustom();
-    if (isRequired && Json.metadata(changed, "resourceVersion").isEmpty()) {
-      throw ApiException.invalid(
-          key,
-          List.of(
-              StatusCause.invalid(
-                  "metadata.resourceVersion", "", "must be specified for an update")));
-    }
-    requireIfGiven(key, old, changed, "resourceVersion");
-  }
-
-  private static void requireIfGiven(
-      ObjectKey key, ObjectNode old, ObjectNode given, String field) {
-    String value = Json.metadata(given, field);
-    if (!value.isEmpty()) {
-      require(key, old, field, value);
-    }
-  }
-
-  /** Refuses a write that is meant for another object or another version of it. */
-  private static void require(ObjectKey key, ObjectNode old, String field, String value) {
-    if (!value.equals(Json.metadata(old, field))) {
-      throw ApiException.conflict(
-          key,
-          "the object has been modified; please apply your changes to the latest version and try"
-              + " again: "
-              + field
-              + " is "
-              + Json.metadata(old, field)
-              + ", not "
-              + value);
-    }
-  }
-
-  /** Puts back what a write to the target does not change. */
-  private static void restoreTheRest(WriteTarget target, ObjectNode changed, ObjectNode old) {
+  /**
+   * Restores the fields that a write to the target cannot change, such as the spec for a status
+   * write, and increments the generation if the spec has changed.
+   */
+  private static void setServerControlledFields(
+      WriteTarget target, ObjectNode changed, ObjectNode old) {
     ObjectNode metadata = objectAt(changed, "/metadata");
     JsonNode oldMetadata = old.path("metadata");
     restore(metadata, oldMetadata, "resourceVersion", "creationTimestamp", DELETION_TIME);
@@ -333,7 +294,7 @@ public final class Writes {
     } else if (target.type().hasStatus()) {
       restore(changed, old, STATUS);
     }
-    // Unlike that of a claim or pod, the status of a CSINode is written without labels and such.
+    // A status write can change the metadata of a PVC or pod, but not that of a CSINode.
     if (target.isStatus() && target.type().equals(BuiltInTypes.CSI_NODE)) {
       restore(metadata, oldMetadata, "labels", "annotations", "finalizers", "ownerReferences");
     }
@@ -358,9 +319,9 @@ public final class Writes {
               ? StatusCause.invalid("metadata.uid", uid, "field is immutable")
               : StatusCause.immutable("metadata.uid"));
     }
-    causes.addAll(ObjectValidation.updated(target.type(), changed, old));
-    if (!target.isSetUp()) {
-      causes.addAll(ObjectValidation.lateFinalizers(changed, old));
+    causes.addAll(ObjectValidation.causesForUpdate(target.type(), changed, old));
+    if (!target.isTestSetup()) {
+      causes.addAll(ObjectValidation.causesForLateFinalizers(changed, old));
     }
     if (target.isStatus()) {
       causes.addAll(HealthValidation.causes(target.type(), changed, old, version));
@@ -375,10 +336,7 @@ public final class Writes {
     return store.exclusively(
         () -> {
           ObjectNode old = store.require(key);
-          options.uid().ifPresent(uid -> require(key, old, "uid", uid));
-          options
-              .resourceVersion()
-              .ifPresent(wanted -> require(key, old, "resourceVersion", wanted));
+          WritePreconditions.checkDeletion(key, old, options);
           if (!hasFinalizers(old)) {
             return options.isDryRun() ? old : store.remove(key, old);
           }
