@@ -61,11 +61,21 @@ public record ApiRequest(
       MatcherValidation.requireSubresource(subresource);
     }
     return request ->
-        (verb.equals(ANY) || verb.equalsIgnoreCase(request.verb))
-            && (resource.equals(ANY)
-                || resource.equals(request.resource)
-                || resource.equals(request.resource + "." + request.group))
-            && (subresource.equals(ANY) || subresource.equals(request.subresource));
+        request.matchesVerb(verb)
+            && request.matchesResource(resource)
+            && request.matchesSubresource(subresource);
+  }
+
+  private boolean matchesVerb(String wanted) {
+    return wanted.equals(ANY) || wanted.equalsIgnoreCase(verb);
+  }
+
+  private boolean matchesResource(String wanted) {
+    return wanted.equals(ANY) || wanted.equals(resource) || wanted.equals(resource + "." + group);
+  }
+
+  private boolean matchesSubresource(String wanted) {
+    return wanted.equals(ANY) || wanted.equals(subresource);
   }
 
   static ApiRequest of(Request request, int code) {

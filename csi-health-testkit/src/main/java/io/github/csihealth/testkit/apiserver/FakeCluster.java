@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -47,27 +46,48 @@ public final class FakeCluster implements AutoCloseable {
   /** The namespace in which the {@link #monitor()} publishes its heartbeat Leases. */
   public static final String MONITOR_NAMESPACE = "storage";
 
-  private static final Duration ROUND = Duration.ofMillis(50);
+  /** How often the background thread calls {@link #sync}, in real time. */
+  private static final Duration SYNC_INTERVAL = Duration.ofMillis(50);
 
-  /** The parts that react to changes, in the order of a round. The monitor polls instead. */
-  private static final List<String> CONTROLLERS = List.of("nodes", "sets", "claims", "pods");
+  /**
+   * How often a {@link ManualClock} calls {@link #sync} as it advances, so that the monitor's
+   * heartbeat does not expire while a test skips time.
+   */
+  private static final Duration MANUAL_CLOCK_SYNC_INTERVAL = Duration.ofSeconds(20);
 
   /** The resources that the controllers read. */
-  private static final Set<String> WATCHED =
-      Set.of(FakeObjects.CLAIMS, FakeObjects.VOLUMES, FakeObjects.PODS, "statefulsets.apps");
+  private static final Set<String> WATCHED_RESOURCES =
+      Set.of(FakeObjects.CLAIMS, FakeObjects.VOLUMES, FakeObjects.PODS, FakeObjects.STATEFUL_SETS);
 
-  /** Controllers can undo each other's work forever, as with a StatefulSet on a removed node. */
+  /**
+   * Limits the rounds of {@link #runUntilIdle}. Controllers can undo each other's work forever, as
+   * with a StatefulSet on a removed node.
+   */
   private static final int MAX_ROUNDS = 100;
+
+  /** The controllers that a test can enable, in the order in which they run. */
+  private enum Controller {
+    LOST_NODES,
+    STATEFUL_SETS,
+    VOLUMES,
+    POD_STARTUP,
+    /** Unlike the other controllers, the monitor polls, and does not react to each change. */
+    MONITOR
+  }
 
   private final InMemoryApiServer server;
   private final FakeNodes nodes;
   private final FakeVolumes volumes;
   private final List<ScheduledExecutorService> schedulers = new ArrayList<>();
-  private final Map<String, Runnable> parts = new ConcurrentHashMap<>();
+  private final Map<Controller, Runnable> enabledControllers = new ConcurrentHashMap<>();
   private final FakeMonitor monitor;
+
+  /**
+   * The last exception that a controller threw outside of a test's call; {@link #close} throws it.
+   */
   private volatile @Nullable RuntimeException failure;
 
-  /** Whether an object has changed since the controllers were idle. The server's lock guards it. */
+  /** Whether a watched object has changed since the last round. Guarded by the server's lock. */
   private boolean hasWork;
 
   private FakeCluster(InMemoryApiServer server) {
@@ -76,14 +96,13 @@ public final class FakeCluster implements AutoCloseable {
     volumes = new FakeVolumes(server, nodes);
     monitor = new FakeMonitor(server, nodes);
     server.onChange(this::observe);
-    server.addControllers(() -> recordingFailure(this::runUntilIdle));
-    repeat(
+    server.addControllers(() -> runAndRecordFailure(this::runUntilIdle));
+    syncPeriodically(
         Executors.newSingleThreadScheduledExecutor(
             new ThreadFactoryBuilder().setNameFormat("fake-cluster").setDaemon(true).build()),
-        ROUND);
+        SYNC_INTERVAL);
     if (server.clock() instanceof ManualClock clock) {
-      repeat(
-          clock.scheduler(), Duration.ofSeconds(20)); // No heartbeat expires while time is skipped.
+      syncPeriodically(clock.scheduler(), MANUAL_CLOCK_SYNC_INTERVAL);
     }
   }
 
@@ -96,28 +115,40 @@ public final class FakeCluster implements AutoCloseable {
   }
 
   private void observe(ObjectStore.Change change) {
-    hasWork |= WATCHED.contains(change.key().type().fullName());
-    if (parts.containsKey("claims")) {
+    hasWork |= WATCHED_RESOURCES.contains(change.key().type().fullName());
+    if (enabledControllers.containsKey(Controller.VOLUMES)) {
       volumes.observe(change);
     }
   }
 
-  /** A real cluster may be this fast, so an operator must not win a race against it by chance. */
+  /** Repeats rounds of all controllers but the monitor, until a round changes no watched object. */
   private void runUntilIdle() {
     server.exclusively(
         () -> {
           for (int round = 0; hasWork && round < MAX_ROUNDS; round++) {
             hasWork = false;
-            run(CONTROLLERS);
+            runRound();
           }
         });
   }
 
-  private void run(List<String> names) {
-    names.stream().map(parts::get).filter(Objects::nonNull).forEach(Runnable::run);
+  /** Runs each enabled controller once, except for the monitor. */
+  private void runRound() {
+    for (Controller controller : Controller.values()) {
+      if (controller != Controller.MONITOR) {
+        runIfEnabled(controller);
+      }
+    }
   }
 
-  private void recordingFailure(Runnable controllers) {
+  private void runIfEnabled(Controller controller) {
+    Runnable action = enabledControllers.get(controller);
+    if (action != null) {
+      action.run();
+    }
+  }
+
+  private void runAndRecordFailure(Runnable controllers) {
     try {
       controllers.run();
     } catch (RuntimeException e) {
@@ -125,11 +156,12 @@ public final class FakeCluster implements AutoCloseable {
     }
   }
 
-  private void repeat(ScheduledExecutorService scheduler, Duration pause) {
+  private void syncPeriodically(ScheduledExecutorService scheduler, Duration interval) {
     schedulers.add(scheduler);
-    Runnable round = () -> recordingFailure(this::sync);
+    Runnable task = () -> runAndRecordFailure(this::sync);
     var unused =
-        scheduler.scheduleWithFixedDelay(round, pause.toMillis(), pause.toMillis(), MILLISECONDS);
+        scheduler.scheduleWithFixedDelay(
+            task, interval.toMillis(), interval.toMillis(), MILLISECONDS);
   }
 
   /**
@@ -141,7 +173,7 @@ public final class FakeCluster implements AutoCloseable {
    * unless you have changed its reclaim policy from Delete.
    */
   public FakeCluster bindNewClaims() {
-    return enable("claims", volumes::sync);
+    return enable(Controller.VOLUMES, volumes::sync);
   }
 
   /**
@@ -150,7 +182,7 @@ public final class FakeCluster implements AutoCloseable {
    * as described for {@link #bindNewClaims}.
    */
   public FakeCluster bindNewClaimsToLocalVolumes() {
-    volumes.areLocal = true;
+    volumes.provisionLocalVolumes();
     return bindNewClaims();
   }
 
@@ -169,7 +201,8 @@ public final class FakeCluster implements AutoCloseable {
    */
   public List<String> destroyedVolumes() {
     checkState(
-        parts.containsKey("claims"), "this cluster reclaims no volumes; call bindNewClaims()");
+        enabledControllers.containsKey(Controller.VOLUMES),
+        "this cluster reclaims no volumes; call bindNewClaims()");
     sync();
     return volumes.destroyed();
   }
@@ -179,7 +212,7 @@ public final class FakeCluster implements AutoCloseable {
    * Ready.
    */
   public FakeCluster readyNewPods() {
-    return enable("pods", nodes::startPods);
+    return enable(Controller.POD_STARTUP, nodes::startPods);
   }
 
   /**
@@ -189,7 +222,7 @@ public final class FakeCluster implements AutoCloseable {
    */
   public FakeCluster loseNode(String name) {
     nodes.lose(name);
-    return enable("nodes", nodes::disruptPodsOfLostNodes);
+    return enable(Controller.LOST_NODES, nodes::disruptPodsOfLostNodes);
   }
 
   /**
@@ -198,7 +231,7 @@ public final class FakeCluster implements AutoCloseable {
    */
   public FakeCluster removeNode(String name) {
     nodes.remove(name);
-    return loseNode(name);
+    return enable(Controller.LOST_NODES, nodes::disruptPodsOfLostNodes);
   }
 
   /**
@@ -207,7 +240,7 @@ public final class FakeCluster implements AutoCloseable {
    * podManagementPolicy: OrderedReady}: then it creates a pod only while those before it are Ready.
    */
   public FakeCluster runStatefulSets() {
-    return enable("sets", new FakeStatefulSets(server)::sync);
+    return enable(Controller.STATEFUL_SETS, new FakeStatefulSets(server)::sync);
   }
 
   /**
@@ -216,12 +249,12 @@ public final class FakeCluster implements AutoCloseable {
    * a local volume.
    */
   public FakeMonitor monitor() {
-    enable("monitor", monitor::poll);
+    enable(Controller.MONITOR, monitor::poll);
     return monitor;
   }
 
-  private FakeCluster enable(String name, Runnable part) {
-    parts.put(name, part);
+  private FakeCluster enable(Controller controller, Runnable action) {
+    enabledControllers.put(controller, action);
     return sync();
   }
 
@@ -232,8 +265,8 @@ public final class FakeCluster implements AutoCloseable {
   public FakeCluster sync() {
     server.exclusively(
         () -> {
-          run(CONTROLLERS);
-          run(List.of("monitor"));
+          runRound();
+          runIfEnabled(Controller.MONITOR);
         });
     return this;
   }
@@ -245,7 +278,7 @@ public final class FakeCluster implements AutoCloseable {
    */
   @Override
   public void close() {
-    parts.clear();
+    enabledControllers.clear();
     schedulers.forEach(ScheduledExecutorService::shutdownNow);
     if (failure != null) {
       throw new IllegalStateException("the fake cluster failed", failure);

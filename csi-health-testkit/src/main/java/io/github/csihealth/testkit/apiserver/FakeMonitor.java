@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.apiserver;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.net.HttpURLConnection.HTTP_CREATED;
 import static java.util.stream.Collectors.toSet;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -39,13 +40,21 @@ public final class FakeMonitor {
       VolumeHealthReport.of(
           new VolumeHealthCondition(VolumeHealthStatusType.INACCESSIBLE, "NodeLost", ""));
 
+  /** The resolution of the {@code renewTime} of a Lease. */
+  private static final Duration MICROSECOND = Duration.ofNanos(1000);
+
   private final InMemoryApiServer server;
   private final FakeNodes nodes;
 
-  /** By PV name; an empty report stands for a call that fails. */
-  private final Map<String, Optional<VolumeHealthReport>> reports = new ConcurrentHashMap<>();
+  /**
+   * What the driver responds for each volume, by the name of its PersistentVolume: a report, or
+   * empty if the health RPC fails. A volume without an entry is healthy.
+   */
+  private final Map<String, Optional<VolumeHealthReport>> responses = new ConcurrentHashMap<>();
 
   private volatile boolean isRunning = true;
+
+  /** The time of the last poll, or {@link Instant#MIN} before any. Guarded by the server's lock. */
   private Instant lastPoll = Instant.MIN;
 
   FakeMonitor(InMemoryApiServer server, FakeNodes nodes) {
@@ -74,7 +83,7 @@ public final class FakeMonitor {
    * @throws IllegalArgumentException if the PVC does not exist or is not Bound
    */
   public FakeMonitor report(String namespace, String claim, VolumeHealthReport report) {
-    return set(namespace, claim, Optional.of(report));
+    return setResponse(namespace, claim, Optional.of(report));
   }
 
   /**
@@ -85,17 +94,18 @@ public final class FakeMonitor {
    * @throws IllegalArgumentException if the PVC does not exist or is not Bound
    */
   public FakeMonitor failCalls(String namespace, String claim) {
-    return set(namespace, claim, Optional.empty());
+    return setResponse(namespace, claim, Optional.empty());
   }
 
-  private FakeMonitor set(String namespace, String name, Optional<VolumeHealthReport> report) {
+  private FakeMonitor setResponse(
+      String namespace, String name, Optional<VolumeHealthReport> report) {
     Claim claim = server.claim(namespace, name);
     checkArgument(
         claim.isBound(),
         "PVC %s/%s is not Bound. bindNewClaims() binds each new PVC, and bindNewClaimsToLocalVolumes() binds it once a pod uses it",
         namespace,
         name);
-    reports.put(claim.volumeName(), report);
+    responses.put(claim.volumeName(), report);
     server.exclusively(this::poll);
     return this;
   }
@@ -105,7 +115,7 @@ public final class FakeMonitor {
    * heartbeat expires after a minute.
    */
   public FakeMonitor kill() {
-    server.exclusively(() -> isRunning = false);
+    server.exclusively(() -> isRunning = false); // Taking the lock waits for a running poll.
     return this;
   }
 
@@ -116,54 +126,85 @@ public final class FakeMonitor {
     return this;
   }
 
+  /**
+   * Stores the health of all volumes, and renews the heartbeats. The caller holds the server's
+   * lock.
+   */
   void poll() {
     if (!isRunning) {
       return;
     }
-    List<ObjectNode> trees = server.trees("persistentvolumes");
+    List<ObjectNode> trees = server.storedObjects(FakeObjects.VOLUMES);
     trees.stream()
         .filter(nodes::isOnALostNode)
-        .forEach(volume -> reports.put(Json.metadata(volume, "name"), Optional.of(NODE_LOST)));
+        .forEach(volume -> responses.put(Json.metadata(volume, "name"), Optional.of(NODE_LOST)));
     List<PersistentVolume> volumes = trees.stream().map(PersistentVolume::fromTree).toList();
     for (String driver : volumes.stream().map(PersistentVolume::driver).collect(toSet())) {
-      // The second heartbeat covers what the first round has written.
-      if (!driver.isEmpty() && poll(driver, volumes)) {
-        var unused = poll(driver, volumes);
+      if (!driver.isEmpty()) { // Only CSI volumes have a driver.
+        pollDriver(driver, volumes);
       }
     }
   }
 
-  /** A new controller waits for no rate limit or interval. Returns whether it has written a PVC. */
-  private boolean poll(String driver, List<PersistentVolume> volumes) {
-    // Each renewal has a new time, even on a clock that stands still.
-    Instant now = Comparators.max(server.clock().instant(), lastPoll.plusNanos(1000));
+  private void pollDriver(String driver, List<PersistentVolume> volumes) {
+    boolean wrotePvc = runController(driver, volumes);
+    if (wrotePvc) {
+      // Run again, so that the heartbeat covers the health that the first run has written.
+      var unused = runController(driver, volumes);
+    }
+  }
+
+  /**
+   * Runs a health controller once, and returns whether it has written a PVC. Each run builds a new
+   * controller, so that no rate limit or interval delays a write.
+   */
+  private boolean runController(String driver, List<PersistentVolume> volumes) {
+    // Each renewal of the heartbeat gets a later time, even on a clock that stands still.
+    Instant now = Comparators.max(server.clock().instant(), lastPoll.plus(MICROSECOND));
     lastPoll = now;
     var controller =
         ClaimHealthController.builder(driver)
             .eventHistory(false)
             .annotations(true)
-            .rateLimit(Double.POSITIVE_INFINITY, 1)
+            .rateLimit(Double.POSITIVE_INFINITY, /* burst= */ 1)
             .heartbeat(FakeCluster.MONITOR_NAMESPACE, Duration.ofMinutes(1))
             .build();
     controller.observeAll(
-        server.trees("persistentvolumeclaims").stream().map(Claim::fromTree).toList(), volumes);
-    var byHandle = new HashMap<String, VolumeHealthReport>();
-    for (PersistentVolume volume : volumes) {
-      reports
-          .getOrDefault(volume.name(), Optional.of(VolumeHealthReport.HEALTHY))
-          .filter(report -> volume.driver().equals(driver))
-          .ifPresent(report -> byHandle.put(volume.volumeHandle(), report));
-    }
+        server.storedObjects(FakeObjects.CLAIMS).stream().map(Claim::fromTree).toList(), volumes);
+    Map<String, VolumeHealthReport> byHandle = reportsByHandle(driver, volumes);
     controller.report(byHandle, now);
     controller.confirm(byHandle::containsKey, now, now);
     controller.sendDue(this::send, () -> now);
     return controller.snapshot().writesTotal() > 0;
   }
 
+  /** Returns the reports for the driver's volumes, without the volumes whose health RPC fails. */
+  private Map<String, VolumeHealthReport> reportsByHandle(
+      String driver, List<PersistentVolume> volumes) {
+    var byHandle = new HashMap<String, VolumeHealthReport>();
+    for (PersistentVolume volume : volumes) {
+      if (volume.driver().equals(driver)) {
+        responses
+            .getOrDefault(volume.name(), Optional.of(VolumeHealthReport.HEALTHY))
+            .ifPresent(report -> byHandle.put(volume.volumeHandle(), report));
+      }
+    }
+    return byHandle;
+  }
+
+  /**
+   * Whether the request is for an Event. A PVC's path also contains "/events" if its name or
+   * namespace begins with "events".
+   */
+  private static boolean isEventRequest(ControllerRequest request) {
+    return request.path().contains("/events")
+        && !request.path().contains("/persistentvolumeclaims/");
+  }
+
   private ApiAnswer send(ControllerRequest request) {
-    if (request.path().contains("/events")
-        && !request.path().contains("/persistentvolumeclaims/")) {
-      return new ApiAnswer(201, Map.of(), request.body());
+    if (isEventRequest(request)) {
+      // This monitor emits no Events, so drop the request and fake its success.
+      return new ApiAnswer(HTTP_CREATED, Map.of(), request.body());
     }
     Reply.Answer answer =
         server.sendDirectly(

@@ -1,22 +1,25 @@
 package io.github.csihealth.testkit.apiserver;
 
 import static com.google.common.base.Preconditions.checkState;
+import static java.net.HttpURLConnection.HTTP_OK;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.http.Reply;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** How the controllers of a {@link FakeCluster} read and change PVCs, PVs and pods. */
+/** Reads and changes PVCs, PVs and pods for the controllers of a {@link FakeCluster}. */
 record FakeObjects(InMemoryApiServer server) {
   static final String CLAIMS = "persistentvolumeclaims";
   static final String VOLUMES = "persistentvolumes";
   static final String PODS = "pods";
+  static final String STATEFUL_SETS = "statefulsets.apps";
 
   static boolean isTerminating(JsonNode object) {
     return object.path("metadata").hasNonNull("deletionTimestamp");
@@ -27,13 +30,14 @@ record FakeObjects(InMemoryApiServer server) {
   }
 
   List<Pod> podsUsing(JsonNode claim) {
-    return server.trees(PODS).stream()
+    return server.storedObjects(PODS).stream()
         .map(Pod::fromTree)
         .filter(pod -> pod.namespace().equals(Json.metadata(claim, "namespace")))
         .filter(pod -> claimsOf(pod).contains(Json.metadata(claim, "name")))
         .toList();
   }
 
+  /** Returns the names of the pod's PVCs. */
   static List<String> claimsOf(Pod pod) {
     return pod.volumes().stream()
         .map(Pod.Volume::claimName)
@@ -41,39 +45,46 @@ record FakeObjects(InMemoryApiServer server) {
         .toList();
   }
 
-  void setFinalizer(String resource, ObjectNode object, String finalizer, boolean isPresent) {
-    List<String> finalizers =
-        Json.elements(object.at("/metadata/finalizers"))
-            .map(JsonNode::asText)
-            .collect(Collectors.toList());
-    if (finalizers.contains(finalizer) == isPresent) {
-      return;
-    }
-    if (isPresent) {
+  void addFinalizer(String resource, ObjectNode object, String finalizer) {
+    List<String> finalizers = copyFinalizers(object);
+    if (!finalizers.contains(finalizer)) {
       finalizers.add(finalizer);
-    } else {
-      finalizers.remove(finalizer);
+      patch(resource, object, "metadata", Map.of("finalizers", finalizers));
     }
-    patch(resource, object, "metadata", Map.of("finalizers", finalizers));
+  }
+
+  void removeFinalizer(String resource, ObjectNode object, String finalizer) {
+    List<String> finalizers = copyFinalizers(object);
+    if (finalizers.remove(finalizer)) {
+      patch(resource, object, "metadata", Map.of("finalizers", finalizers));
+    }
+  }
+
+  private static List<String> copyFinalizers(ObjectNode object) {
+    return Json.elements(object.at("/metadata/finalizers"))
+        .map(JsonNode::asText)
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   /** Merges fields into the {@code metadata}, the {@code spec} or the {@code status}. */
   void patch(String resource, ObjectNode object, String part, Map<String, ?> fields) {
-    String namespace = Json.metadata(object, "namespace");
-    String path =
-        "/api/v1/%s%s/%s%s"
-            .formatted(
-                namespace.isEmpty() ? "" : "namespaces/" + namespace + "/",
-                resource,
-                Json.metadata(object, "name"),
-                part.equals("status") ? "/status" : "");
+    String path = pathOf(resource, object);
+    if (part.equals("status")) {
+      path += "/status";
+    }
     Reply.Answer answer =
         server.sendDirectly(
             "PATCH",
             path,
             "application/merge-patch+json",
             Json.write(Json.tree(Map.of(part, fields))));
-    checkState(answer.code() == 200, "%s: %s", path, answer.text());
+    checkState(answer.code() == HTTP_OK, "%s: %s", path, answer.text());
+  }
+
+  private static String pathOf(String resource, ObjectNode object) {
+    String namespace = Json.metadata(object, "namespace");
+    String scope = namespace.isEmpty() ? "" : "namespaces/" + namespace + "/";
+    return "/api/v1/" + scope + resource + "/" + Json.metadata(object, "name");
   }
 
   void delete(String resource, JsonNode object) {

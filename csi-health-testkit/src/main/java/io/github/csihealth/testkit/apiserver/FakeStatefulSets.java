@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.apiserver;
 
 import static io.github.csihealth.testkit.apiserver.FakeObjects.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.FakeObjects.PODS;
+import static io.github.csihealth.testkit.apiserver.FakeObjects.STATEFUL_SETS;
 import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
 
@@ -9,50 +10,76 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.util.LinkedHashSet;
+import java.util.Set;
 
 /** The StatefulSet controller of a {@link FakeCluster}. */
-record FakeStatefulSets(InMemoryApiServer server) {
+final class FakeStatefulSets {
+  private static final long DEFAULT_REPLICAS = 1;
 
-  /** One round, in which no request comes in between. */
+  private final InMemoryApiServer server;
+  private final FakeObjects objects;
+
+  FakeStatefulSets(InMemoryApiServer server) {
+    this.server = server;
+    objects = new FakeObjects(server);
+  }
+
+  /** Reconciles each StatefulSet once. The caller holds the server's lock. */
   void sync() {
-    for (ObjectNode set : server.trees("statefulsets")) {
-      long first = set.at("/spec/ordinals/start").asLong(0);
-      var wanted = new LinkedHashSet<String>();
-      for (long i = 0; i < set.at("/spec/replicas").asLong(1); i++) {
-        wanted.add(Json.metadata(set, "name") + "-" + (first + i));
+    for (ObjectNode set : server.storedObjects(STATEFUL_SETS)) {
+      Set<String> podNames = desiredPodNames(set);
+      deleteSurplusPods(set, podNames);
+      createReplicas(set, podNames);
+    }
+  }
+
+  private static Set<String> desiredPodNames(ObjectNode set) {
+    long firstOrdinal = set.at("/spec/ordinals/start").asLong();
+    var names = new LinkedHashSet<String>();
+    for (long i = 0; i < set.at("/spec/replicas").asLong(DEFAULT_REPLICAS); i++) {
+      names.add(Json.metadata(set, "name") + "-" + (firstOrdinal + i));
+    }
+    return names;
+  }
+
+  private void deleteSurplusPods(ObjectNode set, Set<String> desiredNames) {
+    for (ObjectNode pod : server.storedObjects(PODS)) {
+      if (isOwnedBy(pod, set) && !desiredNames.contains(Json.metadata(pod, "name"))) {
+        objects.delete(PODS, pod);
       }
-      for (ObjectNode pod : server.trees(PODS)) {
-        if (pod.at("/metadata/ownerReferences")
-                .findValuesAsText("uid")
-                .contains(Json.metadata(set, "uid"))
-            && !wanted.contains(Json.metadata(pod, "name"))) {
-          server.delete(PODS, Json.metadata(pod, "namespace"), Json.metadata(pod, "name"));
-        }
-      }
-      boolean isOrdered = set.at("/spec/podManagementPolicy").asText().equals("OrderedReady");
-      for (String name : wanted) {
-        createReplica(set, name);
-        if (isOrdered && !isReady(Json.metadata(set, "namespace"), name)) {
-          break;
-        }
+    }
+  }
+
+  private static boolean isOwnedBy(ObjectNode pod, ObjectNode set) {
+    return pod.at("/metadata/ownerReferences")
+        .findValuesAsText("uid")
+        .contains(Json.metadata(set, "uid"));
+  }
+
+  private void createReplicas(ObjectNode set, Set<String> podNames) {
+    boolean isOrdered = set.at("/spec/podManagementPolicy").asText().equals("OrderedReady");
+    for (String name : podNames) {
+      createReplicaIfMissing(set, name);
+      if (isOrdered && !isReady(Json.metadata(set, "namespace"), name)) {
+        break;
       }
     }
   }
 
   private boolean isReady(String namespace, String name) {
-    JsonNode pod = Json.parse(server.get(PODS, namespace, name).orElseThrow());
+    JsonNode pod = objects.get(PODS, namespace, name).orElseThrow();
     for (JsonNode condition : pod.at("/status/conditions")) {
       if (condition.path("type").asText().equals("Ready")) {
-        return condition.path("status").asText().equals("True")
-            && !pod.path("metadata").has("deletionTimestamp");
+        return condition.path("status").asText().equals("True") && !FakeObjects.isTerminating(pod);
       }
     }
     return false;
   }
 
-  private void createReplica(ObjectNode set, String name) {
+  /** Creates the pod of a replica and its PVCs, each only if it does not exist. */
+  private void createReplicaIfMissing(ObjectNode set, String name) {
     String namespace = Json.metadata(set, "namespace");
-    ObjectNode pod = instance(set.at("/spec/template"), "Pod", namespace, name);
+    ObjectNode pod = fromTemplate(set.at("/spec/template"), "Pod", namespace, name);
     objectAt(pod, "/metadata/labels").put("statefulset.kubernetes.io/pod-name", name);
     arrayAt(pod, "/metadata/ownerReferences")
         .addObject()
@@ -69,7 +96,8 @@ record FakeStatefulSets(InMemoryApiServer server) {
           .putObject("persistentVolumeClaim")
           .put("claimName", claim);
       if (server.get(CLAIMS, namespace, claim).isEmpty()) {
-        server.create(Json.write(instance(template, "PersistentVolumeClaim", namespace, claim)));
+        server.create(
+            Json.write(fromTemplate(template, "PersistentVolumeClaim", namespace, claim)));
       }
     }
     if (server.get(PODS, namespace, name).isEmpty()) {
@@ -77,7 +105,7 @@ record FakeStatefulSets(InMemoryApiServer server) {
     }
   }
 
-  private static ObjectNode instance(
+  private static ObjectNode fromTemplate(
       JsonNode template, String kind, String namespace, String name) {
     ObjectNode object = template.isObject() ? template.deepCopy() : Json.object();
     object.put("kind", kind);

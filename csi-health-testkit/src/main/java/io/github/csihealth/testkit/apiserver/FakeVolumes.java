@@ -15,23 +15,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Provisions, protects and reclaims the volumes of a {@link FakeCluster}. */
+/**
+ * Provisions, protects and reclaims the volumes of a {@link FakeCluster}. {@link #sync} and {@link
+ * #observe} run under the server's lock, and any thread may call the other methods.
+ */
 final class FakeVolumes {
-  private static final String PROTECTION = "kubernetes.io/pvc-protection";
+  private static final String PROTECTION_FINALIZER = "kubernetes.io/pvc-protection";
 
   private final InMemoryApiServer server;
   private final FakeObjects objects;
   private final FakeNodes nodes;
 
-  /** The destroyed PVs by UID, oldest first. */
+  /** A description of each destroyed PV, by its UID, oldest first. */
   private final Map<String, String> destroyed = Collections.synchronizedMap(new LinkedHashMap<>());
 
-  volatile boolean areLocal;
+  private volatile boolean provisionsLocalVolumes;
 
   FakeVolumes(InMemoryApiServer server, FakeNodes nodes) {
     this.server = server;
     this.nodes = nodes;
     objects = new FakeObjects(server);
+  }
+
+  /** Pins each PV that is provisioned from now on to the node of its pod. */
+  void provisionLocalVolumes() {
+    provisionsLocalVolumes = true;
   }
 
   List<String> destroyed() {
@@ -45,18 +53,22 @@ final class FakeVolumes {
     }
   }
 
-  /** One round, in which no request comes in between. */
+  /** Lets unused Terminating PVCs disappear, binds new PVCs, and reclaims PVs without a PVC. */
   void sync() {
-    for (ObjectNode claim : server.trees(CLAIMS)) {
+    for (ObjectNode claim : server.storedObjects(CLAIMS)) {
       if (FakeObjects.isTerminating(claim)) {
-        if (objects.podsUsing(claim).stream().allMatch(pod -> pod.nodeName().isEmpty())) {
-          objects.setFinalizer(CLAIMS, claim, PROTECTION, false);
+        if (!isUsedByScheduledPod(claim)) {
+          objects.removeFinalizer(CLAIMS, claim, PROTECTION_FINALIZER);
         }
       } else if (claim.at("/spec/volumeName").asText().isEmpty()) {
         provision(claim);
       }
     }
-    server.trees(VOLUMES).forEach(this::reclaim);
+    server.storedObjects(VOLUMES).forEach(this::reclaim);
+  }
+
+  private boolean isUsedByScheduledPod(ObjectNode claim) {
+    return objects.podsUsing(claim).stream().anyMatch(pod -> !pod.nodeName().isEmpty());
   }
 
   private void provision(ObjectNode claim) {
@@ -64,23 +76,24 @@ final class FakeVolumes {
     String name = "pvc-" + uid;
     ObjectNode volume =
         new VolumeObjects(Json.metadata(claim, "namespace"), Json.metadata(claim, "name"), uid)
-            .volume(name, FakeCluster.DRIVER, name, "Bound");
+            .volume(name, FakeCluster.DRIVER, /* handle= */ name, "Bound");
     ObjectNode spec = objectAt(volume, "/spec").put("persistentVolumeReclaimPolicy", "Delete");
     spec.set("accessModes", claim.path("spec").get("accessModes"));
     spec.set("capacity", claim.at("/spec/resources").get("requests"));
-    if (areLocal) {
+    if (provisionsLocalVolumes) {
       Optional<String> node = objects.podsUsing(claim).stream().findFirst().flatMap(nodes::nodeFor);
       if (node.isEmpty()) {
-        return;
+        return; // The PVC stays unbound until a pod that can be scheduled uses it.
       }
       FakeNodes.pin(volume, node.get());
     }
     server.create(Json.write(volume));
-    objects.setFinalizer(CLAIMS, claim, PROTECTION, true);
+    objects.addFinalizer(CLAIMS, claim, PROTECTION_FINALIZER);
     objects.patch(CLAIMS, claim, "spec", Map.of("volumeName", name));
     objects.patch(CLAIMS, claim, "status", Map.of("phase", "Bound"));
   }
 
+  /** Releases a PV whose PVC is gone, and destroys a Released PV if its policy is Delete. */
   private void reclaim(ObjectNode volume) {
     String phase = volume.at("/status/phase").asText();
     boolean isReleased = phase.equals("Released");
@@ -89,18 +102,23 @@ final class FakeVolumes {
       isReleased = true;
     }
     if (isReleased && volume.at("/spec/persistentVolumeReclaimPolicy").asText().equals("Delete")) {
-      recordDestruction(volume); // A finalizer keeps only the PV, not its data.
+      // The data counts as destroyed now, even if a finalizer keeps the PV object.
+      recordDestruction(volume);
       objects.delete(VOLUMES, volume);
     }
   }
 
+  /**
+   * Whether the PVC in the PV's {@code claimRef} has been deleted, or recreated with another UID.
+   */
   private boolean hasLostItsClaim(ObjectNode volume) {
     JsonNode reference = volume.at("/spec/claimRef");
-    return reference.has("uid")
-        && objects
-            .get(CLAIMS, reference.path("namespace").asText(), reference.path("name").asText())
-            .filter(claim -> claim.at("/metadata/uid").equals(reference.path("uid")))
-            .isEmpty();
+    if (!reference.has("uid")) {
+      return false;
+    }
+    Optional<JsonNode> claim =
+        objects.get(CLAIMS, reference.path("namespace").asText(), reference.path("name").asText());
+    return claim.isEmpty() || !claim.get().at("/metadata/uid").equals(reference.path("uid"));
   }
 
   private void recordDestruction(ObjectNode volume) {

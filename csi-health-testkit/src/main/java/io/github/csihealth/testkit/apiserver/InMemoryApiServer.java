@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.apiserver;
 import static com.google.common.base.Preconditions.checkState;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.testkit.internal.JsonTrees.arrayAt;
+import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.PackageVersion;
@@ -127,11 +128,15 @@ import java.util.stream.Stream;
 public final class InMemoryApiServer implements AutoCloseable {
   private static final Logger LOGGER = System.getLogger(InMemoryApiServer.class.getName());
 
+  /** The oldest supported jackson-databind is 2.12. */
+  private static final int MIN_JACKSON_MINOR_VERSION = 12;
+
   private static final String CLAIMS = "persistentvolumeclaims";
   private static final String PODS = "pods";
   private static final String CSI_NODES = "csinodes";
 
   static {
+    // Lets the testkit's other packages call these two methods, which are not public API.
     ServerInternals.register(
         InMemoryApiServer.class,
         server -> new ServerInternals(server::exclusively, server::deletions));
@@ -153,14 +158,14 @@ public final class InMemoryApiServer implements AutoCloseable {
     health = new HealthSetter(store, writes, clock);
     this.clock = clock;
     router = new RequestRouter(store, types, writes, LOGGER);
-    endpoint = new HttpEndpoint(store, router, faults, this::record);
+    endpoint = new HttpEndpoint(store, router, faults, this::recordRequest);
   }
 
   InstantSource clock() {
     return clock;
   }
 
-  private void record(Request received, int code, String rejection) {
+  private void recordRequest(Request received, int code, String rejection) {
     ApiRequest request = ApiRequest.of(received, code);
     if (!rejection.isEmpty()) {
       rejections.add(request + ": " + rejection);
@@ -168,18 +173,17 @@ public final class InMemoryApiServer implements AutoCloseable {
     requests.add(request);
   }
 
-  /** A request of a simulated part of the cluster. It meets no fault, and is not recorded. */
+  /**
+   * Serves a request of a simulated controller. It bypasses injected faults, and is not recorded.
+   */
   Reply.Answer sendDirectly(String method, String path, String contentType, String body) {
-    return (Reply.Answer) router.replyDirectly(Request.parse(method, path, "", contentType, body));
+    return (Reply.Answer)
+        router.replyDirectly(Request.parse(method, path, /* query= */ "", contentType, body));
   }
 
-  /** Runs an action between two requests. */
+  /** Runs an action while holding the server's lock, so that no request is served meanwhile. */
   void exclusively(Runnable action) {
-    store.exclusively(
-        () -> {
-          action.run();
-          return true;
-        });
+    store.runExclusively(action);
   }
 
   /** Passes each change of a stored object to the listener, while the server's lock is held. */
@@ -198,7 +202,8 @@ public final class InMemoryApiServer implements AutoCloseable {
         .toList();
   }
 
-  List<ObjectNode> trees(String resource) {
+  /** Returns the store's own JSON trees of a resource, which the caller must not modify. */
+  List<ObjectNode> storedObjects(String resource) {
     return store.list(types.named(resource)).objects();
   }
 
@@ -234,7 +239,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public static InMemoryApiServer start(InstantSource clock, KubernetesVersion version) {
     checkState(
-        PackageVersion.VERSION.getMinorVersion() >= 12,
+        PackageVersion.VERSION.getMinorVersion() >= MIN_JACKSON_MINOR_VERSION,
         "jackson-databind %s is too old. Import com.fasterxml.jackson:jackson-bom 2.12 or later",
         PackageVersion.VERSION);
     try {
@@ -292,7 +297,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws IllegalArgumentException if the object already exists or is invalid
    */
   public String create(String json) {
-    return run(() -> Json.write(writes.createAsGiven(Json.parse(json))));
+    return callTranslatingErrors(() -> Json.write(writes.createAsGiven(Json.parse(json))));
   }
 
   /**
@@ -311,7 +316,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @param resource a plural name such as {@code persistentvolumeclaims}, or a kind
    */
   public List<String> list(String resource) {
-    return store.list(types.named(resource)).objects().stream().map(Json::write).toList();
+    return storedObjects(resource).stream().map(Json::write).toList();
   }
 
   /**
@@ -353,12 +358,14 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws IllegalArgumentException if the object does not exist, or the server rejects the patch
    */
   public String patch(String resource, String namespace, String name, String mergePatch) {
-    return patch(WriteTarget.ofTest(key(resource, namespace, name), ""), mergePatch);
+    return patch(
+        WriteTarget.ofTest(key(resource, namespace, name), WriteTarget.NO_SUBRESOURCE), mergePatch);
   }
 
   private String patch(WriteTarget target, String mergePatch) {
     JsonNode patch = Json.parse(mergePatch);
-    return run(() -> Json.write(writes.patch(target, old -> MergePatch.apply(old, patch))));
+    return callTranslatingErrors(
+        () -> Json.write(writes.patch(target, old -> MergePatch.apply(old, patch))));
   }
 
   /**
@@ -412,13 +419,15 @@ public final class InMemoryApiServer implements AutoCloseable {
     ObjectNode spec = created.putObject("spec").put("nodeName", node);
     ObjectNode container = spec.putArray("containers").addObject().put("name", "main");
     container.put("image", "example.com/app");
-    for (Map.Entry<String, String> names : claimsByVolume) {
+    for (Map.Entry<String, String> entry : claimsByVolume) {
+      String volumeName = entry.getKey();
+      String claimName = entry.getValue();
       arrayAt(container, "/volumeMounts")
           .addObject()
-          .put("name", names.getKey())
-          .put("mountPath", "/" + names.getKey());
-      ObjectNode volume = arrayAt(spec, "/volumes").addObject().put("name", names.getKey());
-      volume.putObject("persistentVolumeClaim").put("claimName", names.getValue());
+          .put("name", volumeName)
+          .put("mountPath", "/" + volumeName);
+      ObjectNode volume = arrayAt(spec, "/volumes").addObject().put("name", volumeName);
+      volume.putObject("persistentVolumeClaim").put("claimName", claimName);
     }
     created.putObject("status").put("phase", "Running");
     return Pod.parse(create(Json.write(created)));
@@ -437,7 +446,8 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public Claim setHealth(
       String namespace, String claim, Instant since, VolumeHealthCondition... conditions) {
-    run(() -> health.setOnClaim(key(CLAIMS, namespace, claim), since, List.of(conditions)));
+    runTranslatingErrors(
+        () -> health.setOnClaim(key(CLAIMS, namespace, claim), since, List.of(conditions)));
     return claim(namespace, claim);
   }
 
@@ -458,7 +468,8 @@ public final class InMemoryApiServer implements AutoCloseable {
       String volume,
       Instant since,
       VolumeHealthCondition... conditions) {
-    run(() -> health.setOnPod(key(PODS, namespace, pod), volume, since, List.of(conditions)));
+    runTranslatingErrors(
+        () -> health.setOnPod(key(PODS, namespace, pod), volume, since, List.of(conditions)));
     return pod(namespace, pod);
   }
 
@@ -478,7 +489,8 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   public CsiNode setStorageHealth(
       String node, String driver, StorageHealthCondition... conditions) {
-    run(() -> health.setOnNode(key(CSI_NODES, "", node), driver, List.of(conditions)));
+    runTranslatingErrors(
+        () -> health.setOnNode(key(CSI_NODES, NO_NAMESPACE, node), driver, List.of(conditions)));
     return csiNode(node);
   }
 
@@ -488,7 +500,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws IllegalArgumentException if the PVC does not exist
    */
   public Claim claim(String namespace, String name) {
-    return Claim.parse(require(CLAIMS, namespace, name));
+    return Claim.parse(requireJson(CLAIMS, namespace, name));
   }
 
   /**
@@ -497,7 +509,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws IllegalArgumentException if the pod does not exist
    */
   public Pod pod(String namespace, String name) {
-    return Pod.parse(require(PODS, namespace, name));
+    return Pod.parse(requireJson(PODS, namespace, name));
   }
 
   /**
@@ -506,11 +518,11 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws IllegalArgumentException if the CSINode does not exist
    */
   public CsiNode csiNode(String name) {
-    return CsiNode.parse(require(CSI_NODES, "", name));
+    return CsiNode.parse(requireJson(CSI_NODES, NO_NAMESPACE, name));
   }
 
-  private String require(String resource, String namespace, String name) {
-    return run(() -> Json.write(store.require(key(resource, namespace, name))));
+  private String requireJson(String resource, String namespace, String name) {
+    return callTranslatingErrors(() -> Json.write(store.require(key(resource, namespace, name))));
   }
 
   /**
@@ -537,12 +549,17 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws IllegalArgumentException if {@code times} is less than 1
    */
   public void failNext(int times, Predicate<ApiRequest> matching, Fault fault) {
+    // The source line that called this method, for unusedFaults().
     String caller =
         StackWalker.getInstance()
             .walk(frames -> frames.skip(1).findFirst())
             .orElseThrow()
             .toString();
-    faults.add(times, request -> matching.test(ApiRequest.of(request, 0)), fault.spec(), caller);
+    faults.add(
+        times,
+        request -> matching.test(ApiRequest.of(request, Reply.NO_RESPONSE)),
+        fault.spec(),
+        caller);
   }
 
   /**
@@ -641,21 +658,21 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   private ObjectKey key(String resource, String namespace, String name) {
     ResourceType type = types.named(resource);
-    return new ObjectKey(type, type.namespaced() ? namespace : "", name);
+    return new ObjectKey(type, type.namespaced() ? namespace : NO_NAMESPACE, name);
   }
 
-  private static void run(Runnable write) {
-    run(
+  private static void runTranslatingErrors(Runnable action) {
+    callTranslatingErrors(
         () -> {
-          write.run();
+          action.run();
           return true;
         });
   }
 
-  /** Runs a write for a test, and converts an error response to an exception. */
-  private static <T> T run(Supplier<T> write) {
+  /** Runs an action, and rethrows an error of the API as an {@link IllegalArgumentException}. */
+  private static <T> T callTranslatingErrors(Supplier<T> action) {
     try {
-      return write.get();
+      return action.get();
     } catch (ApiException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
