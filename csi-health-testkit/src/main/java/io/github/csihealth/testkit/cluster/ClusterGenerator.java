@@ -17,41 +17,46 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 
-/** Decides what is random about a cluster; {@link ClusterObjects} writes the objects. */
+/** Makes the random choices for a {@link TestCluster}. {@link ClusterObjects} writes their JSON. */
 final class ClusterGenerator {
 
-  /** How a claim and its volume are bound to each other. */
+  /** How a PVC and its PV are bound to each other. */
   enum Binding {
     BOUND,
 
-    /** The claim has no volume yet. */
+    /** The PVC has no PV yet. */
     PENDING,
 
-    /** The claim was deleted and created again; the volume still names the old one. */
+    /** The PVC was deleted and recreated, and the PV still refers to the old PVC. */
     RECREATED,
 
-    /** The volume is of another driver. */
+    /** The PV belongs to another driver. */
     OTHER_DRIVER
   }
 
   /**
    * The health of a volume or a storage backend.
    *
-   * @param stored what Kubernetes has stored; all of it is valid
-   * @param reported what the driver sends now, valid or not
-   * @param age how long the stored conditions hold; negative if the clock that wrote them is ahead
+   * @param stored the conditions that Kubernetes has stored, which are all valid
+   * @param reported the CSI message that the driver sends now, which may be invalid
+   * @param age how long ago the conditions were stored; negative if the writer's clock is ahead
+   * @param <C> the type of the conditions
+   * @param <M> the type of the CSI message
    */
   record Health<C, M>(List<C> stored, M reported, Duration age) {}
 
-  /** What is odd about a volume, besides its binding and its health. */
+  /** The stored conditions, and the conditions that the driver reports now. */
+  private record Conditions<C>(List<C> stored, List<C> reported) {}
+
+  /** An edge case that a volume can have in addition to its binding and its health. */
   enum Oddity {
     /** A newer API server has stored a status that this version does not know. */
     UNKNOWN_STATUS,
 
-    /** Another pod uses the same claim. */
+    /** Another pod uses the same PVC. */
     SHARED,
 
-    /** Another namespace has a claim of the same name. */
+    /** Another namespace has a PVC of the same name. */
     NAMESAKE
   }
 
@@ -59,6 +64,7 @@ final class ClusterGenerator {
       Binding binding, Health<VolumeHealthCondition, VolumeHealth> health, Set<Oddity> oddities) {}
 
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+  private static final int MAX_STORED_CONDITIONS = 3;
 
   private ClusterGenerator() {}
 
@@ -71,7 +77,7 @@ final class ClusterGenerator {
         .as(
             (driver, now, volumes, nodes) ->
                 new ClusterObjects(driver, now).cluster(volumes, nodes))
-        .withoutEdgeCases(); // There are so many that they would fill a run.
+        .withoutEdgeCases(); // Their combinations would use up all tries of a property.
   }
 
   private static Arbitrary<Volume> volumes() {
@@ -93,8 +99,9 @@ final class ClusterGenerator {
         HealthArbitraries.volumeConditionLists(),
         HealthArbitraries.invalidVolumeConditionLists(),
         lists ->
-            HealthArbitraries.volumeUpdates(lists.map(list -> new VolumeHealthStatus(list, null)))
-                .map(update -> Tuple.of(update.stored().conditions(), update.reported())),
+            HealthArbitraries.volumeUpdates(
+                    lists.map(list -> new VolumeHealthStatus(list, /* lastTransitionTime= */ null)))
+                .map(update -> new Conditions<>(update.stored().conditions(), update.reported())),
         HealthArbitraries::volumeHealth);
   }
 
@@ -105,29 +112,38 @@ final class ClusterGenerator {
         HealthArbitraries.invalidStorageConditionLists(),
         lists ->
             HealthArbitraries.storageUpdates(lists.map(StorageHealthStatus::new))
-                .map(update -> Tuple.of(update.stored().conditions(), update.reported())),
+                .map(update -> new Conditions<>(update.stored().conditions(), update.reported())),
         HealthArbitraries::nodeStorageResponses);
   }
 
-  /** A few stored conditions, and a report that is usually near them. */
+  /**
+   * Generates a few stored conditions, and a report that is usually equal or close to them.
+   *
+   * @param valid generates lists of valid conditions
+   * @param invalid generates lists that violate the CSI specification
+   * @param withSimilarReport pairs each list of stored conditions with an equal or similar report
+   * @param toMessage turns reported conditions into the CSI message that carries them
+   */
   private static <C, M> Arbitrary<Health<C, M>> health(
       Arbitrary<List<C>> valid,
       Arbitrary<List<C>> invalid,
-      Function<Arbitrary<List<C>>, Arbitrary<Tuple.Tuple2<List<C>, List<C>>>> near,
-      Function<Arbitrary<List<C>>, Arbitrary<M>> messages) {
+      Function<Arbitrary<List<C>>, Arbitrary<Conditions<C>>> withSimilarReport,
+      Function<Arbitrary<List<C>>, Arbitrary<M>> toMessage) {
+    // From ten minutes in the future to more than half a year ago.
     Arbitrary<Duration> ages =
         Arbitraries.of(-600, -1, 0, 1, 60, 600, 1_000_000, 20_000_000).map(Duration::ofSeconds);
-    Arbitrary<List<C>> stored = valid.map(list -> list.stream().limit(3).toList());
-    Arbitrary<Tuple.Tuple2<List<C>, List<C>>> pairs =
+    Arbitrary<List<C>> stored =
+        valid.map(list -> list.stream().limit(MAX_STORED_CONDITIONS).toList());
+    Arbitrary<Conditions<C>> pairs =
         Arbitraries.frequencyOf(
-            Tuple.of(14, near.apply(stored)),
-            Tuple.of(1, Combinators.combine(stored, valid).as(Tuple::of)),
-            Tuple.of(2, Combinators.combine(stored, invalid).as(Tuple::of)));
+            Tuple.of(14, withSimilarReport.apply(stored)),
+            Tuple.of(1, Combinators.combine(stored, valid).as(Conditions<C>::new)),
+            Tuple.of(2, Combinators.combine(stored, invalid).as(Conditions<C>::new)));
     return Combinators.combine(pairs, ages)
         .flatAs(
             (pair, age) ->
-                messages
-                    .apply(Arbitraries.just(pair.get2()))
-                    .map(reported -> new Health<>(pair.get1(), reported, age)));
+                toMessage
+                    .apply(Arbitraries.just(pair.reported()))
+                    .map(message -> new Health<>(pair.stored(), message, age)));
   }
 }

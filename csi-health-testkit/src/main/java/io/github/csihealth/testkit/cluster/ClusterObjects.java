@@ -18,8 +18,17 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Writes the objects of a cluster as the API server sends them. */
+/**
+ * Turns the choices of {@link ClusterGenerator} into JSON, as the API server sends it. The volumes
+ * are numbered from 0, and the names and UIDs of a volume's objects derive from its number.
+ */
 record ClusterObjects(String driver, Instant now) {
+  private static final int FIRST_PVC_RESOURCE_VERSION = 1000;
+  private static final int FIRST_PV_RESOURCE_VERSION = 2000;
+  private static final int FIRST_POD_RESOURCE_VERSION = 3000;
+
+  /** The {@code volumeName} of a Pending PVC. */
+  private static final String NO_VOLUME = "";
 
   TestCluster cluster(
       List<ClusterGenerator.Volume> volumes,
@@ -28,38 +37,55 @@ record ClusterObjects(String driver, Instant now) {
         driver,
         now,
         IntStream.range(0, volumes.size())
-            .mapToObj(i -> volume(i, volumes.get(i), "node-" + i % nodes.size()))
+            .mapToObj(i -> volume(i, volumes.get(i), nodeName(i % nodes.size())))
             .toList(),
-        IntStream.range(0, nodes.size()).mapToObj(i -> node("node-" + i, nodes.get(i))).toList(),
+        IntStream.range(0, nodes.size()).mapToObj(i -> node(nodeName(i), nodes.get(i))).toList(),
         IntStream.range(0, volumes.size())
             .boxed()
-            .flatMap(i -> others(i, volumes.get(i), "node-" + i % nodes.size()))
+            .flatMap(i -> confusableObjects(i, volumes.get(i), nodeName(i % nodes.size())))
             .toList());
   }
 
-  private TestCluster.Volume volume(int number, ClusterGenerator.Volume random, String node) {
-    Binding binding = random.binding();
-    var health = random.health();
-    String handle = "pool-1/vol-" + number;
-    UUID uid = new UUID(1, number);
-    VolumeHealthStatus stored = stored(random);
-    return new TestCluster.Volume(
-        claim("shop", number, uid, binding == Binding.PENDING ? "" : "pv-" + number, stored),
-        persistentVolume(
-            "pv-" + number,
-            "shop",
-            number,
-            binding == Binding.OTHER_DRIVER ? otherDriver() : driver,
-            handle,
-            binding == Binding.RECREATED ? new UUID(2, number) : uid),
-        pod("web-" + number, number, node, stored),
-        health.reported().toBuilder().setVolumeId(handle).build());
+  private static String nodeName(int index) {
+    return "node-" + index;
   }
 
-  private VolumeHealthStatus stored(ClusterGenerator.Volume random) {
-    var health = random.health();
+  private TestCluster.Volume volume(int number, ClusterGenerator.Volume spec, String node) {
+    Binding binding = spec.binding();
+    String volumeName = "pv-" + number;
+    String boundVolume = binding == Binding.PENDING ? NO_VOLUME : volumeName;
+    String volumeDriver = binding == Binding.OTHER_DRIVER ? otherDriver() : driver;
+    UUID claimRefUid = binding == Binding.RECREATED ? deletedClaimUid(number) : claimUid(number);
+    VolumeHealthStatus stored = storedHealth(spec);
+    return new TestCluster.Volume(
+        claim("shop", number, claimUid(number), boundVolume, stored),
+        persistentVolume(volumeName, "shop", number, volumeDriver, handle(number), claimRefUid),
+        pod("web-" + number, number, node, stored),
+        spec.health().reported().toBuilder().setVolumeId(handle(number)).build());
+  }
+
+  // The three PVCs that a volume can involve differ in the upper half of their UIDs.
+
+  private static UUID claimUid(int number) {
+    return new UUID(1, number);
+  }
+
+  private static UUID deletedClaimUid(int number) {
+    return new UUID(2, number);
+  }
+
+  private static UUID namesakeUid(int number) {
+    return new UUID(3, number);
+  }
+
+  private static String handle(int number) {
+    return "pool-1/vol-" + number;
+  }
+
+  private VolumeHealthStatus storedHealth(ClusterGenerator.Volume spec) {
+    var health = spec.health();
     var conditions = new ArrayList<>(health.stored());
-    if (random.oddities().contains(Oddity.UNKNOWN_STATUS)) {
+    if (spec.oddities().contains(Oddity.UNKNOWN_STATUS)) {
       conditions.add(new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "Unplugged", ""));
     }
     return conditions.isEmpty()
@@ -67,24 +93,30 @@ record ClusterObjects(String driver, Instant now) {
         : new VolumeHealthStatus(conditions, now.minus(health.age()));
   }
 
-  private Stream<String> others(int number, ClusterGenerator.Volume random, String node) {
+  /** Returns a volume's contribution to {@link TestCluster#others()}. */
+  private Stream<String> confusableObjects(int number, ClusterGenerator.Volume spec, String node) {
     var others = Stream.<String>builder();
-    if (random.oddities().contains(Oddity.SHARED)) {
-      others.add(pod("backup-" + number, number, node, stored(random)));
+    if (spec.oddities().contains(Oddity.SHARED)) {
+      others.add(pod("backup-" + number, number, node, storedHealth(spec)));
     }
-    if (random.oddities().contains(Oddity.NAMESAKE)) {
+    if (spec.oddities().contains(Oddity.NAMESAKE)) {
       String volume = "data-web-" + number; // A static PV is often named after its PVC.
-      UUID uid = new UUID(3, number);
+      UUID uid = namesakeUid(number);
+      String lookalikeHandle = handle(number) + "0"; // It begins with the real volume's handle.
       others.add(claim("bank", number, uid, volume, VolumeHealthStatus.ABSENT));
-      others.add(
-          persistentVolume(volume, "bank", number, driver, "pool-1/vol-" + number + "0", uid));
+      others.add(persistentVolume(volume, "bank", number, driver, lookalikeHandle, uid));
     }
     return others.build();
   }
 
-  /** A claim with the name that a StatefulSet {@code web} gives it. */
+  /** Returns a PVC with the name that a StatefulSet {@code web} gives it. */
   private static String claim(
       String namespace, int number, UUID uid, String volumeName, VolumeHealthStatus health) {
+    boolean isBound = !volumeName.equals(NO_VOLUME);
+    String volumeNameField = isBound ? "\"volumeName\": \"%s\",".formatted(volumeName) : "";
+    String phase = isBound ? "Bound" : "Pending";
+    String healthField =
+        health.conditions().isEmpty() ? "" : ", \"healthStatus\": " + health.toJson();
     return """
         {"apiVersion": "v1", "kind": "PersistentVolumeClaim",
          "metadata": {"namespace": "%s", "name": "data-web-%d", "uid": "%s",
@@ -97,10 +129,10 @@ record ClusterObjects(String driver, Instant now) {
             namespace,
             number,
             uid,
-            1000 + number,
-            volumeName.isEmpty() ? "" : "\"volumeName\": \"%s\",".formatted(volumeName),
-            volumeName.isEmpty() ? "Pending" : "Bound",
-            health.conditions().isEmpty() ? "" : ", \"healthStatus\": " + health.toJson());
+            FIRST_PVC_RESOURCE_VERSION + number,
+            volumeNameField,
+            phase,
+            healthField);
   }
 
   private static String persistentVolume(
@@ -116,7 +148,15 @@ record ClusterObjects(String driver, Instant now) {
              "namespace": "%s", "name": "data-web-%d", "uid": "%s"}},
          "status": {"phase": "Bound"}}
         """
-        .formatted(name, uidOf(name), 2000 + number, driver, handle, namespace, number, claimUid);
+        .formatted(
+            name,
+            uidOf(name),
+            FIRST_PV_RESOURCE_VERSION + number,
+            driver,
+            handle,
+            namespace,
+            number,
+            claimUid);
   }
 
   private static String pod(String name, int number, String node, VolumeHealthStatus health) {
@@ -132,7 +172,13 @@ record ClusterObjects(String driver, Instant now) {
               "projected": {"sources": [{"serviceAccountToken": {"path": "token"}}]}}]},
          "status": {"phase": "Running", "volumeHealth": [%s]}}
         """
-        .formatted(name, uidOf(name), 3000 + number, node, number, health.toJson("data"));
+        .formatted(
+            name,
+            uidOf(name),
+            FIRST_POD_RESOURCE_VERSION + number,
+            node,
+            number,
+            health.toJson("data"));
   }
 
   private String otherDriver() {

@@ -43,7 +43,9 @@ public final class ClusterProvider implements ArbitraryProvider {
     return Set.of(Objects.requireNonNull(ARBITRARIES.get(type.getRawType())));
   }
 
-  /** Returns less than the default, so that a user's provider for the same type wins. */
+  /**
+   * Returns less than the default priority of 0, so that a user's provider for the same type wins.
+   */
   @Override
   public int priority() {
     return -1;

@@ -5,24 +5,28 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Warns, once in a history, if its faults disappear, because a property then tests nothing. */
+/**
+ * Prints a warning if a PVC loses the unhealthy status that a {@link ClusterHistory} gave it,
+ * because the property may then test nothing. It warns at most once per history.
+ */
 final class ErasureWarning {
 
-  private final Set<String> faultyUids = new HashSet<>();
+  private final Set<String> unhealthyClaimUids = new HashSet<>();
   private boolean hasWarned;
 
   /** Records a PVC whose health the history has just set. */
   void remember(Claim claim) {
     if (claim.health().isHealthy()) {
-      faultyUids.remove(claim.uid());
+      unhealthyClaimUids.remove(claim.uid());
     } else {
-      faultyUids.add(claim.uid());
+      unhealthyClaimUids.add(claim.uid());
     }
   }
 
-  void check(List<Claim> claims) {
+  void warnIfErased(List<Claim> claims) {
     for (Claim claim : claims) {
-      if (!hasWarned && faultyUids.contains(claim.uid()) && claim.health().isHealthy()) {
+      boolean isErased = unhealthyClaimUids.contains(claim.uid()) && claim.health().isHealthy();
+      if (isErased && !hasWarned) {
         hasWarned = true;
         System.err.printf(
             "WARNING: the fault that the ClusterHistory gave PVC %s/%s was erased, probably by another health monitor, so the property may test nothing. Instead of your own FakeCluster.monitor(), call LiveCluster.startMonitor() in ClusterHistory.after.%n",

@@ -19,9 +19,10 @@ import net.jqwik.api.state.Action;
 import net.jqwik.api.state.ActionChain;
 import net.jqwik.api.state.Transformer;
 
-/** Decides what happens in a {@link ClusterHistory}. */
+/** Generates the steps of a {@link ClusterHistory}. */
 final class HistoryGenerator {
 
+  /** The conditions from which the driver's reports are drawn. */
   static final ImmutableList<VolumeHealthCondition> CONDITIONS =
       ImmutableList.of(
           new VolumeHealthCondition(INACCESSIBLE, "DiskFailure", ""),
@@ -31,7 +32,8 @@ final class HistoryGenerator {
 
   private static final int MAX_STEPS = 20;
 
-  private static final VolumeHealthCondition UNREADABLE =
+  /** A condition with a status that only a newer API server stores. */
+  private static final VolumeHealthCondition UNKNOWN_CONDITION =
       new VolumeHealthCondition(UNKNOWN, "Unplugged", "");
 
   private HistoryGenerator() {}
@@ -47,31 +49,38 @@ final class HistoryGenerator {
   private static Arbitrary<Transformer<LiveCluster>> steps() {
     return Arbitraries.frequencyOf(
         Tuple.of(8, reports()),
-        Tuple.of(6, Arbitraries.of(10, 1).map(HistoryGenerator::timePasses)),
-        Tuple.of(1, Arbitraries.of(-60, -5, 5, 60).map(HistoryGenerator::clockJumps)),
-        Tuple.of(2, newClaims()),
-        Tuple.of(
-            5,
-            Arbitraries.of(
-                step("the operator restarts", LiveCluster::restart),
-                step("the watches are closed", cluster -> cluster.server().closeWatches()),
-                step("the watches expire", cluster -> cluster.server().expireWatches()),
-                step(
-                    "a request fails",
-                    cluster ->
-                        cluster
-                            .server()
-                            .failNext(1, request -> true, Fault.status(500, "InternalError"))),
-                step("the feature gate is disabled", c -> c.server().setVolumeHealthEnabled(false)),
-                step(
-                    "the feature gate is enabled", c -> c.server().setVolumeHealthEnabled(true)))));
+        Tuple.of(6, Arbitraries.of(10, 1).map(HistoryGenerator::advanceClockStep)),
+        Tuple.of(1, Arbitraries.of(-60, -5, 5, 60).map(HistoryGenerator::clockJumpStep)),
+        Tuple.of(2, recreations()),
+        Tuple.of(5, disruptions()));
+  }
+
+  /** Returns steps that disturb the operator or the API server, and change no object. */
+  private static Arbitrary<Transformer<LiveCluster>> disruptions() {
+    return Arbitraries.of(
+        step("the operator restarts", LiveCluster::restartOperator),
+        step("the watches are closed", cluster -> cluster.server().closeWatches()),
+        step("the watches expire", cluster -> cluster.server().expireWatches()),
+        step("a request fails", HistoryGenerator::failNextRequest),
+        step(
+            "the feature gate is disabled",
+            cluster -> cluster.server().setVolumeHealthEnabled(false)),
+        step(
+            "the feature gate is enabled",
+            cluster -> cluster.server().setVolumeHealthEnabled(true)));
+  }
+
+  private static void failNextRequest(LiveCluster cluster) {
+    cluster.server().failNext(1, request -> true, Fault.status(500, "InternalError"));
   }
 
   private static Transformer<LiveCluster> step(String text, Consumer<LiveCluster> action) {
     return Transformer.mutate(text, action);
   }
 
-  /** The health of a volume comes and goes. */
+  /**
+   * Returns steps in which the driver reports a volume as healthy, or with up to two conditions.
+   */
   private static Arbitrary<Transformer<LiveCluster>> reports() {
     Arbitrary<List<VolumeHealthCondition>> conditions =
         Arbitraries.of(CONDITIONS).list().uniqueElements().ofMaxSize(2);
@@ -83,22 +92,22 @@ final class HistoryGenerator {
                     cluster -> cluster.report(claim, reported)));
   }
 
-  private static Transformer<LiveCluster> timePasses(int minutes) {
+  private static Transformer<LiveCluster> advanceClockStep(int minutes) {
     return step(
         minutes + " min pass", cluster -> cluster.clock().advance(Duration.ofMinutes(minutes)));
   }
 
-  private static Transformer<LiveCluster> clockJumps(int minutes) {
+  private static Transformer<LiveCluster> clockJumpStep(int minutes) {
     return step(
         "the clock jumps by %+d min".formatted(minutes),
         cluster -> cluster.clock().set(cluster.clock().instant().plusSeconds(minutes * 60L)));
   }
 
-  /** Sometimes by a newer server, which stores what this version cannot read. */
-  private static Arbitrary<Transformer<LiveCluster>> newClaims() {
+  /** Returns steps that recreate a PVC, sometimes with a status that only a newer server knows. */
+  private static Arbitrary<Transformer<LiveCluster>> recreations() {
     return Combinators.combine(
             Arbitraries.of(LiveCluster.KEYS),
-            Arbitraries.<List<VolumeHealthCondition>>of(List.of(), List.of(UNREADABLE)))
+            Arbitraries.<List<VolumeHealthCondition>>of(List.of(), List.of(UNKNOWN_CONDITION)))
         .as(
             (claim, stored) ->
                 step(

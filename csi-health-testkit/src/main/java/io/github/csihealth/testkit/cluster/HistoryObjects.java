@@ -1,9 +1,8 @@
 package io.github.csihealth.testkit.cluster;
 
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterators;
 import io.github.csihealth.model.Claim;
@@ -13,23 +12,27 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.HealthReconciler;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
-/** Changes the PVCs and PVs of a {@link LiveCluster} for the steps of a history. */
+/**
+ * Changes the PVCs and PVs of a {@link LiveCluster} for the steps of a history. Check {@link
+ * #isBound} before you call another method for a PVC.
+ */
 record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
 
   private static final String CLAIMS = "persistentvolumeclaims";
   private static final String VOLUMES = "persistentvolumes";
-  private static final String POLICY = "persistentVolumeReclaimPolicy";
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String RECLAIM_POLICY = "persistentVolumeReclaimPolicy";
 
-  /** Whether the PVC exists, and is Bound to a PV that exists. The other methods require that. */
+  /** Whether the PVC exists, and is Bound to a PV that exists. */
   boolean isBound(LiveCluster.Key key) {
-    Claim claim = server.get(CLAIMS, key.namespace(), key.name()).map(Claim::parse).orElse(null);
-    return claim != null
-        && claim.isBound()
-        && server.get(VOLUMES, "", claim.volumeName()).isPresent();
+    Optional<Claim> claim = server.get(CLAIMS, key.namespace(), key.name()).map(Claim::parse);
+    return claim.isPresent()
+        && claim.get().isBound()
+        && server.get(VOLUMES, NO_NAMESPACE, claim.get().volumeName()).isPresent();
   }
 
   boolean hasFinalizers(LiveCluster.Key key) {
@@ -40,43 +43,61 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
   void storeHealth(LiveCluster.Key key, VolumeHealthReport report) {
     var next =
         HealthReconciler.reconcile(Claim.fromTree(claim(key)).health(), report, clock.instant());
+    // In a merge patch, null removes the field.
+    String healthJson = next.conditions().isEmpty() ? "null" : next.toJson();
     server.patchStatus(
         CLAIMS,
         key.namespace(),
         key.name(),
-        "{\"status\": {\"healthStatus\": %s}}"
-            .formatted(next.conditions().isEmpty() ? null : next.toJson()));
+        "{\"status\": {\"healthStatus\": %s}}".formatted(healthJson));
   }
 
   /** Gives the PV the reclaim policy of a dynamically provisioned volume, unless it has one. */
   void defaultToDeletePolicy(LiveCluster.Key key) {
-    if (!volume(key).path("spec").has(POLICY)) {
+    if (!volume(key).path("spec").has(RECLAIM_POLICY)) {
       setPolicy(volumeName(key), "Delete");
     }
   }
 
   private void setPolicy(String volumeName, String policy) {
-    server.patch(VOLUMES, "", volumeName, "{\"spec\": {\"%s\": \"%s\"}}".formatted(POLICY, policy));
+    server.patch(
+        VOLUMES,
+        NO_NAMESPACE,
+        volumeName,
+        "{\"spec\": {\"%s\": \"%s\"}}".formatted(RECLAIM_POLICY, policy));
   }
 
-  void recreate(LiveCluster.Key key, List<VolumeHealthCondition> health, boolean keepsOldVolume) {
+  /** Replaces a PVC and its PV with copies that have a new identity and the given health. */
+  void recreateDeletingVolume(LiveCluster.Key key, List<VolumeHealthCondition> health) {
     ObjectNode claim = claim(key);
     ObjectNode volume = volume(key);
     String oldVolume = volumeName(key);
     server.delete(CLAIMS, key.namespace(), key.name());
-    if (keepsOldVolume) {
-      removeRecordsOfSdk(claim);
-      removeRecordsOfSdk(volume);
-      setPolicy(oldVolume, "Retain");
-      server.patchStatus(VOLUMES, "", oldVolume, "{\"status\": {\"phase\": \"Released\"}}");
-    } else {
-      server.delete(VOLUMES, "", oldVolume);
-    }
+    server.delete(VOLUMES, NO_NAMESPACE, oldVolume);
     createWithNewIdentity(claim, volume, health);
   }
 
-  /** Health in annotations, and the progress of a replacement, belong to the old volume. */
-  private static void removeRecordsOfSdk(ObjectNode object) {
+  /**
+   * Recreates a PVC as {@link #recreateDeletingVolume} does, but keeps the old PV as Released. The
+   * copies lack the SDK's labels and annotations.
+   */
+  void recreateRetainingVolume(LiveCluster.Key key, List<VolumeHealthCondition> health) {
+    ObjectNode claim = claim(key);
+    ObjectNode volume = volume(key);
+    String oldVolume = volumeName(key);
+    server.delete(CLAIMS, key.namespace(), key.name());
+    removeSdkMetadata(claim);
+    removeSdkMetadata(volume);
+    setPolicy(oldVolume, "Retain");
+    server.patchStatus(VOLUMES, NO_NAMESPACE, oldVolume, "{\"status\": {\"phase\": \"Released\"}}");
+    createWithNewIdentity(claim, volume, health);
+  }
+
+  /**
+   * Removes the SDK's labels and annotations, because the health and the replacement progress in
+   * them describe the old volume.
+   */
+  private static void removeSdkMetadata(ObjectNode object) {
     for (String field : List.of("labels", "annotations")) {
       Iterators.removeIf(
           object.path("metadata").path(field).fieldNames(),
@@ -84,6 +105,7 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
     }
   }
 
+  /** Gives the PVC and the PV new UIDs, a new PV name and a new volume handle, and creates both. */
   private void createWithNewIdentity(
       ObjectNode claim, ObjectNode volume, List<VolumeHealthCondition> health) {
     String uid = UUID.randomUUID().toString();
@@ -92,7 +114,7 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
     objectAt(claim, "/status").remove("healthStatus");
     if (!health.isEmpty()) {
       var stored = new VolumeHealthStatus(health, clock.instant());
-      objectAt(claim, "/status").set("healthStatus", read(stored.toJson()));
+      objectAt(claim, "/status").set("healthStatus", Json.parse(stored.toJson()));
     }
     objectAt(volume, "/metadata")
         .put("name", "pvc-" + uid)
@@ -104,7 +126,7 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
   }
 
   private ObjectNode claim(LiveCluster.Key key) {
-    return read(server.get(CLAIMS, key.namespace(), key.name()).orElseThrow());
+    return (ObjectNode) Json.parse(server.get(CLAIMS, key.namespace(), key.name()).orElseThrow());
   }
 
   private String volumeName(LiveCluster.Key key) {
@@ -112,14 +134,7 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
   }
 
   private ObjectNode volume(LiveCluster.Key key) {
-    return read(server.get(VOLUMES, "", volumeName(key)).orElseThrow());
-  }
-
-  private static ObjectNode read(String json) {
-    try {
-      return (ObjectNode) JSON.readTree(json);
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException(e);
-    }
+    return (ObjectNode)
+        Json.parse(server.get(VOLUMES, NO_NAMESPACE, volumeName(key)).orElseThrow());
   }
 }

@@ -5,14 +5,17 @@ import com.google.common.base.CharMatcher;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthStatus;
 
-/** Tells in a line what a failed test needs to show. */
+/** Formats one-line summaries for the output of a failed property. */
 final class Summaries {
 
   private static final int MAX_LENGTH = 120;
 
   private Summaries() {}
 
-  /** Such as {@code shop/data-db-0: [Degraded/ReplicaDown] since 2026-01-01T00:00:00Z}. */
+  /**
+   * Returns a line such as {@code shop/data-db-0: [Degraded/ReplicaDown] since
+   * 2026-01-01T00:00:00Z}.
+   */
   static String of(Claim claim) {
     VolumeHealthStatus health = claim.health();
     return "%s/%s: %s"
@@ -24,9 +27,9 @@ final class Summaries {
                 : shortened(health.conditions()) + " since " + health.lastTransitionTime());
   }
 
-  /** The text of something, as far as a line has room for it. */
-  static String shortened(Object something) {
-    String line = CharMatcher.javaIsoControl().replaceFrom(something.toString(), ' ');
+  /** Returns the text of a value, with spaces for control characters, truncated to fit a line. */
+  static String shortened(Object value) {
+    String line = CharMatcher.javaIsoControl().replaceFrom(value.toString(), ' ');
     return Ascii.truncate(line, MAX_LENGTH, "…");
   }
 }

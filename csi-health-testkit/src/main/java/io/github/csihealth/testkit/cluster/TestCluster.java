@@ -73,10 +73,12 @@ public record TestCluster(
   /** Returns the driver and the time, and one line for each volume and node. */
   @Override
   public String toString() {
-    return Stream.of(volumes, nodes)
-        .flatMap(List::stream)
-        .map(part -> "\n    " + part)
-        .collect(joining("", driver + " at " + now, ""));
+    String lines =
+        Stream.of(volumes, nodes)
+            .flatMap(List::stream)
+            .map(part -> "\n    " + part)
+            .collect(joining());
+    return driver + " at " + now + lines;
   }
 
   /**
@@ -113,13 +115,22 @@ public record TestCluster(
     /** Returns the stored and the reported health, on one line. */
     @Override
     public String toString() {
-      String binding =
-          claim().volumeName().isEmpty()
-              ? " (not bound)"
-              : volume().isBoundTo(claim()) ? "" : " (bound to a volume of an older PVC)";
       return "%s%s; %s reports %s"
           .formatted(
-              Summaries.of(claim()), binding, volume().driver(), Summaries.shortened(report()));
+              Summaries.of(claim()),
+              bindingNote(),
+              volume().driver(),
+              Summaries.shortened(report()));
+    }
+
+    private String bindingNote() {
+      if (claim().volumeName().isEmpty()) {
+        return " (not bound)";
+      }
+      if (!volume().isBoundTo(claim())) {
+        return " (bound to a volume of an older PVC)";
+      }
+      return "";
     }
   }
 
@@ -151,11 +162,11 @@ public record TestCluster(
       return "%s: %s; the driver reports %s"
           .formatted(
               csiNode().name(),
-              shown(stored),
-              report().isUnknown() ? "unknown" : shown(report().conditions()));
+              summarize(stored),
+              report().isUnknown() ? "unknown" : summarize(report().conditions()));
     }
 
-    private static String shown(List<StorageHealthCondition> conditions) {
+    private static String summarize(List<StorageHealthCondition> conditions) {
       return conditions.isEmpty()
           ? "healthy"
           : Summaries.shortened(
