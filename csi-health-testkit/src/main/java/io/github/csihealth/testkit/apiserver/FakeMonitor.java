@@ -127,21 +127,29 @@ public final class FakeMonitor {
   }
 
   /**
-   * Stores the health of all volumes, and renews the heartbeats. The caller holds the server's
-   * lock.
+   * Marks the local volumes of lost nodes as Inaccessible, stores the health of all volumes, and
+   * renews the heartbeats. The caller holds the server's lock.
    */
   void poll() {
     if (!isRunning) {
       return;
     }
-    List<ObjectNode> trees = server.storedObjects(FakeObjects.VOLUMES);
-    trees.stream()
-        .filter(nodes::isOnALostNode)
-        .forEach(volume -> responses.put(Json.metadata(volume, "name"), Optional.of(NODE_LOST)));
-    List<PersistentVolume> volumes = trees.stream().map(PersistentVolume::fromTree).toList();
+    List<ObjectNode> storedVolumes = server.storedObjects(FakeObjects.VOLUMES);
+    overrideResponsesOnLostNodes(storedVolumes);
+    List<PersistentVolume> volumes =
+        storedVolumes.stream().map(PersistentVolume::fromTree).toList();
     for (String driver : volumes.stream().map(PersistentVolume::driver).collect(toSet())) {
       if (!driver.isEmpty()) { // Only CSI volumes have a driver.
         pollDriver(driver, volumes);
+      }
+    }
+  }
+
+  /** Reports each local volume of a lost node as Inaccessible, whatever the test has set for it. */
+  private void overrideResponsesOnLostNodes(List<ObjectNode> volumes) {
+    for (ObjectNode volume : volumes) {
+      if (nodes.isOnALostNode(volume)) {
+        responses.put(Json.metadata(volume, "name"), Optional.of(NODE_LOST));
       }
     }
   }
@@ -159,7 +167,8 @@ public final class FakeMonitor {
    * controller, so that no rate limit or interval delays a write.
    */
   private boolean runController(String driver, List<PersistentVolume> volumes) {
-    // Each renewal of the heartbeat gets a later time, even on a clock that stands still.
+    // Each renewal of the heartbeat gets a later time, even if the clock stands still or is set
+    // back.
     Instant now = Comparators.max(server.clock().instant(), lastPoll.plus(MICROSECOND));
     lastPoll = now;
     var controller =
@@ -173,7 +182,8 @@ public final class FakeMonitor {
         server.storedObjects(FakeObjects.CLAIMS).stream().map(Claim::fromTree).toList(), volumes);
     Map<String, VolumeHealthReport> byHandle = reportsByHandle(driver, volumes);
     controller.report(byHandle, now);
-    controller.confirm(byHandle::containsKey, now, now);
+    // The heartbeat marks a PVC as fresh only if the health RPC for its volume has succeeded.
+    controller.confirm(/* isConfirmed= */ byHandle::containsKey, /* pollStart= */ now, now);
     controller.sendDue(this::send, () -> now);
     return controller.snapshot().writesTotal() > 0;
   }
