@@ -159,6 +159,10 @@ record ClusterObjects(String driver, Instant now) {
             claimUid);
   }
 
+  /**
+   * Returns a Running pod that uses the volume's PVC. The pod always has an entry in {@code
+   * volumeHealth}; for a healthy volume, that entry has no conditions.
+   */
   private static String pod(String name, int number, String node, VolumeHealthStatus health) {
     return """
         {"apiVersion": "v1", "kind": "Pod",
@@ -196,23 +200,25 @@ record ClusterObjects(String driver, Instant now) {
             health.stored().stream()
                 .map(condition -> condition.since(now.minus(health.age())))
                 .toList());
+    // Each driver chooses its own node ID, which need not be the name of the node.
+    String otherDriverEntry = driverEntry(otherDriver(), /* nodeId= */ name);
+    String ownDriverEntry = driverEntry(driver, /* nodeId= */ "i-" + uidOf(name));
+    String healthEntry = stored.conditions().isEmpty() ? "" : stored.toJson(driver);
     String csiNode =
         """
         {"apiVersion": "storage.k8s.io/v1", "kind": "CSINode",
          "metadata": {"name": "%s", "uid": "%s", "resourceVersion": "4000",
            "creationTimestamp": "2025-05-01T00:00:00Z"},
-         "spec": {"drivers": [{"name": "%s", "nodeID": "%s", "topologyKeys": null},
-           {"name": "%s", "nodeID": "i-%s", "topologyKeys": null}]},
+         "spec": {"drivers": [%s,
+           %s]},
          "status": {"storageHealth": [%s]}}
         """
-            .formatted(
-                name,
-                uidOf(name),
-                otherDriver(),
-                name,
-                driver,
-                uidOf(name),
-                stored.conditions().isEmpty() ? "" : stored.toJson(driver));
+            .formatted(name, uidOf(name), otherDriverEntry, ownDriverEntry, healthEntry);
     return new TestCluster.Node(csiNode, health.reported());
+  }
+
+  private static String driverEntry(String driver, String nodeId) {
+    return "{\"name\": \"%s\", \"nodeID\": \"%s\", \"topologyKeys\": null}"
+        .formatted(driver, nodeId);
   }
 }
