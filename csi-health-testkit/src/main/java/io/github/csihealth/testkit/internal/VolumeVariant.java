@@ -39,10 +39,10 @@ public record VolumeVariant(String handlePattern, boolean isProvisioned, State s
           "%s:data");
 
   /**
-   * Where the static variants begin in {@link #HANDLE_PATTERNS}. The provisioned variants begin at
-   * 0, so each state is combined with two forms of handle.
+   * By how many places the static variants rotate {@link #HANDLE_PATTERNS}, so that each state is
+   * combined with two forms of handle. Any shift that changes the order would do.
    */
-  private static final int FIRST_STATIC_PATTERN = 3;
+  private static final int STATIC_PATTERN_SHIFT = 3;
 
   /** What is special about a PVC that is in use. */
   public enum State {
@@ -74,24 +74,33 @@ public record VolumeVariant(String handlePattern, boolean isProvisioned, State s
    * Returns two variants for each {@link State}, which differ from {@link #PLAIN} only in the given
    * aspects. If the handles vary, each form occurs once in each half of the list. If the states
    * vary, each state occurs once in each half; the first half then has provisioned PVs, and the
-   * second static PVs.
+   * second static PVs. Otherwise the list contains duplicates.
    */
   public static List<VolumeVariant> varying(Set<Aspect> aspects) {
-    List<String> patterns =
-        aspects.contains(Aspect.HANDLE) ? HANDLE_PATTERNS : List.of(PLAIN.handlePattern);
+    return fullyVaried().stream().map(variant -> variant.keepingOnly(aspects)).toList();
+  }
+
+  /** Returns a provisioned variant for each state, followed by a static variant for each state. */
+  private static List<VolumeVariant> fullyVaried() {
     var variants = new ArrayList<VolumeVariant>();
     for (boolean isProvisioned : List.of(true, false)) {
-      int nextPattern = isProvisioned ? 0 : FIRST_STATIC_PATTERN;
-      for (State state : State.values()) {
-        String pattern = patterns.get(nextPattern++ % patterns.size());
-        if (aspects.contains(Aspect.STATE)) {
-          variants.add(new VolumeVariant(pattern, isProvisioned, state));
-        } else {
-          variants.add(new VolumeVariant(pattern, PLAIN.isProvisioned, PLAIN.state));
-        }
+      int shift = isProvisioned ? 0 : STATIC_PATTERN_SHIFT;
+      State[] states = State.values();
+      for (int i = 0; i < states.length; i++) {
+        String pattern = HANDLE_PATTERNS.get((i + shift) % HANDLE_PATTERNS.size());
+        variants.add(new VolumeVariant(pattern, isProvisioned, states[i]));
       }
     }
-    return List.copyOf(variants);
+    return variants;
+  }
+
+  /** Returns this variant with all other aspects reset to those of {@link #PLAIN}. */
+  private VolumeVariant keepingOnly(Set<Aspect> aspects) {
+    String pattern = aspects.contains(Aspect.HANDLE) ? handlePattern : PLAIN.handlePattern;
+    if (aspects.contains(Aspect.STATE)) {
+      return new VolumeVariant(pattern, isProvisioned, state);
+    }
+    return new VolumeVariant(pattern, PLAIN.isProvisioned, PLAIN.state);
   }
 
   public VolumeVariant withState(State other) {
