@@ -7,7 +7,6 @@ import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.internal.apiserver.base.HealthField;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Drops the status fields of another Kubernetes version or of a disabled feature gate from a write.
@@ -49,25 +48,32 @@ public final class DroppedFields {
    * Drops the fields of disabled features from each entry of a pod's {@code volumeStatuses}. Two
    * features share that list: volume health owns {@code healthStatus}, and a feature whose gate is
    * always disabled here owns {@code hostPhase}. An entry that this reduces to its name is dropped.
+   * If neither feature's field is allowed, the whole list is dropped.
    */
   private void dropFromVolumeStatuses(boolean healthEnabled) {
-    var allowed = new ArrayList<>(List.of("name"));
+    var featureFields = new ArrayList<String>();
     if (healthEnabled || wasInUse("healthStatus")) {
-      allowed.add("healthStatus");
+      featureFields.add("healthStatus");
     }
     if (wasInUse("hostPhase")) {
-      allowed.add("hostPhase");
+      featureFields.add("hostPhase");
     }
+    if (featureFields.isEmpty()) {
+      status.remove(VOLUME_STATUSES);
+      return;
+    }
+    var allowed = new ArrayList<>(featureFields);
+    allowed.add("name");
     ArrayNode kept = status.arrayNode();
     for (JsonNode entry : status.path(VOLUME_STATUSES)) {
       ObjectNode reduced = ((ObjectNode) entry).deepCopy().retain(allowed);
-      boolean hasMoreThanName = reduced.size() > 1;
-      if (reduced.equals(entry) || hasMoreThanName) {
+      boolean lostAllButName =
+          !reduced.equals(entry) && featureFields.stream().noneMatch(reduced::has);
+      if (!lostAllButName) {
         kept.add(reduced);
       }
     }
-    boolean allowsOnlyName = allowed.size() == 1;
-    if (kept.isEmpty() || allowsOnlyName) {
+    if (kept.isEmpty()) {
       status.remove(VOLUME_STATUSES);
     } else {
       status.set(VOLUME_STATUSES, kept);

@@ -20,6 +20,7 @@ import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -55,10 +56,10 @@ public final class HealthSetter {
   public void setOnPod(
       ObjectKey pod, String volume, Instant since, List<VolumeHealthCondition> conditions) {
     var health = new VolumeHealthStatus(conditions, since, HealthSchema.storesHealthy(version));
-    ObjectNode entry =
+    Optional<ObjectNode> entry =
         health.state() == HealthState.NOT_REPORTED
-            ? Json.object()
-            : withDuplicates(health.toJson(volume, version), conditions);
+            ? Optional.empty()
+            : Optional.of(withDuplicates(health.toJson(volume, version), conditions));
     write(pod, status -> replaceEntry(status, HealthSchema.podField(version), volume, entry));
   }
 
@@ -66,11 +67,11 @@ public final class HealthSetter {
     var conditions = given.stream().map(this::withDefaultTime).toList();
     var health =
         new StorageHealthStatus(conditions, HealthSchema.storesHealthy(version), clock.instant());
-    ObjectNode entry =
+    Optional<ObjectNode> entry =
         health.state() == HealthState.NOT_REPORTED
-            ? Json.object()
-            : withDuplicates(health.toJson(driver), conditions);
-    requireFeatureGate();
+            ? Optional.empty()
+            : Optional.of(withDuplicates(health.toJson(driver), conditions));
+    requireFeatureGate(); // Check this first, so that a disabled gate leaves no new CSINode behind.
     registrar.register(csiNode, driver);
     write(csiNode, status -> replaceEntry(status, "storageHealth", driver, entry));
   }
@@ -100,21 +101,20 @@ public final class HealthSetter {
    * Replaces the entry of a volume or driver in a list of the status. The new entry inherits the
    * old entry's {@code hostPhase}, which belongs to another Kubernetes feature.
    *
-   * @param entry the new entry, or an empty object to remove the old entry
+   * @param entry the new entry, or empty to remove the old entry
    */
-  private static void replaceEntry(ObjectNode status, String field, String name, ObjectNode entry) {
+  private static void replaceEntry(
+      ObjectNode status, String field, String name, Optional<ObjectNode> entry) {
     JsonNode old = status.path(field);
     ArrayNode entries = status.putArray(field);
     for (JsonNode other : old) {
       if (!other.path("name").asText().equals(name)) {
         entries.add(other);
-      } else if (other.has("hostPhase")) {
-        entry.set("hostPhase", other.path("hostPhase"));
+      } else if (entry.isPresent() && other.has("hostPhase")) {
+        entry.get().set("hostPhase", other.path("hostPhase"));
       }
     }
-    if (!entry.isEmpty()) {
-      entries.add(entry);
-    }
+    entry.ifPresent(entries::add);
   }
 
   private void requireFeatureGate() {

@@ -85,6 +85,7 @@ final class MergedList {
     }
     List<String> remainingOrder = order;
     for (JsonNode entry : Iterables.filter(patch, each -> !hasAction(each, DELETE))) {
+      // Like kube-apiserver, reject even a "$patch: replace" that comes after the end of the order.
       if (remainingOrder.isEmpty()) {
         throw orderMismatch(patch, order);
       }
@@ -155,6 +156,7 @@ final class MergedList {
     others.removeIf(entry -> order.contains(key(entry)));
     ArrayNode sorted = Json.object().arrayNode();
     for (JsonNode entry : named) {
+      // A new entry has the index -1, so no unnamed entry is moved before it.
       int storedAt = storedOrder.indexOf(key(entry));
       while (!others.isEmpty() && storedOrder.indexOf(key(others.getFirst())) < storedAt) {
         sorted.add(others.removeFirst());
