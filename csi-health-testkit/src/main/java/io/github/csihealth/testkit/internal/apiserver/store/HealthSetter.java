@@ -13,15 +13,21 @@ import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.internal.HealthSchema;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.base.WriteTarget;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Stores health where Kubernetes itself does. Only a kubelet v1.38 stores healthy. */
+/**
+ * Writes the health that a test sets to the status of a PVC, pod or CSINode, as the health monitor
+ * or the kubelet would. Without conditions, it removes the stored health, except that a v1.38 pod
+ * or CSINode gets an explicit healthy status.
+ */
 public final class HealthSetter {
   private final Writes writes;
   private final InstantSource clock;
@@ -49,33 +55,38 @@ public final class HealthSetter {
 
   public void setOnPod(
       ObjectKey pod, String volume, Instant since, List<VolumeHealthCondition> conditions) {
-    var health = new VolumeHealthStatus(conditions, since, version != V1_37);
-    ObjectNode entry =
+    var health = new VolumeHealthStatus(conditions, since, HealthSchema.storesHealthy(version));
+    Optional<ObjectNode> entry =
         health.state() == HealthState.NOT_REPORTED
-            ? Json.object()
-            : withDuplicates(health.toJson(volume, version), conditions);
-    write(pod, status -> replaceEntry(status, pod.type().healthField(version), volume, entry));
+            ? Optional.empty()
+            : Optional.of(withDuplicates(health.toJson(volume, version), conditions));
+    write(pod, status -> replaceEntry(status, HealthSchema.podField(version), volume, entry));
   }
 
   public void setOnNode(ObjectKey csiNode, String driver, List<StorageHealthCondition> given) {
-    var conditions = given.stream().map(this::withTime).toList();
-    var health = new StorageHealthStatus(conditions, version != V1_37, clock.instant());
-    ObjectNode entry =
+    var conditions = given.stream().map(this::withDefaultTime).toList();
+    var health =
+        new StorageHealthStatus(conditions, HealthSchema.storesHealthy(version), clock.instant());
+    Optional<ObjectNode> entry =
         health.state() == HealthState.NOT_REPORTED
-            ? Json.object()
-            : withDuplicates(health.toJson(driver), conditions);
-    requireFeatureGate();
+            ? Optional.empty()
+            : Optional.of(withDuplicates(health.toJson(driver), conditions));
+    requireFeatureGate(); // Check this first, so that a disabled gate leaves no new CSINode behind.
     registrar.register(csiNode, driver);
     write(csiNode, status -> replaceEntry(status, "storageHealth", driver, entry));
   }
 
-  private StorageHealthCondition withTime(StorageHealthCondition condition) {
+  /** On v1.38, gives a condition without a transition time the current time. */
+  private StorageHealthCondition withDefaultTime(StorageHealthCondition condition) {
     return version == V1_37 || condition.lastTransitionTime() != null
         ? condition
         : condition.since(clock.instant());
   }
 
-  /** A status omits duplicate conditions, but validation has to see them. */
+  /**
+   * Parses the JSON of a health status, and replaces its conditions with all given conditions. The
+   * model drops duplicate conditions, but the server's validation has to see them.
+   */
   private static ObjectNode withDuplicates(
       String status, List<? extends HealthCondition<?>> conditions) {
     var json = (ObjectNode) Json.parse(status);
@@ -86,19 +97,24 @@ public final class HealthSetter {
     return json;
   }
 
-  private static void replaceEntry(ObjectNode status, String field, String name, ObjectNode entry) {
+  /**
+   * Replaces the entry of a volume or driver in a list of the status. The new entry inherits the
+   * old entry's {@code hostPhase}, which belongs to another Kubernetes feature.
+   *
+   * @param entry the new entry, or empty to remove the old entry
+   */
+  private static void replaceEntry(
+      ObjectNode status, String field, String name, Optional<ObjectNode> entry) {
     JsonNode old = status.path(field);
     ArrayNode entries = status.putArray(field);
     for (JsonNode other : old) {
       if (!other.path("name").asText().equals(name)) {
         entries.add(other);
-      } else if (other.has("hostPhase")) {
-        entry.set("hostPhase", other.path("hostPhase"));
+      } else if (entry.isPresent() && other.has("hostPhase")) {
+        entry.get().set("hostPhase", other.path("hostPhase"));
       }
     }
-    if (!entry.isEmpty()) {
-      entries.add(entry);
-    }
+    entry.ifPresent(entries::add);
   }
 
   private void requireFeatureGate() {
