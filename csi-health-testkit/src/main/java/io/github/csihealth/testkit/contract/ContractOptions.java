@@ -11,6 +11,7 @@ import io.github.csihealth.testkit.driver.FakeDriver;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,11 @@ public final class ContractOptions {
   /** As good as forever, but short enough that its multiples do not overflow. */
   private static final Duration LONGEST_TIMEOUT = Duration.ofDays(100 * 365);
 
+  private static final int RANDOM_SEED_BOUND = 1_000_000;
+
+  /** The enabled rules. */
   final Set<ContractRule> rules = EnumSet.allOf(ContractRule.class);
+
   String driverName = FakeDriver.DEFAULT_NAME;
   Duration timeout = Duration.ofSeconds(15);
 
@@ -58,9 +63,14 @@ public final class ContractOptions {
   /** How long a random history is shrunk. A busy machine may therefore report a longer history. */
   Duration timeToShrink = Duration.ofSeconds(45);
 
-  @Nullable Integer histories;
-  long seed = Long.getLong(SEED_PROPERTY, ThreadLocalRandom.current().nextInt(1_000_000));
-  boolean limitsConditions;
+  /** Null until the user sets it, because each contract has its own default. */
+  private @Nullable Integer histories;
+
+  long seed = Long.getLong(SEED_PROPERTY, ThreadLocalRandom.current().nextInt(RANDOM_SEED_BOUND));
+
+  /** Whether the user has replaced the following two defaults. */
+  boolean hasCustomConditions;
+
   int maxConditions = 3;
   List<VolumeHealthCondition> conditions =
       List.of(
@@ -146,9 +156,18 @@ public final class ContractOptions {
         report.conditions().size() >= 2 && report.problems().isEmpty(),
         "pass 2 to 16 different valid conditions, not %s",
         report);
-    limitsConditions = true;
+    hasCustomConditions = true;
     maxConditions = perVolume;
     conditions = report.conditions();
     return this;
+  }
+
+  boolean isEnabled(ContractRule rule) {
+    return rules.contains(rule);
+  }
+
+  /** Returns the number of random histories that the user has set, or else the given default. */
+  int historiesOr(int defaultCount) {
+    return Objects.requireNonNullElse(histories, defaultCount);
   }
 }

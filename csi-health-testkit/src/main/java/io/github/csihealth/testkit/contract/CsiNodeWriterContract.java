@@ -80,7 +80,7 @@ public abstract class CsiNodeWriterContract {
             (node, call) ->
                 patch(node, options.driverName, (StorageHealthReport) call.report(), call.now()),
             this::contentType);
-    var inputs = ReconcilerTrial.defaultInputs(StorageKind.STORAGE, options);
+    var inputs = FunctionContracts.defaultInputs(StorageKind.STORAGE, options);
     return new WriterTrial<>(writer, inputs, options).tests();
   }
 }

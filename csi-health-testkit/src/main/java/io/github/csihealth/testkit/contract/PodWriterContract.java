@@ -93,6 +93,6 @@ public abstract class PodWriterContract {
             (pod, call) ->
                 patch(pod, target.name(), (VolumeHealthReport) call.report(), call.now()),
             this::contentType);
-    return new WriterTrial<>(writer, ReconcilerTrial.volumeInputs(options), options).tests();
+    return new WriterTrial<>(writer, FunctionContracts.volumeInputs(options), options).tests();
   }
 }

@@ -70,10 +70,10 @@ public abstract class ReconcilerContract {
   final Stream<DynamicTest> contract() {
     var options = new ContractOptions();
     configure(options);
-    var inputs = ReconcilerTrial.volumeInputs(options);
+    var inputs = FunctionContracts.volumeInputs(options);
     // Each test calls the function itself, so that coverage and mutation tools see what it checks.
     return ReconcilerRules.ALL.stream()
-        .filter(options.rules::contains)
+        .filter(options::isEnabled)
         .map(
             rule ->
                 DynamicTest.dynamicTest(

@@ -23,7 +23,7 @@ public interface HealthKind<C extends HealthCondition<C>> {
 
   Health<C> reportedHealthy(@Nullable Instant time);
 
-  /** Returns a condition with a status of a later version. */
+  /** Returns a condition whose status no Kubernetes version has defined yet. */
   C unrecognized();
 
   /** Returns the conditions of a status as a driver would report them, without times. */
@@ -35,10 +35,12 @@ public interface HealthKind<C extends HealthCondition<C>> {
   /** Returns the conditions and times of a status, for a failure message. */
   String describe(Health<C> status);
 
+  /** Returns the health of an object on which none is stored. */
   default Health<C> absent() {
     return status(List.of(), null);
   }
 
+  /** Returns the report of a check that has failed. */
   HealthReport<C> failedCheck();
 
   /** Returns a condition with the status {@code Unknown}, as Kubernetes v1.38 can store it. */
@@ -46,6 +48,7 @@ public interface HealthKind<C extends HealthCondition<C>> {
     return failedCheck().unknownConditions().get(0);
   }
 
+  /** Describes a transition time, as the end of a phrase in a failure message. */
   static String since(@Nullable Instant time) {
     if (time == null) {
       return " without a time";

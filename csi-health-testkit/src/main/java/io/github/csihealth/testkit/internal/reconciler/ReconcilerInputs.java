@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.internal.reconciler;
 import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthReport;
@@ -16,13 +17,20 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The arguments that the contracts for reconcilers and writers try. They are enumerated, not
- * picked: each kind of stored status, with each report that is one edit away, at each age.
+ * The arguments that the contracts for reconcilers and writers try. They are enumerated: each kind
+ * of stored status, with each report that is one edit away, at each age.
+ *
+ * <p>An edit adds, removes or replaces a condition, or changes messages. The age is the time from
+ * the transition of the stored status, which is {@link #START}, to the call.
  */
 public final class ReconcilerInputs<C extends HealthCondition<C>> {
+
+  /** The most conditions that the API server accepts in one status. */
   public static final int MAX_CONDITIONS = 16;
+
   public static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
+  /** The times between two calls of a history, which also serve as ages. */
   private static final List<Duration> POLL_INTERVALS =
       List.of(
           Duration.ofMillis(600_250),
@@ -39,8 +47,23 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
           Duration.ofSeconds(-301),
           Duration.ofDays(-1));
 
-  /** Longer lists get only two ages, because the time does not depend on their length. */
-  private static final int SHORT = 2;
+  /** The only ages of a long status. The transition time does not depend on the length. */
+  private static final List<Duration> AGES_OF_LONG_STATUSES = POLL_INTERVALS.subList(0, 2);
+
+  /** A status with more conditions than this is long. */
+  private static final int MAX_SIZE_OF_SHORT_STATUS = 2;
+
+  /** How many of the stored statuses are pairs of the pool's first condition and a later one. */
+  private static final int STORED_PAIRS = 3;
+
+  /** A sample of the sizes between a pair and the maximum. */
+  private static final List<Integer> MEDIUM_SIZES = List.of(3, 4, 8);
+
+  /** Replacements for the usual message "m1": another text, another case, a space, and none. */
+  private static final List<String> CHANGED_MESSAGES = List.of("m2", "M1", "m1 ", "");
+
+  /** In a random history, one in this many reports is wholly unknown. */
+  private static final int UNKNOWN_REPORT_ODDS = 5;
 
   private static final int POLLS_PER_HISTORY = 8;
 
@@ -55,7 +78,9 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
    * Enumerates the arguments.
    *
    * @param pool the conditions that a driver may report
-   * @param perVolume how many of them it may report at once
+   * @param perVolume how many conditions the driver may report at once
+   * @param hasPartlyUnknownReports whether to include reports that combine conditions with a failed
+   *     check
    */
   public ReconcilerInputs(
       HealthKind<C> kind, List<C> pool, int perVolume, boolean hasPartlyUnknownReports) {
@@ -73,7 +98,7 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
             kind.report(List.of(unrecognized, newUnknown, unrecognized.with("Other", ""))));
   }
 
-  /** Returns all of them, those with the fewest conditions first. */
+  /** Returns all calls, those with the fewest conditions first. */
   public List<Reconciliation<C>> all() {
     return all.get();
   }
@@ -89,14 +114,19 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
     return calls;
   }
 
-  /** Returns each status with each report once, at ages that take turns, for slower functions. */
+  /**
+   * Returns fewer calls than {@link #all}, for slower functions. Each status meets each report at
+   * only one age, and the ages rotate. A report with an ignored condition meets only the statuses
+   * without conditions.
+   */
   public List<Reconciliation<C>> eachEditOnce() {
     var calls = new ArrayList<Reconciliation<C>>();
     for (Health<C> stored : storedStatuses()) {
       List<Duration> ages = agesOf(stored);
       for (HealthReport<C> report : reportsAfter(stored)) {
         Reconciliation<C> call = call(stored, report, ages.get(calls.size() % ages.size()));
-        if (stored.isHealthy() || !call.hasIgnoredCondition()) {
+        boolean isOmitted = !stored.isHealthy() && call.hasIgnoredCondition();
+        if (!isOmitted) {
           calls.add(call);
         }
       }
@@ -138,18 +168,20 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
     Health<C> stored = kind.absent();
     Instant now = START;
     for (int poll = 0; poll < POLLS_PER_HISTORY; poll++) {
-      Reconciliation<C> call = next(stored, now, random);
+      Reconciliation<C> call = drawCall(stored, now, random);
       stored = function.apply(call);
       now = call.now();
     }
   }
 
   /** Returns a random call that may follow once this status is stored. */
-  private Reconciliation<C> next(Health<C> stored, Instant lastPoll, SplittableRandom random) {
-    List<List<C>> neighbors = neighbors(faultsOf(stored));
-    // Half are among the first few, which repeat or clear the conditions.
-    List<C> reported = pick(random.nextBoolean() ? neighbors : neighbors.subList(0, 2), random);
-    List<HealthReport<C>> reports = random.nextInt(5) == 0 ? unknownReports : reportsOf(reported);
+  private Reconciliation<C> drawCall(Health<C> stored, Instant lastPoll, SplittableRandom random) {
+    List<C> faults = faultsOf(stored);
+    // At least half of the draws repeat or clear the conditions.
+    List<List<C>> choices = random.nextBoolean() ? neighbors(faults) : sameOrEmpty(faults);
+    List<C> reported = pick(choices, random);
+    boolean isUnknown = random.nextInt(UNKNOWN_REPORT_ODDS) == 0;
+    List<HealthReport<C>> reports = isUnknown ? unknownReports : reportsOf(reported);
     return new Reconciliation<>(
         kind, stored, pick(reports, random), lastPoll.plus(pick(POLL_INTERVALS, random)));
   }
@@ -167,15 +199,18 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
     lists.add(List.of(kind.unrecognized()));
     lists.add(List.of(pool.get(0), kind.unknown()));
     if (maxSize > 1) {
-      pool.stream().skip(1).limit(3).forEach(other -> lists.add(List.of(pool.get(0), other)));
+      pool.stream()
+          .skip(1)
+          .limit(STORED_PAIRS)
+          .forEach(other -> lists.add(List.of(pool.get(0), other)));
     }
-    for (int size : List.of(3, 4, 8, maxSize - 1, maxSize)) {
+    for (int size : Iterables.concat(MEDIUM_SIZES, List.of(maxSize - 1, maxSize))) {
       lists.add(pool.subList(0, Math.min(size, maxSize)));
     }
     var statuses = new ArrayList<>(List.of(kind.absent(), kind.reportedHealthy(START)));
     lists.forEach(list -> statuses.add(kind.status(list, START)));
-    statuses.add(kind.reportedHealthy(null));
-    statuses.add(kind.status(pool.subList(0, 1), null));
+    statuses.add(kind.reportedHealthy(/* time= */ null));
+    statuses.add(kind.status(pool.subList(0, 1), /* time= */ null));
     return statuses;
   }
 
@@ -187,14 +222,15 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
   }
 
   private List<Duration> agesOf(Health<C> stored) {
-    if (stored.conditions().size() > SHORT) {
-      return POLL_INTERVALS.subList(0, 2);
+    if (stored.conditions().size() > MAX_SIZE_OF_SHORT_STATUS) {
+      return AGES_OF_LONG_STATUSES;
     }
     return Stream.concat(POLL_INTERVALS.stream(), NEGATIVE_AGES.stream()).toList();
   }
 
   /**
-   * A function may have stored other conditions than it was given, which a driver cannot repeat.
+   * Returns the stored conditions that a driver could report. In a history, the function may have
+   * stored unknown statuses or too many conditions.
    */
   private List<C> faultsOf(Health<C> stored) {
     return kind.report(kind.conditionsOf(stored)).conditions().stream().limit(maxSize).toList();
@@ -204,7 +240,7 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
    * The reports with these conditions: alone, beside an unrecognized one, or with a failed check.
    */
   private List<HealthReport<C>> reportsOf(List<C> reported) {
-    // As from the wire, no reason is the same object as a stored one.
+    // Copies each reason, as parsing a response would, to catch a comparison with ==.
     List<C> conditions =
         reported.stream()
             .map(each -> each.with(String.valueOf(each.reason().toCharArray()), each.message()))
@@ -219,16 +255,16 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
     return reports;
   }
 
-  /** The lists that are one edit away. The first two are the same list and an empty one. */
+  /** Returns the same list, the empty list, and the lists that are one edit away. */
   private List<List<C>> neighbors(List<C> faults) {
     List<C> unused =
         pool.stream()
             .filter(other -> faults.stream().allMatch(each -> each.compareTo(other) != 0))
             .toList();
-    var neighbors = new ArrayList<List<C>>(List.of(faults, List.of()));
+    var neighbors = new ArrayList<>(sameOrEmpty(faults));
     for (C fault : faults) {
       List<C> rest = faults.stream().filter(each -> !each.equals(fault)).toList();
-      for (String message : List.of("m2", "M1", "m1 ", "")) {
+      for (String message : CHANGED_MESSAGES) {
         neighbors.add(plus(rest, fault.with(fault.reason(), message)));
       }
       neighbors.add(rest);
@@ -246,6 +282,10 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
       neighbors.add(pool.subList(0, maxSize));
     }
     return neighbors;
+  }
+
+  private List<List<C>> sameOrEmpty(List<C> faults) {
+    return List.of(faults, List.of());
   }
 
   private List<C> withNewMessages(List<C> conditions) {

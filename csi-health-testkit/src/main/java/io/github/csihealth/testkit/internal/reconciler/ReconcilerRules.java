@@ -34,6 +34,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
@@ -42,10 +43,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges one call of a reconcile function. It does not use the SDK's own reconciler, which it also
- * tests.
+ * Judges one call of a reconcile function. It does not use the SDK's own reconciler, because the
+ * contracts also test that reconciler.
+ *
+ * <p>The key of a condition is all that identifies it, which excludes its message and time. A fault
+ * is a condition with a known status.
  */
 public final class ReconcilerRules<C extends HealthCondition<C>> {
+
+  /** The rules that apply to a reconcile function. */
   public static final List<ContractRule> ALL =
       List.of(
           REPORTS_ARE_STORED,
@@ -78,7 +84,8 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   /**
    * Prepares to judge a call and its result.
    *
-   * @param storesHealthy whether the function stores {@code Healthy} for a volume without a status
+   * @param storesHealthy the result of {@link #probeStoresHealthy}
+   * @param next the status that the function returned for the call
    */
   public ReconcilerRules(
       Function<Reconciliation<C>, Health<C>> function,
@@ -94,8 +101,11 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
     report = call.report();
   }
 
-  /** Returns whether the function stores {@code Healthy} for a volume without a status. */
-  public static <C extends HealthCondition<C>> boolean storesHealthy(
+  /**
+   * Calls the function to find out whether it stores {@code Healthy} for a volume without a status,
+   * as for Kubernetes v1.38.
+   */
+  public static <C extends HealthCondition<C>> boolean probeStoresHealthy(
       HealthKind<C> kind, Function<Reconciliation<C>, Health<C>> function) {
     var call =
         new Reconciliation<>(kind, kind.absent(), kind.report(List.of()), ReconcilerInputs.START);
@@ -131,8 +141,11 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
     return before.isEmpty() ? REPORTS_ARE_STORED : REPORTS_REPLACE_CONDITIONS;
   }
 
-  /** Returns what each rule expects that the result breaks. Rules about conditions come first. */
-  public Map<ContractRule, Supplier<String>> unmetExpectations() {
+  /**
+   * Returns each rule that the result breaks, with a text that says what the rule expects. Rules
+   * about conditions come first. Some checks call the function again.
+   */
+  public Map<ContractRule, Supplier<String>> findUnmetExpectations() {
     if (call.hasIgnoredCondition()) {
       checkUnrecognizedStatusIsIgnored();
     } else {
@@ -149,7 +162,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
     } else {
       checkKnownReport();
     }
-    checkWrite();
+    checkNoNeedlessWrite();
     if (stored instanceof VolumeHealthStatus before && next instanceof VolumeHealthStatus after) {
       checkSharedTime(before.lastTransitionTime(), after.lastTransitionTime());
     }
@@ -161,11 +174,12 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   private void checkKnownReport() {
     checkConditions(kind.conditionsOf(stored), kind.conditionsOf(next), report.conditions());
     if (report.isHealthy() && next.isHealthy()) {
-      boolean expected = storesHealthy || isReportedHealthy(stored);
+      boolean mustStoreHealthy = storesHealthy || isReportedHealthy(stored);
+      boolean healthyMatchesVersion = isReportedHealthy(next) == mustStoreHealthy;
+      boolean rewritesSameState = next.state() == stored.state() && !next.equals(stored);
       require(
           HEALTHY_AND_UNKNOWN_MATCH_A_VERSION,
-          isReportedHealthy(next) == expected
-              && (next.state() != stored.state() || next.equals(stored)),
+          healthyMatchesVersion && !rewritesSameState,
           "Healthy must be stored always or never, and a stored status that is still true must stay");
     }
   }
@@ -195,7 +209,10 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
         "the API server accepts at most 16 conditions");
   }
 
-  /** A function may put off a write that would change only messages. */
+  /**
+   * Compares the conditions of the result with the expected conditions. If the function has only
+   * put off new messages, it breaks just the optional rule about messages.
+   */
   private void checkConditions(List<C> before, List<C> after, List<C> expected) {
     if (after.equals(expected)) {
       return;
@@ -218,10 +235,10 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
     }
     boolean isAtTheLimit =
         call.isPartlyUnknown() && expected.size() == ReconcilerInputs.MAX_CONDITIONS;
-    return text
-        + (isAtTheLimit
-            ? ". Keep the first 16 in their natural order, as report.addedTo does"
-            : "");
+    if (isAtTheLimit) {
+      return text + ". Keep the first 16 in their natural order, as report.addedTo does";
+    }
+    return text.toString();
   }
 
   private void checkUnknownReport() {
@@ -240,25 +257,32 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
       return;
     }
     List<C> expected = storesHealthy ? storableUnknownConditions() : kind.conditionsOf(stored);
+    // Unlike equals, sameKeys also detects a stored status that kept its unrecognized name.
+    boolean hasExpectedConditions =
+        kind.conditionsOf(next).equals(expected) && sameKeys(next.conditions(), expected);
     require(
         HEALTHY_AND_UNKNOWN_MATCH_A_VERSION,
-        !isReportedHealthy(next)
-            && kind.conditionsOf(next).equals(expected)
-            && sameKeys(next.conditions(), expected),
+        !isReportedHealthy(next) && hasExpectedConditions,
         storesHealthy
             ? "a function that stores Healthy must store the reported reasons with the status Unknown"
             : "a function that does not store Healthy must remove it, and neither add nor remove Unknown");
   }
 
+  /** Whether the result presents a volume as healthy, although its health is unknown. */
   private boolean looksHealthier() {
     if (!isReportedHealthy(stored)) {
-      return isReportedHealthy(next) || (next.isHealthy() && !stored.isHealthy());
+      boolean hasClearedConditions = next.isHealthy() && !stored.isHealthy();
+      return isReportedHealthy(next) || hasClearedConditions;
     }
     // The KEP lets a failed call leave everything in place, and only v1.38 knows Healthy.
-    return isReportedHealthy(next) && storesHealthy && !call.isFailedCheck();
+    boolean mustRemoveHealthy = storesHealthy && !call.isFailedCheck();
+    return mustRemoveHealthy && isReportedHealthy(next);
   }
 
-  /** The API server accepts no unrecognized status. */
+  /**
+   * Returns the report's unknown conditions with the status {@code Unknown}, because the API server
+   * accepts no unrecognized status.
+   */
   private List<C> storableUnknownConditions() {
     var conditions = new TreeSet<C>();
     for (C unknown : report.unknownConditions()) {
@@ -268,33 +292,39 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   }
 
   /**
-   * A status without conditions or without a time may be rewritten once, to the function's own
-   * form.
+   * Checks that the status stays as it is if its conditions do. A status without conditions or
+   * without a time may be rewritten once, to the function's own form.
    */
-  private void checkWrite() {
+  private void checkNoNeedlessWrite() {
     if (next.equals(stored) || !kind.conditionsOf(next).equals(kind.conditionsOf(stored))) {
       return;
     }
+    if (!sameKeys(next.conditions(), stored.conditions())) {
+      return; // The name of an unrecognized status has changed, which equals ignores.
+    }
     boolean mayBeRewritten = stored.isHealthy() || kind.lacksTime(stored);
     var repetition = new Reconciliation<>(kind, next, report, call.now().plus(Duration.ofHours(1)));
+    boolean settlesAfterOneWrite = mayBeRewritten && function.apply(repetition).equals(next);
     require(
         UNCHANGED_HEALTH_IS_NOT_WRITTEN,
-        !sameKeys(next.conditions(), stored.conditions())
-            || (mayBeRewritten && function.apply(repetition).equals(next)),
+        settlesAfterOneWrite,
         "the result must equal the stored status, at the latest when the report is repeated");
   }
 
+  /** Checks the transition time of volume health, which all conditions share. */
   private void checkSharedTime(@Nullable Instant storedTime, @Nullable Instant nextTime) {
     boolean isTransition =
         !sameKeys(stored.conditions(), next.conditions()) || stored.state() != next.state();
     if (!isTransition) {
+      boolean hasTimeToKeep = !next.isHealthy() && storedTime != null;
       require(
           ONLY_TRANSITIONS_MOVE_THE_TIME,
-          next.isHealthy() || storedTime == null || storedTime.equals(nextTime),
+          !hasTimeToKeep || Objects.equals(storedTime, nextTime),
           "no condition was added or removed, so the time must stay");
       return;
     }
-    if (!next.isHealthy() && withoutStatusNames(stored).equals(withoutStatusNames(next))) {
+    if (!next.isHealthy()
+        && keysIgnoringUnrecognizedNames(stored).equals(keysIgnoringUnrecognizedNames(next))) {
       return; // Only the name of an unrecognized status differs, which a function may ignore.
     }
     Instant now = call.now().truncatedTo(ChronoUnit.SECONDS);
@@ -313,6 +343,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
     }
   }
 
+  /** Checks the transition times of storage health, where each condition has its own. */
   private void checkTimeOfEachCondition(StorageHealthStatus before, StorageHealthStatus after) {
     Instant now = call.now().truncatedTo(ChronoUnit.SECONDS);
     for (StorageHealthCondition condition : after.conditions()) {
@@ -339,18 +370,26 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
     }
   }
 
-  /** A function may round the time up. */
+  /**
+   * Whether the time is in this range, or up to a second later, because a function may round up.
+   */
   private static boolean isBetween(@Nullable Instant time, Instant earliest, Instant latest) {
     return time != null && !time.isBefore(earliest) && !time.isAfter(latest.plusSeconds(1));
   }
 
-  /** Compares sorted lists. It distinguishes unrecognized statuses by their names. */
+  /**
+   * Whether two sorted lists have the same keys. Unlike {@code equals}, this distinguishes
+   * unrecognized statuses by their names.
+   */
   private boolean sameKeys(List<C> one, List<C> other) {
     return Comparators.lexicographical(Comparator.<C>naturalOrder()).compare(one, other) == 0;
   }
 
-  /** Returns the keys of the conditions. Their {@code equals} treats all unknown statuses alike. */
-  private Set<C> withoutStatusNames(Health<C> status) {
+  /**
+   * Returns the conditions without their messages. The resulting sets are compared with {@code
+   * equals}, which treats all unrecognized statuses alike.
+   */
+  private Set<C> keysIgnoringUnrecognizedNames(Health<C> status) {
     return Set.copyOf(
         status.conditions().stream().map(each -> each.with(each.reason(), "")).toList());
   }

@@ -9,10 +9,12 @@ import java.time.Instant;
 public record Reconciliation<C extends HealthCondition<C>>(
     HealthKind<C> kind, Health<C> stored, HealthReport<C> report, Instant now) {
 
+  /** Whether the report has conditions, and a part of its checks has failed. */
   public boolean isPartlyUnknown() {
     return report.isUnknown() && !report.conditions().isEmpty();
   }
 
+  /** Whether the report is a failed check, or has only unrecognized statuses. */
   public boolean isWhollyUnknown() {
     return report.isUnknown() && report.conditions().isEmpty();
   }
@@ -21,7 +23,10 @@ public record Reconciliation<C extends HealthCondition<C>>(
     return report.equals(kind.failedCheck());
   }
 
-  /** Whether the report has dropped an unrecognized condition, which leaves only that problem. */
+  /**
+   * Whether the report has dropped a condition with an unrecognized status. The generated reports
+   * are otherwise valid, so that is the only problem that a report can have.
+   */
   public boolean hasIgnoredCondition() {
     return !report.isUnknown() && !report.problems().isEmpty();
   }

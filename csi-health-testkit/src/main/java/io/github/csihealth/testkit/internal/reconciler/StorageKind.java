@@ -20,29 +20,41 @@ import org.jspecify.annotations.Nullable;
 public enum StorageKind implements HealthKind<StorageHealthCondition> {
   STORAGE;
 
-  /** The texts of the pool for volumes, and conditions that differ only in their modes. */
+  /**
+   * Where the conditions with modes begin in the pool. They come early, because {@link
+   * ReconcilerInputs} builds its longer statuses from the start of the pool.
+   */
+  private static final int INDEX_OF_MODES = 3;
+
+  /**
+   * Returns conditions with the reasons and messages of the pool for volumes, and conditions that
+   * differ only in their modes.
+   */
   @Override
   public List<StorageHealthCondition> defaultPool() {
     var pool = new ArrayList<StorageHealthCondition>();
-    for (VolumeHealthCondition texts : VolumeKind.VOLUME.defaultPool()) {
-      switch (texts.status()) {
+    for (VolumeHealthCondition ofVolume : VolumeKind.VOLUME.defaultPool()) {
+      switch (ofVolume.status()) {
         case DEGRADED ->
-            pool.add(new StorageHealthCondition(STORAGE_DEGRADED, texts.reason(), texts.message()));
+            pool.add(
+                new StorageHealthCondition(
+                    STORAGE_DEGRADED, ofVolume.reason(), ofVolume.message()));
         case INACCESSIBLE ->
             pool.add(
-                new StorageHealthCondition(STORAGE_UNREACHABLE, texts.reason(), texts.message()));
+                new StorageHealthCondition(
+                    STORAGE_UNREACHABLE, ofVolume.reason(), ofVolume.message()));
         default -> {}
       }
     }
     pool.addAll(
-        3,
+        INDEX_OF_MODES,
         List.of(
             slow(AccessMode.READ_WRITE_ONCE, VolumeMode.BLOCK),
             slow(AccessMode.READ_WRITE_ONCE, VolumeMode.FILESYSTEM),
             slow(AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK),
             slow(AccessMode.READ_WRITE_ONCE_POD, VolumeMode.FILESYSTEM),
-            slow(AccessMode.READ_ONLY_MANY, null),
-            slow(null, VolumeMode.BLOCK)));
+            slow(AccessMode.READ_ONLY_MANY, /* volumeMode= */ null),
+            slow(/* accessMode= */ null, VolumeMode.BLOCK)));
     return pool;
   }
 
@@ -66,7 +78,10 @@ public enum StorageKind implements HealthKind<StorageHealthCondition> {
     return StorageHealthReport.combine(List.of(report(conditions), failedCheck()));
   }
 
-  /** Each condition is a minute older than the one before, so that mixing up their times shows. */
+  /**
+   * Makes each condition a minute older than the previous condition, to detect a function that
+   * mixes up their times.
+   */
   @Override
   public StorageHealthStatus status(
       List<StorageHealthCondition> conditions, @Nullable Instant time) {

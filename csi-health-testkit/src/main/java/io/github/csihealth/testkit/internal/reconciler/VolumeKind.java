@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public enum VolumeKind implements HealthKind<VolumeHealthCondition> {
   VOLUME;
 
+  private static final int MAX_REASON_LENGTH = 256;
+  private static final int MAX_MESSAGE_LENGTH = 1024;
+
   /**
    * Each status with reasons that differ in all letters, in case or by a suffix, and two conditions
    * with the longest texts, whose reasons differ only at the end.
@@ -26,13 +29,15 @@ public enum VolumeKind implements HealthKind<VolumeHealthCondition> {
   public List<VolumeHealthCondition> defaultPool() {
     var pool = new ArrayList<VolumeHealthCondition>();
     for (String reason : List.of("Slow", "PathDown", "SLOW", "Slow2", "raid:5,disk_")) {
+      // One reason gets a message with white space, quotes and characters outside ASCII.
       String message = reason.equals("Slow2") ? " \"sda\" für 5 s 💾\n" : "m1";
       for (VolumeHealthStatusType status : HealthSchema.defaultStatuses()) {
         pool.add(new VolumeHealthCondition(status, reason, message));
       }
     }
     for (String end : List.of("a", "b")) {
-      pool.add(new VolumeHealthCondition(DEGRADED, "R".repeat(255) + end, "m".repeat(1024)));
+      String longestReason = "R".repeat(MAX_REASON_LENGTH - 1) + end;
+      pool.add(new VolumeHealthCondition(DEGRADED, longestReason, "m".repeat(MAX_MESSAGE_LENGTH)));
     }
     return pool;
   }

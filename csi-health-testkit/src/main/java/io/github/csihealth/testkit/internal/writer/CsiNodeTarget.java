@@ -36,18 +36,22 @@ public record CsiNodeTarget(KubernetesVersion version, String name)
     return "storageHealth";
   }
 
-  /** The names that extend the driver's are used only if they are short enough to be valid. */
+  /**
+   * Prefers names that resemble the driver's name. Unrelated names replace those that are too long
+   * to be valid.
+   */
   @Override
-  public List<String> otherNames() {
-    Stream<String> similar =
-        Stream.of(name + ".cn", "cache." + name, name.replaceFirst("\\.[^.]*$", ""));
+  public OtherNames otherNames() {
+    String withoutLastLabel = name.replaceFirst("\\.[^.]*$", "");
+    Stream<String> similar = Stream.of(name + ".cn", "cache." + name, withoutLastLabel);
     Stream<String> unrelated =
         Stream.of("file", "blob", "tape", "pool").map(each -> each + ".example.org");
-    return Stream.concat(similar, unrelated)
-        .filter(other -> !other.equals(name) && other.length() <= MAX_NAME_LENGTH)
-        .distinct()
-        .limit(4)
-        .toList();
+    List<String> usable =
+        Stream.concat(similar, unrelated)
+            .filter(other -> !other.equals(name) && other.length() <= MAX_NAME_LENGTH)
+            .distinct()
+            .toList();
+    return OtherNames.firstOf(usable);
   }
 
   @Override
@@ -74,19 +78,19 @@ public record CsiNodeTarget(KubernetesVersion version, String name)
   }
 
   private List<Trait> registrations() {
-    List<String> others = otherNames();
+    OtherNames others = otherNames();
     return List.of(
         registered(
             "the driver is the first of several",
             name,
-            others.get(0),
-            others.get(1),
-            others.get(2)),
+            others.first(),
+            others.second(),
+            others.third()),
         registered(
             "the driver is the last in spec.drivers",
-            others.get(0),
-            others.get(1),
-            others.get(2),
+            others.first(),
+            others.second(),
+            others.third(),
             name),
         registered("no other driver is registered", name),
         new Trait(
@@ -111,7 +115,8 @@ public record CsiNodeTarget(KubernetesVersion version, String name)
   @Override
   public List<Trait> concurrentWrites() {
     return new HealthEntries<>(this)
-        .concurrentWrites(registered("registered another driver", otherNames().get(3)));
+        .concurrentWrites(
+            registered("registered another driver", otherNames().addedConcurrently()));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.github.csihealth.model.Health;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,12 +20,12 @@ import java.util.List;
 
 /** The list of health in the status of a pod or a CSINode, and what other writers do to it. */
 record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
-  private static final Instant EARLIER = ReconcilerInputs.START.minusSeconds(86_400);
+  private static final Instant EARLIER = ReconcilerInputs.START.minus(Duration.ofDays(1));
 
   /** Adds the entry under test, unless its health is absent. */
   void store(ObjectNode object, Health<C> health) {
     if (!health.equals(target.kind().absent())) {
-      list(object).add(entry(target.name(), health));
+      getOrCreateList(object).add(entry(target.name(), health));
     }
   }
 
@@ -32,14 +33,18 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
   List<Trait> otherEntries() {
     var traits = new ArrayList<Trait>();
     traits.add(Trait.plain("there is no other entry"));
-    traits.add(new Trait("another entry comes first", object -> prepend(object, 0, faults(0, 2))));
-    traits.add(new Trait("another entry comes last", object -> append(object, 1, faults(0, 1))));
+    traits.add(
+        new Trait(
+            "another entry comes first", object -> prepend(object, others().first(), twoFaults())));
+    traits.add(
+        new Trait(
+            "another entry comes last", object -> append(object, others().second(), oneFault())));
     traits.add(
         new Trait("there are three other entries, one without a time", this::addThreeEntries));
     traits.add(
         new Trait(
             "another entry has no conditions",
-            object -> list(object).insertObject(0).put("name", target.otherNames().get(0))));
+            object -> getOrCreateList(object).insertObject(0).put("name", others().first())));
     if (target.version() != V1_37) {
       traits.add(new Trait("other entries are Healthy and Unknown", this::addHealthyAndUnknown));
     }
@@ -47,14 +52,15 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
   }
 
   private void addThreeEntries(ObjectNode object) {
-    prepend(object, 1, faults(2, 7));
-    prepend(object, 2, target.kind().status(target.kind().defaultPool().subList(1, 2), null));
-    append(object, 0, faults(0, 1));
+    prepend(object, others().second(), manyFaults());
+    prepend(object, others().third(), faultWithoutTime());
+    append(object, others().first(), oneFault());
   }
 
   private void addHealthyAndUnknown(ObjectNode object) {
-    prepend(object, 0, target.kind().reportedHealthy(EARLIER));
-    append(object, 1, target.kind().status(List.of(target.kind().unknown()), EARLIER));
+    prepend(object, others().first(), target.kind().reportedHealthy(EARLIER));
+    append(
+        object, others().second(), target.kind().status(List.of(target.kind().unknown()), EARLIER));
   }
 
   /** Returns the variants of how an earlier writer has stored the same health. */
@@ -73,16 +79,19 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
   }
 
   void addOwnEntryIfAbsent(ObjectNode object) {
-    if (Json.elements(list(object)).noneMatch(this::isUnderTest)) {
-      list(object).addObject().put("name", target.name());
+    if (Json.elements(getOrCreateList(object)).noneMatch(this::isUnderTest)) {
+      getOrCreateList(object).addObject().put("name", target.name());
     }
   }
 
   /** Returns the writes that pods and CSINodes have in common, and one of the target's own. */
   List<Trait> concurrentWrites(Trait ofTarget) {
+    String newName = others().addedConcurrently();
     return List.of(
-        new Trait("added an entry at the end", object -> append(object, 3, faults(1, 3))),
-        new Trait("added an entry at the start", object -> prepend(object, 3, faults(1, 3))),
+        new Trait(
+            "added an entry at the end", object -> append(object, newName, concurrentFaults())),
+        new Trait(
+            "added an entry at the start", object -> prepend(object, newName, concurrentFaults())),
         new Trait("changed the other entries", this::changeOtherEntries),
         new Trait("removed the other entries", this::removeOtherEntries),
         new Trait("changed a label and an annotation", HealthEntries::changeMetadata),
@@ -90,17 +99,17 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
   }
 
   private void changeOtherEntries(ObjectNode object) {
-    ArrayNode entries = list(object);
+    ArrayNode entries = getOrCreateList(object);
     for (int i = 0; i < entries.size(); i++) {
       if (!isUnderTest(entries.get(i))) {
-        entries.set(i, entry(entries.get(i).path("name").asText(), faults(1, 3)));
+        entries.set(i, entry(entries.get(i).path("name").asText(), concurrentFaults()));
       }
     }
   }
 
   private void removeOtherEntries(ObjectNode object) {
-    List<JsonNode> own = Json.elements(list(object)).filter(this::isUnderTest).toList();
-    list(object).removeAll().addAll(own);
+    List<JsonNode> own = Json.elements(getOrCreateList(object)).filter(this::isUnderTest).toList();
+    getOrCreateList(object).removeAll().addAll(own);
   }
 
   private static void changeMetadata(ObjectNode object) {
@@ -109,14 +118,14 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
   }
 
   /**
-   * Returns all that a write must keep. The entries become an object by name, and their conditions
-   * are sorted, because neither order has a meaning.
+   * Returns a copy of the object with only what a write must keep. The list of entries becomes a
+   * JSON object keyed by name, and the conditions are sorted, because neither order has a meaning.
    */
   JsonNode withoutHealthUnderTest(JsonNode stored) {
     ObjectNode object = stored.deepCopy();
     Json.removeNulls(object);
     objectAt(object, "/metadata").remove(List.of("resourceVersion", "managedFields"));
-    ArrayNode entries = list(object);
+    ArrayNode entries = getOrCreateList(object);
     ObjectNode byName = objectAt(object, "/status").putObject(target.listField());
     for (JsonNode entry : entries) {
       if (isUnderTest(entry)) {
@@ -142,16 +151,41 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
     return entry.path("name").asText().equals(target.name());
   }
 
-  private Health<C> faults(int from, int to) {
-    return target.kind().status(target.kind().defaultPool().subList(from, to), EARLIER);
+  private OtherNames others() {
+    return target.otherNames();
   }
 
-  private void prepend(ObjectNode object, int other, Health<C> health) {
-    list(object).insert(0, entry(target.otherNames().get(other), health));
+  private Health<C> oneFault() {
+    return target.kind().status(pool().subList(0, 1), EARLIER);
   }
 
-  private void append(ObjectNode object, int other, Health<C> health) {
-    list(object).add(entry(target.otherNames().get(other), health));
+  private Health<C> twoFaults() {
+    return target.kind().status(pool().subList(0, 2), EARLIER);
+  }
+
+  private Health<C> manyFaults() {
+    return target.kind().status(pool().subList(2, 7), EARLIER);
+  }
+
+  private Health<C> faultWithoutTime() {
+    return target.kind().status(pool().subList(1, 2), /* time= */ null);
+  }
+
+  /** Returns the health that a concurrent write stores, which no other entry has before. */
+  private Health<C> concurrentFaults() {
+    return target.kind().status(pool().subList(1, 3), EARLIER);
+  }
+
+  private List<C> pool() {
+    return target.kind().defaultPool();
+  }
+
+  private void prepend(ObjectNode object, String name, Health<C> health) {
+    getOrCreateList(object).insert(0, entry(name, health));
+  }
+
+  private void append(ObjectNode object, String name, Health<C> health) {
+    getOrCreateList(object).add(entry(name, health));
   }
 
   private JsonNode entry(String name, Health<C> health) {
@@ -159,7 +193,7 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
   }
 
   /** Returns the list, and creates it if it is absent. The API server drops an empty one. */
-  ArrayNode list(ObjectNode object) {
+  ArrayNode getOrCreateList(ObjectNode object) {
     return arrayAt(object, "/status/" + target.listField());
   }
 }

@@ -21,18 +21,21 @@ import io.github.csihealth.testkit.internal.reconciler.HealthKind;
 import io.github.csihealth.testkit.internal.reconciler.VolumeKind;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.Stream;
 
 /** The health of one volume in the status of a pod. */
 public record PodTarget(KubernetesVersion version, String driver)
     implements Target<VolumeHealthCondition> {
   private static final String VOLUME = "data-1";
-  private static final List<String> OTHER_VOLUMES =
-      List.of("data", "data-10", "old-data-1", "logs");
+  private static final OtherNames OTHER_VOLUMES =
+      new OtherNames("data", "data-10", "old-data-1", "logs");
 
-  /** The volume under test is neither the first nor the last in the spec. */
+  /**
+   * The index of the volume under test in {@code spec.volumes}, which is neither first nor last.
+   */
   private static final int POSITION = 1;
+
+  private static final String OWNER_UID = "00000000-0000-0004-0000-000000000000";
 
   @Override
   public HealthKind<VolumeHealthCondition> kind() {
@@ -50,7 +53,7 @@ public record PodTarget(KubernetesVersion version, String driver)
   }
 
   @Override
-  public List<String> otherNames() {
+  public OtherNames otherNames() {
     return OTHER_VOLUMES;
   }
 
@@ -60,7 +63,7 @@ public record PodTarget(KubernetesVersion version, String driver)
     objectAt(pod, "/metadata").put("namespace", "shop").put("name", "web-0");
     objectAt(pod, "/spec").put("nodeName", "node-1");
     ArrayNode volumes = arrayAt(pod, "/spec/volumes");
-    for (String name : OTHER_VOLUMES) {
+    for (String name : OTHER_VOLUMES.all()) {
       PodManifests.setClaim(volumes.addObject().put("name", name), name + "-web-0");
     }
     PodManifests.addToken(pod);
@@ -96,7 +99,7 @@ public record PodTarget(KubernetesVersion version, String driver)
         .put("apiVersion", apiVersion)
         .put("kind", kind)
         .put("name", "web")
-        .put("uid", new UUID(4, 0).toString())
+        .put("uid", OWNER_UID)
         .put("controller", true);
   }
 
@@ -104,8 +107,8 @@ public record PodTarget(KubernetesVersion version, String driver)
     return List.of(
         claim("the volume has the PVC of a StatefulSet", VOLUME + "-web-0"),
         claim("the volume has the name of its PVC", VOLUME),
-        claim("the volume's PVC has the name of another volume", OTHER_VOLUMES.get(0)),
-        claim("another volume has the same PVC", OTHER_VOLUMES.get(0) + "-web-0"),
+        claim("the volume's PVC has the name of another volume", OTHER_VOLUMES.first()),
+        claim("another volume has the same PVC", OTHER_VOLUMES.first() + "-web-0"),
         new Trait(
             "the volume is a generic ephemeral volume",
             pod -> PodManifests.setGenericEphemeral(volumeOf(pod))),
@@ -124,7 +127,7 @@ public record PodTarget(KubernetesVersion version, String driver)
         .toList();
   }
 
-  /** A finished pod has no mounted volumes, so a writer may skip it. */
+  /** Omits the finished states. A finished pod has no mounted volumes, so a writer may skip it. */
   private static List<Trait> states() {
     return Stream.of(PodState.values())
         .filter(state -> !state.isFinished())
@@ -140,7 +143,7 @@ public record PodTarget(KubernetesVersion version, String driver)
   private void addHostPhases(ObjectNode pod) {
     var entries = new HealthEntries<>(this);
     entries.addOwnEntryIfAbsent(pod);
-    entries.list(pod).forEach(entry -> ((ObjectNode) entry).put("hostPhase", "Mounted"));
+    entries.getOrCreateList(pod).forEach(entry -> ((ObjectNode) entry).put("hostPhase", "Mounted"));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.internal.writer;
 
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static java.net.HttpURLConnection.HTTP_BAD_REQUEST;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -21,9 +22,13 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The fake API server with one object, and without HTTP, so that each call can have its own. */
+/**
+ * The fake API server with one object. It does without HTTP, so that each call of a patch function
+ * can have a server of its own.
+ */
 final class SingleObjectServer {
   private static final System.Logger LOGGER = System.getLogger(SingleObjectServer.class.getName());
+  private static final String NO_SUBRESOURCE = "";
 
   private final ObjectStore store = new ObjectStore();
   private final Writes writes;
@@ -47,11 +52,15 @@ final class SingleObjectServer {
     return store.get(key).orElseGet(Json::object);
   }
 
-  /** Changes any fields of the object, even its UID, and gives it a new resource version. */
+  /**
+   * Changes any fields of the object, and gives it a new resource version. It deletes the object
+   * and creates it again, because an update cannot change fields such as the UID.
+   */
   void edit(Consumer<ObjectNode> edit) {
     ObjectNode edited = get().deepCopy();
     edit.accept(edited);
-    writes.patch(WriteTarget.ofTest(key, ""), SingleObjectServer::withoutFinalizers);
+    writes.patch(WriteTarget.ofTest(key, NO_SUBRESOURCE), SingleObjectServer::withoutFinalizers);
+    // Removing the finalizers has already deleted a terminating object.
     if (store.get(key).isPresent()) {
       writes.delete(key, DeleteOptions.NONE);
     }
@@ -68,12 +77,12 @@ final class SingleObjectServer {
   Optional<String> send(HealthPatch patch, String contentType) {
     String[] pathAndQuery = patch.path().split("\\?", 2);
     String query = pathAndQuery.length > 1 ? pathAndQuery[1] : "";
-    var answer =
+    var response =
         (Reply.Answer)
             router.reply(Request.parse("PATCH", pathAndQuery[0], query, contentType, patch.body()));
-    if (answer.code() < 400) {
+    if (response.code() < HTTP_BAD_REQUEST) {
       return Optional.empty();
     }
-    return Optional.of("HTTP " + answer.code() + ", " + answer.body().path("message").asText());
+    return Optional.of("HTTP " + response.code() + ", " + response.body().path("message").asText());
   }
 }

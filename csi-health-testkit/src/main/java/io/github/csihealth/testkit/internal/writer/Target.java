@@ -24,13 +24,16 @@ public interface Target<C extends HealthCondition<C>> {
   /** Returns the name of the entry under test. */
   String name();
 
-  /** Returns the names of four other entries, some of which are easy to confuse with it. */
-  List<String> otherNames();
+  /** Returns the names of other entries. Some are easy to confuse with the entry under test. */
+  OtherNames otherNames();
 
   /** Returns a new object without health, which the traits of a situation complete. */
   ObjectNode newObject();
 
-  /** Returns the ways in which such objects differ, in the order in which they must be applied. */
+  /**
+   * Returns the features in which such objects differ, in the order in which they must be applied.
+   * A feature is a list of alternative traits, the most ordinary first.
+   */
   List<List<Trait>> features();
 
   /** Returns what other writers do to such an object. */
@@ -51,6 +54,7 @@ public interface Target<C extends HealthCondition<C>> {
       return status.state() != HealthState.REPORTED_HEALTHY
           && status.conditions().stream().allMatch(C::isKnown);
     }
+    // Later versions also accept Healthy and Unknown, but no unrecognized status.
     return status.conditions().stream()
         .noneMatch(each -> each.compareTo(kind().unrecognized()) == 0);
   }

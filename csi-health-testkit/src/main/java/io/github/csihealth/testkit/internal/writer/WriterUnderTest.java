@@ -16,7 +16,12 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Passes an object to a user's patch function, sends the patch, and compares the whole object. */
+/**
+ * Passes an object to a user's patch function, sends the patch, and compares the whole object.
+ *
+ * @param function gets the JSON of the object, and returns a patch unless there is nothing to write
+ * @param contentType returns the Content-Type with which a patch is sent
+ */
 public record WriterUnderTest<C extends HealthCondition<C>>(
     Target<C> target,
     BiFunction<String, Reconciliation<C>, Optional<HealthPatch>> function,
@@ -24,13 +29,23 @@ public record WriterUnderTest<C extends HealthCondition<C>>(
 
   private static final int MAX_VALUE_LENGTH = 300;
 
+  /** Stores one report, while no other writer interferes. */
+  public Outcome<C> write(Situation situation, Reconciliation<C> call) {
+    return write(situation, call, Optional.empty());
+  }
+
   /**
-   * Stores one report. If the API server rejects the patch after a concurrent write, the function
+   * Stores one report despite a concurrent write. If the API server rejects the patch, the function
    * is called once more with the current object, as a client would retry.
    *
    * @param concurrentWrite what another writer does after the function has read the object
    */
-  public Outcome<C> write(
+  public Outcome<C> writeDespite(
+      Situation situation, Reconciliation<C> call, Trait concurrentWrite) {
+    return write(situation, call, Optional.of(concurrentWrite));
+  }
+
+  private Outcome<C> write(
       Situation situation, Reconciliation<C> call, Optional<Trait> concurrentWrite) {
     var entries = new HealthEntries<>(target);
     ObjectNode object = target.newObject();
@@ -38,13 +53,13 @@ public record WriterUnderTest<C extends HealthCondition<C>>(
     situation.applyTo(object);
     var server = new SingleObjectServer(target.version(), object);
 
-    Optional<HealthPatch> patch = patchFor(server.get(), call);
+    Optional<HealthPatch> patch = callFunction(server.get(), call);
     concurrentWrite.ifPresent(write -> server.edit(write.edit()));
     JsonNode before = server.get();
     Optional<String> rejection = send(server, patch);
     boolean isRetry = rejection.isPresent() && concurrentWrite.isPresent();
     if (isRetry) {
-      patch = patchFor(before, call);
+      patch = callFunction(before, call);
       rejection = send(server, patch);
     }
 
@@ -52,8 +67,8 @@ public record WriterUnderTest<C extends HealthCondition<C>>(
     boolean hasChanged = !after.equals(before);
     var otherChanges = new ArrayList<String>();
     if (hasChanged) {
-      compare(
-          "",
+      collectChanges(
+          /* path= */ "",
           entries.withoutHealthUnderTest(before),
           entries.withoutHealthUnderTest(after),
           otherChanges);
@@ -63,23 +78,25 @@ public record WriterUnderTest<C extends HealthCondition<C>>(
         target.healthIn(after), otherChanges, patch, rejection, isRetry, hasChanged, advice);
   }
 
-  private Optional<HealthPatch> patchFor(JsonNode object, Reconciliation<C> call) {
+  private Optional<HealthPatch> callFunction(JsonNode object, Reconciliation<C> call) {
     return Objects.requireNonNull(
         function.apply(Json.write(object), call),
         "patch returned null; if there is nothing to write, return Optional.empty()");
   }
 
+  /** Sends the patch if there is one, and returns the server's error if it rejects the patch. */
   private Optional<String> send(SingleObjectServer server, Optional<HealthPatch> patch) {
     return patch.flatMap(sent -> server.send(sent, contentType.apply(sent)));
   }
 
-  private static void compare(String path, JsonNode before, JsonNode after, List<String> changes) {
+  private static void collectChanges(
+      String path, JsonNode before, JsonNode after, List<String> changes) {
     if (before.equals(after)) {
       return;
     }
     if (before.isObject() && after.isObject()) {
       for (String field : Sets.union(fieldsOf(before), fieldsOf(after))) {
-        compare(path + "." + field, before.path(field), after.path(field), changes);
+        collectChanges(path + "." + field, before.path(field), after.path(field), changes);
       }
     } else if (after.isMissingNode()) {
       changes.add("removed " + path);
@@ -94,6 +111,7 @@ public record WriterUnderTest<C extends HealthCondition<C>>(
     return Sets.newLinkedHashSet(object::fieldNames);
   }
 
+  /** Returns the {@linkplain Outcome#advice advice} for a patch. */
   private String adviceFor(HealthPatch patch, JsonNode object) {
     String path = target.statusPath(object);
     String type = contentType.apply(patch);

@@ -1,0 +1,53 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.internal.reconciler.VolumeKind.VOLUME;
+
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.testkit.internal.reconciler.HealthKind;
+import io.github.csihealth.testkit.internal.reconciler.ReconcilerInputs;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The inputs and errors that the contracts for reconcile functions and patch functions share. */
+final class FunctionContracts {
+  /** Matches the longest reasons and messages of the inputs, which repeat one letter. */
+  private static final Pattern LONG_TEXT = Pattern.compile("R{20,}|m{20,}");
+
+  private FunctionContracts() {}
+
+  static ReconcilerInputs<VolumeHealthCondition> volumeInputs(ContractOptions options) {
+    if (options.hasCustomConditions) {
+      return inputs(VOLUME, options.conditions, options.maxConditions, options);
+    }
+    return defaultInputs(VOLUME, options);
+  }
+
+  static <C extends HealthCondition<C>> ReconcilerInputs<C> defaultInputs(
+      HealthKind<C> kind, ContractOptions options) {
+    return inputs(kind, kind.defaultPool(), ReconcilerInputs.MAX_CONDITIONS, options);
+  }
+
+  private static <C extends HealthCondition<C>> ReconcilerInputs<C> inputs(
+      HealthKind<C> kind, List<C> pool, int perVolume, ContractOptions options) {
+    boolean hasPartlyUnknownReports = options.isEnabled(ContractRule.PARTLY_FAILED_CHECKS_ONLY_ADD);
+    return new ReconcilerInputs<>(kind, pool, perVolume, hasPartlyUnknownReports);
+  }
+
+  static String describeHistory(long seed) {
+    return "\nFound by a random history (replay with -D%s=%d)"
+        .formatted(ContractOptions.SEED_PROPERTY, seed);
+  }
+
+  static AssertionError failure(ContractRule rule, String detail, @Nullable Throwable cause) {
+    return new AssertionError(new Violation(rule, abbreviate(detail)).getMessage(), cause);
+  }
+
+  /** Replaces each long run of a letter with that letter and the length of the run. */
+  private static String abbreviate(String text) {
+    return LONG_TEXT
+        .matcher(text)
+        .replaceAll(run -> "%s{%d times}".formatted(run.group().charAt(0), run.group().length()));
+  }
+}
