@@ -63,7 +63,7 @@ final class OutagePlayer {
     this.controller = controller;
     this.claims = claims;
     this.convergence = convergence;
-    rule = step.kind().rule;
+    rule = step.kind().rule();
     outage = step.outage().orElseThrow();
     active = new ActiveOutage(outage, environment.backend, environment.server, MAX_BLOCKING);
 

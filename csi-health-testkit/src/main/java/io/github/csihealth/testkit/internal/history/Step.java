@@ -37,20 +37,31 @@ import com.google.common.collect.Iterables;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.contract.ContractRule;
 import io.github.csihealth.testkit.internal.outage.Outage;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * One line of a history. Any sequence of steps is valid, so that shrinking can drop any of them.
+ * One event of a history. Any sequence of steps is valid, so that shrinking can drop any of them.
  *
- * @param pvc created healthy when it is first used
- * @param report in the driver's order; ignored by kinds whose text does not show it
- * @param outage present if the kind is an outage
+ * <p>Most steps concern one PVC. A step that {@link #of} creates for an outage hits several PVCs.
+ *
+ * @param pvc the name of the PVC, which is created healthy when it is first used. An outage uses it
+ *     only for its {@link SimplerSteps}
+ * @param report the conditions in the driver's order, or those from which an outage chooses. A kind
+ *     whose text does not show them ignores them
+ * @param outage present if the kind is {@link Kind#DRIVER_OUTAGE} or {@link Kind#API_OUTAGE}
  */
 public record Step(
     Kind kind, String pvc, List<VolumeHealthCondition> report, Optional<Outage> outage) {
+  static final String FIRST_PVC = "a";
+  static final String SECOND_PVC = "b";
+  static final String THIRD_PVC = "c";
+  static final String FOURTH_PVC = "d";
+
+  /** The names that steps may give their PVCs. Paging gaps skip only the first three. */
+  public static final List<String> PVCS = List.of(FIRST_PVC, SECOND_PVC, THIRD_PVC, FOURTH_PVC);
+
   public Step(Kind kind, String pvc, List<VolumeHealthCondition> report) {
     this(kind, pvc, report, Optional.empty());
   }
@@ -58,7 +69,7 @@ public record Step(
   /** Returns a step in which volumes report the mildest and the worst of the given conditions. */
   static Step of(Outage outage, List<VolumeHealthCondition> conditions) {
     Kind kind = outage.cause().isInDriver() ? Kind.DRIVER_OUTAGE : Kind.API_OUTAGE;
-    return new Step(kind, "a", conditions, Optional.of(outage));
+    return new Step(kind, FIRST_PVC, conditions, Optional.of(outage));
   }
 
   private enum Trait {
@@ -68,6 +79,12 @@ public record Step(
     NEEDS_CSI
   }
 
+  /**
+   * What happens in a step. Each kind has the rule that it tests, and a text for failure messages.
+   * The text is a format string whose first argument is the PVC, and whose second is the report.
+   *
+   * <p>Random histories pick kinds by position, so a new order changes the meaning of each seed.
+   */
   public enum Kind {
     REPORT(REPORTS_ARE_STORED, "the driver reports %2$s for PVC %1$s"),
     EXISTING(
@@ -245,8 +262,14 @@ public record Step(
         "the volume of PVC %s recovers, while Get is unimplemented and lists skip those of PVCs a and b in turn",
         Trait.NEEDS_MANY_VOLUMES,
         Trait.NEEDS_CSI),
-    DRIVER_OUTAGE(ContractRule.DRIVER_OUTAGES_ARE_SURVIVED, "", Trait.NEEDS_MANY_VOLUMES),
-    API_OUTAGE(ContractRule.API_OUTAGES_ARE_SURVIVED, "", Trait.NEEDS_MANY_VOLUMES),
+    DRIVER_OUTAGE(
+        ContractRule.DRIVER_OUTAGES_ARE_SURVIVED,
+        "the driver has an outage",
+        Trait.NEEDS_MANY_VOLUMES),
+    API_OUTAGE(
+        ContractRule.API_OUTAGES_ARE_SURVIVED,
+        "the API server has an outage",
+        Trait.NEEDS_MANY_VOLUMES),
     ALL_HANDLES(
         ContractRule.ANY_VOLUME_HANDLE_IS_SUPPORTED,
         "the driver reports %2$s for PVCs with all kinds of volume handles; then they recover, and similar ones fail",
@@ -256,7 +279,7 @@ public record Step(
         "the driver reports %2$s for PVCs with all kinds of PVs and states; then they recover, and similar ones fail",
         Trait.NEEDS_MANY_VOLUMES);
 
-    public final ContractRule rule;
+    private final ContractRule rule;
     private final String text;
     private final ImmutableSet<Trait> traits;
 
@@ -266,40 +289,26 @@ public record Step(
       this.traits = ImmutableSet.copyOf(traits);
     }
 
+    public ContractRule rule() {
+      return rule;
+    }
+
+    /** Whether the step may restart the controller. */
     public boolean restarts() {
       return traits.contains(Trait.RESTARTS);
     }
 
-    private Kind withoutFault() {
-      return switch (this) {
-        case BROKEN_LIST, EXPIRED_TOKEN -> PAGED;
-        case GAP_NOT_FOUND -> GAP;
-        case SHIFTED -> REPEATED;
-        case SHIFTED_AND_BROKEN -> SHIFTED;
-        case SKIPPED_AROUND_BROKEN -> SHIFTED_AND_BROKEN;
-        case SKIPPED_AT_START -> RESTART;
-        case SKIPPED_WHILE_SHARED -> SHARED;
-        case RECOVERY_WITHOUT_GET -> RECOVERY_BESIDE_GAPS;
-        case WRITE_HANGS -> SERVER_ERROR;
-        case RECREATE_IN_WRITE -> OUTDATED;
-        case SHORT_PAGES -> WATCH_EXPIRES;
-        case READS_FAIL -> WATCH_ENDS;
-        case RECREATE_WITH_PV, LATE_BINDING, STALE_BINDING, WATCH_ENDS, WATCH_EXPIRES -> RECREATE;
-        case EMPTY_GET, ENDLESS_LIST -> CALLS_FAIL;
-        default -> REPORT;
-      };
-    }
-
-    /** Whether a correct controller may need seconds of real time for it. */
+    /** Whether a correct controller may need seconds of real time for the step. */
     public boolean isSlow() {
       return traits.contains(Trait.SLOW);
     }
 
-    /** Whether it needs more volumes than the two that random histories have. */
+    /** Whether the step needs more volumes than the two that random histories have. */
     public boolean needsManyVolumes() {
       return traits.contains(Trait.NEEDS_MANY_VOLUMES);
     }
 
+    /** Whether the step is about RPCs, and so does not apply to a controller for a vendor API. */
     public boolean needsCsi() {
       return traits.contains(Trait.NEEDS_CSI);
     }
@@ -322,40 +331,10 @@ public record Step(
         .toList();
   }
 
-  /** The steps that ask the same of the controller, without what this step's rule is about. */
-  List<Step> withoutFault() {
-    if (outage.isPresent() || kind == Kind.ALL_HANDLES || kind == Kind.ALL_STATES) {
-      return basicSteps();
-    }
-    var simpler = new Step(kind.withoutFault(), pvc, report);
-    if (kind == Kind.OUTDATED) {
-      return List.of(simpler, new Step(Kind.REPORT, pvc, List.of()));
-    }
-    if (kind == Kind.SHIFTED) {
-      return List.of(
-          new Step(Kind.PAGED, pvc, report), new Step(Kind.REPORT, pvc, List.of()), simpler);
-    }
-    return List.of(simpler);
-  }
-
-  /** What a step with many volumes takes for granted, including a brief form of its fault. */
-  private List<Step> basicSteps() {
-    List<VolumeHealthCondition> mild = List.of(mildestCondition());
-    List<VolumeHealthCondition> severe = List.of(worstCondition());
-    var steps = new ArrayList<Step>();
-    steps.add(new Step(Kind.REPORT, "b", mild));
-    steps.add(new Step(Kind.REPORT, pvc, mild));
-    steps.add(new Step(Kind.REPORT, pvc, severe));
-    steps.add(new Step(Kind.REPORT, pvc, List.of()));
-    if (outage.isPresent()) {
-      steps.add(new Step(Kind.RESTART, "b", List.of()));
-      steps.add(new Step(Kind.REPORT, pvc, mild));
-      briefFaults().forEach(fault -> steps.add(new Step(fault, pvc, severe)));
-    }
-    return steps;
-  }
-
-  /** The kinds of steps that have the fault of this step's outage for a moment. */
+  /**
+   * Returns the kinds of steps that inject the fault of this step's outage only briefly. The list
+   * is empty if this step is no outage.
+   */
   public List<Kind> briefFaults() {
     if (outage.isEmpty()) {
       return List.of();

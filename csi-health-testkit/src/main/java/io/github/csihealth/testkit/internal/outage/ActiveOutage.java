@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.internal.backend.Backend;
@@ -18,7 +17,8 @@ import java.util.List;
  * An {@link Outage} in progress, which fails requests to the backend or to the API server.
  *
  * <p>It ends by itself if it is not {@linkplain #extend extended}, because a controller may block
- * the test's thread until a request succeeds. Thread-safe.
+ * the test's thread until a request succeeds. Thread-safe: the test's thread controls it, and the
+ * threads of the driver and the API server count failures.
  */
 public final class ActiveOutage {
   private final Outage outage;
@@ -26,15 +26,22 @@ public final class ActiveOutage {
   private final InMemoryApiServer server;
   private final Duration limit;
 
-  /** Each request that has failed, as often as it has. */
+  /** The retry key of each failed request, once per failure. */
   private final Multiset<Object> failures = HashMultiset.create();
 
-  /** It starts with the first failure, because a process may take seconds to send a request. */
+  /**
+   * The real time since the last extension. It starts only with the first failure, because a
+   * process may take seconds to send a request.
+   */
   private final Stopwatch sinceExtension = Stopwatch.createUnstarted();
 
   private boolean hasEnded;
 
-  /** The limit is in real time. */
+  /**
+   * Prepares an outage, which has no effect until {@link #begin}.
+   *
+   * @param limit the real time after which the outage ends unless it is extended
+   */
   public ActiveOutage(Outage outage, Backend backend, InMemoryApiServer server, Duration limit) {
     this.outage = outage;
     this.backend = backend;
@@ -63,67 +70,72 @@ public final class ActiveOutage {
   }
 
   private void failCalls(Status status, Call.Type... types) {
-    backend.failCalls(call -> List.of(types).contains(call.type()) && fails(call), status);
+    backend.failCalls(call -> List.of(types).contains(call.type()) && failAndCount(call), status);
   }
 
   private void failWrites(Fault fault) {
-    server.failNext(Integer.MAX_VALUE, request -> isWrite(request) && fails(request.name()), fault);
+    server.failNext(
+        Integer.MAX_VALUE,
+        request -> PvcRequests.writesPvcStatus(request) && failAndCount(request.name()),
+        fault);
   }
 
   private void failReads() {
     server.failNext(
         Integer.MAX_VALUE,
-        request -> isRead(request) && fails(List.of(request.verb(), request.resource())),
+        request ->
+            PvcRequests.readsPvcsOrPvs(request)
+                && failAndCount(List.of(request.verb(), request.resource())),
         Fault.status(503, "ServiceUnavailable"));
     server.closeWatches();
   }
 
-  /** Sets the feature gate just before each write, and lets the write through. */
+  /**
+   * Disables the feature gate just before each write that is to fail, and enables it before others.
+   */
   private void dropWrites() {
     RequestHooks.runBefore(
         server,
-        ActiveOutage::isWrite,
-        write -> server.setVolumeHealthEnabled(!fails(write.name())));
+        PvcRequests::writesPvcStatus,
+        write -> server.setVolumeHealthEnabled(!failAndCount(write.name())));
   }
 
-  /** Whether the request reads PVCs or PVs. */
-  public static boolean isRead(ApiRequest request) {
-    return request.method().equals("GET") && request.resource().startsWith("persistentvolume");
-  }
-
-  private static boolean isWrite(ApiRequest request) {
-    return !request.method().equals("GET")
-        && request.resource().equals("persistentvolumeclaims")
-        && request.subresource().equals("status");
-  }
-
-  /** Decides whether a request fails, and counts it if so. */
-  private synchronized boolean fails(Object request) {
-    if (hasEnded() || (outage.length() == Outage.Length.ONCE && failures.contains(request))) {
+  /**
+   * Decides whether a request fails, and counts the failure if so.
+   *
+   * @param retryKey a value that is equal for a request and its retries
+   */
+  private synchronized boolean failAndCount(Object retryKey) {
+    endIfExpired();
+    boolean hasHadItsOnlyFailure =
+        outage.length() == Outage.Length.ONCE && failures.contains(retryKey);
+    if (hasEnded || hasHadItsOnlyFailure) {
       return false;
     }
     if (!sinceExtension.isRunning()) {
       sinceExtension.start();
     }
-    failures.add(request);
+    failures.add(retryKey);
     return true;
   }
 
-  /** Returns how often the request that has failed most often has failed. */
+  /** Returns the highest number of failures that any one request and its retries have had. */
   public synchronized int attempts() {
     return failures.entrySet().stream().mapToInt(Multiset.Entry::getCount).max().orElse(0);
   }
 
   /** Restarts the time limit, unless it has already passed. */
   public synchronized void extend() {
-    if (!hasEnded() && sinceExtension.isRunning()) {
+    endIfExpired();
+    if (!hasEnded && sinceExtension.isRunning()) {
       sinceExtension.reset().start();
     }
   }
 
-  private boolean hasEnded() {
-    hasEnded = hasEnded || sinceExtension.elapsed(MILLISECONDS) > limit.toMillis();
-    return hasEnded;
+  private void endIfExpired() {
+    if (sinceExtension.elapsed(MILLISECONDS) > limit.toMillis()) {
+      hasEnded = true;
+    }
   }
 
   /** Lets all further requests succeed. */

@@ -70,8 +70,8 @@ public record Outage(Cause cause, Onset onset, Length length, boolean reportsCha
     for (Length length : Length.values()) {
       for (Onset onset : List.of(Onset.LATER, Onset.BEFORE_START)) {
         for (Cause cause : Cause.values()) {
-          outages.add(new Outage(cause, onset, length, false));
-          outages.add(new Outage(cause, onset, length, true));
+          outages.add(new Outage(cause, onset, length, /* reportsChange= */ false));
+          outages.add(new Outage(cause, onset, length, /* reportsChange= */ true));
         }
       }
     }
@@ -87,11 +87,13 @@ public record Outage(Cause cause, Onset onset, Length length, boolean reportsCha
       return false; // A correct controller may pause for minutes.
     }
     if (onset == Onset.BEFORE_START) {
-      return length == Length.LASTING
-          && !reportsChange
-          && (cause == Cause.DRIVER_DOWN || cause == Cause.FAILED_READS);
+      boolean hitsFirstRequests = cause == Cause.DRIVER_DOWN || cause == Cause.FAILED_READS;
+      return hitsFirstRequests && length == Length.LASTING && !reportsChange;
     }
-    return reportsChange && (length == Length.LASTING || cause == Cause.SERVER_ERRORS);
+    boolean isHardest = length == Length.LASTING && reportsChange;
+    // Even after a single failed write, a delayed retry must not overwrite a newer report.
+    boolean invitesOutdatedRetry = cause == Cause.SERVER_ERRORS && reportsChange;
+    return isHardest || invitesOutdatedRetry;
   }
 
   /** Whether a controller may exit, and leave it to Kubernetes to restart it. */
@@ -101,13 +103,11 @@ public record Outage(Cause cause, Onset onset, Length length, boolean reportsCha
 
   @Override
   public String toString() {
+    String begins =
+        onset == Onset.BEFORE_START ? "before the controller starts" : "while the controller runs";
+    String lasts = length == Length.ONCE ? "happens once" : "lasts for many polls";
+    String changes = reportsChange ? ", and some change again before it ends" : "";
     return "%s. This begins %s, and %s. Volumes fail and recover as it begins%s"
-        .formatted(
-            cause.text,
-            onset == Onset.BEFORE_START
-                ? "before the controller starts"
-                : "while the controller runs",
-            length == Length.ONCE ? "happens once" : "lasts for many polls",
-            reportsChange ? ", and some change again before it ends" : "");
+        .formatted(cause.text, begins, lasts, changes);
   }
 }

@@ -13,7 +13,8 @@ public final class RequestHooks {
   /** Runs the action before each matching request, until the server's faults are cleared. */
   public static void runBefore(
       InMemoryApiServer server, Predicate<ApiRequest> requests, Consumer<ApiRequest> action) {
-    // The server tests each request against this fault, which never fires.
+    // The server has no hooks, but it calls the predicate of a pending fault for each request. This
+    // predicate never matches, so the fault stays pending, and its count and kind do not matter.
     server.failNext(
         1,
         request -> {
