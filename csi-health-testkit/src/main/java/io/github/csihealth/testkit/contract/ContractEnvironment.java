@@ -11,21 +11,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The simulated services to which {@link ControllerContract#start} connects your controller: a
@@ -40,28 +32,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContractEnvironment {
   private static final int MAX_REJECTIONS = 5;
+  private static final int MAX_REJECTION_LENGTH = 600;
 
-  /** A Lease is read before it is created, and a monitor can do without access reviews. */
+  /**
+   * Matches the 404s that a correct controller gets: it reads its Lease before creating it, and it
+   * can do without access reviews.
+   */
   private static final Pattern HARMLESS_REJECTION =
       Pattern.compile(
           "^(GET /apis/coordination\\S+/leases/\\S+|POST \\S+/selfsubjectaccessreviews) -> 404");
 
-  final InMemoryApiServer server = InMemoryApiServer.start();
-  final Backend backend;
+  private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Backend backend;
   private final Path kubeconfig =
       Files.writeString(Files.createTempFile("kubeconfig", ""), server.kubeconfig());
 
-  /** The rules about reads whose situation the controller has met. */
-  final Set<ContractRule> met = ConcurrentHashMap.newKeySet();
+  private final ContractClock time = new ContractClock();
+  private final Observations observations = new Observations();
 
-  /** Whether the controller has ever changed the health of a PVC. */
-  volatile boolean hasStoredHealth;
-
-  /** Whether anything but plain reports has happened in this history, which excuses a backoff. */
-  volatile boolean isDisturbed;
-
-  private volatile @Nullable Instant simulatedTime;
-  private final AtomicLong clockReads = new AtomicLong();
+  /** How many requests the server had recorded when the current step began. */
   private volatile int requestsBeforeStep;
 
   ContractEnvironment(String driverName) throws IOException {
@@ -161,33 +150,35 @@ public final class ContractEnvironment {
    * then store the latest reports.
    */
   public Clock clock() {
-    InstantSource source =
-        () -> {
-          clockReads.incrementAndGet();
-          return now();
-        };
-    return source.withZone(ZoneOffset.UTC);
+    return time.forController();
   }
 
-  boolean isTimeSimulated() {
-    return clockReads.get() > 0 && simulatedTime != null;
+  InMemoryApiServer server() {
+    return server;
   }
 
-  /** A number that grows when the controller polls or reads the clock. */
+  Backend backend() {
+    return backend;
+  }
+
+  ContractClock time() {
+    return time;
+  }
+
+  Observations observations() {
+    return observations;
+  }
+
+  /** Returns a number that grows when the controller polls or reads the clock. */
   long activity() {
-    return clockReads.get() + backend.polls();
+    return time.reads() + backend.polls();
   }
 
-  /** The time by the clock that the controller uses. */
-  Instant now() {
-    return isTimeSimulated() ? Objects.requireNonNull(simulatedTime) : Instant.now();
-  }
-
-  void advance(Duration time) {
-    simulatedTime = now().plus(time);
-  }
-
-  /** The server keeps the earlier requests: a watch among them may not have been noticed yet. */
+  /**
+   * Clears the server's faults, and marks where the requests of a new step begin. The earlier
+   * requests stay recorded, because {@link InformerDetector} may not have seen a watch among them
+   * yet.
+   */
   void beginStep() {
     requestsBeforeStep = server.requests().size();
     server.clearFaults();
@@ -197,8 +188,9 @@ public final class ContractEnvironment {
     return server.requests().stream().skip(requestsBeforeStep);
   }
 
+  /** Restores the normal behavior of the server and the driver for the next history. */
   void endHistory() {
-    isDisturbed = false;
+    observations.endHistory();
     server.clearRequests();
     requestsBeforeStep = 0;
     backend.reset();
@@ -206,15 +198,17 @@ public final class ContractEnvironment {
     server.setUnusualReads(false);
   }
 
+  /** Lists the last requests that the server rejected, on new lines. Empty if there are none. */
   String describeRejections() {
     Set<String> rejections = new LinkedHashSet<>(server.rejections());
     rejections.removeIf(HARMLESS_REJECTION.asPredicate());
-    return rejections.isEmpty()
-        ? ""
-        : rejections.stream()
-            .skip(Math.max(0, rejections.size() - MAX_REJECTIONS))
-            .map(rejection -> "\n  " + Ascii.truncate(rejection, 600, "..."))
-            .collect(Collectors.joining("", "\nThe API server has rejected:", ""));
+    if (rejections.isEmpty()) {
+      return "";
+    }
+    return rejections.stream()
+        .skip(Math.max(0, rejections.size() - MAX_REJECTIONS))
+        .map(rejection -> "\n  " + Ascii.truncate(rejection, MAX_REJECTION_LENGTH, "..."))
+        .collect(Collectors.joining("", "\nThe API server has rejected:", ""));
   }
 
   void close() throws IOException {

@@ -65,7 +65,7 @@ final class OutagePlayer {
     this.convergence = convergence;
     rule = step.kind().rule();
     outage = step.outage().orElseThrow();
-    active = new ActiveOutage(outage, environment.backend, environment.server, MAX_BLOCKING);
+    active = new ActiveOutage(outage, environment.backend(), environment.server(), MAX_BLOCKING);
 
     List<VolumeHealthCondition> none = List.of();
     mild = List.of(step.mildestCondition());
@@ -103,7 +103,7 @@ final class OutagePlayer {
   private void prepare() throws Exception {
     if (outage.cause().needsDriverWithoutList()) {
       controller.stop();
-      environment.backend.removeList();
+      environment.backend().removeList();
       controller.start(rule);
     }
     report(Course::before);
@@ -119,10 +119,10 @@ final class OutagePlayer {
     active.begin();
     report(Course::first);
     claims.recreate("is-new", mild, VolumeHealthStatus.ABSENT);
-    environment.backend.resetPolls();
+    environment.backend().resetPolls();
     controller.launch();
     // A controller need not send the request that fails.
-    controller.await(rule, () -> active.attempts() > 0 || environment.backend.polls() > 3);
+    controller.await(rule, () -> active.attempts() > 0 || environment.backend().polls() > 3);
 
     if (outage.length() == Outage.Length.ONCE) {
       report(Course::second);
@@ -146,7 +146,7 @@ final class OutagePlayer {
     }
     boolean hitsAnInformer =
         outage.cause() == Outage.Cause.FAILED_READS && controller.needsRealTime();
-    if (!environment.isTimeSimulated() || hitsAnInformer) {
+    if (!environment.time().isSimulated() || hitsAnInformer) {
       controller.await(
           rule,
           () ->

@@ -69,7 +69,7 @@ final class TestClaim {
     this.name = name;
     this.handle = handle;
     objects = new VolumeObjects(namespace, name, UUID.randomUUID().toString());
-    stepStart = environment.now();
+    stepStart = environment.time().now();
   }
 
   String volumeName() {
@@ -86,23 +86,26 @@ final class TestClaim {
     create(volumeName(), "Bound", health);
     // Finalizers keep these objects.
     if (variant.state() == VolumeVariant.State.TERMINATING) {
-      environment.server.delete(RESOURCE, namespace, name);
+      environment.server().delete(RESOURCE, namespace, name);
     } else if (variant.state() == VolumeVariant.State.VOLUME_TERMINATING) {
-      environment.server.delete(VOLUMES, "", volumeName);
+      environment.server().delete(VOLUMES, "", volumeName);
     }
   }
 
   void createVolume(String driver, String phase) {
     ObjectNode volume = objects.volume(volumeName, driver, handle, phase);
-    environment.server.create(variant.adaptVolume(volume, driver).toString());
+    environment.server().create(variant.adaptVolume(volume, driver).toString());
   }
 
   /** In the order of dynamic provisioning. */
   void bind() {
     createVolume(environment.driverName(), "Pending");
-    environment.server.patchStatus(VOLUMES, "", volumeName, "{\"status\": {\"phase\": \"Bound\"}}");
-    environment.server.patch(
-        RESOURCE, namespace, name, "{\"spec\": {\"volumeName\": \"" + volumeName + "\"}}");
+    environment
+        .server()
+        .patchStatus(VOLUMES, "", volumeName, "{\"status\": {\"phase\": \"Bound\"}}");
+    environment
+        .server()
+        .patch(RESOURCE, namespace, name, "{\"spec\": {\"volumeName\": \"" + volumeName + "\"}}");
     patchStatus("\"phase\": \"Bound\"");
   }
 
@@ -110,7 +113,7 @@ final class TestClaim {
   synchronized void create(String volumeName, String phase, VolumeHealthStatus health) {
     baseline = health;
     ObjectNode claim = objects.claim(volumeName, phase, health);
-    environment.server.create(variant.adaptClaim(claim, environment.driverName()).toString());
+    environment.server().create(variant.adaptClaim(claim, environment.driverName()).toString());
   }
 
   void delete() {
@@ -119,18 +122,20 @@ final class TestClaim {
 
   /** Deletes an object if it exists, even if it has finalizers. */
   private void purge(String resource, String inNamespace, String object) {
-    environment.server.delete(resource, inNamespace, object);
-    if (environment.server.get(resource, inNamespace, object).isPresent()) {
-      environment.server.patch(
-          resource, inNamespace, object, "{\"metadata\": {\"finalizers\": null}}");
+    environment.server().delete(resource, inNamespace, object);
+    if (environment.server().get(resource, inNamespace, object).isPresent()) {
+      environment
+          .server()
+          .patch(resource, inNamespace, object, "{\"metadata\": {\"finalizers\": null}}");
     }
   }
 
   /** Does what Kubernetes does a moment after the PVC is deleted: the claimRef stays. */
   void releaseVolume() {
-    if (environment.server.get(VOLUMES, "", volumeName).isPresent()) {
-      environment.server.patchStatus(
-          VOLUMES, "", volumeName, "{\"status\": {\"phase\": \"Released\"}}");
+    if (environment.server().get(VOLUMES, "", volumeName).isPresent()) {
+      environment
+          .server()
+          .patchStatus(VOLUMES, "", volumeName, "{\"status\": {\"phase\": \"Released\"}}");
     }
   }
 
@@ -149,7 +154,7 @@ final class TestClaim {
   }
 
   private void patchStatus(String field) {
-    environment.server.patchStatus(RESOURCE, namespace, name, "{\"status\": {" + field + "}}");
+    environment.server().patchStatus(RESOURCE, namespace, name, "{\"status\": {" + field + "}}");
   }
 
   synchronized List<VolumeHealthCondition> truth() {
@@ -175,7 +180,7 @@ final class TestClaim {
   /** Reports something that need not be stored as it is. */
   synchronized void serve(List<VolumeHealthCondition> conditions) {
     reported = conditions;
-    environment.backend.set(handle, conditions);
+    environment.backend().set(handle, conditions);
   }
 
   synchronized void tolerate(Predicate<VolumeHealthStatus> states) {
@@ -192,23 +197,23 @@ final class TestClaim {
 
   synchronized void beginStep() {
     baseline = stored();
-    stepStart = environment.now();
+    stepStart = environment.time().now();
     tolerated = null;
     superseded.clear();
     hasInherited = false;
   }
 
   VolumeHealthStatus stored() {
-    return environment.server.claim(namespace, name).healthIn(HealthPlace.STATUS);
+    return environment.server().claim(namespace, name).healthIn(HealthPlace.STATUS);
   }
 
   /** Checks that it stores the old or the new health, with the right time. */
   synchronized void check(ContractRule rule, SideViolations sideViolations) {
-    String json = environment.server.get(RESOURCE, namespace, name).orElse("");
+    String json = environment.server().get(RESOURCE, namespace, name).orElse("");
     sideViolations.check(() -> checkCapacity(json));
     VolumeHealthStatus stored = Claim.parse(json).healthIn(HealthPlace.STATUS);
     if (!stored.isHealthy() && !stored.equals(baseline)) {
-      environment.hasStoredHealth = true;
+      environment.observations().recordStoredHealth();
     }
     if (tolerated != null) {
       rule.require(tolerated.test(stored), () -> describeWrongState(rule, stored));
@@ -233,7 +238,8 @@ final class TestClaim {
             || Laws.sameKeys(stored.conditions(), truth),
         () -> describeWrongState(blamed, stored));
     if (!hasInherited) {
-      sideViolations.check(() -> Laws.checkTime(baseline, stored, stepStart, environment.now()));
+      sideViolations.check(
+          () -> Laws.checkTime(baseline, stored, stepStart, environment.time().now()));
     }
   }
 
@@ -252,8 +258,8 @@ final class TestClaim {
   /** A controller words the messages of a vendor API itself, and may delay new ones for minutes. */
   synchronized boolean isUpToDate(boolean withNewMessages) {
     boolean ignoresMessages =
-        environment.backend.isVendorApiUsed()
-            || (mayLagInMessages && !(withNewMessages && environment.isTimeSimulated()));
+        environment.backend().isVendorApiUsed()
+            || (mayLagInMessages && !(withNewMessages && environment.time().isSimulated()));
     return ignoresMessages
         ? Laws.sameKeys(stored().conditions(), truth)
         : Laws.sameContent(stored().conditions(), truth);
@@ -296,7 +302,8 @@ final class TestClaim {
   }
 
   synchronized String describeMissingWrite(ContractRule rule) {
-    boolean hasNeverWritten = lastWrite().isEmpty() && !environment.hasStoredHealth;
+    boolean hasNeverWritten =
+        lastWrite().isEmpty() && !environment.observations().hasStoredHealth();
     return describeDifference(stored())
         + adviceOnMissingWrite(rule)
         + describeVariant(rule)
@@ -314,7 +321,7 @@ final class TestClaim {
     if (rule == ContractRule.FAILURES_BLOCK_NO_OTHER_VOLUME) {
       return ". After a failed call, a rejected write or an unknown status, continue with the next volume";
     }
-    boolean mayBeUnlisted = reported.isEmpty() && !environment.backend.isVendorApiUsed();
+    boolean mayBeUnlisted = reported.isEmpty() && !environment.backend().isVendorApiUsed();
     return mayBeUnlisted ? ". Lists may omit a healthy volume" : "";
   }
 

@@ -109,7 +109,7 @@ class ControllerRunnerTest {
     isIdle = () -> steps.incrementAndGet() % 2 == 0;
 
     assertThat(runner.await(REPORTS_ARE_STORED, () -> steps.get() > 200)).isTrue();
-    assertThat(env.now()).isBefore(polls.get(0).plus(Duration.ofHours(5)));
+    assertThat(env.time().now()).isBefore(polls.get(0).plus(Duration.ofHours(5)));
   }
 
   @Test
@@ -118,7 +118,7 @@ class ControllerRunnerTest {
     idleFor(30);
 
     assertThat(getsRealTime()).isTrue();
-    assertThat(env.now()).isAfter(polls.get(1).plus(Duration.ofHours(2)));
+    assertThat(env.time().now()).isAfter(polls.get(1).plus(Duration.ofHours(2)));
   }
 
   @Test

@@ -18,8 +18,8 @@ class EngineContractTest extends ControllerContract {
     return ControllerUnderTest.stepped(
         () -> {
           controller.observeAll(
-              Claim.parseList(env.server.list("persistentvolumeclaims").toString()),
-              PersistentVolume.parseList(env.server.list("persistentvolumes").toString()));
+              Claim.parseList(env.server().list("persistentvolumeclaims").toString()),
+              PersistentVolume.parseList(env.server().list("persistentvolumes").toString()));
           controller.report(
               poller.poll(controller.volumes(), controller.unhealthyVolumes()),
               env.clock().instant());

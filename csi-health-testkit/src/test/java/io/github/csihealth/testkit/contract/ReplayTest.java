@@ -63,15 +63,15 @@ class ReplayTest {
   private static final class GivesUpOnSharedPvcs extends ControllerContract {
     @Override
     protected ControllerUnderTest start(ContractEnvironment env) {
-      var rest = new Rest(env.server);
+      var rest = new Rest(env.server());
       var abandoned = new HashSet<String>();
       return ControllerUnderTest.stepped(
           () -> {
             var health = env.vendorHealth();
             Instant now = env.clock().instant();
             var volumes =
-                PersistentVolume.parseList(env.server.list("persistentvolumes").toString());
-            for (String json : env.server.list("persistentvolumeclaims")) {
+                PersistentVolume.parseList(env.server().list("persistentvolumes").toString());
+            for (String json : env.server().list("persistentvolumeclaims")) {
               Claim claim = Claim.parse(json);
               for (PersistentVolume volume : volumes) {
                 if (!volume.isBoundTo(claim) || abandoned.contains(claim.uid())) {
