@@ -184,6 +184,14 @@ public final class ContractEnvironment {
     server.clearFaults();
   }
 
+  /** Whether this step had a protobuf request for the resource. The server rejects all of those. */
+  boolean hasRejectedProtobufFor(String resource) {
+    return requestsOfStep()
+        .anyMatch(
+            request ->
+                request.resource().equals(resource) && request.contentType().endsWith("protobuf"));
+  }
+
   Stream<ApiRequest> requestsOfStep() {
     return server.requests().stream().skip(requestsBeforeStep);
   }

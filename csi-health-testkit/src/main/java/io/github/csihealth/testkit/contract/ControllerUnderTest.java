@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ControllerUnderTest {
   private static final Duration TIME_TO_STOP = Duration.ofSeconds(20);
-  private static final int MAX_OUTPUT = 2000;
+  private static final int MAX_OUTPUT_BYTES = 2000;
 
   /** A poll or the main loop of a controller, which may throw checked exceptions. */
   @FunctionalInterface
@@ -46,21 +45,41 @@ public final class ControllerUnderTest {
     void run() throws Exception;
   }
 
+  /** Null unless the controller is stepped. */
   private final @Nullable Action poll;
+
   private final AutoCloseable resources;
 
-  /** Says why the controller has ended, if it has. */
-  private final Callable<Optional<String>> exit;
+  /** Says why the controller has exited. It returns nothing while the controller runs. */
+  private final Callable<Optional<String>> exitReason;
 
-  private @Nullable Path output;
-  private String lastException = "";
-  private Supplier<Optional<Throwable>> crash = Optional::empty;
+  /** The file with the controller's output. Null unless the controller is a process. */
+  private final @Nullable Path output;
+
+  /** The exception of the latest poll, loop or start. A loop's own thread sets it. */
+  private final AtomicReference<Optional<Throwable>> crash;
+
+  /**
+   * The text of the latest exception of any poll. Unlike {@link #crash}, a successful poll leaves
+   * it set.
+   */
+  private Optional<String> lastPollException = Optional.empty();
 
   private ControllerUnderTest(
-      @Nullable Action poll, AutoCloseable resources, Callable<Optional<String>> exit) {
+      @Nullable Action poll,
+      AutoCloseable resources,
+      Callable<Optional<String>> exitReason,
+      @Nullable Path output,
+      AtomicReference<Optional<Throwable>> crash) {
     this.poll = poll;
     this.resources = resources;
-    this.exit = exit;
+    this.exitReason = exitReason;
+    this.output = output;
+    this.crash = crash;
+  }
+
+  private static AtomicReference<Optional<Throwable>> noCrashYet() {
+    return new AtomicReference<>(Optional.empty());
   }
 
   /**
@@ -83,7 +102,8 @@ public final class ControllerUnderTest {
    * @param resources closed when the contract stops the controller
    */
   public static ControllerUnderTest stepped(Action poll, AutoCloseable resources) {
-    return new ControllerUnderTest(poll, resources, Optional::empty);
+    return new ControllerUnderTest(
+        poll, resources, Optional::empty, /* output= */ null, noCrashYet());
   }
 
   /**
@@ -91,7 +111,8 @@ public final class ControllerUnderTest {
    * it.
    */
   public static ControllerUnderTest running(AutoCloseable controller) {
-    return new ControllerUnderTest(null, controller, Optional::empty);
+    return new ControllerUnderTest(
+        /* poll= */ null, controller, Optional::empty, /* output= */ null, noCrashYet());
   }
 
   /**
@@ -99,35 +120,24 @@ public final class ControllerUnderTest {
    * and the loop must then exit within 20 seconds.
    */
   public static ControllerUnderTest loop(Action main) {
-    var end = new AtomicReference<Optional<String>>(Optional.empty());
-    var thrown = new AtomicReference<Optional<Throwable>>(Optional.empty());
+    var exitReason = new AtomicReference<Optional<String>>(Optional.empty());
+    AtomicReference<Optional<Throwable>> crash = noCrashYet();
     var thread =
         new Thread(
             () -> {
               try {
                 main.run();
-                end.set(Optional.of("its loop returned"));
+                exitReason.set(Optional.of("its loop returned"));
               } catch (Exception | Error e) {
-                thrown.set(Optional.of(e));
-                end.set(Optional.of("its loop threw " + e));
+                crash.set(Optional.of(e));
+                exitReason.set(Optional.of("its loop threw " + e));
               }
             },
             "controller-under-test");
     thread.setDaemon(true);
     thread.start();
-    var controller =
-        new ControllerUnderTest(
-            null,
-            () -> {
-              thread.interrupt();
-              thread.join(TIME_TO_STOP.toMillis());
-              Preconditions.checkState(
-                  !thread.isAlive(),
-                  "the controller's loop must exit when its thread is interrupted");
-            },
-            end::get);
-    controller.crash = thrown::get;
-    return controller;
+    return new ControllerUnderTest(
+        /* poll= */ null, () -> stop(thread), exitReason::get, /* output= */ null, crash);
   }
 
   /**
@@ -149,31 +159,39 @@ public final class ControllerUnderTest {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
-    var controller =
-        new ControllerUnderTest(
-            null,
-            () -> stop(process),
-            () ->
-                process.isAlive()
-                    ? Optional.empty()
-                    : Optional.of("it exited with code " + process.exitValue()));
-    controller.output = output;
-    return controller;
+    return new ControllerUnderTest(
+        /* poll= */ null, () -> stop(process), () -> exitReasonOf(process), output, noCrashYet());
   }
 
-  /** Stands for a controller whose start has thrown. */
+  /** Returns a controller that has already exited, because its start has thrown. */
   static ControllerUnderTest failedToStart(Exception cause) {
-    var controller =
-        new ControllerUnderTest(null, () -> {}, () -> Optional.of("its start threw " + cause));
-    controller.crash = () -> Optional.of(cause);
-    return controller;
+    return new ControllerUnderTest(
+        /* poll= */ null,
+        () -> {},
+        () -> Optional.of("its start threw " + cause),
+        /* output= */ null,
+        new AtomicReference<>(Optional.of(cause)));
+  }
+
+  private static Optional<String> exitReasonOf(Process process) {
+    if (process.isAlive()) {
+      return Optional.empty();
+    }
+    return Optional.of("it exited with code " + process.exitValue());
   }
 
   private static String tail(Path output) throws IOException {
     return asByteSource(output.toFile())
-        .slice(Math.max(0, Files.size(output) - MAX_OUTPUT), MAX_OUTPUT)
+        .slice(Math.max(0, Files.size(output) - MAX_OUTPUT_BYTES), MAX_OUTPUT_BYTES)
         .asCharSource(StandardCharsets.UTF_8)
         .read();
+  }
+
+  private static void stop(Thread loop) throws InterruptedException {
+    loop.interrupt();
+    loop.join(TIME_TO_STOP.toMillis());
+    Preconditions.checkState(
+        !loop.isAlive(), "the controller's loop must exit when its thread is interrupted");
   }
 
   private static void stop(Process process) throws InterruptedException {
@@ -191,15 +209,16 @@ public final class ControllerUnderTest {
     return poll != null;
   }
 
+  /** Polls once. An exception of the poll is recorded instead of thrown. */
   void step() throws InterruptedException {
     try {
       Objects.requireNonNull(poll).run();
-      crash = Optional::empty;
+      crash.set(Optional.empty());
     } catch (InterruptedException e) {
       throw e;
     } catch (Exception e) {
-      lastException = "\nThe controller last threw " + e;
-      crash = () -> Optional.of(e);
+      lastPollException = Optional.of(e.toString());
+      crash.set(Optional.of(e));
     }
   }
 
@@ -208,16 +227,20 @@ public final class ControllerUnderTest {
     return crash.get();
   }
 
-  Optional<String> exit() throws Exception {
-    return exit.call();
+  Optional<String> exitReason() throws Exception {
+    return exitReason.call();
   }
 
-  /** What the controller itself has to say about a failure. */
-  String lastWords() throws IOException {
+  /**
+   * Returns the end of a process's output, or the last exception of a poll, on new lines. Empty if
+   * there is neither.
+   */
+  String describeOutput() throws IOException {
     String text = output == null ? "" : tail(output).strip();
-    return text.isEmpty()
-        ? lastException
-        : "\nThe controller's output ends with:\n" + text.indent(2).stripTrailing();
+    if (text.isEmpty()) {
+      return lastPollException.map(thrown -> "\nThe controller last threw " + thrown).orElse("");
+    }
+    return "\nThe controller's output ends with:\n" + text.indent(2).stripTrailing();
   }
 
   void close() throws Exception {

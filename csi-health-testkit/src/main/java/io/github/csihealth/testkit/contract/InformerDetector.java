@@ -10,15 +10,25 @@ import java.util.stream.Stream;
 
 /** Finds out whether a controller has an informer, which needs real time even if it is stepped. */
 final class InformerDetector {
-  /** An informer lists a resource once. The rest leaves room for checks at startup. */
+
+  /**
+   * A controller that lists a resource more often than this has no informer. An informer lists
+   * once, and checks at startup may add a few lists.
+   */
   private static final int MAX_LISTS_BEFORE_WATCH = 3;
+
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(5);
 
   private final InMemoryApiServer server;
   private final Duration timeout;
 
-  /** Adds up over all calls, so a controller without an informer costs one timeout at most. */
+  /**
+   * The time spent in all waits together, so a controller without an informer costs one timeout at
+   * most.
+   */
   private final Stopwatch waited = Stopwatch.createUnstarted();
 
+  /** Caches a watch that was seen, because the server forgets its requests after each history. */
   private boolean hasWatched;
 
   InformerDetector(InMemoryApiServer server, Duration timeout) {
@@ -39,7 +49,7 @@ final class InformerDetector {
       while (!hasWatched()
           && !keepsListing()
           && waited.elapsed(MILLISECONDS) < timeout.toMillis()) {
-        Thread.sleep(5);
+        Thread.sleep(CHECK_INTERVAL.toMillis());
       }
     } finally {
       waited.stop();
@@ -47,7 +57,7 @@ final class InformerDetector {
   }
 
   private boolean keepsListing() {
-    return Stream.of("persistentvolumeclaims", "persistentvolumes")
+    return Stream.of(TestClaim.RESOURCE, TestClaim.VOLUMES)
         .anyMatch(resource -> server.requestCount("list", resource, ANY) > MAX_LISTS_BEFORE_WATCH);
   }
 }

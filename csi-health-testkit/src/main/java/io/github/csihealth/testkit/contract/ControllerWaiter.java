@@ -1,0 +1,179 @@
+package io.github.csihealth.testkit.contract;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
+import io.github.csihealth.testkit.contract.Violation.Symptom;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Lets the controller work until a condition holds, and decides how much simulated and real time it
+ * gets for that. Here, a step is one call of a stepped controller. There are three cases:
+ *
+ * <ul>
+ *   <li>A stepped controller on the simulated clock gets a fixed number of steps, at growing
+ *       simulated intervals. It gets no real time.
+ *   <li>A controller that runs in real time, or that has an informer, gets those steps and then the
+ *       rest of a limit in real time.
+ *   <li>A stepped controller with <em>idle</em> steps, which neither poll nor read the clock, may
+ *       be backing off by another clock. It also gets the rest of the limit, but the simulated
+ *       clock then advances only as fast as the real one. Thousands of long intervals would excuse
+ *       a backoff of weeks.
+ * </ul>
+ *
+ * <p>Only the test's thread uses this class.
+ */
+final class ControllerWaiter {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+
+  /** The simulated interval doubles with each step, up to this limit of about 11 minutes. */
+  private static final Duration LONGEST_INTERVAL = POLL_INTERVAL.multipliedBy(64);
+
+  /**
+   * The intervals of this many steps add up to over two hours, which outlasts any sensible backoff.
+   */
+  private static final int MAX_SIMULATED_STEPS = 20;
+
+  /** The real time between two checks of the condition. */
+  private static final Duration REAL_PAUSE = Duration.ofMillis(5);
+
+  private final ContractEnvironment environment;
+  private final ControllerLifecycle lifecycle;
+  private final InformerDetector informer;
+  private final Duration timeout;
+
+  /** The number of idle steps so far. */
+  private long idleSteps;
+
+  /** Whether the steps have ever been idle for a whole timeout. */
+  private boolean hasStoodStill;
+
+  /** Whether idle steps earn real time. See {@link #recordFailure}. */
+  private boolean waitsForIdleSteps = true;
+
+  ControllerWaiter(
+      ContractEnvironment environment,
+      ControllerLifecycle lifecycle,
+      InformerDetector informer,
+      Duration timeout) {
+    this.environment = environment;
+    this.lifecycle = lifecycle;
+    this.informer = informer;
+    this.timeout = timeout;
+  }
+
+  /**
+   * Returns whether the condition came true in time.
+   *
+   * @param rule the rule to blame if the controller exits
+   * @param limit the real time to wait, if the controller gets any
+   */
+  boolean await(ContractRule rule, BooleanSupplier condition, Duration limit) throws Exception {
+    var elapsed = Stopwatch.createStarted();
+    long idleBefore = idleSteps;
+    if (awaitInSimulatedTime(rule, condition)) {
+      return true;
+    }
+    long newIdleSteps = idleSteps - idleBefore;
+    if (newIdleSteps == 0 && environment.time().isSimulated()) {
+      informer.awaitFirstWatch(); // The steps may have ended before an informer could connect.
+    }
+    boolean getsRealTime = newIdleSteps > 0 ? waitsForIdleSteps : needsRealTime();
+    if (!getsRealTime) {
+      return false;
+    }
+    long activityBefore = environment.activity();
+    Duration timeLeft = limit.minusNanos(elapsed.elapsed(NANOSECONDS));
+    if (awaitInRealTime(rule, condition, timeLeft, newIdleSteps)) {
+      return true;
+    }
+    boolean hadWholeTimeout = limit.compareTo(timeout) >= 0;
+    if (environment.activity() == activityBefore && hadWholeTimeout) {
+      hasStoodStill = true;
+    }
+    return false;
+  }
+
+  private boolean awaitInSimulatedTime(ContractRule rule, BooleanSupplier condition)
+      throws Exception {
+    Duration interval = POLL_INTERVAL;
+    for (int steps = 0; !condition.getAsBoolean(); steps++) {
+      if (steps == MAX_SIMULATED_STEPS) {
+        return false;
+      }
+      work(rule, interval);
+      interval = Comparators.min(interval.multipliedBy(2), LONGEST_INTERVAL);
+    }
+    return true;
+  }
+
+  /**
+   * Lets the controller work until the condition holds or the limit has passed.
+   *
+   * @param lostSteps how many of the preceding simulated steps were idle. Once the controller is
+   *     active again, it gets one long interval for each
+   */
+  private boolean awaitInRealTime(
+      ContractRule rule, BooleanSupplier condition, Duration limit, long lostSteps)
+      throws Exception {
+    var elapsed = Stopwatch.createStarted();
+    long stepsToMakeUp = lostSteps;
+    while (!condition.getAsBoolean()) {
+      if (elapsed.elapsed(NANOSECONDS) > NANOSECONDS.convert(limit)) {
+        return false;
+      }
+      if (needsRealTime()) {
+        work(rule, LONGEST_INTERVAL);
+        continue;
+      }
+      // The controller is here only for its idle steps, so both clocks advance alike.
+      long idleBefore = idleSteps;
+      Thread.sleep(REAL_PAUSE.toMillis());
+      work(rule, REAL_PAUSE);
+      boolean wasActive = idleSteps == idleBefore;
+      if (wasActive && stepsToMakeUp > 0) {
+        stepsToMakeUp--;
+        environment.time().advance(LONGEST_INTERVAL);
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Lets the controller work for a moment, which is one step if it is stepped.
+   *
+   * @param simulatedTime how far the clock advances before the step
+   */
+  void work(ContractRule rule, Duration simulatedTime) throws Exception {
+    lifecycle.restartOrFailIfExited(rule);
+    if (environment.hasRejectedProtobufFor(TestClaim.RESOURCE)) {
+      throw new Violation(rule, "the controller writes PVCs as protobuf", Symptom.STANDSTILL);
+    }
+    if (needsRealTime()) {
+      Thread.sleep(REAL_PAUSE.toMillis());
+    }
+    if (lifecycle.isStepped()) {
+      environment.time().advance(simulatedTime);
+      long activityBefore = environment.activity();
+      lifecycle.step();
+      if (environment.activity() == activityBefore) {
+        idleSteps++;
+      }
+    }
+  }
+
+  /** Whether the controller, or at least its informer, works in real time. */
+  boolean needsRealTime() {
+    return !environment.time().isSimulated() || informer.hasWatched();
+  }
+
+  /**
+   * Records that the controller has broken an enabled rule. If it has also stood still, later tests
+   * no longer wait for idle steps, because each test would spend several timeouts on the same bug.
+   */
+  void recordFailure() {
+    waitsForIdleSteps = !hasStoodStill;
+  }
+}
