@@ -6,6 +6,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.internal.backend.Backend;
+import io.github.csihealth.testkit.internal.outage.RequestHooks;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -190,6 +192,11 @@ public final class ContractEnvironment {
         .anyMatch(
             request ->
                 request.resource().equals(resource) && request.contentType().endsWith("protobuf"));
+  }
+
+  /** Runs the action before the API server handles each matching request of this step. */
+  void runBefore(Predicate<ApiRequest> requests, Runnable action) {
+    RequestHooks.runBefore(server, requests, request -> action.run());
   }
 
   Stream<ApiRequest> requestsOfStep() {

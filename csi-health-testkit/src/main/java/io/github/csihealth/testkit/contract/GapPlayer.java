@@ -8,25 +8,30 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
 
-/** Lets the controller poll through paging gaps, and checks that the PVCs keep their faults. */
+/**
+ * Lets the controller poll through paging gaps, and checks that the PVCs keep their faults. A
+ * {@link PagingGap} is a few consecutive lists that skip or repeat unhealthy volumes.
+ */
 final class GapPlayer {
   /** A gap is given up after so many polls, because a controller may list rarely, or never. */
   private static final int MAX_POLLS = 20;
 
-  private final Backend backend;
   private final ShiftingLists lists;
   private final ControllerRunner controller;
   private final TestClaims claims;
   private final ContractRule rule;
 
   GapPlayer(Backend backend, ControllerRunner controller, TestClaims claims, ContractRule rule) {
-    this.backend = backend;
     this.lists = backend.shiftingLists;
     this.controller = controller;
     this.claims = claims;
     this.rule = rule;
   }
 
+  /**
+   * Plays the gaps in order, and stops after the first gap that the controller does not read to its
+   * end.
+   */
   void play(List<PagingGap> gaps) throws Exception {
     for (PagingGap gap : gaps) {
       serve(gap);
@@ -51,25 +56,29 @@ final class GapPlayer {
   }
 
   /** Makes a volume healthy while lists keep skipping others, and waits until that is stored. */
-  void recover(TestClaim claim, Status.Code get, ContractRule ifNever) throws Exception {
-    lists.serveRepeatedly(PagingGaps.inTurn(get), handles());
+  void recover(TestClaim claim, Status.Code statusOfGet, ContractRule blamedOnTimeout)
+      throws Exception {
+    lists.serveRepeatedly(PagingGaps.inTurn(statusOfGet), getOrCreateHandles());
     claim.report(List.of());
-    if (!controller.await(rule, () -> claims.outdated(false).isEmpty())) {
+    if (!controller.await(rule, () -> claims.checkAndFindOutdatedConditions().isEmpty())) {
       throw new Violation(
-          ifNever, claim.describeMissingWrite(ifNever), Violation.Symptom.MISSING_WRITE);
+          blamedOnTimeout,
+          claim.describeMissingWrite(blamedOnTimeout),
+          Violation.Symptom.MISSING_WRITE);
     }
     lists.end();
   }
 
   private void serve(PagingGap gap) {
-    if (backend.isVendorApiUsed()) { // The absence itself may be stored as a fault.
-      claims.tolerateOtherFaults();
-    }
-    lists.serve(gap, handles());
+    claims.tolerateAbsenceAsFault();
+    lists.serve(gap, getOrCreateHandles());
   }
 
-  private List<String> handles() {
-    return PagingGap.PVCS.stream().map(name -> claims.get(name).handle).toList();
+  /**
+   * Returns the handles of the volumes that gaps skip, and creates those PVCs if they are missing.
+   */
+  private List<String> getOrCreateHandles() {
+    return PagingGap.PVCS.stream().map(name -> claims.getOrCreate(name).handle()).toList();
   }
 
   /** Returns whether the controller has read all lists of the gap. */

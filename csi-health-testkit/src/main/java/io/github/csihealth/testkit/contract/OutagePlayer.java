@@ -16,15 +16,31 @@ import java.util.function.Function;
 
 /** Leads the controller through an outage that hits several PVCs, and checks that it resumes. */
 final class OutagePlayer {
-  /** More than work queues allow by default. On a simulated clock, they take days. */
+
+  /**
+   * The length of a lasting outage, which exceeds the retries that work queues allow by default. On
+   * a simulated clock, these polls take days.
+   */
   private static final int LASTING_POLLS = 20;
 
-  /** On a simulated clock, these take 40 minutes, in which delayed retries become due. */
+  /**
+   * The polls after an outage in which delayed retries become due. On a simulated clock, they take
+   * 40 minutes.
+   */
   private static final int POLLS_FOR_OLD_RETRIES = 8;
+
+  /**
+   * The outage proceeds after this many polls without a failure, because a controller need not send
+   * the kind of request that fails.
+   */
+  private static final int POLLS_WITHOUT_FAILED_REQUEST = 3;
 
   private static final Duration FIRST_INTERVAL = Duration.ofSeconds(10);
 
-  /** Long enough for a backoff without a cap to outgrow the time that it gets after the outage. */
+  /**
+   * The longest simulated time between polls. It lets a backoff without a cap grow beyond the time
+   * that the controller gets to resume.
+   */
   private static final Duration MAX_INTERVAL = Duration.ofDays(1);
 
   /** An outage ends early if a single start or poll blocks for this long. */
@@ -37,8 +53,8 @@ final class OutagePlayer {
   private record Course(
       String pvc,
       List<VolumeHealthCondition> before,
-      List<VolumeHealthCondition> first,
-      List<VolumeHealthCondition> second) {}
+      List<VolumeHealthCondition> atOnset,
+      List<VolumeHealthCondition> halfway) {}
 
   private final ContractEnvironment environment;
   private final ControllerRunner controller;
@@ -53,16 +69,12 @@ final class OutagePlayer {
   /** The simulated time before the next poll of {@link #waitFor}. It doubles each time. */
   private Duration interval = FIRST_INTERVAL;
 
-  OutagePlayer(
-      ContractEnvironment environment,
-      ControllerRunner controller,
-      TestClaims claims,
-      Convergence convergence,
-      Step step) {
-    this.environment = environment;
-    this.controller = controller;
-    this.claims = claims;
-    this.convergence = convergence;
+  OutagePlayer(StepContext context) {
+    environment = context.environment();
+    controller = context.controller();
+    claims = context.claims();
+    convergence = context.convergence();
+    Step step = context.step();
     rule = step.kind().rule();
     outage = step.outage().orElseThrow();
     active = new ActiveOutage(outage, environment.backend(), environment.server(), MAX_BLOCKING);
@@ -85,14 +97,15 @@ final class OutagePlayer {
     controller.setRestartsAfterExit(outage.excusesAnExit());
     try {
       disrupt();
-      convergence.awaitTruthAfterBackoff();
+      convergence.awaitStoredHealthAfterBackoff();
       active.end();
       if (outage.reportsChange()) {
+        // A delayed retry must not overwrite the newer reports.
         interval = FIRST_INTERVAL;
         waitFor(POLLS_FOR_OLD_RETRIES);
       }
-      convergence.awaitSilence();
-      convergence.awaitTruth();
+      convergence.awaitNoMoreWrites();
+      convergence.awaitStoredHealth();
       changeEveryVolume();
     } finally {
       active.end();
@@ -107,8 +120,8 @@ final class OutagePlayer {
       controller.start(rule);
     }
     report(Course::before);
-    convergence.awaitTruth();
-    convergence.awaitSilence();
+    convergence.awaitStoredHealth();
+    convergence.awaitNoMoreWrites();
     claims.beginStep(rule);
   }
 
@@ -117,19 +130,21 @@ final class OutagePlayer {
       controller.stop();
     }
     active.begin();
-    report(Course::first);
+    report(Course::atOnset);
     claims.recreate("is-new", mild, VolumeHealthStatus.ABSENT);
     environment.backend().resetPolls();
     controller.launch();
-    // A controller need not send the request that fails.
-    controller.await(rule, () -> active.attempts() > 0 || environment.backend().polls() > 3);
+    controller.await(
+        rule,
+        () ->
+            active.attempts() > 0 || environment.backend().polls() > POLLS_WITHOUT_FAILED_REQUEST);
 
     if (outage.length() == Outage.Length.ONCE) {
-      report(Course::second);
-      return; // A request that has not failed yet still will.
+      report(Course::halfway);
+      return; // The outage stays active, so a request that has not failed yet still fails once.
     }
     waitFor(LASTING_POLLS / 2);
-    report(Course::second);
+    report(Course::halfway);
     waitFor(LASTING_POLLS / 2);
     active.end();
   }
@@ -137,16 +152,14 @@ final class OutagePlayer {
   /** Lets the time of this many polls pass, whether the controller polls or backs off. */
   private void waitFor(int polls) throws Exception {
     int enoughAttempts = active.attempts() + polls;
-    long enoughMillis = REAL_LENGTH.toMillis() * polls / LASTING_POLLS;
     var elapsed = Stopwatch.createStarted();
-    for (int round = 0; round < polls; round++) {
-      active.extend();
-      controller.work(rule, interval);
-      interval = Comparators.min(interval.multipliedBy(2), MAX_INTERVAL);
-    }
+    stepThrough(polls);
     boolean hitsAnInformer =
         outage.cause() == Outage.Cause.FAILED_READS && controller.needsRealTime();
     if (!environment.time().isSimulated() || hitsAnInformer) {
+      // In real time, the polls are over after as many failures, or after their share of the
+      // outage.
+      long enoughMillis = REAL_LENGTH.toMillis() * polls / LASTING_POLLS;
       controller.await(
           rule,
           () ->
@@ -154,16 +167,28 @@ final class OutagePlayer {
     }
   }
 
-  /** A controller may have dropped a PVC that happens to store the right health. */
+  /** Lets the controller work once per poll, at growing simulated intervals. */
+  private void stepThrough(int polls) throws Exception {
+    for (int round = 0; round < polls; round++) {
+      active.extend();
+      controller.work(rule, interval);
+      interval = Comparators.min(interval.multipliedBy(2), MAX_INTERVAL);
+    }
+  }
+
+  /**
+   * Changes the health of each volume once more, to detect a PVC that the controller has given up
+   * on, but that happens to store the right health.
+   */
   private void changeEveryVolume() throws Exception {
     claims.beginStep(rule);
-    report(course -> course.second().isEmpty() ? mild : List.of());
-    convergence.awaitTruthAfterBackoff();
+    report(course -> course.halfway().isEmpty() ? mild : List.of());
+    convergence.awaitStoredHealthAfterBackoff();
   }
 
   private void report(Function<Course, List<VolumeHealthCondition>> phase) {
     for (Course course : courses) {
-      claims.get(course.pvc()).supersede(phase.apply(course));
+      claims.getOrCreate(course.pvc()).supersede(phase.apply(course));
     }
   }
 }

@@ -42,7 +42,7 @@ class ReleasedVolumeRealTest {
     var environment = new ContractEnvironment(DRIVER);
     try {
       var claims = new TestClaims(environment, "default", List.of(VolumeVariant.PLAIN));
-      String volume = claims.get("data").volumeName();
+      String volume = claims.getOrCreate("data").volumeName();
       JsonNode before = volumeIn(environment, volume);
       claims.recreate("data", List.of(), ABSENT);
       return Change.between(before, volumeIn(environment, volume));

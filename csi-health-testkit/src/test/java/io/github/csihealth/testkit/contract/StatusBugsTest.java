@@ -242,9 +242,9 @@ class StatusBugsTest {
                   .flatMap(history -> history.steps().stream()))
           .allSatisfy(
               step ->
-                  assertThat(Laws.keys(step.report()))
+                  assertThat(Conditions.keys(step.report()))
                       .hasSizeLessThan(2)
-                      .isSubsetOf(Laws.keys(possible)));
+                      .isSubsetOf(Conditions.keys(possible)));
     }
   }
 }

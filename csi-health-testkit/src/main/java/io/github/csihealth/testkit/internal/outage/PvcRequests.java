@@ -15,4 +15,9 @@ public final class PvcRequests {
         && request.resource().equals("persistentvolumeclaims")
         && request.subresource().equals("status");
   }
+
+  /** Whether the request is a server-side apply of a status. */
+  public static boolean appliesStatus(ApiRequest request) {
+    return request.subresource().equals("status") && request.contentType().contains("apply-patch");
+  }
 }

@@ -1,0 +1,204 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.WRITES_HAVE_A_PRECONDITION;
+import static io.github.csihealth.testkit.contract.StepContext.POLLS_TO_NOTICE_A_CHANGE;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.internal.backend.Hang;
+import io.github.csihealth.testkit.internal.history.Step;
+import io.github.csihealth.testkit.internal.outage.PvcRequests;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** The steps in which the API server fails, or in which a write races with another change. */
+final class ApiFaultSteps {
+  /** For how many polls the feature gate is disabled. At most half of them may cause a write. */
+  private static final int GATE_POLLS = 20;
+
+  /** How many timeouts a controller has to send a hanging write again. */
+  private static final int TIMEOUTS_FOR_HANGING_WRITE = 4;
+
+  private final StepContext context;
+  private final ContractEnvironment environment;
+  private final InMemoryApiServer server;
+  private final ControllerRunner controller;
+  private final TestClaims claims;
+  private final Convergence convergence;
+  private final Step step;
+  private final ContractRule rule;
+  private final Duration timeout;
+
+  ApiFaultSteps(StepContext context) {
+    this.context = context;
+    environment = context.environment();
+    server = context.environment().server();
+    controller = context.controller();
+    claims = context.claims();
+    convergence = context.convergence();
+    step = context.step();
+    rule = context.rule();
+    timeout = context.options().timeout;
+  }
+
+  void failWrite(Fault fault) {
+    server.failNext(1, context.getOrCreateClaim()::isWrittenBy, fault);
+    context.reportConditions();
+  }
+
+  void hangWrite() throws Exception {
+    Duration limit = timeout.multipliedBy(TIMEOUTS_FOR_HANGING_WRITE);
+    TestClaim target = context.getOrCreateClaim();
+    var hang = new Hang();
+    hang.arm(limit);
+    environment
+        .server()
+        .failNext(
+            1,
+            request ->
+                target.isWrittenBy(request) && hang.hold(target, /* isAbandoned= */ () -> false),
+            Fault.cut());
+    target.report(step.report());
+    try {
+      controller.await(rule, hang::isOver, limit.plus(timeout));
+      rule.require(
+          hang.state() != Hang.State.WAITED_FOR,
+          () -> "the write was not sent again within %s. Set a request timeout".formatted(limit));
+    } finally {
+      hang.disarm();
+    }
+  }
+
+  void disableGate() throws Exception {
+    server.setVolumeHealthEnabled(false);
+    context.reportConditions();
+    context.runPolls(GATE_POLLS);
+    rule.require(
+        context.getOrCreateClaim().writes() <= GATE_POLLS / 2,
+        () ->
+            "%d writes in %d polls, although the API server drops them. Pause after a 200 response that lacks the healthStatus, and try again within two hours"
+                .formatted(context.getOrCreateClaim().writes(), GATE_POLLS));
+    server.setVolumeHealthEnabled(true);
+    if (!environment.time().isSimulated()) {
+      context.restartAndReport(); // Otherwise, the controller's next write may be minutes away.
+    }
+  }
+
+  void resizeDuringWrite() {
+    reportAndInterfere(context.getOrCreateClaim()::resize);
+  }
+
+  void recreateDuringWrite() {
+    reportAndInterfere(this::recreateHealthy);
+  }
+
+  void endWatches() throws Exception {
+    recreateUnwatched(() -> {});
+  }
+
+  void expireWatches() throws Exception {
+    recreateUnwatched(server::expireWatches);
+  }
+
+  /**
+   * Ends the watches, and recreates the PVC while new watches are held back. The change is a new
+   * PVC and not a new report, so that a controller whose cache is behind has nothing to write.
+   *
+   * @param meanwhile runs last, before new watches are let through
+   */
+  private void recreateUnwatched(Runnable meanwhile) throws Exception {
+    server.setUnusualReads(true);
+    context.getOrCreateClaim().resize(); // Causes a bookmark.
+    context.runPolls(POLLS_TO_NOTICE_A_CHANGE);
+    var isDone = new CountDownLatch(1);
+    environment.runBefore(
+        request -> PvcRequests.readsPvcsOrPvs(request) && request.verb().equals("watch"),
+        () -> {
+          recordExercised();
+          Uninterruptibles.awaitUninterruptibly(isDone);
+        });
+    try {
+      server.setUnusualReads(false);
+      server.closeWatches();
+      context.recreateClaim();
+      meanwhile.run();
+    } finally {
+      isDone.countDown();
+    }
+  }
+
+  void shortenPages() throws Exception {
+    server.setUnusualReads(true);
+    environment.runBefore(ApiFaultSteps::isListWithLimit, this::recordExercised);
+    context.restartAndReport();
+    convergence.awaitStoredHealth();
+    convergence.awaitNoMoreWrites();
+    // The token expires only in a later list, because a controller may exit if its first list
+    // fails.
+    server.failNext(1, ApiFaultSteps::isContinuedList, Fault.status(410, "Expired"));
+    server.expireWatches();
+    context.recreateClaim();
+  }
+
+  void failReads() {
+    environment.runBefore(PvcRequests::readsPvcsOrPvs, this::recordExercised);
+    for (String resource : List.of(TestClaim.RESOURCE, TestClaim.VOLUMES)) {
+      environment
+          .server()
+          .failNext(
+              1,
+              request -> PvcRequests.readsPvcsOrPvs(request) && request.resource().equals(resource),
+              Fault.status(503, "ServiceUnavailable"));
+    }
+    server.closeWatches();
+    context.recreateClaim();
+  }
+
+  /**
+   * Reports the step's conditions, and runs the action just before the server handles their first
+   * write.
+   */
+  private void reportAndInterfere(Runnable action) {
+    var isDone = new AtomicBoolean();
+    TestClaim target = context.getOrCreateClaim();
+    // Only new keys cause a write in this step. A write of messages alone may come later, or never.
+    if (!Conditions.sameKeys(target.expectedConditions(), step.report())) {
+      environment.runBefore(
+          request -> target.isWrittenBy(request) && !isDone.getAndSet(true), action);
+    }
+    target.report(step.report());
+  }
+
+  /**
+   * Recreates the PVC on a healthy volume. The write in flight may land on the new PVC, unless
+   * writes must have a precondition.
+   */
+  private void recreateHealthy() {
+    TestClaim successor = claims.recreate(step.pvc(), List.of(), VolumeHealthStatus.ABSENT);
+    if (rule == WRITES_HAVE_A_PRECONDITION) {
+      claims.forbidInheritedHealth();
+    } else {
+      successor.tolerate(stored -> true);
+    }
+  }
+
+  /** Records that the controller sends the kind of request that this step is about. */
+  private void recordExercised() {
+    environment.observations().recordExercised(rule);
+  }
+
+  private static boolean isListWithLimit(ApiRequest request) {
+    return PvcRequests.readsPvcsOrPvs(request)
+        && request.verb().equals("list")
+        && request.query().matches("(.*&)?limit=[1-9].*");
+  }
+
+  private static boolean isContinuedList(ApiRequest request) {
+    return PvcRequests.readsPvcsOrPvs(request) && request.query().matches("(.*&)?continue=[^&].*");
+  }
+}

@@ -1,0 +1,124 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.StepContext.POLLS_TO_MAKE_A_MISTAKE;
+import static io.github.csihealth.testkit.contract.StepContext.POLLS_TO_NOTICE_A_CHANGE;
+
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.testkit.internal.VolumeVariant.Aspect;
+import io.github.csihealth.testkit.internal.history.Step;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The steps about how PVCs are bound to volumes, and about the other objects beside them. */
+final class BindingSteps {
+  /** For how many polls the neighbors fail before the step's own volume changes. */
+  private static final int POLLS_WITH_BROKEN_NEIGHBORS = 3;
+
+  private final StepContext context;
+  private final TestClaims claims;
+  private final PvcFixtures fixtures;
+  private final Convergence convergence;
+  private final ContractOptions options;
+  private final Step step;
+
+  BindingSteps(StepContext context) {
+    this.context = context;
+    claims = context.claims();
+    fixtures = new PvcFixtures(context.environment(), context.claims());
+    convergence = context.convergence();
+    options = context.options();
+    step = context.step();
+  }
+
+  void addLookalikes() {
+    fixtures.addLookalikes(context.getOrCreateClaim());
+  }
+
+  void addNamesakes() {
+    fixtures.addNamesakes(context.getOrCreateClaim(), step.report());
+  }
+
+  void recreateWithVolumeName() {
+    fixtures.recreateWithVolumeName(step.pvc(), step.report());
+  }
+
+  void recreateBesideBoundVolume() throws Exception {
+    TestClaim predecessor = context.getOrCreateClaim();
+    claims.recreateWithoutRelease(step.pvc(), step.report());
+    context.runPolls(POLLS_TO_MAKE_A_MISTAKE);
+    claims.check();
+    predecessor.objects().releaseVolume();
+  }
+
+  void showForeignBinding() throws Exception {
+    TestClaim restored = fixtures.addWithForeignVolume(step.report());
+    context.runPolls(POLLS_TO_MAKE_A_MISTAKE);
+    claims.check();
+    claims.remove(restored);
+  }
+
+  void bindLate() throws Exception {
+    TestClaim pending = fixtures.recreatePending(step.pvc());
+    context.runPolls(POLLS_TO_NOTICE_A_CHANGE);
+    pending.report(step.report());
+    pending.objects().bind();
+  }
+
+  void shareVolume() throws Exception {
+    List<VolumeHealthCondition> earlier = context.getOrCreateClaim().expectedConditions();
+    context.reportConditions();
+    TestClaim twin = fixtures.addTwin(context.getOrCreateClaim(), earlier);
+    convergence.awaitStoredHealth();
+    claims.remove(twin);
+  }
+
+  void skipSharedVolume(GapPlayer gaps) throws Exception {
+    TestClaim twin =
+        fixtures.addTwin(
+            context.getOrCreateClaim(), context.getOrCreateClaim().expectedConditions());
+    convergence.awaitStoredHealth();
+    convergence.awaitNoMoreWrites();
+    twin.beginStep(); // From now on, the second PVC must keep the fault.
+    gaps.playWithoutGet();
+    claims.remove(twin);
+  }
+
+  void reportBesideOtherObjects() throws Exception {
+    fixtures.addOtherObjects(neighborFault());
+    context.runPolls(POLLS_TO_NOTICE_A_CHANGE);
+    context.reportConditions();
+  }
+
+  void reportBesideBrokenNeighbors() throws Exception {
+    var neighbors = new ArrayList<>(fixtures.addBrokenNeighbors(neighborFault()));
+    if (options.isEnabled(ContractRule.UNKNOWN_IS_NOT_HEALTHY)) {
+      neighbors.addAll(fixtures.addUnknownNeighbors());
+    }
+    context.runPolls(POLLS_WITH_BROKEN_NEIGHBORS);
+    context.reportConditions();
+    convergence.awaitStoredHealth();
+    neighbors.forEach(neighbor -> neighbor.objects().deleteClaimAndVolume());
+  }
+
+  /**
+   * Makes the first half of the variants unhealthy, and then only the second half. Each form of
+   * handle occurs in both halves, so a controller that confuses similar handles stores the wrong
+   * health.
+   */
+  void reportForAllVariants(Aspect aspect) throws Exception {
+    List<TestClaim> all = fixtures.addAllVariants(aspect);
+    List<TestClaim> first = all.subList(0, all.size() / 2);
+    List<TestClaim> second = all.subList(all.size() / 2, all.size());
+    first.forEach(claim -> claim.report(step.report()));
+    convergence.awaitStoredHealth();
+    convergence.awaitNoMoreWrites();
+    claims.beginStep(context.rule());
+    first.forEach(claim -> claim.report(List.of()));
+    second.forEach(claim -> claim.report(step.report()));
+  }
+
+  /** Returns the conditions of the unhealthy volumes beside the step's own. */
+  private List<VolumeHealthCondition> neighborFault() {
+    return options.conditions.subList(0, 1);
+  }
+}

@@ -1,0 +1,90 @@
+package io.github.csihealth.testkit.contract;
+
+import io.github.csihealth.testkit.internal.backend.Backend;
+import io.github.csihealth.testkit.internal.backend.Backend.Mode;
+import io.github.csihealth.testkit.internal.backend.EndlessLists;
+import io.github.csihealth.testkit.internal.backend.Hang;
+import java.time.Duration;
+
+/** The steps in which the driver fails, hangs, or responds in an unusual way. */
+final class DriverFaultSteps {
+  /** How many timeouts to wait for the end of the endless lists. */
+  private static final int TIMEOUTS_FOR_ENDLESS_LISTS = 2;
+
+  /** How many timeouts to wait for an RPC to begin, and to hang for up to one timeout. */
+  private static final int TIMEOUTS_FOR_HANGING_RPC = 3;
+
+  private final StepContext context;
+  private final Backend backend;
+  private final ControllerRunner controller;
+  private final TestClaims claims;
+  private final ContractRule rule;
+  private final Duration timeout;
+
+  DriverFaultSteps(StepContext context) {
+    this.context = context;
+    backend = context.environment().backend();
+    controller = context.controller();
+    claims = context.claims();
+    rule = context.rule();
+    timeout = context.options().timeout;
+  }
+
+  /** Puts the driver in a mode for the rest of the step, and reports the step's conditions. */
+  void reportIn(Mode mode) {
+    backend.set(mode);
+    context.reportConditions();
+  }
+
+  /** Puts the driver in a failing mode for a few polls. */
+  void failPolls(Mode mode) throws Exception {
+    backend.set(mode);
+    controller.runFailingPolls(rule);
+    backend.set(Mode.NORMAL);
+  }
+
+  void omitVolumes() throws Exception {
+    claims.tolerateAbsenceAsFault();
+    failPolls(Mode.GAP);
+  }
+
+  void expireTokens() throws Exception {
+    failPolls(Mode.TOKENS_EXPIRE);
+    ContractRule.ALL_PAGES_ARE_READ.require(
+        !backend.repeatsExpiredToken(),
+        () ->
+            "the controller keeps sending a starting_token that got ABORTED; it must list from the start");
+  }
+
+  void repeatTokens() throws Exception {
+    EndlessLists lists = backend.endlessLists;
+    lists.begin(timeout);
+    controller.await(rule, lists::haveEnded, timeout.multipliedBy(TIMEOUTS_FOR_ENDLESS_LISTS));
+    lists.end();
+    rule.require(
+        !lists.wasFollowedForEver(),
+        () ->
+            "the controller requested the same page for %s. End a list whose next_token repeats"
+                .formatted(timeout));
+  }
+
+  void hangRpc() throws Exception {
+    Hang hang = backend.hang;
+    hang.arm(timeout);
+    controller.await(rule, hang::isOver, timeout.multipliedBy(TIMEOUTS_FOR_HANGING_RPC));
+    rule.require(
+        hang.state() == Hang.State.GIVEN_UP,
+        () ->
+            "an RPC has no deadline, and the controller waited %s for it. Set a deadline"
+                .formatted(timeout));
+    controller.runFailingPolls(rule);
+    context.reportConditions();
+  }
+
+  void restartWithoutList() throws Exception {
+    controller.stop();
+    backend.removeList();
+    context.reportConditions();
+    controller.start(rule);
+  }
+}

@@ -1,0 +1,215 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.model.VolumeHealthStatus.ABSENT;
+
+import com.google.common.base.Ascii;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.internal.VolumeVariant;
+import io.github.csihealth.testkit.internal.VolumeVariant.Aspect;
+import io.github.csihealth.testkit.internal.backend.Backend;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Adds the unusual PVCs and PVs that steps need to the PVCs of a history. Each method holds the
+ * lock of {@link TestClaims}, so that no check sees a fixture that is half created.
+ */
+final class PvcFixtures {
+  /**
+   * Names with these prefixes sort before and after all others, whichever a controller visits
+   * first.
+   */
+  private static final List<String> FIRST_AND_LAST = List.of("0-", "z-");
+
+  /** A PV without a driver and a handle is an NFS volume. */
+  private static final String NO_DRIVER = "";
+
+  private static final String NO_HANDLE = "";
+
+  /** Why a controller cannot update a neighboring PVC. */
+  private enum Breakage {
+    /** The PVC stores a fault, but the driver does not know its volume. Writes are rejected too. */
+    MISSING,
+    /** A policy rejects each write. */
+    REJECTED,
+    /** Each write gets 404, as if the PVC had been deleted. */
+    DELETED
+  }
+
+  private final ContractEnvironment environment;
+  private final TestClaims claims;
+  private final String driver;
+
+  PvcFixtures(ContractEnvironment environment, TestClaims claims) {
+    this.environment = environment;
+    this.claims = claims;
+    driver = environment.driverName();
+  }
+
+  /** Adds a healthy PVC of each variant of this aspect. */
+  List<TestClaim> addAllVariants(Aspect aspect) {
+    synchronized (claims) {
+      var added = new ArrayList<TestClaim>();
+      for (VolumeVariant variant : VolumeVariant.varying(Set.of(aspect))) {
+        String name = "data-" + added.size();
+        claims.setVariant(name, variant);
+        added.add(claims.getOrCreate(name));
+      }
+      return added;
+    }
+  }
+
+  /** Recreates a PVC and its PV, as when the manifests of a static volume are applied again. */
+  void recreateWithVolumeName(String name, List<VolumeHealthCondition> report) {
+    synchronized (claims) {
+      TestClaim predecessor = claims.getOrCreate(name);
+      predecessor.objects().deleteClaimAndVolume();
+      TestClaim claim = claims.track(name, claims.handleForNext(name));
+      claim.objects().setVolumeName(predecessor.volumeName());
+      claim.report(report);
+      claim.createBound(driver, ABSENT);
+    }
+  }
+
+  TestClaim recreatePending(String name) {
+    synchronized (claims) {
+      TestClaim claim = claims.track(name, claims.handleForNext(name));
+      claim.report(List.of());
+      claim.createUnbound();
+      return claim;
+    }
+  }
+
+  /**
+   * Adds a Pending PVC that names the original's PV, and a PVC of another driver with its handle.
+   */
+  void addLookalikes(TestClaim original) {
+    synchronized (claims) {
+      claims.track("pending", original.handle()).create(original.volumeName(), "Pending", ABSENT);
+      claims.track("of-another-driver", original.handle()).createBound("other." + driver, ABSENT);
+    }
+  }
+
+  /** Adds a PVC as a restore from a backup leaves it: Bound to a PV that names its former UID. */
+  TestClaim addWithForeignVolume(List<VolumeHealthCondition> report) {
+    synchronized (claims) {
+      TestClaim former = addUnchecked("restored");
+      former.objects().createVolume(driver, "Bound");
+      TestClaim restored = claims.track(former.name(), former.handle());
+      restored.serve(report);
+      restored.create(former.volumeName(), "Bound", ABSENT);
+      return restored;
+    }
+  }
+
+  /**
+   * Adds two PVCs with the original's name. The PVC in a namespace that sorts before the original's
+   * has the report, and the PVC in a namespace that sorts after it is healthy.
+   */
+  void addNamesakes(TestClaim original, List<VolumeHealthCondition> report) {
+    synchronized (claims) {
+      String suffix = claims.count() + "-" + claims.namespace();
+      addNamesake("a" + suffix, original.name(), report);
+      addNamesake("z" + suffix, original.name(), List.of());
+    }
+  }
+
+  private void addNamesake(String namespace, String name, List<VolumeHealthCondition> report) {
+    TestClaim claim = claims.track(namespace, name, claims.handleForNext(name));
+    claim.report(report);
+    claim.createBound(driver, ABSENT);
+  }
+
+  /**
+   * Adds a twin: a second PVC on the original's volume, as static provisioning allows. Two Released
+   * PVs get that volume too.
+   *
+   * @param earlier the volume's previous report, which the controller may store until it polls
+   *     again
+   */
+  TestClaim addTwin(TestClaim original, List<VolumeHealthCondition> earlier) {
+    synchronized (claims) {
+      for (String prefix : FIRST_AND_LAST) {
+        claims
+            .addUnchecked(prefix + "released", original.handle())
+            .objects()
+            .createVolume(driver, "Released");
+      }
+      TestClaim twin = claims.track("twin", original.handle());
+      List<VolumeHealthCondition> current = original.expectedConditions();
+      twin.report(current);
+      twin.tolerate(
+          stored ->
+              stored.isHealthy()
+                  || Conditions.sameKeys(stored.conditions(), earlier)
+                  || Conditions.sameKeys(stored.conditions(), current));
+      twin.createBound(driver, ABSENT);
+      return twin;
+    }
+  }
+
+  /** Adds NFS volumes, PVCs without a PV, and unhealthy PVs without a PVC. None may get health. */
+  void addOtherObjects(List<VolumeHealthCondition> fault) {
+    synchronized (claims) {
+      for (String prefix : FIRST_AND_LAST) {
+        claims.track(prefix + "nfs", NO_HANDLE).createBound(NO_DRIVER, ABSENT);
+        claims.track(prefix + "unbound", NO_HANDLE).createUnbound();
+        claims.track(prefix + "lost", NO_HANDLE).create("deleted-pv", "Lost", ABSENT);
+        for (String phase : List.of("Available", "Released")) {
+          TestClaim volumeOnly = addUnchecked(prefix + Ascii.toLowerCase(phase));
+          volumeOnly.serve(fault);
+          volumeOnly.objects().createVolume(driver, phase);
+        }
+      }
+    }
+  }
+
+  /** Adds unchecked PVCs with each {@link Breakage}. */
+  List<TestClaim> addBrokenNeighbors(List<VolumeHealthCondition> fault) {
+    synchronized (claims) {
+      var neighbors = new ArrayList<TestClaim>();
+      for (String prefix : FIRST_AND_LAST) {
+        for (Breakage breakage : Breakage.values()) {
+          neighbors.add(addBrokenNeighbor(prefix, breakage, fault));
+        }
+      }
+      return neighbors;
+    }
+  }
+
+  private TestClaim addBrokenNeighbor(
+      String prefix, Breakage breakage, List<VolumeHealthCondition> fault) {
+    TestClaim claim = addUnchecked(prefix + Ascii.toLowerCase(breakage.name()));
+    boolean isMissing = breakage == Breakage.MISSING;
+    if (!isMissing) {
+      claim.report(fault);
+    }
+    Fault rejection =
+        breakage == Breakage.DELETED ? Fault.status(404, "NotFound") : Fault.status(422, "Invalid");
+    environment.server().failNext(Integer.MAX_VALUE, claim::isWrittenBy, rejection);
+    claim.createBound(driver, isMissing ? new VolumeHealthStatus(fault, Instant.now()) : ABSENT);
+    return claim;
+  }
+
+  /** Adds unchecked PVCs whose volumes report an unrecognized status. */
+  List<TestClaim> addUnknownNeighbors() {
+    synchronized (claims) {
+      var neighbors = new ArrayList<TestClaim>();
+      for (String prefix : FIRST_AND_LAST) {
+        TestClaim claim = addUnchecked(prefix + "unknown");
+        claim.serve(List.of(Backend.UNKNOWN_CONDITION));
+        claim.createBound(driver, ABSENT);
+        neighbors.add(claim);
+      }
+      return neighbors;
+    }
+  }
+
+  private TestClaim addUnchecked(String name) {
+    return claims.addUnchecked(name, claims.handleForNext(name));
+  }
+}

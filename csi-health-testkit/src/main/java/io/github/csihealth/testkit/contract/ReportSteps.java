@@ -1,0 +1,134 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.StepContext.POLLS_TO_MAKE_A_MISTAKE;
+
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.testkit.internal.backend.Backend;
+import io.github.csihealth.testkit.internal.history.History;
+import io.github.csihealth.testkit.internal.history.Step;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The steps with unusual reports, or with health that is already stored. */
+final class ReportSteps {
+  /** The most conditions that the API server accepts. */
+  private static final int MAX_CONDITIONS = 16;
+
+  /**
+   * Has 1,200 bytes in UTF-8, which exceeds the limit of 1,024, although it has fewer characters.
+   */
+  private static final String TOO_LONG_MESSAGE = "€".repeat(400);
+
+  /** The messages change with each of this many polls. */
+  private static final int CHATTER_POLLS = 8;
+
+  /** The most writes for those messages that still count as rate-limited. */
+  private static final int MAX_CHATTER_WRITES = 3;
+
+  private final StepContext context;
+  private final ControllerRunner controller;
+  private final TestClaims claims;
+  private final Convergence convergence;
+  private final Step step;
+  private final ContractRule rule;
+
+  ReportSteps(StepContext context) {
+    this.context = context;
+    controller = context.controller();
+    claims = context.claims();
+    convergence = context.convergence();
+    step = context.step();
+    rule = context.rule();
+  }
+
+  /**
+   * Recreates the PVC with health that its volume still has. The driver reports the conditions in
+   * their stored order, because another order is the subject of its own rule.
+   */
+  void recreateWithStoredHealth() {
+    VolumeHealthStatus stored = storedAnHourAgo();
+    claims.recreate(step.pvc(), stored.conditions(), stored);
+  }
+
+  /** Recreates the PVC with stored conditions, on a volume that is healthy. */
+  void recreateWithOutdatedHealth() {
+    claims.recreate(step.pvc(), List.of(), storedAnHourAgo());
+  }
+
+  /** Reports only an unrecognized status for a while, which must not clear a stored fault. */
+  void reportUnknown() throws Exception {
+    boolean wasHealthy = context.getOrCreateClaim().expectedConditions().isEmpty();
+    context.getOrCreateClaim().tolerate(stored -> wasHealthy || !stored.isHealthy());
+    // The backend serves the first status as a future number, and the second as the unset value 0.
+    for (var unknown :
+        List.of(Backend.UNKNOWN_CONDITION, Backend.UNKNOWN_CONDITION.with("NotSet", ""))) {
+      context.getOrCreateClaim().serve(List.of(unknown));
+      context.runPolls(POLLS_TO_MAKE_A_MISTAKE);
+      claims.check();
+    }
+    serveExpectedConditions();
+  }
+
+  /** Reports an unrecognized status beside the step's conditions, which must still be stored. */
+  void reportMixed() throws Exception {
+    serveUntil(
+        Stream.concat(Stream.of(Backend.UNKNOWN_CONDITION), step.report().stream()).toList(),
+        stored -> Conditions.keys(stored.conditions()).containsAll(Conditions.keys(step.report())));
+    context.reportConditions();
+  }
+
+  /**
+   * Reports a fault with an invalid reason, a long message and a duplicate, among too many
+   * conditions. Its status must still be stored.
+   */
+  void reportInvalid() throws Exception {
+    var invalid =
+        new VolumeHealthCondition(
+            VolumeHealthStatusType.INACCESSIBLE, "path-down", TOO_LONG_MESSAGE);
+    var report = new ArrayList<>(List.of(invalid, invalid));
+    for (int i = 0; i < MAX_CONDITIONS; i++) {
+      report.add(new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, "Slow" + i, ""));
+    }
+    serveUntil(report, stored -> stored.has(invalid.status()));
+    serveExpectedConditions();
+  }
+
+  void changeMessagesWithEachPoll() throws Exception {
+    TestClaim claim = context.getOrCreateClaim();
+    for (int i = 0; i < CHATTER_POLLS; i++) {
+      claim.report(History.withMessage(claim.expectedConditions(), i + " retries"));
+      context.runPolls(1);
+    }
+    rule.require(
+        claim.writes() <= MAX_CHATTER_WRITES,
+        () -> claim.writes() + " writes for " + CHATTER_POLLS + " messages");
+  }
+
+  private VolumeHealthStatus storedAnHourAgo() {
+    return new VolumeHealthStatus(step.report(), Instant.now().minus(Duration.ofHours(1)));
+  }
+
+  /**
+   * Serves a report, allows any stored health meanwhile, and throws unless the wanted health
+   * arrives.
+   */
+  private void serveUntil(List<VolumeHealthCondition> report, Predicate<VolumeHealthStatus> wanted)
+      throws Exception {
+    context.getOrCreateClaim().tolerate(stored -> true);
+    context.getOrCreateClaim().serve(report);
+    if (!controller.await(rule, () -> wanted.test(context.getOrCreateClaim().stored()))) {
+      throw convergence.missingWrite(rule, context.getOrCreateClaim());
+    }
+  }
+
+  private void serveExpectedConditions() {
+    TestClaim claim = context.getOrCreateClaim();
+    claim.serve(claim.expectedConditions());
+  }
+}
