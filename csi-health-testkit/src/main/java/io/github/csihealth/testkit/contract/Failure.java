@@ -17,12 +17,12 @@ import java.util.Optional;
  */
 record Failure(Violation violation, History history, List<String> kindsOfPvcs) {
   interface Player {
-    /** Returns the violations of all rules. */
+    /** Plays a history, and returns the violations of all rules. */
     List<Failure> play(History history) throws Exception;
   }
 
   ContractRule rule() {
-    return violation.rule;
+    return violation.rule();
   }
 
   /** Adds how to reproduce the failure, if the test that found it belongs to another rule. */
@@ -48,8 +48,7 @@ record Failure(Violation violation, History history, List<String> kindsOfPvcs) {
     var elapsed = Stopwatch.createStarted();
     Failure smallest = this;
     Iterator<History> candidates = history.smaller().iterator();
-    while (candidates.hasNext()
-        && Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(limit) < 0) {
+    while (candidates.hasNext() && elapsed.elapsed(NANOSECONDS) < NANOSECONDS.convert(limit)) {
       Optional<Failure> again =
           player.play(candidates.next()).stream()
               .filter(found -> found.rule() == rule())

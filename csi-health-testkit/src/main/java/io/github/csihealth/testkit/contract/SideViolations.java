@@ -24,7 +24,7 @@ final class SideViolations {
 
   /** Keeps the first violation of each rule. */
   synchronized void add(Violation violation) {
-    if (violated.add(violation.rule)) {
+    if (violated.add(violation.rule())) {
       untaken.add(violation);
     }
   }

@@ -8,16 +8,16 @@ import java.util.stream.Stream;
 final class Violation extends AssertionError {
   private static final long serialVersionUID = 1L;
 
-  final ContractRule rule;
+  private final ContractRule rule;
   private final String detail;
-
-  final Symptom symptom;
+  private final Symptom symptom;
 
   enum Symptom {
+    /** The controller has done something wrong, such as storing the wrong conditions. */
     WRONG_STATE,
     /** A report never arrived on its PVC, which may have another cause than the rule's. */
     MISSING_WRITE,
-    /** The controller has exited, does not poll, or cannot be understood. */
+    /** The controller has exited, does not poll, or writes in a format that the server rejects. */
     STANDSTILL
   }
 
@@ -32,9 +32,17 @@ final class Violation extends AssertionError {
     this.symptom = symptom;
   }
 
-  /** The first line of its detail, without the requests and the controller's output. */
+  ContractRule rule() {
+    return rule;
+  }
+
+  /** Returns the first line of the detail, without the requests and the controller's output. */
   String summary() {
     return detail.lines().findFirst().orElse("");
+  }
+
+  boolean isStandstill() {
+    return symptom == Symptom.STANDSTILL;
   }
 
   boolean isMissingWrite() {
@@ -48,17 +56,21 @@ final class Violation extends AssertionError {
     return violation;
   }
 
-  /** Whether the same exception, from the same code, kept the controller from working in both. */
+  /**
+   * Whether the same exception, from the same code, kept the controller from working in both
+   * violations.
+   */
   boolean isSameCrashAs(Violation other) {
     return describeCrash().isPresent() && describeCrash().equals(other.describeCrash());
   }
 
   private Optional<String> describeCrash() {
     Throwable crash = getCause();
-    // An exception explains a write that is missing, but not one that is wrong.
+    // An exception explains a write that is missing, but not a write that is wrong.
     if (crash == null || symptom == Symptom.WRONG_STATE) {
       return Optional.empty();
     }
+    // The frames from ControllerUnderTest on belong to the contract, and differ between tests.
     List<StackTraceElement> controllerFrames =
         Stream.of(crash.getStackTrace())
             .takeWhile(frame -> !frame.getClassName().equals(ControllerUnderTest.class.getName()))

@@ -1,0 +1,169 @@
+package io.github.csihealth.testkit.contract;
+
+import static io.github.csihealth.testkit.contract.ContractRule.ALL_API_PAGES_ARE_READ;
+import static io.github.csihealth.testkit.contract.ContractRule.FAILED_READS_ARE_RETRIED;
+import static io.github.csihealth.testkit.contract.ContractRule.NEW_MESSAGES_ARE_STORED;
+import static io.github.csihealth.testkit.contract.ContractRule.WATCHES_ARE_RESUMED;
+
+import io.github.csihealth.testkit.internal.history.History;
+import io.github.csihealth.testkit.internal.history.Scenarios;
+import io.github.csihealth.testkit.internal.history.Step;
+import io.github.csihealth.testkit.internal.history.Step.Kind;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+
+/**
+ * Decides which tests and steps apply to the controller under test. That depends on the options,
+ * and on what the controller has shown so far, such as whether it uses CSI or the simulated clock.
+ */
+final class Applicability {
+
+  /**
+   * The rules that apply only if the controller sends a certain request, with a name for that
+   * request.
+   */
+  private static final Map<ContractRule, String> REQUIRED_REQUESTS =
+      Map.of(
+          WATCHES_ARE_RESUMED, "watch of PVCs or PVs",
+          ALL_API_PAGES_ARE_READ, "list of PVCs or PVs with a limit",
+          FAILED_READS_ARE_RETRIED, "read of PVCs or PVs");
+
+  /** The test for delays times only the writes that these rules require, if they are enabled. */
+  private static final Set<ContractRule> RULES_OF_TIMED_WRITES =
+      Set.of(ContractRule.REPORTS_ARE_STORED, ContractRule.RECOVERY_CLEARS_CONDITIONS);
+
+  private final ContractEnvironment environment;
+  private final ControllerRunner controller;
+  private final ContractOptions options;
+
+  Applicability(
+      ContractEnvironment environment, ControllerRunner controller, ContractOptions options) {
+    this.environment = environment;
+    this.controller = controller;
+    this.options = options;
+  }
+
+  private Stream<History> scenarios(ContractRule rule) {
+    return Scenarios.of(rule, options.conditions, options.maxConditions).stream();
+  }
+
+  /** Returns the histories of a rule's test, without the steps that do not apply. */
+  List<History> playableHistories(ContractRule rule) {
+    return scenarios(rule)
+        .map(history -> new History(history.steps().stream().filter(this::isToBePlayed).toList()))
+        .filter(history -> !history.steps().isEmpty())
+        .toList();
+  }
+
+  /** Returns the rules that must be enabled for all outages in the test of this rule. */
+  Stream<ContractRule> rulesOfPlayableOutages(ContractRule rule) {
+    return scenarios(rule)
+        .flatMap(history -> history.steps().stream())
+        .filter(this::isPlayable)
+        .flatMap(step -> step.briefFaults().stream())
+        .map(fault -> fault.rule());
+  }
+
+  /** Skips the test before it runs, if its rule cannot apply to this controller. */
+  void assumeApplicable(ContractRule rule) {
+    switch (rule) {
+      case ALL_PAGES_ARE_READ,
+          REPEATED_ENTRIES_ARE_TOLERATED,
+          HUNG_RPCS_TIME_OUT,
+          DRIVERS_WITHOUT_LIST_ARE_POLLED,
+          INVALID_REPORTS_ARE_REPAIRED,
+          NEW_MESSAGES_ARE_STORED,
+          ENDLESS_LISTS_ARE_ABANDONED,
+          FAILED_LISTS_RESET_ABSENCES,
+          RECOVERY_NEEDS_NO_GET,
+          EMPTY_RESPONSES_CLEAR_NOTHING ->
+          Assumptions.assumeFalse(
+              environment.backend().isVendorApiUsed(), "it does not apply to a vendor API");
+      case ORDER_IS_NO_CHANGE, UNKNOWN_STATUSES_ARE_TOLERATED ->
+          Assumptions.assumeTrue(options.maxConditions > 1, "a volume has only one condition");
+      default -> {}
+    }
+  }
+
+  /** Skips the test after it has run, if the controller never met the situation of its rule. */
+  void assumeExercised(ContractRule rule) {
+    if (rule == NEW_MESSAGES_ARE_STORED) {
+      Assumptions.assumeTrue(
+          environment.time().isSimulated(),
+          "it needs a stepped controller on the environment's clock");
+    }
+    if (rule == ContractRule.REPORTS_ARE_NOT_DELAYED) {
+      Assumptions.assumeFalse(
+          controller.needsRealTime(),
+          "it needs a stepped controller on the environment's clock, without an informer");
+    }
+    if (REQUIRED_REQUESTS.containsKey(rule)) {
+      Assumptions.assumeTrue(
+          environment.observations().wasExercised(rule),
+          "the controller sends no " + REQUIRED_REQUESTS.get(rule));
+    }
+  }
+
+  /** An outage is played only if the rules about its fault are enabled. */
+  private boolean isToBePlayed(Step step) {
+    return isPlayable(step)
+        && step.briefFaults().stream().allMatch(fault -> options.isEnabled(fault.rule()));
+  }
+
+  private boolean isPlayable(Step step) {
+    if (step.outage().isEmpty()) {
+      return isPlayable(step.kind());
+    }
+    boolean hasTime = environment.time().isSimulated() || step.outage().get().isPlayedInRealTime();
+    return hasTime && step.briefFaults().stream().allMatch(this::isPlayable);
+  }
+
+  private boolean isPlayable(Kind kind) {
+    if (kind.needsCsi() && environment.backend().isVendorApiUsed()) {
+      return false;
+    }
+    boolean needsTwoConditions = kind == Kind.MIXED;
+    return !needsTwoConditions || options.maxConditions > 1;
+  }
+
+  List<Kind> kindsForRandomHistories() {
+    return Stream.of(Kind.values()).filter(this::occursInRandomHistories).toList();
+  }
+
+  private boolean occursInRandomHistories(Kind kind) {
+    if (kind == Kind.REPORT) {
+      return true;
+    }
+    // Restarting a process takes seconds, so only its named tests do that.
+    boolean isSlow = kind.isSlow() || (kind.restarts() && !controller.isStepped());
+    return isPlayable(kind)
+        && options.isEnabled(kind.rule())
+        && !isSlow
+        && !kind.needsManyVolumes();
+  }
+
+  /** Prints a warning if the rule is that about delays, and its test had no write to time. */
+  void warnIfNoWriteWasTimed(ContractRule rule) {
+    if (rule == ContractRule.REPORTS_ARE_NOT_DELAYED
+        && RULES_OF_TIMED_WRITES.stream().noneMatch(options::isEnabled)) {
+      warnOfDisabledRules(rule, RULES_OF_TIMED_WRITES.stream());
+    }
+  }
+
+  /**
+   * Prints the disabled rules that keep a rule from being checked. The reason for a skip would not
+   * do, because Maven only counts skipped tests.
+   */
+  void warnOfDisabledRules(ContractRule unchecked, Stream<ContractRule> causes) {
+    List<ContractRule> disabled =
+        causes.filter(cause -> !options.isEnabled(cause)).distinct().sorted().toList();
+    if (!disabled.isEmpty()) {
+      System.err.printf(
+          "WARNING: the enabled rule %s was not checked, because it depends on the disabled rules %s. To check it, enable those rules too.%n",
+          unchecked, disabled);
+    }
+  }
+}
