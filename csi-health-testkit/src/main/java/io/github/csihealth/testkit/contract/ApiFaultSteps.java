@@ -51,18 +51,16 @@ final class ApiFaultSteps {
     context.reportConditions();
   }
 
+  /** Holds the first write until the controller sends it again, and then cuts its connection. */
   void hangWrite() throws Exception {
     Duration limit = timeout.multipliedBy(TIMEOUTS_FOR_HANGING_WRITE);
     TestClaim target = context.getOrCreateClaim();
     var hang = new Hang();
     hang.arm(limit);
-    environment
-        .server()
-        .failNext(
-            1,
-            request ->
-                target.isWrittenBy(request) && hang.hold(target, /* isAbandoned= */ () -> false),
-            Fault.cut());
+    server.failNext(
+        1,
+        request -> target.isWrittenBy(request) && hang.hold(target, /* isAbandoned= */ () -> false),
+        Fault.cut());
     target.report(step.report());
     try {
       controller.await(rule, hang::isOver, limit.plus(timeout));
@@ -113,7 +111,7 @@ final class ApiFaultSteps {
    */
   private void recreateUnwatched(Runnable meanwhile) throws Exception {
     server.setUnusualReads(true);
-    context.getOrCreateClaim().resize(); // Causes a bookmark.
+    context.getOrCreateClaim().resize(); // With unusual reads, each change causes a bookmark.
     context.runPolls(POLLS_TO_NOTICE_A_CHANGE);
     var isDone = new CountDownLatch(1);
     environment.runBefore(
@@ -132,14 +130,17 @@ final class ApiFaultSteps {
     }
   }
 
+  /**
+   * Restarts the controller on lists with short pages, and then makes it list again with a token
+   * that expires.
+   */
   void shortenPages() throws Exception {
     server.setUnusualReads(true);
     environment.runBefore(ApiFaultSteps::isListWithLimit, this::recordExercised);
     context.restartAndReport();
     convergence.awaitStoredHealth();
     convergence.awaitNoMoreWrites();
-    // The token expires only in a later list, because a controller may exit if its first list
-    // fails.
+    // A token expires only now, because a controller may exit if its first list fails.
     server.failNext(1, ApiFaultSteps::isContinuedList, Fault.status(410, "Expired"));
     server.expireWatches();
     context.recreateClaim();
@@ -148,12 +149,10 @@ final class ApiFaultSteps {
   void failReads() {
     environment.runBefore(PvcRequests::readsPvcsOrPvs, this::recordExercised);
     for (String resource : List.of(TestClaim.RESOURCE, TestClaim.VOLUMES)) {
-      environment
-          .server()
-          .failNext(
-              1,
-              request -> PvcRequests.readsPvcsOrPvs(request) && request.resource().equals(resource),
-              Fault.status(503, "ServiceUnavailable"));
+      server.failNext(
+          1,
+          request -> PvcRequests.readsPvcsOrPvs(request) && request.resource().equals(resource),
+          Fault.status(503, "ServiceUnavailable"));
     }
     server.closeWatches();
     context.recreateClaim();

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Assumptions;
  * and on what the controller has shown so far, such as whether it uses CSI or the simulated clock.
  */
 final class Applicability {
-
   /**
    * The rules that apply only if the controller sends a certain request, with a name for that
    * request.

@@ -9,7 +9,10 @@ import io.github.csihealth.testkit.internal.history.Step;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The steps about how PVCs are bound to volumes, and about the other objects beside them. */
+/**
+ * The steps about how PVCs are bound to volumes, and about the other objects beside them. {@link
+ * PvcFixtures} describes those objects.
+ */
 final class BindingSteps {
   /** For how many polls the neighbors fail before the step's own volume changes. */
   private static final int POLLS_WITH_BROKEN_NEIGHBORS = 3;
@@ -72,13 +75,15 @@ final class BindingSteps {
     claims.remove(twin);
   }
 
+  /**
+   * Adds a twin, which is a second PVC on the step's volume, and lets one list skip that volume.
+   */
   void skipSharedVolume(GapPlayer gaps) throws Exception {
-    TestClaim twin =
-        fixtures.addTwin(
-            context.getOrCreateClaim(), context.getOrCreateClaim().expectedConditions());
+    TestClaim original = context.getOrCreateClaim();
+    TestClaim twin = fixtures.addTwin(original, original.expectedConditions());
     convergence.awaitStoredHealth();
     convergence.awaitNoMoreWrites();
-    twin.beginStep(); // From now on, the second PVC must keep the fault.
+    twin.beginStep(); // Makes the stored fault the twin's baseline, which it must keep.
     gaps.playWithoutGet();
     claims.remove(twin);
   }

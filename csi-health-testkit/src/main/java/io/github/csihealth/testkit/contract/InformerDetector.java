@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 
 /** Finds out whether a controller has an informer, which needs real time even if it is stepped. */
 final class InformerDetector {
-
   /**
    * A controller that lists a resource more often than this has no informer. An informer lists
    * once, and checks at startup may add a few lists.

@@ -16,7 +16,6 @@ import java.util.function.Function;
 
 /** Leads the controller through an outage that hits several PVCs, and checks that it resumes. */
 final class OutagePlayer {
-
   /**
    * The length of a lasting outage, which exceeds the retries that work queues allow by default. On
    * a simulated clock, these polls take days.
@@ -30,8 +29,8 @@ final class OutagePlayer {
   private static final int POLLS_FOR_OLD_RETRIES = 8;
 
   /**
-   * The outage proceeds after this many polls without a failure, because a controller need not send
-   * the kind of request that fails.
+   * The outage proceeds after more than this many polls without a failure, because a controller
+   * need not send the kind of request that fails.
    */
   private static final int POLLS_WITHOUT_FAILED_REQUEST = 3;
 
@@ -98,7 +97,7 @@ final class OutagePlayer {
     try {
       disrupt();
       convergence.awaitStoredHealthAfterBackoff();
-      active.end();
+      active.end(); // An outage that happens once is still active here.
       if (outage.reportsChange()) {
         // A delayed retry must not overwrite the newer reports.
         interval = FIRST_INTERVAL;
@@ -157,8 +156,7 @@ final class OutagePlayer {
     boolean hitsAnInformer =
         outage.cause() == Outage.Cause.FAILED_READS && controller.needsRealTime();
     if (!environment.time().isSimulated() || hitsAnInformer) {
-      // In real time, the polls are over after as many failures, or after their share of the
-      // outage.
+      // In real time, wait for one failure per poll, or for these polls' share of REAL_LENGTH.
       long enoughMillis = REAL_LENGTH.toMillis() * polls / LASTING_POLLS;
       controller.await(
           rule,

@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  * the transition of the stored status, which is {@link #START}, to the call.
  */
 public final class ReconcilerInputs<C extends HealthCondition<C>> {
-
   /** The most conditions that the API server accepts in one status. */
   public static final int MAX_CONDITIONS = 16;
 

@@ -50,7 +50,6 @@ import org.jspecify.annotations.Nullable;
  * is a condition with a known status.
  */
 public final class ReconcilerRules<C extends HealthCondition<C>> {
-
   /** The rules that apply to a reconcile function. */
   public static final List<ContractRule> ALL =
       List.of(
