@@ -37,7 +37,7 @@ public interface HealthKind<C extends HealthCondition<C>> {
 
   /** Returns the health of an object on which none is stored. */
   default Health<C> absent() {
-    return status(List.of(), null);
+    return status(List.of(), /* time= */ null);
   }
 
   /** Returns the report of a check that has failed. */

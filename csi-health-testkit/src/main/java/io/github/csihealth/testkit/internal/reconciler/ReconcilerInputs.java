@@ -27,12 +27,19 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
   /** The most conditions that the API server accepts in one status. */
   public static final int MAX_CONDITIONS = 16;
 
+  /** How far a stored time may be in the future, and still be kept by a transition. */
+  static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
+
   public static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
-  /** The times between two calls of a history, which also serve as ages. */
+  /**
+   * The times between two calls of a history, which also serve as ages. They range from less than a
+   * second to weeks. The first is the age of the {@link #basics}, and has a fraction of a second,
+   * which a stored time cannot hold.
+   */
   private static final List<Duration> POLL_INTERVALS =
       List.of(
-          Duration.ofMillis(600_250),
+          Duration.ofMinutes(10).plusMillis(250),
           Duration.ofSeconds(2),
           Duration.ofMillis(250),
           Duration.ofHours(3),
@@ -42,8 +49,8 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
   private static final List<Duration> NEGATIVE_AGES =
       List.of(
           Duration.ofSeconds(-2),
-          Duration.ofSeconds(-300),
-          Duration.ofSeconds(-301),
+          MAX_CLOCK_SKEW.negated(),
+          MAX_CLOCK_SKEW.plusSeconds(1).negated(),
           Duration.ofDays(-1));
 
   /** The only ages of a long status. The transition time does not depend on the length. */
@@ -256,6 +263,7 @@ public final class ReconcilerInputs<C extends HealthCondition<C>> {
 
   /** Returns the same list, the empty list, and the lists that are one edit away. */
   private List<List<C>> neighbors(List<C> faults) {
+    // These have no key in common with the faults. compareTo compares only keys.
     List<C> unused =
         pool.stream()
             .filter(other -> faults.stream().allMatch(each -> each.compareTo(other) != 0))

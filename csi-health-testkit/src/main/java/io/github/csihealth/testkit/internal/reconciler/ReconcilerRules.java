@@ -47,7 +47,14 @@ import org.jspecify.annotations.Nullable;
  * contracts also test that reconciler.
  *
  * <p>The key of a condition is all that identifies it, which excludes its message and time. A fault
- * is a condition with a known status.
+ * is a condition with a known status. Conditions are compared in three ways:
+ *
+ * <ul>
+ *   <li>{@code equals} compares keys, messages and times, but treats all unrecognized statuses
+ *       alike, whatever their names. {@link HealthKind#conditionsOf} removes the times for this.
+ *   <li>{@link #sameKeys} and the natural order compare only keys, including those names.
+ *   <li>{@link #keysIgnoringUnrecognizedNames} compares keys without those names.
+ * </ul>
  */
 public final class ReconcilerRules<C extends HealthCondition<C>> {
   /** The rules that apply to a reconcile function. */
@@ -68,8 +75,6 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
           HEALTHY_AND_UNKNOWN_MATCH_A_VERSION,
           RECOVERIES_MOVE_THE_TIME,
           CLOCK_SKEW_IS_TOLERATED);
-
-  private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(5);
 
   private final HealthKind<C> kind;
   private final Function<Reconciliation<C>, Health<C>> function;
@@ -187,25 +192,29 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
     var without = new Reconciliation<>(kind, stored, kind.report(report.conditions()), call.now());
     Health<C> expected = function.apply(without);
     // Like the kubelet of v1.38, a function may store a further condition Unknown.
-    boolean storesUnknown =
-        !next.conditions().stream().allMatch(C::isKnown) && faults(next).equals(faults(expected));
+    boolean hasUnknown = next.conditions().stream().anyMatch(each -> !each.isKnown());
+    boolean addsOnlyUnknown = hasUnknown && faults(next).equals(faults(expected));
     require(
         UNKNOWN_STATUSES_ARE_TOLERATED,
-        next.equals(expected) || storesUnknown,
+        next.equals(expected) || addsOnlyUnknown,
         "the result must be the same as without the unrecognized status");
   }
 
   private void checkPartlyUnknownReport() {
-    var union = new TreeSet<>(report.conditions());
-    union.addAll(faults(stored));
-    checkConditions(
-        faults(stored),
-        faults(next),
-        union.stream().limit(ReconcilerInputs.MAX_CONDITIONS).toList());
+    checkConditions(faults(stored), faults(next), mostSevereOfReportedAndStored());
     require(
         PARTLY_FAILED_CHECKS_ONLY_ADD,
         next.conditions().size() <= ReconcilerInputs.MAX_CONDITIONS,
         "the API server accepts at most 16 conditions");
+  }
+
+  /** Returns the reported conditions and the stored faults, up to the API server's limit. */
+  private List<C> mostSevereOfReportedAndStored() {
+    // The set sorts the most severe first, and keeps the first condition of each key. The report
+    // goes in first, so that its messages replace the stored messages.
+    var union = new TreeSet<>(report.conditions());
+    union.addAll(faults(stored));
+    return union.stream().limit(ReconcilerInputs.MAX_CONDITIONS).toList();
   }
 
   /**
@@ -327,6 +336,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
       return; // Only the name of an unrecognized status differs, which a function may ignore.
     }
     Instant now = call.now().truncatedTo(ChronoUnit.SECONDS);
+    // If the stored time is in the future, any time from now until then is accepted.
     Instant latest = storedTime == null ? now : Comparators.max(now, storedTime);
     boolean hasMoved = isBetween(nextTime, now, latest);
     require(
@@ -334,7 +344,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
         hasMoved,
         "the health has changed, so the time must be now");
     if (hasMoved && latest.isAfter(now)) {
-      Instant expected = latest.isAfter(now.plus(MAX_CLOCK_SKEW)) ? now : latest;
+      Instant expected = latest.isAfter(now.plus(ReconcilerInputs.MAX_CLOCK_SKEW)) ? now : latest;
       require(
           CLOCK_SKEW_IS_TOLERATED,
           isBetween(nextTime, expected, expected),

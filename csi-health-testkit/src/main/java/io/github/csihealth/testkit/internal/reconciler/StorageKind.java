@@ -11,6 +11,7 @@ import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeMode;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,7 @@ public enum StorageKind implements HealthKind<StorageHealthCondition> {
             pool.add(
                 new StorageHealthCondition(
                     STORAGE_UNREACHABLE, ofVolume.reason(), ofVolume.message()));
-        default -> {}
+        default -> {} // Storage health has no status for data loss.
       }
     }
     pool.addAll(
@@ -60,7 +61,8 @@ public enum StorageKind implements HealthKind<StorageHealthCondition> {
 
   private static StorageHealthCondition slow(
       @Nullable AccessMode accessMode, @Nullable VolumeMode volumeMode) {
-    return new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "m1", accessMode, volumeMode, null);
+    return new StorageHealthCondition(
+        STORAGE_DEGRADED, "Slow", "m1", accessMode, volumeMode, /* lastTransitionTime= */ null);
   }
 
   @Override
@@ -90,7 +92,7 @@ public enum StorageKind implements HealthKind<StorageHealthCondition> {
     }
     var stored = new ArrayList<StorageHealthCondition>();
     for (StorageHealthCondition condition : conditions) {
-      stored.add(condition.since(time.minusSeconds(60L * stored.size())));
+      stored.add(condition.since(time.minus(Duration.ofMinutes(stored.size()))));
     }
     return new StorageHealthStatus(stored);
   }
@@ -102,7 +104,14 @@ public enum StorageKind implements HealthKind<StorageHealthCondition> {
 
   @Override
   public StorageHealthCondition unrecognized() {
-    return new StorageHealthCondition(UNKNOWN, "NewThing", "m1", null, null, null, "Melted");
+    return new StorageHealthCondition(
+        UNKNOWN,
+        "NewThing",
+        "m1",
+        /* accessMode= */ null,
+        /* volumeMode= */ null,
+        /* lastTransitionTime= */ null,
+        /* statusText= */ "Melted");
   }
 
   @Override

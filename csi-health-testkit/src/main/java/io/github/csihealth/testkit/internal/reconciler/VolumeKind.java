@@ -69,7 +69,7 @@ public enum VolumeKind implements HealthKind<VolumeHealthCondition> {
 
   @Override
   public VolumeHealthCondition unrecognized() {
-    return new VolumeHealthCondition(UNKNOWN, "NewThing", "m1", "Melted");
+    return new VolumeHealthCondition(UNKNOWN, "NewThing", "m1", /* statusText= */ "Melted");
   }
 
   @Override
