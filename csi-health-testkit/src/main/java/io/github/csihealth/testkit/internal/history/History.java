@@ -82,6 +82,7 @@ public record History(List<Step> steps) {
       case REMOVE_FIRST -> last.subList(1, last.size());
       case CLEAR -> List.of();
       case REPLACE_ALL -> List.of(other);
+      // The new condition replaces any with the same status and reason, which compareTo compares.
       case ADD ->
           Stream.concat(Stream.of(other), last.stream().filter(kept -> kept.compareTo(other) != 0))
               .limit(maxConditions)
@@ -111,6 +112,7 @@ public record History(List<Step> steps) {
    */
   public List<History> smaller() {
     var candidates = new ArrayList<History>();
+    // The longest prefix is left to the next loop, which removes the last step too.
     for (int i = 1; i < steps.size() - 1; i++) {
       candidates.add(first(i));
     }

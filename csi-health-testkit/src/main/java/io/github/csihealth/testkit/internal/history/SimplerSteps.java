@@ -24,7 +24,9 @@ final class SimplerSteps {
     return switch (step.kind()) {
       case DRIVER_OUTAGE, API_OUTAGE -> basicsOfOutage(step);
       case ALL_HANDLES, ALL_STATES -> plainReports(step);
+      // A plain report stores the fault, which the controller must then clear.
       case OUTDATED -> List.of(simpler, recovery);
+      // Shifted lists have several pages and repeat volumes, so each is tried alone.
       case SHIFTED -> List.of(new Step(Kind.PAGED, pvc, step.report()), recovery, simpler);
       default -> List.of(simpler);
     };

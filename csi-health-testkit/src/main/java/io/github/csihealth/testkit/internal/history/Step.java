@@ -195,6 +195,7 @@ public record Step(
     SHORT_PAGES(
         ALL_API_PAGES_ARE_READ,
         "the controller restarts; API lists have short and empty pages, and one continue token expires; the driver reports %2$s for PVC %1$s",
+        Trait.RESTARTS,
         Trait.SLOW),
     READS_FAIL(
         FAILED_READS_ARE_RETRIED,
@@ -232,6 +233,7 @@ public record Step(
     SKIPPED_AT_START(
         ONE_ABSENCE_IS_NO_RECOVERY,
         "the controller restarts, and its first list skips the volume of PVC a",
+        Trait.RESTARTS,
         Trait.NEEDS_MANY_VOLUMES),
     SKIPPED_WHILE_SHARED(
         ONE_ABSENCE_IS_NO_RECOVERY,
@@ -252,6 +254,8 @@ public record Step(
         "two complete lists skip a volume, and a list between them breaks off",
         Trait.NEEDS_MANY_VOLUMES,
         Trait.NEEDS_CSI),
+    // The rule of the next two kinds is blamed if a skipped volume loses its fault. If the recovery
+    // itself is not stored, StepPlayer blames a rule about recoveries instead.
     RECOVERY_BESIDE_GAPS(
         ONE_ABSENCE_IS_NO_RECOVERY,
         "the volume of PVC %s recovers, while lists skip those of PVCs a and b in turn",
@@ -265,10 +269,12 @@ public record Step(
     DRIVER_OUTAGE(
         ContractRule.DRIVER_OUTAGES_ARE_SURVIVED,
         "the driver has an outage",
+        Trait.RESTARTS,
         Trait.NEEDS_MANY_VOLUMES),
     API_OUTAGE(
         ContractRule.API_OUTAGES_ARE_SURVIVED,
         "the API server has an outage",
+        Trait.RESTARTS,
         Trait.NEEDS_MANY_VOLUMES),
     ALL_HANDLES(
         ContractRule.ANY_VOLUME_HANDLE_IS_SUPPORTED,

@@ -79,8 +79,9 @@ public record Outage(Cause cause, Onset onset, Length length, boolean reportsCha
   }
 
   /**
-   * Whether it is among the few that are played in real time, where each takes seconds. These are
-   * the hardest outage of each cause, and those that hit the first requests of a controller.
+   * Whether this outage is among the few that are played in real time, where each takes seconds.
+   * These are the hardest outage of each cause, and those that hit the first requests of a
+   * controller.
    */
   public boolean isPlayedInRealTime() {
     if (cause == Cause.GATE_DISABLED || cause == Cause.FORBIDDEN_WRITES) {
