@@ -200,6 +200,7 @@ final class WriterRules<C extends HealthCondition<C>> {
     }
     Outcome<C> outcome = writer.writeDespite(situation, call, RECREATION);
     if (outcome.isRetry()) {
+      // The API server has rejected the patch for the old object, as it should.
       return Optional.empty();
     }
     String expectation =

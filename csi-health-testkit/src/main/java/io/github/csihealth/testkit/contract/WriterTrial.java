@@ -12,7 +12,6 @@ import io.github.csihealth.testkit.internal.writer.Target;
 import io.github.csihealth.testkit.internal.writer.WriterUnderTest;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -64,6 +63,7 @@ final class WriterTrial<C extends HealthCondition<C>> {
   private Optional<Finding> run() {
     return checkEachTrait(rules::judge)
         .or(() -> checkEachTrait(rules::judgeRaces))
+        .or(this::checkEachPairOfTraits)
         .or(this::checkEachEdit)
         .or(this::checkHistories);
   }
@@ -81,19 +81,23 @@ final class WriterTrial<C extends HealthCondition<C>> {
     return Optional.empty();
   }
 
-  /**
-   * Tries the objects that differ from the plain object in two traits. Each gets the call that
-   * reports a first fault. The other calls are then dealt out to those objects in turn.
-   */
-  private Optional<Finding> checkEachEdit() {
-    List<Situation> pairs = plain.withEachPairOfTraits();
-    for (Situation pair : pairs) {
+  /** Reports a first fault for each object that differs from the plain object in two traits. */
+  private Optional<Finding> checkEachPairOfTraits() {
+    for (Situation pair : plain.withEachPairOfTraits()) {
       Optional<Finding> finding = judgeAndShrink(pair, inputs.firstFault(), rules::judge);
       if (finding.isPresent()) {
         return finding;
       }
     }
-    Iterator<Situation> turns = Iterators.cycle(pairs);
+    return Optional.empty();
+  }
+
+  /**
+   * Tries each stored status with each report that is one edit away. The objects with two unusual
+   * traits take turns, so each call gets only one object.
+   */
+  private Optional<Finding> checkEachEdit() {
+    Iterator<Situation> turns = Iterators.cycle(plain.withEachPairOfTraits());
     for (Reconciliation<C> call : inputs.eachEditOnce()) {
       if (target.canStore(call.stored())) {
         Optional<Finding> finding = judgeAndShrink(turns.next(), call, rules::judge);
