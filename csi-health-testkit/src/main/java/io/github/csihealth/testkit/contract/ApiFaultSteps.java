@@ -57,19 +57,29 @@ final class ApiFaultSteps {
     TestClaim target = context.getOrCreateClaim();
     var hang = new Hang();
     hang.arm(limit);
-    server.failNext(
-        1,
-        request -> target.isWrittenBy(request) && hang.hold(target, /* isAbandoned= */ () -> false),
-        Fault.cut());
+    server.failNext(1, request -> holdIfFirstWrite(request, target, hang), Fault.cut());
     target.report(step.report());
     try {
       controller.await(rule, hang::isOver, limit.plus(timeout));
+      // If the step causes no write, nothing hangs, and that is no violation.
+      boolean hungForWholeLimit = hang.state() == Hang.State.WAITED_FOR;
       rule.require(
-          hang.state() != Hang.State.WAITED_FOR,
+          !hungForWholeLimit,
           () -> "the write was not sent again within %s. Set a request timeout".formatted(limit));
     } finally {
       hang.disarm();
     }
+  }
+
+  /**
+   * Blocks the server's thread if the request is the first write to the PVC, until a second write
+   * arrives or the hang's limit has passed.
+   *
+   * @return whether this request was held
+   */
+  private static boolean holdIfFirstWrite(ApiRequest request, TestClaim target, Hang hang) {
+    // The PVC serves as the key of the request, so any later write to it counts as a retry.
+    return target.isWrittenBy(request) && hang.hold(target, /* isAbandoned= */ () -> false);
   }
 
   void disableGate() throws Exception {
@@ -110,15 +120,16 @@ final class ApiFaultSteps {
    * @param meanwhile runs last, before new watches are let through
    */
   private void recreateUnwatched(Runnable meanwhile) throws Exception {
+    // With unusual reads, the server sends a bookmark after each change, such as this resize.
     server.setUnusualReads(true);
-    context.getOrCreateClaim().resize(); // With unusual reads, each change causes a bookmark.
+    context.getOrCreateClaim().resize();
     context.runPolls(POLLS_TO_NOTICE_A_CHANGE);
-    var isDone = new CountDownLatch(1);
+    var watchesMayResume = new CountDownLatch(1);
     environment.runBefore(
         request -> PvcRequests.readsPvcsOrPvs(request) && request.verb().equals("watch"),
         () -> {
           recordExercised();
-          Uninterruptibles.awaitUninterruptibly(isDone);
+          Uninterruptibles.awaitUninterruptibly(watchesMayResume);
         });
     try {
       server.setUnusualReads(false);
@@ -126,7 +137,7 @@ final class ApiFaultSteps {
       context.recreateClaim();
       meanwhile.run();
     } finally {
-      isDone.countDown();
+      watchesMayResume.countDown();
     }
   }
 
@@ -148,7 +159,7 @@ final class ApiFaultSteps {
 
   void failReads() {
     environment.runBefore(PvcRequests::readsPvcsOrPvs, this::recordExercised);
-    for (String resource : List.of(TestClaim.RESOURCE, TestClaim.VOLUMES)) {
+    for (String resource : List.of(TestClaim.PVC_RESOURCE, TestClaim.PV_RESOURCE)) {
       server.failNext(
           1,
           request -> PvcRequests.readsPvcsOrPvs(request) && request.resource().equals(resource),
@@ -163,12 +174,12 @@ final class ApiFaultSteps {
    * write.
    */
   private void reportAndInterfere(Runnable action) {
-    var isDone = new AtomicBoolean();
+    var hasInterfered = new AtomicBoolean();
     TestClaim target = context.getOrCreateClaim();
     // Only new keys cause a write in this step. A write of messages alone may come later, or never.
     if (!Conditions.sameKeys(target.expectedConditions(), step.report())) {
       environment.runBefore(
-          request -> target.isWrittenBy(request) && !isDone.getAndSet(true), action);
+          request -> target.isWrittenBy(request) && !hasInterfered.getAndSet(true), action);
     }
     target.report(step.report());
   }

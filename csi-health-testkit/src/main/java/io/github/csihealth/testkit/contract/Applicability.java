@@ -52,16 +52,24 @@ final class Applicability {
   /** Returns the histories of a rule's test, without the steps that do not apply. */
   List<History> playableHistories(ContractRule rule) {
     return scenarios(rule)
-        .map(history -> new History(history.steps().stream().filter(this::isToBePlayed).toList()))
+        .map(this::withoutInapplicableSteps)
         .filter(history -> !history.steps().isEmpty())
         .toList();
+  }
+
+  private History withoutInapplicableSteps(History history) {
+    return new History(
+        history.steps().stream()
+            .filter(this::stepSuitsController)
+            .filter(this::areRulesOfOutageEnabled)
+            .toList());
   }
 
   /** Returns the rules that must be enabled for all outages in the test of this rule. */
   Stream<ContractRule> rulesOfPlayableOutages(ContractRule rule) {
     return scenarios(rule)
         .flatMap(history -> history.steps().stream())
-        .filter(this::isPlayable)
+        .filter(this::stepSuitsController)
         .flatMap(step -> step.briefFaults().stream())
         .map(fault -> fault.rule());
   }
@@ -106,21 +114,22 @@ final class Applicability {
     }
   }
 
-  /** An outage is played only if the rules about its fault are enabled. */
-  private boolean isToBePlayed(Step step) {
-    return isPlayable(step)
-        && step.briefFaults().stream().allMatch(fault -> options.isEnabled(fault.rule()));
+  /** Whether the rules about the fault of an outage are enabled. True if the step is no outage. */
+  private boolean areRulesOfOutageEnabled(Step step) {
+    return step.briefFaults().stream().allMatch(fault -> options.isEnabled(fault.rule()));
   }
 
-  private boolean isPlayable(Step step) {
+  private boolean stepSuitsController(Step step) {
     if (step.outage().isEmpty()) {
-      return isPlayable(step.kind());
+      return kindSuitsController(step.kind());
     }
-    boolean hasTime = environment.time().isSimulated() || step.outage().get().isPlayedInRealTime();
-    return hasTime && step.briefFaults().stream().allMatch(this::isPlayable);
+    // In real time, each outage takes seconds, so only a few are played.
+    boolean suitsClock =
+        environment.time().isSimulated() || step.outage().get().isPlayedInRealTime();
+    return suitsClock && step.briefFaults().stream().allMatch(this::kindSuitsController);
   }
 
-  private boolean isPlayable(Kind kind) {
+  private boolean kindSuitsController(Kind kind) {
     if (kind.needsCsi() && environment.backend().isVendorApiUsed()) {
       return false;
     }
@@ -136,15 +145,15 @@ final class Applicability {
     if (kind == Kind.REPORT) {
       return true;
     }
-    // Restarting a process takes seconds, so only its named tests do that.
+    // Restarting a process takes seconds, so only the tests of single rules do that.
     boolean isSlow = kind.isSlow() || (kind.restarts() && !controller.isStepped());
-    return isPlayable(kind)
+    return kindSuitsController(kind)
         && options.isEnabled(kind.rule())
         && !isSlow
         && !kind.needsManyVolumes();
   }
 
-  /** Prints a warning if the rule is that about delays, and its test had no write to time. */
+  /** Prints a warning if the test of {@code REPORTS_ARE_NOT_DELAYED} had no write to time. */
   void warnIfNoWriteWasTimed(ContractRule rule) {
     if (rule == ContractRule.REPORTS_ARE_NOT_DELAYED
         && RULES_OF_TIMED_WRITES.stream().noneMatch(options::isEnabled)) {
@@ -153,8 +162,8 @@ final class Applicability {
   }
 
   /**
-   * Prints the disabled rules that keep a rule from being checked. The reason for a skip would not
-   * do, because Maven only counts skipped tests.
+   * Prints the disabled rules that keep a rule from being checked. Maven only counts skipped tests,
+   * and does not show why they were skipped.
    */
   void warnOfDisabledRules(ContractRule unchecked, Stream<ContractRule> causes) {
     List<ContractRule> disabled =

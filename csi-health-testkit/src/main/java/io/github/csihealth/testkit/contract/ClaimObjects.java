@@ -1,7 +1,7 @@
 package io.github.csihealth.testkit.contract;
 
-import static io.github.csihealth.testkit.contract.TestClaim.RESOURCE;
-import static io.github.csihealth.testkit.contract.TestClaim.VOLUMES;
+import static io.github.csihealth.testkit.contract.TestClaim.PVC_RESOURCE;
+import static io.github.csihealth.testkit.contract.TestClaim.PV_RESOURCE;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -89,17 +89,19 @@ final class ClaimObjects {
   /** Deletes the PVC or the PV if the variant is Terminating. A finalizer then keeps the object. */
   void beginTerminationOfVariant() {
     if (variant.state() == VolumeVariant.State.TERMINATING) {
-      server.delete(RESOURCE, namespace, name);
+      server.delete(PVC_RESOURCE, namespace, name);
     } else if (variant.state() == VolumeVariant.State.VOLUME_TERMINATING) {
-      server.delete(VOLUMES, CLUSTER_SCOPE, volumeName);
+      server.delete(PV_RESOURCE, CLUSTER_SCOPE, volumeName);
     }
   }
 
   /** Creates the PV and binds the Pending PVC to it, in the order of dynamic provisioning. */
   void bind() {
     createVolume(driverName, "Pending");
-    server.patchStatus(VOLUMES, CLUSTER_SCOPE, volumeName, "{\"status\": {\"phase\": \"Bound\"}}");
-    server.patch(RESOURCE, namespace, name, "{\"spec\": {\"volumeName\": \"" + volumeName + "\"}}");
+    server.patchStatus(
+        PV_RESOURCE, CLUSTER_SCOPE, volumeName, "{\"status\": {\"phase\": \"Bound\"}}");
+    server.patch(
+        PVC_RESOURCE, namespace, name, "{\"spec\": {\"volumeName\": \"" + volumeName + "\"}}");
     patchClaimStatus("\"phase\": \"Bound\"");
   }
 
@@ -108,19 +110,19 @@ final class ClaimObjects {
    * stays.
    */
   void releaseVolume() {
-    if (server.get(VOLUMES, CLUSTER_SCOPE, volumeName).isPresent()) {
+    if (server.get(PV_RESOURCE, CLUSTER_SCOPE, volumeName).isPresent()) {
       server.patchStatus(
-          VOLUMES, CLUSTER_SCOPE, volumeName, "{\"status\": {\"phase\": \"Released\"}}");
+          PV_RESOURCE, CLUSTER_SCOPE, volumeName, "{\"status\": {\"phase\": \"Released\"}}");
     }
   }
 
   void deleteClaim() {
-    purge(RESOURCE, namespace, name);
+    purge(PVC_RESOURCE, namespace, name);
   }
 
   void deleteClaimAndVolume() {
     deleteClaim();
-    purge(VOLUMES, CLUSTER_SCOPE, volumeName);
+    purge(PV_RESOURCE, CLUSTER_SCOPE, volumeName);
   }
 
   /** Deletes an object if it exists, even if it has finalizers. */
@@ -140,6 +142,6 @@ final class ClaimObjects {
   }
 
   private void patchClaimStatus(String field) {
-    server.patchStatus(RESOURCE, namespace, name, "{\"status\": {" + field + "}}");
+    server.patchStatus(PVC_RESOURCE, namespace, name, "{\"status\": {" + field + "}}");
   }
 }

@@ -51,16 +51,24 @@ public final class ContractOptions {
 
   private static final int RANDOM_SEED_BOUND = 1_000_000;
 
+  // The contracts read the following fields directly, and never change them.
+
   /** The enabled rules. */
   final Set<ContractRule> rules = EnumSet.allOf(ContractRule.class);
 
   String driverName = FakeDriver.DEFAULT_NAME;
   Duration timeout = Duration.ofSeconds(15);
 
-  /** How much longer a controller in real time may pause after an outage, without failing. */
+  /**
+   * How much longer a controller in real time may pause after an outage, without failing. Only the
+   * testkit's own tests change it.
+   */
   Duration longPause = Duration.ofMinutes(2);
 
-  /** How long a random history is shrunk. A busy machine may therefore report a longer history. */
+  /**
+   * How long a random history is shrunk. A busy machine may therefore report a longer history. Only
+   * the testkit's own tests change it.
+   */
   Duration timeToShrink = Duration.ofSeconds(45);
 
   /** Null until the user sets it, because each contract has its own default. */
@@ -68,7 +76,7 @@ public final class ContractOptions {
 
   long seed = Long.getLong(SEED_PROPERTY, ThreadLocalRandom.current().nextInt(RANDOM_SEED_BOUND));
 
-  /** Whether the user has replaced the following two defaults. */
+  /** Whether the user has replaced the defaults of {@code maxConditions} and {@code conditions}. */
   boolean hasCustomConditions;
 
   int maxConditions = 3;

@@ -10,17 +10,15 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Lets the controller work until a condition holds, and decides how much simulated and real time it
- * gets for that. Here, a step is one call of a stepped controller. There are three cases:
+ * gets for that. Here, a step is one call of a stepped controller. Each wait begins with a fixed
+ * number of steps, at growing simulated intervals. What follows depends on the controller:
  *
  * <ul>
- *   <li>A stepped controller on the simulated clock gets a fixed number of steps, at growing
- *       simulated intervals. It gets no real time.
- *   <li>A controller that runs in real time, or that has an informer, gets those steps and then the
- *       rest of a limit in real time.
  *   <li>A stepped controller with <em>idle</em> steps, which neither poll nor read the clock, may
- *       be backing off by another clock. It also gets the rest of the limit, but the simulated
- *       clock then advances only as fast as the real one. Thousands of long intervals would excuse
- *       a backoff of weeks.
+ *       be backing off by another clock. It gets the rest of a limit in real time.
+ *   <li>A controller that runs in real time, or that has an informer, also gets the rest of the
+ *       limit.
+ *   <li>Any other controller runs wholly on the simulated clock, and gets no real time.
  * </ul>
  *
  * <p>Only the test's thread uses this class.
@@ -50,7 +48,7 @@ final class ControllerWaiter {
   /** Whether the steps have ever been idle for a whole timeout. */
   private boolean hasStoodStill;
 
-  /** Whether idle steps earn real time. See {@link #recordFailure}. */
+  /** Whether idle steps earn real time. Only {@link #stopWaitingIfStoodStill} turns this off. */
   private boolean waitsForIdleSteps = true;
 
   ControllerWaiter(
@@ -80,8 +78,7 @@ final class ControllerWaiter {
     if (newIdleSteps == 0 && environment.time().isSimulated()) {
       informer.awaitFirstWatch(); // The steps may have ended before an informer could connect.
     }
-    boolean getsRealTime = newIdleSteps > 0 ? waitsForIdleSteps : needsRealTime();
-    if (!getsRealTime) {
+    if (!getsRealTime(newIdleSteps)) {
       return false;
     }
     long activityBefore = environment.activity();
@@ -89,11 +86,34 @@ final class ControllerWaiter {
     if (awaitInRealTime(rule, condition, timeLeft, newIdleSteps)) {
       return true;
     }
+    recordIfStoodStill(activityBefore, limit);
+    return false;
+  }
+
+  private boolean getsRealTime(long newIdleSteps) {
+    if (newIdleSteps > 0) {
+      return waitsForIdleSteps; // The controller may be backing off by another clock.
+    }
+    return needsRealTime();
+  }
+
+  /** Records a standstill, which is a wait of a whole timeout without a poll or a clock read. */
+  private void recordIfStoodStill(long activityBefore, Duration limit) {
     boolean hadWholeTimeout = limit.compareTo(timeout) >= 0;
     if (environment.activity() == activityBefore && hadWholeTimeout) {
       hasStoodStill = true;
     }
-    return false;
+  }
+
+  /**
+   * Stops giving real time to idle steps, if the controller has ever stood still. Call this once
+   * the controller has broken an enabled rule, or else each later test would spend several timeouts
+   * on the same bug.
+   */
+  void stopWaitingIfStoodStill() {
+    if (hasStoodStill) {
+      waitsForIdleSteps = false;
+    }
   }
 
   private boolean awaitInSimulatedTime(ContractRule rule, BooleanSupplier condition)
@@ -125,10 +145,15 @@ final class ControllerWaiter {
         return false;
       }
       if (needsRealTime()) {
+        // The simulated clock runs on without a limit here, which excuses any backoff. The lag of
+        // an informer cannot be measured on that clock, and a controller in real time does not use
+        // it.
         work(rule, LONGEST_INTERVAL);
         continue;
       }
-      // The controller is here only for its idle steps, so both clocks advance alike.
+      // The controller gets real time only for its idle steps. The simulated clock advances as
+      // slowly as the real clock, because thousands of long intervals would excuse a backoff of
+      // weeks.
       long idleBefore = idleSteps;
       Thread.sleep(REAL_PAUSE.toMillis());
       work(rule, REAL_PAUSE);
@@ -148,7 +173,7 @@ final class ControllerWaiter {
    */
   void work(ContractRule rule, Duration simulatedTime) throws Exception {
     lifecycle.restartOrFailIfExited(rule);
-    if (environment.hasRejectedProtobufFor(TestClaim.RESOURCE)) {
+    if (environment.hasRejectedProtobufFor(TestClaim.PVC_RESOURCE)) {
       throw new Violation(rule, "the controller writes PVCs as protobuf", Symptom.STANDSTILL);
     }
     if (needsRealTime()) {
@@ -167,13 +192,5 @@ final class ControllerWaiter {
   /** Whether the controller, or at least its informer, works in real time. */
   boolean needsRealTime() {
     return !environment.time().isSimulated() || informer.hasWatched();
-  }
-
-  /**
-   * Records that the controller has broken an enabled rule. If it has also stood still, later tests
-   * no longer wait for idle steps, because each test would spend several timeouts on the same bug.
-   */
-  void recordFailure() {
-    waitsForIdleSteps = !hasStoodStill;
   }
 }

@@ -39,7 +39,7 @@ final class DriverFaultSteps {
   /** Puts the driver in a failing mode for a few polls. */
   void failPolls(Mode mode) throws Exception {
     backend.set(mode);
-    controller.runFailingPolls(rule);
+    controller.runFewPollsUnlessBackingOff(rule);
     backend.set(Mode.NORMAL);
   }
 
@@ -68,16 +68,19 @@ final class DriverFaultSteps {
                 .formatted(timeout));
   }
 
+  /** Lets the next RPC hang, and requires the controller to give up on it within the timeout. */
   void hangRpc() throws Exception {
     Hang hang = backend.hang;
     hang.arm(timeout);
     controller.await(rule, hang::isOver, timeout.multipliedBy(TIMEOUTS_FOR_HANGING_RPC));
+    boolean hasAbandonedRpc = hang.state() == Hang.State.GIVEN_UP;
     rule.require(
-        hang.state() == Hang.State.GIVEN_UP,
+        hasAbandonedRpc,
         () ->
             "an RPC has no deadline, and the controller waited %s for it. Set a deadline"
                 .formatted(timeout));
-    controller.runFailingPolls(rule);
+    // In these polls, the controller reacts to the failed RPC, which must clear no conditions.
+    controller.runFewPollsUnlessBackingOff(rule);
     context.reportConditions();
   }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which health one PVC may store during a step. As a rule, that is its baseline, which it
  * stored when the step began, or the expected conditions, which its volume now reports. There are
  * three exceptions: {@linkplain #tolerate tolerated}, {@linkplain #setInheritable inherited} and
- * {@linkplain #supersede superseded} health.
+ * {@linkplain #supersede superseded} health. The key of a condition is its status and reason.
  *
  * <p>Not thread-safe. The lock of its {@link TestClaim} guards it.
  */
@@ -49,6 +49,10 @@ final class ExpectedHealth {
   /** Null unless {@link #tolerate} was called in this step. */
   private @Nullable Predicate<VolumeHealthStatus> tolerated;
 
+  /**
+   * The conditions that the PVC may inherit, or an empty list. Unlike the other exceptions, this
+   * does not end with {@link #beginStep}, but with {@link #forbidInheritedHealth}.
+   */
   private List<VolumeHealthCondition> inheritable = List.of();
 
   /** Whether the PVC has stored the inheritable conditions in this step. */
@@ -105,6 +109,10 @@ final class ExpectedHealth {
     inheritable = conditions;
   }
 
+  void forbidInheritedHealth() {
+    inheritable = List.of();
+  }
+
   boolean mayInheritHealth() {
     return !inheritable.isEmpty();
   }
@@ -143,6 +151,7 @@ final class ExpectedHealth {
     if (!isExpected && !sameKeys(stored.conditions(), baseline.conditions())) {
       return Optional.of(ruleForWrongConditions(stored, rule));
     }
+    // Storing inherited conditions has moved the time, so the baseline's time no longer applies.
     if (!hasInherited) {
       sideViolations.check(() -> checkTransitionTime(stored));
     }
@@ -206,6 +215,7 @@ final class ExpectedHealth {
     if (hasExcuse || expected.isEmpty() || expectsNewKeys()) {
       return false;
     }
+    // The keys need not change, but a write that has updated the stored messages was not needless.
     return stored.get().conditions().equals(baseline.conditions());
   }
 }

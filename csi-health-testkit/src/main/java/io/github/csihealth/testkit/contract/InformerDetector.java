@@ -56,7 +56,7 @@ final class InformerDetector {
   }
 
   private boolean keepsListing() {
-    return Stream.of(TestClaim.RESOURCE, TestClaim.VOLUMES)
+    return Stream.of(TestClaim.PVC_RESOURCE, TestClaim.PV_RESOURCE)
         .anyMatch(resource -> server.requestCount("list", resource, ANY) > MAX_LISTS_BEFORE_WATCH);
   }
 }

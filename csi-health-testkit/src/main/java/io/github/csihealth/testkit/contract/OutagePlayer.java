@@ -148,14 +148,16 @@ final class OutagePlayer {
     active.end();
   }
 
-  /** Lets the time of this many polls pass, whether the controller polls or backs off. */
+  /**
+   * Lets the time of this many polls pass, whether the controller polls or backs off. During the
+   * outage, this keeps the outage going. Once the outage has ended, no request fails, so only time
+   * passes.
+   */
   private void waitFor(int polls) throws Exception {
     int enoughAttempts = active.attempts() + polls;
     var elapsed = Stopwatch.createStarted();
     stepThrough(polls);
-    boolean hitsAnInformer =
-        outage.cause() == Outage.Cause.FAILED_READS && controller.needsRealTime();
-    if (!environment.time().isSimulated() || hitsAnInformer) {
+    if (!environment.time().isSimulated() || hitsAnInformer()) {
       // In real time, wait for one failure per poll, or for these polls' share of REAL_LENGTH.
       long enoughMillis = REAL_LENGTH.toMillis() * polls / LASTING_POLLS;
       controller.await(
@@ -163,6 +165,11 @@ final class OutagePlayer {
           () ->
               active.attempts() >= enoughAttempts || elapsed.elapsed(MILLISECONDS) > enoughMillis);
     }
+  }
+
+  /** Whether the outage fails the reads of an informer, which retries in real time. */
+  private boolean hitsAnInformer() {
+    return outage.cause() == Outage.Cause.FAILED_READS && controller.hasInformer();
   }
 
   /** Lets the controller work once per poll, at growing simulated intervals. */

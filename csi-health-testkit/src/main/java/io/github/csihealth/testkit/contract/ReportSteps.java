@@ -25,6 +25,13 @@ final class ReportSteps {
    */
   private static final String TOO_LONG_MESSAGE = "€".repeat(400);
 
+  /**
+   * A condition whose status the backend serves as 0, which means unset. The backend does that for
+   * each unknown condition but {@link Backend#UNKNOWN_CONDITION}, which gets a future number.
+   */
+  private static final VolumeHealthCondition UNSET_CONDITION =
+      Backend.UNKNOWN_CONDITION.with("NotSet", "");
+
   /** The messages change with each of this many polls. */
   private static final int CHATTER_POLLS = 8;
 
@@ -65,9 +72,7 @@ final class ReportSteps {
   void reportUnknown() throws Exception {
     boolean wasHealthy = context.getOrCreateClaim().expectedConditions().isEmpty();
     context.getOrCreateClaim().tolerate(stored -> wasHealthy || !stored.isHealthy());
-    // The backend serves the first status as a future number, and the second as the unset value 0.
-    for (var unknown :
-        List.of(Backend.UNKNOWN_CONDITION, Backend.UNKNOWN_CONDITION.with("NotSet", ""))) {
+    for (var unknown : List.of(Backend.UNKNOWN_CONDITION, UNSET_CONDITION)) {
       context.getOrCreateClaim().serve(List.of(unknown));
       context.runPolls(POLLS_TO_MAKE_A_MISTAKE);
       claims.check();

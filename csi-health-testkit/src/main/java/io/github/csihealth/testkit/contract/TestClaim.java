@@ -23,8 +23,8 @@ import java.util.stream.Stream;
  * <p>The test's thread uses it, and so do the API server's threads, before they handle a write.
  */
 final class TestClaim {
-  static final String RESOURCE = "persistentvolumeclaims";
-  static final String VOLUMES = "persistentvolumes";
+  static final String PVC_RESOURCE = "persistentvolumeclaims";
+  static final String PV_RESOURCE = "persistentvolumes";
 
   private static final int MAX_REPORT_LENGTH = 200;
 
@@ -120,6 +120,10 @@ final class TestClaim {
     expected.setInheritable(conditions);
   }
 
+  synchronized void forbidInheritedHealth() {
+    expected.forbidInheritedHealth();
+  }
+
   synchronized boolean mayInheritHealth() {
     return expected.mayInheritHealth();
   }
@@ -137,7 +141,7 @@ final class TestClaim {
    * added to the side violations.
    */
   synchronized void check(ContractRule rule, SideViolations sideViolations) {
-    String json = environment.server().get(RESOURCE, objects.namespace(), name()).orElse("");
+    String json = environment.server().get(PVC_RESOURCE, objects.namespace(), name()).orElse("");
     sideViolations.check(() -> checkCapacity(json));
     VolumeHealthStatus stored = Claim.parse(json).healthIn(HealthPlace.STATUS);
     if (!stored.isHealthy() && !expected.isBaseline(stored)) {
@@ -155,18 +159,26 @@ final class TestClaim {
         () -> "PVC " + name() + " lost its status.capacity of " + capacityInGi + "Gi");
   }
 
+  /** Whether the PVC stores the expected conditions. A change of only messages may be pending. */
+  synchronized boolean storesExpectedConditions() {
+    return expected.mayLagInMessages() ? storesKeys() : storesKeysAndMessages();
+  }
+
   /**
-   * Whether the PVC stores the expected conditions. Messages are ignored with a vendor API, where
-   * the controller words them itself.
-   *
-   * @param withNewMessages whether a change of only messages must be stored too. A controller may
-   *     delay that write for minutes, so it is required only in simulated time
+   * Like {@link #storesExpectedConditions}, but a change of only messages must be stored too. A
+   * controller may delay that write for minutes, so it is required only in simulated time.
    */
-  synchronized boolean isUpToDate(boolean withNewMessages) {
-    boolean requiresNewMessages = withNewMessages && environment.time().isSimulated();
-    boolean excusesOldMessages = expected.mayLagInMessages() && !requiresNewMessages;
-    if (environment.backend().isVendorApiUsed() || excusesOldMessages) {
-      return Conditions.sameKeys(stored().conditions(), expected.conditions());
+  synchronized boolean storesLatestMessages() {
+    return environment.time().isSimulated() ? storesKeysAndMessages() : storesExpectedConditions();
+  }
+
+  private boolean storesKeys() {
+    return Conditions.sameKeys(stored().conditions(), expected.conditions());
+  }
+
+  private boolean storesKeysAndMessages() {
+    if (environment.backend().isVendorApiUsed()) {
+      return storesKeys(); // A controller for a vendor API words the messages itself.
     }
     return Conditions.sameContent(stored().conditions(), expected.conditions());
   }
@@ -178,7 +190,7 @@ final class TestClaim {
   /** Whether the request may change the health of this PVC. */
   boolean isWrittenBy(ApiRequest request) {
     boolean isForThisPvc =
-        request.resource().equals(RESOURCE)
+        request.resource().equals(PVC_RESOURCE)
             && request.namespace().equals(objects.namespace())
             && request.name().equals(name());
     if (!isForThisPvc) {

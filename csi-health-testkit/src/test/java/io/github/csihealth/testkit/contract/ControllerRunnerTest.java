@@ -127,7 +127,7 @@ class ControllerRunnerTest {
     standStillFor(Duration.ofMillis(1));
     assertThat(outwaitsAPause()).isTrue();
 
-    runner.recordFailure();
+    runner.stopWaitingIfStoodStill();
     assertThat(outwaitsAPause()).isFalse();
   }
 
@@ -136,7 +136,7 @@ class ControllerRunnerTest {
     start(FOR_EVER, () -> {});
     standStillFor(Duration.ofMillis(1));
 
-    runner.recordFailure();
+    runner.stopWaitingIfStoodStill();
     assertThat(outwaitsAPause()).isTrue();
   }
 

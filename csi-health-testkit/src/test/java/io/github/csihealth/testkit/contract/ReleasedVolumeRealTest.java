@@ -54,7 +54,7 @@ class ReleasedVolumeRealTest {
   private static JsonNode volumeIn(ContractEnvironment environment, String name)
       throws IOException {
     return new JsonMapper()
-        .readTree(environment.server().get(TestClaim.VOLUMES, "", name).orElseThrow());
+        .readTree(environment.server().get(TestClaim.PV_RESOURCE, "", name).orElseThrow());
   }
 
   private static Change inARealCluster() throws Exception {
