@@ -4,13 +4,9 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.primitives.Ints;
-import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
-import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
-import io.github.csihealth.csi.v1.VolumeHealthErrorType;
-import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -22,25 +18,46 @@ import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 
 /**
- * Cuts the answers to ControllerListVolumeHealth into pages. A list with more than one page is kept
- * as it was when its first page was made, so each volume is in it once, whatever changes meanwhile.
+ * Splits the responses to ControllerListVolumeHealth into pages. All pages of a list come from the
+ * one call of the source for its first page, so each volume appears once, whatever changes
+ * meanwhile. Instances are thread-safe.
  */
 final class ListPages {
 
-  /** gRPC clients accept messages of up to 4 MiB. */
-  private static final int MAX_PAGE_BYTES = 2 << 20;
+  /**
+   * A page ends once it reaches this size, 2 MiB. By default, gRPC clients accept messages of up to
+   * 4 MiB.
+   */
+  private static final int MAX_PAGE_BYTES = 2 * 1024 * 1024;
+
+  /** The value of {@code max_entries} with which a caller sets no limit. */
+  private static final int NO_ENTRY_LIMIT = 0;
 
   private static final int MAX_LISTS = 4;
 
-  private static final VolumeHealth UNKNOWN =
-      VolumeHealth.newBuilder()
-          .addHealthStatuses(
-              VolumeHealthEntry.newBuilder()
-                  .setStatus(VolumeHealthErrorType.UNKNOWN_VOLUME_HEALTH_TYPE)
-                  .setReason("HealthUnknown"))
-          .build();
+  /**
+   * A position in a list. As a {@code starting_token}, it has the form {@code listKey/position}.
+   *
+   * @param position the index of the page's first volume
+   */
+  private record PageToken(String listKey, int position) {
 
-  /** The newest lists. A token consists of a key and the position of the next volume. */
+    /** Parses a token, or throws {@code ABORTED}. */
+    static PageToken parse(String token) {
+      int slash = token.lastIndexOf('/');
+      Integer position = Ints.tryParse(token.substring(slash + 1));
+      if (slash < 0 || position == null) {
+        throw invalidToken();
+      }
+      return new PageToken(token.substring(0, slash), position);
+    }
+
+    String format() {
+      return listKey + "/" + position;
+    }
+  }
+
+  /** The most recently used lists that have more than one page, by the key in their tokens. */
   private final Cache<String, ImmutableMap<String, VolumeHealthReport>> lists =
       CacheBuilder.newBuilder().concurrencyLevel(1).maximumSize(MAX_LISTS).build();
 
@@ -52,37 +69,42 @@ final class ListPages {
     this.source = source;
   }
 
-  CompletableFuture<ControllerListVolumeHealthResponse> page(
+  /** Responds with a page. A request without a token calls the source, and so starts a new list. */
+  CompletableFuture<ControllerListVolumeHealthResponse> respond(
       ControllerListVolumeHealthRequest request) {
     int maxEntries = request.getMaxEntries();
-    HealthRequest valid = HealthRequest.of(request);
-    return request.getStartingToken().isEmpty()
-        ? source
-            .get(valid)
-            .thenApply(volumes -> page(UUID.randomUUID().toString(), volumes, 0, maxEntries))
-        : CompletableFuture.completedFuture(next(request.getStartingToken(), maxEntries));
+    HealthRequest validRequest = HealthRequest.of(request);
+    if (request.getStartingToken().isEmpty()) {
+      return source.call(validRequest).thenApply(volumes -> startList(volumes, maxEntries));
+    }
+    return CompletableFuture.completedFuture(
+        continueList(PageToken.parse(request.getStartingToken()), maxEntries));
   }
 
-  private ControllerListVolumeHealthResponse next(String token, int maxEntries) {
-    int end = token.lastIndexOf('/');
-    Integer position = Ints.tryParse(token.substring(end + 1));
-    String key = token.substring(0, Math.max(end, 0));
-    var volumes = lists.getIfPresent(key);
-    if (volumes == null || position == null || position < 0 || position >= volumes.size()) {
+  private ControllerListVolumeHealthResponse startList(
+      ImmutableMap<String, VolumeHealthReport> volumes, int maxEntries) {
+    var start = new PageToken(UUID.randomUUID().toString(), /* position= */ 0);
+    return buildPage(start, volumes, maxEntries);
+  }
+
+  private ControllerListVolumeHealthResponse continueList(PageToken start, int maxEntries) {
+    var volumes = lists.getIfPresent(start.listKey());
+    if (volumes == null || start.position() < 0 || start.position() >= volumes.size()) {
       throw invalidToken();
     }
-    return page(key, volumes, position, maxEntries);
+    return buildPage(start, volumes, maxEntries);
   }
 
-  private ControllerListVolumeHealthResponse page(
-      String key, ImmutableMap<String, VolumeHealthReport> volumes, int position, int maxEntries) {
-    return fill(
-        volumes.entrySet().asList().subList(position, volumes.size()),
-        findings::entry,
+  /** Builds the page at a position, and stores the list if another page follows. */
+  private ControllerListVolumeHealthResponse buildPage(
+      PageToken start, ImmutableMap<String, VolumeHealthReport> volumes, int maxEntries) {
+    return fillPage(
+        volumes.entrySet().asList().subList(start.position(), volumes.size()),
+        findings::toListEntry,
         maxEntries,
-        next -> {
-          lists.put(key, volumes);
-          return key + "/" + (position + next);
+        nextIndex -> {
+          lists.put(start.listKey(), volumes);
+          return new PageToken(start.listKey(), start.position() + nextIndex).format();
         });
   }
 
@@ -93,33 +115,27 @@ final class ListPages {
   }
 
   /**
-   * A page with as many of these volumes as fit.
+   * Returns a page with as many of these volumes as fit.
    *
-   * @param token makes the next token from the index of the first volume that does not fit
+   * @param nextToken makes the next token from the index of the first volume that does not fit. It
+   *     is not called for the last page
    */
-  static ControllerListVolumeHealthResponse fill(
+  static ControllerListVolumeHealthResponse fillPage(
       List<Map.Entry<String, VolumeHealthReport>> volumes,
       BiFunction<String, VolumeHealthReport, VolumeHealth> toEntry,
       int maxEntries,
-      IntFunction<String> token) {
+      IntFunction<String> nextToken) {
     var page = ControllerListVolumeHealthResponse.newBuilder();
-    int limit = maxEntries == 0 ? Integer.MAX_VALUE : maxEntries;
+    int limit = maxEntries == NO_ENTRY_LIMIT ? Integer.MAX_VALUE : maxEntries;
     int bytes = 0;
     for (var volume : volumes) {
       if (page.getEntriesCount() == limit || bytes >= MAX_PAGE_BYTES) {
-        return page.setNextToken(token.apply(page.getEntriesCount())).build();
+        return page.setNextToken(nextToken.apply(page.getEntriesCount())).build();
       }
       VolumeHealth health = toEntry.apply(volume.getKey(), volume.getValue());
       page.addEntries(health);
       bytes += health.getSerializedSize();
     }
     return page.build();
-  }
-
-  /** Left out of a list, a volume whose health is not known would count as healthy. */
-  static VolumeHealth health(String volumeId, VolumeHealthReport report) {
-    return report.state() == HealthState.UNKNOWN
-        ? UNKNOWN.toBuilder().setVolumeId(volumeId).build()
-        : HealthMapping.toMessage(volumeId, report);
   }
 }

@@ -5,7 +5,6 @@ import com.google.common.base.Ticker;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -13,31 +12,32 @@ import java.util.Map;
  * Logs the problems of a health source for the driver's developer. A problem is logged once,
  * however many volumes have it, and again only if it recurs after no volume had it. Because
  * problems can differ or recur without end, the rate of lines is limited too.
+ *
+ * <p>Instances are thread-safe.
  */
 final class ProblemLog {
 
   private static final Logger LOGGER = System.getLogger(HealthService.class.getName());
 
-  private static final int MAX_VOLUMES = 1000;
-  private static final int MAX_LENGTH = 1000;
+  /** The volume ID for a problem that concerns all volumes, or the storage. */
+  static final String NO_VOLUME = "";
 
-  private static final int BURST_OF_LINES = 5;
-  private static final long NANOS_PER_LINE = Duration.ofMinutes(10).toNanos();
+  private static final int MAX_VOLUMES = 1000;
+  private static final int MAX_KEY_LENGTH = 1000;
 
   private final String source;
-  private final Ticker ticker;
 
-  /** When the lines that were logged so far no longer count against the rate. */
   @GuardedBy("problems")
-  private long paidOff;
+  private final LogThrottle throttle;
 
   /**
-   * The last problem of each volume, by volume ID. Above {@link #MAX_VOLUMES}, the least recently
-   * updated entry is evicted.
+   * The key of the last problem of each volume, by volume ID. Above {@link #MAX_VOLUMES}, the least
+   * recently updated entry is evicted.
    */
   @GuardedBy("itself")
   private final Map<String, String> problems =
-      new LinkedHashMap<>(16, 0.75f, true) {
+      new LinkedHashMap<>(
+          /* initialCapacity= */ 16, /* loadFactor= */ 0.75f, /* accessOrder= */ true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
           return size() > MAX_VOLUMES;
@@ -55,48 +55,35 @@ final class ProblemLog {
 
   ProblemLog(String source, Ticker ticker) {
     this.source = source;
-    this.ticker = ticker;
-    this.paidOff = ticker.read();
+    this.throttle = new LogThrottle(ticker);
   }
 
   /**
    * Records a volume's problem, and logs it unless a volume already has it. The arguments must not
    * contain secrets.
    *
-   * @param volumeId the volume, or empty if the problem concerns all volumes or the storage
-   * @param problem the key by which problems are deduplicated
+   * @param volumeId the volume, or {@link #NO_VOLUME}
+   * @param key identifies the problem: two problems with equal keys are logged only once
    * @param text the message to log
    */
-  void add(String volumeId, String problem, String text) {
-    String common = Ascii.truncate(problem, MAX_LENGTH, "");
+  void report(String volumeId, String key, String text) {
+    String truncatedKey = Ascii.truncate(key, MAX_KEY_LENGTH, "");
     synchronized (problems) {
-      boolean isKnown = problems.containsValue(common);
-      if (!isKnown && !takeLine()) {
-        return; // It is not recorded, so that it is logged later if it lasts.
+      boolean isKnown = problems.containsValue(truncatedKey);
+      if (!isKnown && !throttle.tryAcquire()) {
+        return; // The problem is not recorded, so that a later report can still log it.
       }
-      problems.put(volumeId, common);
+      problems.put(volumeId, truncatedKey);
       if (isKnown) {
         return;
       }
     }
-    String about = volumeId.isEmpty() ? "" : " for volume " + volumeId;
+    String about = volumeId.equals(NO_VOLUME) ? "" : " for volume " + volumeId;
     LOGGER.log(Level.WARNING, source + "()" + about + ": " + text);
   }
 
-  /** Returns whether the rate allows another line, and counts it if so. */
-  @GuardedBy("problems")
-  private boolean takeLine() {
-    long now = ticker.read();
-    long debt = Math.max(0, paidOff - now);
-    if (debt > (BURST_OF_LINES - 1) * NANOS_PER_LINE) {
-      return false;
-    }
-    paidOff = now + debt + NANOS_PER_LINE;
-    return true;
-  }
-
   /** Clears the problem of a volume. */
-  void remove(String volumeId) {
+  void clear(String volumeId) {
     synchronized (problems) {
       problems.remove(volumeId);
     }

@@ -20,61 +20,77 @@ final class ResponseRewriter {
   private ResponseRewriter() {}
 
   /**
-   * Returns the driver's method with other responses.
+   * Returns the driver's method, wrapped so that each response passes through {@code change}.
    *
-   * @param sdkMethod the same method with the classes that the change works with. Messages are
-   *     serialized and parsed again to convert them
-   * @param change takes the request and the driver's response
+   * @param sdkMethod the same method with this SDK's message classes, which may differ from the
+   *     driver's. Messages are serialized and parsed again to convert them
+   * @param change takes the request and the driver's response, and returns the response to send
    */
-  static <Q, A, P, B> ServerMethodDefinition<Q, A> rewrite(
-      ServerMethodDefinition<Q, A> driverMethod,
-      MethodDescriptor<P, B> sdkMethod,
-      BiFunction<P, B, CompletableFuture<B>> change) {
+  static <DriverReqT, DriverRespT, SdkReqT, SdkRespT>
+      ServerMethodDefinition<DriverReqT, DriverRespT> rewrite(
+          ServerMethodDefinition<DriverReqT, DriverRespT> driverMethod,
+          MethodDescriptor<SdkReqT, SdkRespT> sdkMethod,
+          BiFunction<SdkReqT, SdkRespT, CompletableFuture<SdkRespT>> change) {
     return driverMethod.withServerCallHandler(
         (call, headers) -> {
-          var changed =
-              new ChangedCall<>(call, driverMethod.getMethodDescriptor(), sdkMethod, change);
-          ServerCall.Listener<Q> listener =
-              driverMethod.getServerCallHandler().startCall(changed, headers);
-          return new RequestListener<>(listener, changed::received);
+          var rewritingCall =
+              new RewritingCall<>(call, driverMethod.getMethodDescriptor(), sdkMethod, change);
+          ServerCall.Listener<DriverReqT> listener =
+              driverMethod.getServerCallHandler().startCall(rewritingCall, headers);
+          return new RequestListener<>(listener, rewritingCall::recordRequest);
         });
   }
 
   /** Passes the request to a consumer before the driver's own listener receives it. */
-  private static final class RequestListener<Q> extends SimpleForwardingServerCallListener<Q> {
-    private final Consumer<Q> onRequest;
+  private static final class RequestListener<DriverReqT>
+      extends SimpleForwardingServerCallListener<DriverReqT> {
+    private final Consumer<DriverReqT> onRequest;
 
-    RequestListener(ServerCall.Listener<Q> driver, Consumer<Q> onRequest) {
+    RequestListener(ServerCall.Listener<DriverReqT> driver, Consumer<DriverReqT> onRequest) {
       super(driver);
       this.onRequest = onRequest;
     }
 
     @Override
-    public void onMessage(Q request) {
+    public void onMessage(DriverReqT request) {
       onRequest.accept(request);
       super.onMessage(request);
     }
   }
 
-  /** A call whose response is changed before it is sent. */
-  private static final class ChangedCall<Q, A, P, B> extends SimpleForwardingServerCall<Q, A> {
-    private final MethodDescriptor<Q, A> driverMethod;
-    private final MethodDescriptor<P, B> sdkMethod;
-    private final BiFunction<P, B, CompletableFuture<B>> change;
+  /**
+   * A call whose response is changed before it is sent. gRPC's thread records the request, and the
+   * driver may respond on any thread, but never on two at once.
+   */
+  private static final class RewritingCall<DriverReqT, DriverRespT, SdkReqT, SdkRespT>
+      extends SimpleForwardingServerCall<DriverReqT, DriverRespT> {
+    private final MethodDescriptor<DriverReqT, DriverRespT> driverMethod;
+    private final MethodDescriptor<SdkReqT, SdkRespT> sdkMethod;
+    private final BiFunction<SdkReqT, SdkRespT, CompletableFuture<SdkRespT>> change;
 
-    /** The driver may respond from a thread that has another context. */
-    private final Executor inContext = Context.current().fixedContextExecutor(Runnable::run);
+    /**
+     * Runs a task on the current thread, in the RPC's gRPC context. The thread on which the driver
+     * responds may have another context.
+     */
+    private final Executor inRpcContext = Context.current().fixedContextExecutor(Runnable::run);
 
-    /** It is empty until the request arrives, in case the driver responds without reading it. */
-    private volatile P request;
+    /**
+     * The request. Until it arrives, this is an empty message, in case the driver responds without
+     * reading it.
+     */
+    private volatile SdkReqT request;
 
+    /**
+     * Completes once the changed response is sent. It is complete from the start, because the
+     * driver may close the call without a response.
+     */
     private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
 
-    ChangedCall(
-        ServerCall<Q, A> call,
-        MethodDescriptor<Q, A> driverMethod,
-        MethodDescriptor<P, B> sdkMethod,
-        BiFunction<P, B, CompletableFuture<B>> change) {
+    RewritingCall(
+        ServerCall<DriverReqT, DriverRespT> call,
+        MethodDescriptor<DriverReqT, DriverRespT> driverMethod,
+        MethodDescriptor<SdkReqT, SdkRespT> sdkMethod,
+        BiFunction<SdkReqT, SdkRespT, CompletableFuture<SdkRespT>> change) {
       super(call);
       this.driverMethod = driverMethod;
       this.sdkMethod = sdkMethod;
@@ -82,22 +98,26 @@ final class ResponseRewriter {
       this.request = sdkMethod.parseRequest(InputStream.nullInputStream());
     }
 
-    void received(Q message) {
+    void recordRequest(DriverReqT message) {
       request = sdkMethod.parseRequest(driverMethod.streamRequest(message));
     }
 
     @Override
-    public void sendMessage(A answer) {
+    public void sendMessage(DriverRespT driverResponse) {
+      SdkRespT response = sdkMethod.parseResponse(driverMethod.streamResponse(driverResponse));
       sent =
-          CompletableFuture.completedFuture(
-                  sdkMethod.parseResponse(driverMethod.streamResponse(answer)))
-              .thenComposeAsync(response -> change.apply(request, response), inContext)
+          CompletableFuture.completedFuture(response)
+              .thenComposeAsync(original -> change.apply(request, original), inRpcContext)
               .thenAccept(
                   changed ->
                       super.sendMessage(
                           driverMethod.parseResponse(sdkMethod.streamResponse(changed))));
     }
 
+    /**
+     * Closes the call once the response is sent. If changing or sending it has failed, that failure
+     * replaces the driver's status.
+     */
     @Override
     public void close(Status status, Metadata trailers) {
       var unused =

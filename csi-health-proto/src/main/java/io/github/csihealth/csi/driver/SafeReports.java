@@ -19,45 +19,56 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Reports as they may leave the driver: without the secrets of the request. What was changed to
- * make them valid is logged.
+ * Sanitizes the reports for one request: it redacts the request's secrets, and logs the changes
+ * that make a report valid for CSI.
  */
 final class SafeReports {
 
-  /** Programs decide by reasons, so one with a secret is not changed but replaced. */
+  /**
+   * Replaces the whole of a reason that may reveal a secret. Controllers act on reasons, so a
+   * reason is never masked only in part.
+   */
   private static final String REDACTED = "Redacted";
 
-  /** A reason that was made valid. Its letters or its hash may reveal a secret in the original. */
-  private static final Pattern REWRITTEN = Pattern.compile("(?<![\\w,:*])[\\w,:*]*_[0-9a-f]{8}\\b");
+  /**
+   * Matches a reason that the model has repaired, as "not valid" becomes {@code notValid_769bd23d}.
+   * Its letters or its hash may reveal a secret in the original.
+   */
+  private static final Pattern REPAIRED_REASON =
+      Pattern.compile("(?<![\\w,:*])[\\w,:*]*_[0-9a-f]{8}\\b");
 
   private static final String NO_ID = "a report without a volume ID was left out of the list";
 
   private final boolean hasSecrets;
-  private final UnaryOperator<String> redacted;
+  private final UnaryOperator<String> redactor;
   private final ProblemLog log;
 
   SafeReports(HealthRequest request, ProblemLog log) {
     this.hasSecrets = !request.secrets().isEmpty();
-    this.redacted = RedactedText.withoutValues(request.secrets());
+    this.redactor = RedactedText.withoutValues(request.secrets());
     this.log = log;
   }
 
-  /** Returns the reports that have a volume ID, which CSI requires of a list entry. */
-  Map<String, VolumeHealthReport> withIds(Map<String, VolumeHealthReport> volumes) {
+  /**
+   * Returns the reports that have a volume ID, which CSI requires of a list entry. Logs if any has
+   * none.
+   */
+  Map<String, VolumeHealthReport> dropReportsWithoutId(Map<String, VolumeHealthReport> volumes) {
     if (volumes.keySet().stream().noneMatch(Strings::isNullOrEmpty)) {
-      log.remove("");
+      log.clear(ProblemLog.NO_VOLUME);
       return volumes;
     }
-    log.add("", NO_ID, NO_ID);
+    log.report(ProblemLog.NO_VOLUME, /* key= */ NO_ID, /* text= */ NO_ID);
     return Maps.filterKeys(volumes, volumeId -> !Strings.isNullOrEmpty(volumeId));
   }
 
-  /** Returns the safe reports of the volumes that are not healthy. */
-  ImmutableMap<String, VolumeHealthReport> unhealthy(Map<String, VolumeHealthReport> volumes) {
+  /** Returns the sanitized reports of the volumes that are not healthy. */
+  ImmutableMap<String, VolumeHealthReport> sanitizeAndDropHealthy(
+      Map<String, VolumeHealthReport> volumes) {
     var unhealthy = ImmutableMap.<String, VolumeHealthReport>builder();
     volumes.forEach(
         (volumeId, report) -> {
-          VolumeHealthReport safe = volume(volumeId, report);
+          VolumeHealthReport safe = sanitizeVolume(volumeId, report);
           if (!safe.equals(VolumeHealthReport.HEALTHY)) {
             unhealthy.put(volumeId, safe);
           }
@@ -65,23 +76,25 @@ final class SafeReports {
     return unhealthy.build();
   }
 
-  VolumeHealthReport volume(String volumeId, VolumeHealthReport report) {
-    var conditions = safe(report.conditions(), report.problems());
+  /** Returns a volume's report without secrets, and logs its repairs and truncations. */
+  VolumeHealthReport sanitizeVolume(String volumeId, VolumeHealthReport report) {
+    var conditions = redactConditions(report.conditions(), report.problems());
     if (!report.equals(VolumeHealthReport.UNKNOWN)) {
-      log(volumeId, repairs(report, VolumeHealthReport.UNKNOWN), conditions);
+      logChanges(volumeId, repairsOf(report, VolumeHealthReport.UNKNOWN), conditions);
     }
     if (conditions.equals(report.conditions())) {
-      return report; // Its unknown conditions are not sent.
+      return report; // Its unknown conditions need no redaction, because no response has them.
     }
     return report.isUnknown()
         ? PartialReports.ofVolume(conditions)
         : VolumeHealthReport.of(conditions);
   }
 
-  StorageHealthReport storage(StorageHealthReport report) {
-    var conditions = safe(report.conditions(), report.problems());
+  /** Returns the storage's report without secrets, and logs its repairs and truncations. */
+  StorageHealthReport sanitizeStorage(StorageHealthReport report) {
+    var conditions = redactConditions(report.conditions(), report.problems());
     if (!report.equals(StorageHealthReport.UNKNOWN)) {
-      log("", repairs(report, StorageHealthReport.UNKNOWN), conditions);
+      logChanges(ProblemLog.NO_VOLUME, repairsOf(report, StorageHealthReport.UNKNOWN), conditions);
     }
     if (conditions.equals(report.conditions())) {
       return report;
@@ -91,8 +104,13 @@ final class SafeReports {
         : StorageHealthReport.of(conditions);
   }
 
-  /** A failed check is among the problems of a combined report, but is sent as it is. */
-  private static List<String> repairs(HealthReport<?> report, HealthReport<?> failedCheck) {
+  /**
+   * Returns the descriptions of what the model has changed to make a report valid. These are the
+   * report's problems, except the one that only marks a failed check.
+   *
+   * @param failedCheck the {@code UNKNOWN} report of the same type, which has only that marker
+   */
+  private static List<String> repairsOf(HealthReport<?> report, HealthReport<?> failedCheck) {
     return report.problems().stream()
         .filter(problem -> !failedCheck.problems().contains(problem))
         .toList();
@@ -121,44 +139,56 @@ final class SafeReports {
    *
    * @param sent the conditions after redaction, which changes the length of their texts
    */
-  private void log(String volumeId, List<String> repairs, List<? extends HealthCondition<?>> sent) {
+  private void logChanges(
+      String volumeId, List<String> repairs, List<? extends HealthCondition<?>> sent) {
     var problems = new ArrayList<>(repairs);
     problems.addAll(truncations(sent));
     if (problems.isEmpty()) {
-      log.remove(volumeId);
+      log.clear(volumeId);
       return;
     }
     String changes = problems.stream().map(this::redactProblem).collect(joining("; "));
-    // The problems of different volumes often differ only in the volume ID.
-    String kind = changes.replace(volumeId, "");
-    log.add(volumeId, kind, "the report was changed to make it valid: " + changes);
+    // The key omits the volume ID, because the problems of volumes often differ only in that.
+    String key = changes.replace(volumeId, "");
+    log.report(volumeId, key, "the report was changed to make it valid: " + changes);
   }
 
   private String redactProblem(String problem) {
     if (!hasSecret(problem)) {
       return problem;
     }
-    return REWRITTEN.matcher(redacted.apply(problem)).replaceAll(REDACTED);
+    return REPAIRED_REASON.matcher(redactor.apply(problem)).replaceAll(REDACTED);
   }
 
-  private <C extends HealthCondition<C>> List<C> safe(List<C> conditions, List<String> problems) {
+  /**
+   * Returns the conditions without secrets in their reasons and messages.
+   *
+   * @param problems the problems of the same report, which quote the originals of repaired reasons
+   */
+  private <C extends HealthCondition<C>> List<C> redactConditions(
+      List<C> conditions, List<String> problems) {
     if (!hasSecrets) {
       return conditions;
     }
-    boolean hashesAreSafe = problems.stream().noneMatch(this::hasSecret);
+    boolean problemsHaveSecret = problems.stream().anyMatch(this::hasSecret);
     return conditions.stream()
         .map(
-            condition -> {
-              String reason = condition.reason();
-              boolean isSafe =
-                  !hasSecret(reason) && (hashesAreSafe || !REWRITTEN.matcher(reason).find());
-              return condition.with(
-                  isSafe ? reason : REDACTED, redacted.apply(condition.message()));
-            })
+            condition ->
+                condition.with(
+                    redactReason(condition.reason(), problemsHaveSecret),
+                    redactor.apply(condition.message())))
         .toList();
   }
 
+  private String redactReason(String reason, boolean problemsHaveSecret) {
+    if (hasSecret(reason)) {
+      return REDACTED;
+    }
+    boolean mayBeRepairedSecret = problemsHaveSecret && REPAIRED_REASON.matcher(reason).find();
+    return mayBeRepairedSecret ? REDACTED : reason;
+  }
+
   private boolean hasSecret(String text) {
-    return !redacted.apply(text).equals(text);
+    return !redactor.apply(text).equals(text);
   }
 }

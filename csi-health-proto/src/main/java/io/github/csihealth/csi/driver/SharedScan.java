@@ -9,15 +9,23 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the source for lists once for all pages of {@code ListVolumes}, whether it succeeds or
- * fails. A first page always calls it, and later pages use the latest call.
+ * Calls the {@link HealthService#list} source once for all pages of {@code ListVolumes}, whether it
+ * succeeds or fails. A first page always calls the source, and later pages use the latest call.
+ * Instances are thread-safe.
  */
 final class SharedScan {
-  /** A caller may continue a list at any time, and must not get old health then. */
+  /**
+   * How long later pages may reuse a call. A caller may continue a list at any time, and must not
+   * get outdated health then.
+   */
   private static final Duration MAX_AGE = Duration.ofMinutes(1);
 
   private record Scan(
-      CompletableFuture<ImmutableMap<String, VolumeHealthReport>> unhealthy, long startNanos) {}
+      CompletableFuture<ImmutableMap<String, VolumeHealthReport>> unhealthy, long startNanos) {
+    boolean isOutdatedAt(long nowNanos) {
+      return nowNanos - startNanos > MAX_AGE.toNanos();
+    }
+  }
 
   private final SourceCalls<ImmutableMap<String, VolumeHealthReport>> source;
   private final Ticker ticker;
@@ -28,14 +36,18 @@ final class SharedScan {
     this.ticker = ticker;
   }
 
-  /** Returns the reports of the unhealthy volumes, for the page that starts at this token. */
-  CompletableFuture<ImmutableMap<String, VolumeHealthReport>> forPage(String startingToken) {
+  /**
+   * Returns the reports of the unhealthy volumes for the page that starts at this token, from a new
+   * call or from the latest one.
+   */
+  CompletableFuture<ImmutableMap<String, VolumeHealthReport>> startOrReuse(String startingToken) {
     long now = ticker.read();
     Scan scan = latest;
-    if (startingToken.isEmpty() || scan == null || now - scan.startNanos > MAX_AGE.toNanos()) {
-      scan = new Scan(source.get(new HealthRequest("", "", "", Map.of())), now);
+    boolean isFirstPage = startingToken.isEmpty();
+    if (isFirstPage || scan == null || scan.isOutdatedAt(now)) {
+      scan = new Scan(source.call(HealthRequest.withoutVolume(Map.of())), now);
       latest = scan;
     }
-    return scan.unhealthy;
+    return scan.unhealthy();
   }
 }

@@ -14,9 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 
-/** Calls a source for the RPCs that need it. It turns a failure into a gRPC status, and logs it. */
+/**
+ * Calls a source for the RPCs that need it. It turns a failure into a gRPC status, and logs it.
+ * Instances are thread-safe.
+ */
 final class SourceCalls<T> {
-  /** A description travels in headers, of which a default grpc-java client accepts 8 KiB. */
+  /**
+   * Limits the description of an error. It is sent in headers, of which a default grpc-java client
+   * accepts 8 KiB.
+   */
   private static final int MAX_DESCRIPTION_LENGTH = 2000;
 
   private final SharedCalls<HealthRequest, T> calls;
@@ -50,52 +56,68 @@ final class SourceCalls<T> {
     return new SourceCalls<>(calls.limitedTo(maxThreads), timeout, log);
   }
 
-  /** Returns the source's result, or fails with the gRPC status for the caller. */
-  CompletableFuture<T> get(HealthRequest request) {
+  /**
+   * Calls the source, or joins a running call for an equal request. If that fails, so does the
+   * future, with the gRPC status for the caller.
+   */
+  CompletableFuture<T> call(HealthRequest request) {
     return calls
-        .get(request, timeout)
+        .call(request, timeout)
         .handle(
             (health, error) -> {
               if (error != null) {
-                throw status(error, request);
+                throw logAndConvert(error, request);
               }
-              log.remove(request.volumeId());
+              log.clear(request.volumeId());
               return health;
             });
   }
 
-  private StatusRuntimeException status(Throwable error, HealthRequest request) {
-    UnaryOperator<String> redacted = RedactedText.withoutValues(request.secrets());
-    String thrown = Throwables.getStackTraceAsString(error);
-    String safe = redacted.apply(thrown);
+  /**
+   * Logs a failure of the source, and returns the exception for the caller. Both are free of the
+   * request's secrets.
+   */
+  private StatusRuntimeException logAndConvert(Throwable error, HealthRequest request) {
+    UnaryOperator<String> redactor = RedactedText.withoutValues(request.secrets());
+    String stackTrace = Throwables.getStackTraceAsString(error);
+    String redactedStackTrace = redactor.apply(stackTrace);
     Status status = toStatus(error);
-    Throwable root = Causes.rootOf(error);
-    // Not the message of any other exception, which may hold anything.
-    String description =
-        status.getDescription() == null
-            ? "the driver failed with " + root.getClass().getName()
-            : Ascii.truncate(
-                redacted.apply(status.getDescription()), MAX_DESCRIPTION_LENGTH, "...");
-    // The kind leaves out the message, which may differ each time, for example by a request ID.
-    log.add(
-        request.volumeId(),
-        status.getCode() + " " + root.getClass().getName(),
-        status.getDescription() == null ? safe : status.getCode() + ": " + description);
-    // The cause stays in this process, but interceptors of the server may log it.
+    String rootClass = Causes.rootOf(error).getClass().getName();
+
+    String ownDescription = status.getDescription();
+    String description;
+    String logText;
+    if (ownDescription != null) {
+      description = Ascii.truncate(redactor.apply(ownDescription), MAX_DESCRIPTION_LENGTH, "...");
+      logText = status.getCode() + ": " + description;
+    } else {
+      // The caller gets only the class of the exception, because its message may hold anything.
+      description = "the driver failed with " + rootClass;
+      logText = redactedStackTrace;
+    }
+    // The key omits the message, which may differ each time, for example by a request ID.
+    String key = status.getCode() + " " + rootClass;
+    log.report(request.volumeId(), key, logText);
+
+    // A cause with a secret is dropped. gRPC does not send causes, but an interceptor may log them.
+    boolean hasSecret = !redactedStackTrace.equals(stackTrace);
     return status
         .withDescription(description)
-        .withCause(safe.equals(thrown) ? error : null)
+        .withCause(hasSecret ? null : error)
         .asRuntimeException();
   }
 
-  /** The status for the caller. It has no description if the exception is none of gRPC. */
+  /**
+   * Returns the status for the caller. It has a description only for a timeout, or if the source
+   * threw a gRPC status with a description.
+   */
   private static Status toStatus(Throwable error) {
     if (error instanceof TimeoutException) {
       return Status.DEADLINE_EXCEEDED.withDescription("the driver's health check timed out");
     }
     Status thrown = Causes.statusOf(error);
     return switch (thrown.getCode()) {
-      // UNIMPLEMENTED would say that the driver has no health at all.
+      // A caller could read these codes as success, or as a driver without health support.
       case OK, UNKNOWN, UNIMPLEMENTED -> Status.INTERNAL.withDescription(thrown.getDescription());
       default -> thrown;
     };

@@ -4,6 +4,9 @@ import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.internal.mapping.PartialReports;
 import io.github.csihealth.csi.internal.mapping.RepeatedEntries;
 import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.util.ArrayList;
@@ -11,12 +14,30 @@ import java.util.ArrayList;
 /**
  * A volume's conditions, including the earlier ones that are repeated while a check fails.
  *
- * @param plain for the kubelet and the legacy {@code VolumeCondition}
- * @param marked for the controller's health RPCs; see {@link RepeatedEntries}
+ * @param plain the conditions without a marker for the repeated ones, for the kubelet and the
+ *     legacy {@code VolumeCondition}
+ * @param marked the conditions with that marker, for the controller's health RPCs; see {@link
+ *     RepeatedEntries}
  */
 record VolumeFindings(VolumeHealth plain, VolumeHealth marked) {
 
-  /** Throws if {@code all} is wholly unknown, which must fail an RPC for one volume. */
+  /** The list entry of a volume whose health is wholly unknown, still without its volume ID. */
+  private static final VolumeHealth UNKNOWN =
+      VolumeHealth.newBuilder()
+          .addHealthStatuses(
+              VolumeHealthEntry.newBuilder()
+                  .setStatus(VolumeHealthErrorType.UNKNOWN_VOLUME_HEALTH_TYPE)
+                  .setReason("HealthUnknown"))
+          .build();
+
+  /**
+   * Converts a report to both forms.
+   *
+   * @param current the source's latest report
+   * @param all the latest report with the repeated conditions
+   * @throws io.grpc.StatusRuntimeException if {@code all} is wholly unknown, which must fail an RPC
+   *     for one volume
+   */
   static VolumeFindings of(String volumeId, VolumeHealthReport current, VolumeHealthReport all) {
     return new VolumeFindings(
         HealthMapping.toMessage(volumeId, all), markRepeats(volumeId, current, all));
@@ -35,10 +56,21 @@ record VolumeFindings(VolumeHealth plain, VolumeHealth marked) {
       }
     }
     if (repeated.isEmpty()) {
-      return ListPages.health(volumeId, current);
+      return toMessageOrUnknown(volumeId, current);
     }
     return RepeatedEntries.prepend(
-        ListPages.health(volumeId, VolumeHealthReport.of(repeated)),
-        ListPages.health(volumeId, PartialReports.ofVolume(found)));
+        toMessageOrUnknown(volumeId, VolumeHealthReport.of(repeated)),
+        toMessageOrUnknown(volumeId, PartialReports.ofVolume(found)));
+  }
+
+  /**
+   * Returns the CSI message of a report, or a {@code HealthUnknown} entry if the report is wholly
+   * unknown. A list needs that entry, because a volume that it omits counts as healthy.
+   */
+  static VolumeHealth toMessageOrUnknown(String volumeId, VolumeHealthReport report) {
+    if (report.state() == HealthState.UNKNOWN) {
+      return UNKNOWN.toBuilder().setVolumeId(volumeId).build();
+    }
+    return HealthMapping.toMessage(volumeId, report);
   }
 }

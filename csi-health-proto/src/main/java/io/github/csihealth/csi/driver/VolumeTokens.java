@@ -16,12 +16,18 @@ final class VolumeTokens {
   private static final String BY_ID = "from-id:";
   private static final String BY_HASH = "from-sha256:";
 
-  /** CSI's limit for tokens. A volume ID alone may be as long. */
+  /**
+   * CSI's limit for the length of a token. A volume ID has the same limit, so it may not fit after
+   * the prefix.
+   */
   private static final int MAX_BYTES = 128;
 
   private VolumeTokens() {}
 
-  /** The token of the page that starts with this volume. */
+  /**
+   * Returns the token of the page that starts with this volume. It has the ID, or a hash if the ID
+   * is too long.
+   */
   static String of(String volumeId) {
     String token = BY_ID + volumeId;
     return token.getBytes(UTF_8).length <= MAX_BYTES
@@ -29,10 +35,14 @@ final class VolumeTokens {
         : BY_HASH + Hashing.sha256().hashString(volumeId, UTF_8);
   }
 
-  /** The volumes left to list, from a token on; all for the empty token. */
-  static List<Map.Entry<String, VolumeHealthReport>> from(
+  /**
+   * Returns the volumes that are not healthy, in the order of their tokens, beginning at {@code
+   * start}. An empty {@code start} selects all of them.
+   */
+  static List<Map.Entry<String, VolumeHealthReport>> unhealthyFrom(
       String start, Map<String, VolumeHealthReport> reports) {
-    if (!start.isEmpty() && !start.startsWith(BY_ID) && !start.startsWith(BY_HASH)) {
+    boolean isValid = start.isEmpty() || start.startsWith(BY_ID) || start.startsWith(BY_HASH);
+    if (!isValid) {
       throw ListPages.invalidToken();
     }
     var byToken = new TreeMap<String, Map.Entry<String, VolumeHealthReport>>();

@@ -8,8 +8,8 @@ import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.driver.HealthSource;
+import io.github.csihealth.csi.internal.calls.CurrentCall;
 import io.github.csihealth.csi.internal.calls.SharedCalls;
-import io.github.csihealth.csi.internal.calls.SharedCalls.TimeLimit;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.internal.calls.TaskOffer;
 import io.github.csihealth.csi.internal.causes.Causes;
@@ -25,98 +25,136 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * The source of {@link MountHealth#and}. The driver's check has a thread of its own, so that this
- * source ends even if that check ignores its interrupt, and the next request checks the mount
- * again. Within a service, that thread is from the service's executor, on whose thread-local state
- * the check may rely.
+ * The source that {@link MountHealth#and} returns: it combines the mount checks with the driver's
+ * own check.
+ *
+ * <p>The mount checks run on the calling thread. The driver's check gets another thread, so that
+ * this source returns even if that check ignores its interrupt, and the next request checks the
+ * mount again. Within a {@code HealthService}, the other thread comes from the service's executor,
+ * because the check may rely on its thread-local state.
  */
 final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>> {
 
-  /** Runs the driver's check if there is no service, if its executor cannot, or as a retry. */
-  private static final Executor THREADS =
+  /**
+   * Runs the driver's check outside a service, when the service's executor has no free thread, and
+   * for retries.
+   */
+  private static final Executor FALLBACK_EXECUTOR =
       Executors.newCachedThreadPool(
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("driver-health-%d").build());
 
   /** The timeout of the driver's check outside a service: how long the kubelet waits for an RPC. */
   private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(2);
 
-  /** How long the executor may take to start the check, before the calling thread runs it. */
-  private static final Duration BRIEF_WAIT = Duration.ofMillis(20);
+  /**
+   * How long the service's executor may take to start the driver's check if the mount has no fault.
+   * After that, the calling thread runs the check.
+   */
+  private static final Duration START_WAIT_WITHOUT_FAULT = Duration.ofMillis(20);
 
-  /** How long the executor may take to start the check, before the check has to do without it. */
-  private static final Duration LONG_WAIT = Duration.ofMillis(200);
+  /**
+   * How long the service's executor may take to start the driver's check if the mount has a fault.
+   * After that, the fallback executor runs the check.
+   */
+  private static final Duration START_WAIT_WITH_FAULT = Duration.ofMillis(200);
 
   private final SharedCalls<HealthRequest, Optional<VolumeHealthReport>> driverChecks;
   private final Function<HealthRequest, VolumeHealthReport> mountChecks;
   private final Duration mountTimeout;
 
   CombinedSource(
-      HealthSource<Optional<VolumeHealthReport>> own,
+      HealthSource<Optional<VolumeHealthReport>> driverSource,
       Function<HealthRequest, VolumeHealthReport> mountChecks,
       Duration mountTimeout) {
-    this(own, mountChecks, mountTimeout, new SourceThreads(THREADS));
+    this(driverSource, mountChecks, mountTimeout, new SourceThreads(FALLBACK_EXECUTOR));
   }
 
   CombinedSource(
-      HealthSource<Optional<VolumeHealthReport>> own,
+      HealthSource<Optional<VolumeHealthReport>> driverSource,
       Function<HealthRequest, VolumeHealthReport> mountChecks,
       Duration mountTimeout,
-      SourceThreads ownThreads) {
+      SourceThreads driverThreads) {
     this.driverChecks =
         new SharedCalls<>(
             request -> {
-              Optional<VolumeHealthReport> report = requireNonNull(own.get(request));
+              Optional<VolumeHealthReport> report = requireNonNull(driverSource.get(request));
               return () -> report;
             },
             request -> new SourceThreads.Subject("and", request.volumeId()),
-            ownThreads);
+            driverThreads);
     this.mountChecks = mountChecks;
     this.mountTimeout = mountTimeout;
   }
 
   @Override
   public Optional<VolumeHealthReport> get(HealthRequest request) throws Exception {
-    Optional<TimeLimit> limit = SharedCalls.currentLimit();
-    Duration timeout = limit.map(TimeLimit::timeout).orElse(DEFAULT_TIMEOUT);
-    Optional<Executor> ofService = SharedCalls.currentExecutor();
-    var offer = new TaskOffer(ofService.orElse(THREADS));
-    Future<Optional<VolumeHealthReport>> ofDriver =
-        driverChecks.get(request, timeout, ofService.isPresent() ? offer : THREADS);
+    Optional<CurrentCall> serviceCall = CurrentCall.get();
+    Duration timeout = serviceCall.map(CurrentCall::timeout).orElse(DEFAULT_TIMEOUT);
+    // The offer stays empty outside a service, and if this request joins a call or starts a retry.
+    // Withdrawing it then does nothing.
+    var offer = new TaskOffer(serviceCall.map(CurrentCall::executor).orElse(FALLBACK_EXECUTOR));
+    Future<Optional<VolumeHealthReport>> driverCheck =
+        driverChecks.call(request, timeout, serviceCall.isPresent() ? offer : FALLBACK_EXECUTOR);
     try {
-      VolumeHealthReport ofMounts = mountChecks.apply(request);
-      if (ofMounts.conditions().isEmpty()) {
-        // This thread is the executor's too, and has nothing to report without the check.
-        offer.withdrawAfter(BRIEF_WAIT).ifPresent(offer::runOnCaller);
-        return resultOf(ofDriver).map(report -> combine(report, ofMounts));
+      VolumeHealthReport mountReport = mountChecks.apply(request);
+      if (mountReport.conditions().isEmpty()) {
+        return awaitDriverCheck(driverCheck, offer).map(report -> combine(report, mountReport));
       }
-      // This thread must stay free to report the fault, in case the check hangs.
-      Duration timeToStart = Comparators.min(LONG_WAIT, timeLeft(limit).dividedBy(2));
-      offer.withdrawAfter(timeToStart).ifPresent(THREADS::execute);
-      return Optional.of(combine(reportWithin(timeLeft(limit), ofDriver), ofMounts));
+      return Optional.of(
+          combine(awaitDriverCheckWhileTimeIsLeft(driverCheck, offer, serviceCall), mountReport));
     } catch (InterruptedException e) {
       driverChecks.timeOut(request);
       throw e;
     } finally {
-      // Later requests share the call, so it must run even if the mount checks have thrown.
-      offer.withdraw().ifPresent(THREADS::execute);
+      // Later requests share the driver's check, so it must run even if the mount checks throw.
+      offer.withdraw().ifPresent(FALLBACK_EXECUTOR::execute);
     }
   }
 
-  /** How long a fault of the mount may wait for the driver's check. */
-  private Duration timeLeft(Optional<TimeLimit> limit) {
-    return limit.map(CombinedSource::untilShortlyBefore).orElse(mountTimeout);
+  /**
+   * Waits for the driver's check of a mount without faults. If the executor has no free thread,
+   * this thread runs the check: it belongs to the same executor, and has nothing to report without
+   * the check.
+   */
+  private static Optional<VolumeHealthReport> awaitDriverCheck(
+      Future<Optional<VolumeHealthReport>> driverCheck, TaskOffer offer) throws Exception {
+    offer.withdrawAfter(START_WAIT_WITHOUT_FAULT).ifPresent(offer::runOnCaller);
+    return resultOf(driverCheck);
   }
 
-  /** Leaves a tenth of the timeout for responding. */
-  private static Duration untilShortlyBefore(TimeLimit limit) {
-    return limit.remaining().minus(limit.timeout().dividedBy(10));
+  /**
+   * Waits for the driver's check of a mount with a fault. This thread never runs the check, because
+   * it must stay free to report the fault if the check hangs.
+   */
+  private VolumeHealthReport awaitDriverCheckWhileTimeIsLeft(
+      Future<Optional<VolumeHealthReport>> driverCheck,
+      TaskOffer offer,
+      Optional<CurrentCall> serviceCall)
+      throws InterruptedException {
+    // At least half of the time that is left goes to the check itself.
+    Duration timeToStart =
+        Comparators.min(START_WAIT_WITH_FAULT, timeLeft(serviceCall).dividedBy(2));
+    offer.withdrawAfter(timeToStart).ifPresent(FALLBACK_EXECUTOR::execute);
+    return reportWithin(timeLeft(serviceCall), driverCheck);
+  }
+
+  /**
+   * Returns how long the report of a mount's fault may wait for the driver's check. Within a
+   * service, a tenth of the timeout is reserved for responding.
+   */
+  private Duration timeLeft(Optional<CurrentCall> serviceCall) {
+    if (serviceCall.isEmpty()) {
+      return mountTimeout;
+    }
+    CurrentCall call = serviceCall.get();
+    return call.remaining().minus(call.timeout().dividedBy(10));
   }
 
   private static VolumeHealthReport combine(VolumeHealthReport one, VolumeHealthReport other) {
     return VolumeHealthReport.combine(List.of(one, other));
   }
 
-  /** Waits for the driver's check, and throws what that has thrown. */
+  /** Waits for the driver's check, and rethrows its exception if it fails. */
   private static Optional<VolumeHealthReport> resultOf(Future<Optional<VolumeHealthReport>> check)
       throws Exception {
     try {
@@ -135,16 +173,16 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
     try {
       return check
           .get(NANOSECONDS.convert(wait), NANOSECONDS)
-          .orElseGet(() -> failed("does not find the volume"));
+          .orElseGet(() -> failedCheck("does not find the volume"));
     } catch (TimeoutException e) {
-      return failed("timed out");
+      return failedCheck("timed out");
     } catch (ExecutionException e) {
       // The exception's message is left out, because it may hold a secret.
-      return failed("threw " + Causes.rootOf(e).getClass().getName());
+      return failedCheck("threw " + Causes.rootOf(e).getClass().getName());
     }
   }
 
-  private static VolumeHealthReport failed(String how) {
+  private static VolumeHealthReport failedCheck(String how) {
     return MountFault.CHECK_FAILED.report("the driver's own check " + how);
   }
 }

@@ -168,7 +168,7 @@ class HealthResponsesTest {
     var request =
         ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("a").putAllSecrets(SECRETS);
     var safe = new SafeReports(HealthRequest.of(request.build()), new ProblemLog("volume"));
-    assertThat(safe.volume("a", reports.get("a"))).isEqualTo(degraded("Redacted", ""));
+    assertThat(safe.sanitizeVolume("a", reports.get("a"))).isEqualTo(degraded("Redacted", ""));
     assertThat(log.lines.toString()).contains("wrong ***").doesNotContainIgnoringCase("sunshine");
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.csihealth.csi.internal.calls.SharedCalls.Completion;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,7 +46,7 @@ class HungSourceTest {
     thread.start();
   }
 
-  private Supplier<String> callBackend() {
+  private Completion<String> callBackend() {
     String result = isBackendHung ? "late" : "in time";
     if (isBackendHung) {
       var hang = new CountDownLatch(1);
@@ -71,7 +71,7 @@ class HungSourceTest {
   }
 
   private CompletableFuture<String> get(String volumeId) {
-    return calls.get(new HealthRequest(volumeId, "", "", Map.of()));
+    return calls.call(new HealthRequest(volumeId, "", "", Map.of()));
   }
 
   /** Fires the newest timer, and returns its delay. */

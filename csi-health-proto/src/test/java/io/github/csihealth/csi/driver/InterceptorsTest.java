@@ -108,8 +108,8 @@ class InterceptorsTest {
             Duration.ofMinutes(1));
     HealthRequest request = HealthRequest.of(REQUEST);
     Context.CancellableContext first = Context.current().withCancellation();
-    CompletableFuture<String> abandoned = first.call(() -> calls.get(request));
-    CompletableFuture<String> second = calls.get(request);
+    CompletableFuture<String> abandoned = first.call(() -> calls.call(request));
+    CompletableFuture<String> second = calls.call(request);
 
     first.cancel(null);
     abandoned.cancel(true);

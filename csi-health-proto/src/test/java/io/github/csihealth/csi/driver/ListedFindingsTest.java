@@ -113,7 +113,8 @@ class ListedFindingsTest {
   @Test
   void skippingNeverLeavesAHealthyVolume() {
     var onlyRepeated =
-        RepeatedEntries.prepend(ListPages.health("v1", LOST), VolumeHealth.getDefaultInstance());
+        RepeatedEntries.prepend(
+            VolumeFindings.toMessageOrUnknown("v1", LOST), VolumeHealth.getDefaultInstance());
     assertThat(RepeatedEntries.skip(onlyRepeated)).isEqualTo(onlyRepeated);
   }
 

@@ -178,25 +178,25 @@ class ProblemLogTest {
   void theRateOfLinesIsLimitedAndAProblemThatLastsIsLoggedLater() {
     var problems = new ProblemLog("volumes", ticker);
     for (int i = 0; i < 100; i++) {
-      problems.add("vol-" + i, "problem " + i, "");
+      problems.report("vol-" + i, "problem " + i, "");
     }
     assertThat(log.lines).hasSize(5);
 
     nanos += Duration.ofMinutes(10).toNanos();
-    problems.add("vol-99", "problem 99", "");
-    problems.add("vol-98", "problem 98", "");
+    problems.report("vol-99", "problem 99", "");
+    problems.report("vol-98", "problem 98", "");
     assertThat(log.lines).hasSize(6).last().asString().contains("vol-99");
   }
 
   @Test
   void theMemoryForProblemsIsBounded() {
     var problems = new ProblemLog("volumes", ticker);
-    problems.add("vol-0", "first", "");
+    problems.report("vol-0", "first", "");
     for (int i = 1; i <= 1000; i++) {
-      problems.add("vol-" + i, "second", "");
+      problems.report("vol-" + i, "second", "");
     }
     assertThat(log.lines).hasSize(2);
-    problems.add("vol-0", "first", "");
+    problems.report("vol-0", "first", "");
     assertThat(log.lines).hasSize(3);
   }
 

@@ -156,12 +156,12 @@ class VolumeConditionsTest {
                 return nanos.get();
               }
             });
-    var first = scan.forPage("");
+    var first = scan.startOrReuse("");
 
     nanos.set(Duration.ofSeconds(60).toNanos());
-    assertThat(scan.forPage("next")).isSameAs(first);
+    assertThat(scan.startOrReuse("next")).isSameAs(first);
     nanos.incrementAndGet();
-    assertThat(scan.forPage("next")).isNotSameAs(first);
+    assertThat(scan.startOrReuse("next")).isNotSameAs(first);
   }
 
   @Test

@@ -190,7 +190,7 @@ class CombinedSourceExecutorTest {
             request -> source.get(request)::orElseThrow,
             request -> new SourceThreads.Subject("nodeVolumes", ""),
             new SourceThreads(executor, (future, delay) -> {}));
-    return calls.get(new HealthRequest("id", "/target", "", Map.of()), timeout).get();
+    return calls.call(new HealthRequest("id", "/target", "", Map.of()), timeout).get();
   }
 
   private void start(Pool pool) {

@@ -17,43 +17,51 @@ final class BoundedExecutor implements Executor {
   private final Queue<Runnable> waiting = new ArrayDeque<>();
 
   @GuardedBy("this")
-  private int available;
+  private int availableThreads;
 
   BoundedExecutor(Executor threads, int limit) {
     this.threads = threads;
-    this.available = limit;
+    this.availableThreads = limit;
   }
 
   @Override
   public void execute(Runnable task) {
     synchronized (this) {
-      if (available == 0) {
+      if (availableThreads == 0) {
         waiting.add(task);
         return;
       }
-      available--;
+      availableThreads--;
     }
     try {
       threads.execute(() -> drain(task));
     } catch (RuntimeException | Error rejected) {
       synchronized (this) {
-        available++;
+        availableThreads++;
       }
       throw rejected;
     }
   }
 
+  /** Runs a task, and then the waiting tasks until none is left. */
   private void drain(Runnable first) {
     first.run();
-    for (Runnable task = nextOrRelease(); task != null; task = nextOrRelease()) {
-      Thread.interrupted(); // The timeout of one task must not interrupt the next.
+    for (Runnable task = takeNextOrReleaseThread();
+        task != null;
+        task = takeNextOrReleaseThread()) {
+      // Clear the interrupt flag, so that one task's timeout does not interrupt the next task.
+      Thread.interrupted();
       task.run();
     }
   }
 
-  private synchronized @Nullable Runnable nextOrRelease() {
+  /**
+   * Takes the next waiting task. If there is none, it returns null and counts the current thread as
+   * available.
+   */
+  private synchronized @Nullable Runnable takeNextOrReleaseThread() {
     if (waiting.isEmpty()) {
-      available++;
+      availableThreads++;
     }
     return waiting.poll();
   }

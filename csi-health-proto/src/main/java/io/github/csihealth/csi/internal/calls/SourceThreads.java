@@ -14,13 +14,19 @@ import java.util.function.BiConsumer;
 
 /**
  * The threads on which the sources of one {@code HealthService} run, and their limits. A call that
- * ignores its interrupt keeps its thread, so without limits each retry could leak one.
+ * ignores its interrupt keeps its thread, so without limits each retry could leak a thread.
+ *
+ * <p>Instances are thread-safe.
  */
 public final class SourceThreads {
   static final int MAX_PER_SUBJECT = 16;
   static final int MAX_IN_ALL = 1000;
 
-  /** Retries stop here, so that hung volumes leave threads for those that work. */
+  /**
+   * While this many threads are busy, a subject that already has a thread gets no second one,
+   * whether for a retry or for another request. That leaves threads for the volumes that do not
+   * hang.
+   */
   static final int MAX_FOR_RETRIES = MAX_IN_ALL / 2;
 
   /** What a call is about. The volume ID is empty for a list or the storage. */
@@ -29,6 +35,7 @@ public final class SourceThreads {
   private final Executor executor;
   private final BiConsumer<CompletableFuture<?>, Duration> timer;
 
+  /** The subject of each busy thread. */
   @GuardedBy("this")
   private final Multiset<Subject> running = HashMultiset.create();
 
@@ -36,7 +43,11 @@ public final class SourceThreads {
     this(executor, SourceThreads::setTimeout);
   }
 
-  /** Creates threads whose timer fails a future with a {@code TimeoutException} after a delay. */
+  /**
+   * Creates an instance with a custom timer, for tests.
+   *
+   * @param timer fails a future with a {@code TimeoutException} after a delay
+   */
   public SourceThreads(Executor executor, BiConsumer<CompletableFuture<?>, Duration> timer) {
     this.executor = executor;
     this.timer = timer;
@@ -55,19 +66,20 @@ public final class SourceThreads {
   }
 
   /**
-   * Counts the current thread until {@link #release}.
+   * Counts the current thread against the limits, until {@link #release}.
    *
    * @throws StatusException {@code RESOURCE_EXHAUSTED} at a limit
    */
   synchronized void acquire(Subject subject) throws StatusException {
-    int ofSubject = running.count(subject);
-    if (ofSubject >= MAX_PER_SUBJECT) {
+    int subjectThreads = running.count(subject);
+    if (subjectThreads >= MAX_PER_SUBJECT) {
       throw limitReached(MAX_PER_SUBJECT + " threads for this check");
     }
     if (running.size() >= MAX_IN_ALL) {
       throw limitReached(MAX_IN_ALL + " threads for all checks");
     }
-    if (ofSubject > 0 && running.size() >= MAX_FOR_RETRIES) {
+    boolean isAlreadyRunning = subjectThreads > 0;
+    if (isAlreadyRunning && running.size() >= MAX_FOR_RETRIES) {
       throw limitReached(MAX_FOR_RETRIES + " threads, above which none is retried");
     }
     running.add(subject);

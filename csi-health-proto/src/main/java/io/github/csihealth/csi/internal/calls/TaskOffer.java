@@ -16,14 +16,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Offers one task to another thread of an executor, and lets the caller withdraw it if no thread is
  * free. A caller that runs on that executor itself could otherwise wait for its own thread.
+ *
+ * <p>The offering thread calls all public methods. A thread of the executor races with it to take
+ * the task, and only one of them gets it.
  */
 public final class TaskOffer implements Executor {
+  /** How long a full executor may block the submission. */
   private static final long MAX_BLOCKING_MILLIS = 200;
 
   private final Executor executor;
+
+  /** The task, from when it is offered until a thread takes it. Otherwise null. */
   private final AtomicReference<@Nullable Runnable> offered = new AtomicReference<>();
+
   private final CountDownLatch accepted = new CountDownLatch(1);
-  private volatile boolean hasUsedTheCaller;
+
+  /**
+   * Whether the executor has run the submission on the offering thread, as {@code CallerRunsPolicy}
+   * does.
+   */
+  private volatile boolean executorRunsOnCaller;
 
   public TaskOffer(Executor executor) {
     this.executor = executor;
@@ -37,19 +49,30 @@ public final class TaskOffer implements Executor {
   public void execute(Runnable task) {
     offered.set(task);
     Thread caller = Thread.currentThread();
-    // The caller submits it, because an executor may copy thread-local state from that thread.
-    var submission = new FutureTask<>(() -> executor.execute(() -> acceptFrom(caller)), true);
+    submitOrGiveUp(() -> acceptUnlessOn(caller));
+  }
+
+  /**
+   * Submits to the executor, and gives up if it throws or blocks for {@link #MAX_BLOCKING_MILLIS}.
+   * This happens on the calling thread, because an executor may copy thread-local state from that
+   * thread.
+   */
+  private void submitOrGiveUp(Runnable acceptance) {
+    // The FutureTask swallows a rejection, and lets the timer interrupt this thread only while it
+    // is submitting.
+    var submission = new FutureTask<>(() -> executor.execute(acceptance), /* result= */ true);
     CompletableFuture.delayedExecutor(MAX_BLOCKING_MILLIS, MILLISECONDS, Runnable::run)
-        .execute(() -> submission.cancel(true));
+        .execute(() -> submission.cancel(/* mayInterruptIfRunning= */ true));
     submission.run();
     if (submission.isCancelled()) {
-      Thread.interrupted(); // That interrupt was only meant to end the blocking.
+      Thread.interrupted(); // Clears the timer's interrupt.
     }
   }
 
-  private void acceptFrom(Thread caller) {
+  /** Takes the task and runs it, unless the executor is using the offering thread. */
+  private void acceptUnlessOn(Thread caller) {
     if (Thread.currentThread().equals(caller)) {
-      hasUsedTheCaller = true;
+      executorRunsOnCaller = true;
       return;
     }
     Optional<Runnable> task = withdraw();
@@ -57,10 +80,15 @@ public final class TaskOffer implements Executor {
     task.ifPresent(Runnable::run);
   }
 
-  /** Runs a withdrawn task with the executor's thread-local state, and may block for it. */
+  /**
+   * Runs a withdrawn task with the executor's thread-local state, and may block until the task
+   * ends.
+   */
   public void runOnCaller(Runnable task) {
-    if (hasUsedTheCaller) {
-      executor.execute(task); // It may have cleared that state when the offer returned.
+    if (executorRunsOnCaller) {
+      // The executor may have cleared this thread's thread-local state after it ran the submission
+      // here. Going through the executor again sets that state up for the task.
+      executor.execute(task);
     } else {
       task.run();
     }
