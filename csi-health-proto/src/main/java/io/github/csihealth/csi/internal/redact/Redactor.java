@@ -47,13 +47,15 @@ public final class Redactor implements UnaryOperator<String> {
 
   @Override
   public String apply(String text) {
-    BitSet hidden = finder.find(text);
+    BitSet secretChars = finder.find(text);
     var redacted = new StringBuilder();
-    int done = 0;
-    for (int secret = hidden.nextSetBit(0); secret >= 0; secret = hidden.nextSetBit(done)) {
-      redacted.append(text, done, secret).append(MASK);
-      done = hidden.nextClearBit(secret);
+    int copyFrom = 0;
+    for (int secretStart = secretChars.nextSetBit(0);
+        secretStart >= 0;
+        secretStart = secretChars.nextSetBit(copyFrom)) {
+      redacted.append(text, copyFrom, secretStart).append(MASK);
+      copyFrom = secretChars.nextClearBit(secretStart);
     }
-    return redacted.append(text, done, text.length()).toString();
+    return redacted.append(text, copyFrom, text.length()).toString();
   }
 }

@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * truncated, and a driver may print only one line of a key. Matching therefore ignores case and
  * everything but letters and digits, and also finds parts of a secret. Word-like parts need a
  * longer match, because ordinary text can contain the same words by chance.
+ *
+ * <p>Partial matches are found through <i>runs</i>: a run is any {@link #RUN_LENGTH} consecutive
+ * letters and digits of a secret. A finder does not change after its construction.
  */
 final class SecretFinder {
 
@@ -35,13 +38,13 @@ final class SecretFinder {
    * The shortest match for random-looking parts of a secret. This many letters and digits do not
    * occur in a text by chance.
    */
-  private static final int RUN = 8;
+  private static final int RUN_LENGTH = 8;
 
   /** The shortest match for word-like parts, if they are whole words of the text. */
-  private static final int PHRASE_RUN = 10;
+  private static final int MIN_PHRASE_LENGTH = 10;
 
   /** A match of this length counts for any part of a secret, anywhere in the text. */
-  private static final int LONG_RUN = 16;
+  private static final int LONG_MATCH_LENGTH = 16;
 
   /**
    * Matches a PEM header or footer, which is left out of partial matching. It is public, and its
@@ -49,15 +52,33 @@ final class SecretFinder {
    */
   private static final Pattern PEM_LABEL = Pattern.compile("-----(BEGIN|END) [A-Z ]+-----");
 
+  /** Matches a short option such as {@code -p}, with the character before it. */
   private static final Pattern SHORT_OPTION = Pattern.compile("(^|[\\s\"'\\[])-[A-Za-z]");
+
+  private static final int MAX_SHORT_OPTION_LENGTH = " -p".length();
 
   /**
    * The shortest text that may have been truncated. CSI strings are truncated to 128 bytes at a
    * character boundary, which leaves at least this many.
    */
-  private static final int MIN_CUT_BYTES = 125;
+  private static final int MIN_TRUNCATED_BYTES = 125;
 
+  /**
+   * A credential to find.
+   *
+   * @param letters its letters and digits in lower case, without PEM labels
+   * @param hasOnlyWords whether all of it is word-like
+   */
   private record Secret(String value, String letters, boolean hasOnlyWords) {}
+
+  /** How a sequence of {@link #RUN_LENGTH} letters and digits occurs in the secrets. */
+  private enum RunKind {
+    NO_MATCH,
+    /** It occurs only within words. */
+    WORD_LIKE,
+    /** It has a digit, or a character of a token that is not word-like. */
+    RANDOM
+  }
 
   private final List<Secret> secrets = new ArrayList<>();
 
@@ -67,14 +88,20 @@ final class SecretFinder {
    */
   private final Set<String> names = new HashSet<>();
 
-  /** Each {@link #RUN} consecutive letters and digits of a secret, and whether they look random. */
-  private final Map<String, Boolean> runs = new HashMap<>();
+  /** The runs of all secrets, in lower case. */
+  private final Map<String, RunKind> runs = new HashMap<>();
 
   /** The single words of secrets, in lower case. */
   private final Set<String> words = new HashSet<>();
 
+  /**
+   * Creates a finder.
+   *
+   * @param secrets the credentials, which are also found in parts or reformatted
+   * @param names values that are not credentials, such as the name of a pool
+   */
   SecretFinder(Collection<String> secrets, Collection<String> names) {
-    stripped(secrets.stream()).forEach(this::add);
+    stripped(secrets.stream()).forEach(this::addSecret);
     stripped(Stream.concat(names.stream(), secrets.stream().flatMap(SecretShapes::fields)))
         .forEach(this.names::add);
   }
@@ -87,27 +114,37 @@ final class SecretFinder {
     return values.map(String::strip).filter(value -> !value.isEmpty());
   }
 
-  private void add(String secret) {
+  /** Adds a secret, with its words and its runs. */
+  private void addSecret(String secret) {
     String content = PEM_LABEL.matcher(secret).replaceAll("");
     var letters = new StringBuilder();
-    int lastRandom = -1;
+    int endOfRandom = 0; // The index in letters just after the last random-looking character.
     for (var token = SecretShapes.TOKEN.matcher(content); token.find(); ) {
       boolean isWordLike = SecretShapes.isWordLike(token.group());
       if (isWordLike) {
         words.addAll(SecretShapes.words(token.group()));
       }
       for (int i = token.start(); i < token.end(); i++) {
-        if (!isWordLike || Character.isDigit(content.charAt(i))) {
-          lastRandom = letters.length();
-        }
         letters.append(Ascii.toLowerCase(content.charAt(i)));
-        int start = letters.length() - RUN;
-        if (start >= 0) {
-          runs.merge(letters.substring(start), lastRandom >= start, Boolean::logicalOr);
+        if (!isWordLike || Character.isDigit(content.charAt(i))) {
+          endOfRandom = letters.length();
+        }
+        if (letters.length() >= RUN_LENGTH) {
+          int runStart = letters.length() - RUN_LENGTH;
+          addRun(letters.substring(runStart), /* looksRandom= */ endOfRandom > runStart);
         }
       }
     }
     secrets.add(new Secret(secret, letters.toString(), SecretShapes.hasOnlyWords(content)));
+  }
+
+  /** Adds a run. It counts as random if it looks so in any of its occurrences. */
+  private void addRun(String run, boolean looksRandom) {
+    if (looksRandom) {
+      runs.put(run, RunKind.RANDOM);
+    } else {
+      runs.putIfAbsent(run, RunKind.WORD_LIKE);
+    }
   }
 
   /** Returns the indexes of the characters in the text that belong to secrets. */
@@ -120,15 +157,15 @@ final class SecretFinder {
     }
     if (!secrets.isEmpty()) {
       var letters = new Letters(text);
-      boolean mayBeCut = text.getBytes(UTF_8).length >= MIN_CUT_BYTES;
+      boolean mayBeTruncated = text.getBytes(UTF_8).length >= MIN_TRUNCATED_BYTES;
       for (Secret secret : secrets) {
-        findUnchanged(secret, text, found);
-        findReformatted(secret, letters, found);
-        if (mayBeCut) {
-          findStartAtTheEnd(secret.letters, letters, found);
+        markVerbatim(secret, text, found);
+        markReformatted(secret, letters, found);
+        if (mayBeTruncated) {
+          markTruncatedPrefix(secret.letters, letters, found);
         }
       }
-      findParts(letters, found);
+      markPartialMatches(letters, found);
     }
     return found;
   }
@@ -142,17 +179,24 @@ final class SecretFinder {
    * Marks the verbatim occurrences of a secret. For example, it finds {@code admin} in {@code
    * -padmin}, but not in {@code administrator}.
    */
-  private static void findUnchanged(Secret secret, String text, BitSet found) {
+  private static void markVerbatim(Secret secret, String text, BitSet found) {
     int length = secret.value.length();
     occurrences(text, secret.value)
-        .filter(
-            start ->
-                length < MIN_LENGTH
-                    ? standsAlone(text, start, start + length)
-                    : (length >= RUN
-                        || !secret.hasOnlyWords
-                        || isWordBoundary(text, start + length)))
+        .filter(start -> countsAsMatch(secret, text, start))
         .forEach(start -> found.set(start, start + length));
+  }
+
+  /** Whether a verbatim occurrence of a secret is unlikely to be there by chance. */
+  private static boolean countsAsMatch(Secret secret, String text, int start) {
+    int length = secret.value.length();
+    if (length < MIN_LENGTH) {
+      return standsAlone(text, start, start + length);
+    }
+    if (length < RUN_LENGTH && secret.hasOnlyWords) {
+      // A short word may by chance be the start of a longer word.
+      return isWordBoundary(text, start + length);
+    }
+    return true;
   }
 
   /**
@@ -160,14 +204,17 @@ final class SecretFinder {
    * {@code -psesame}, counts as one.
    */
   private static boolean standsAlone(String text, int start, int end) {
-    return (start == 0
-            || !Character.isLetterOrDigit(text.charAt(start - 1))
-            || SHORT_OPTION
-                .matcher(text)
-                .region(Math.max(0, start - 3), start)
-                .useAnchoringBounds(false)
-                .matches())
-        && (end == text.length() || !Character.isLetterOrDigit(text.charAt(end)));
+    boolean startsWord = start == 0 || !Character.isLetterOrDigit(text.charAt(start - 1));
+    boolean endsWord = end == text.length() || !Character.isLetterOrDigit(text.charAt(end));
+    return endsWord && (startsWord || followsShortOption(text, start));
+  }
+
+  private static boolean followsShortOption(String text, int start) {
+    return SHORT_OPTION
+        .matcher(text)
+        .region(Math.max(0, start - MAX_SHORT_OPTION_LENGTH), start)
+        .useAnchoringBounds(false) // So that ^ matches only at the start of the whole text.
+        .matches();
   }
 
   /**
@@ -180,45 +227,68 @@ final class SecretFinder {
     }
     char before = text.charAt(at - 1);
     char after = text.charAt(at);
-    boolean continuesInLowerCase = at + 1 < text.length() && Ascii.isLowerCase(text.charAt(at + 1));
-    return Ascii.isUpperCase(after)
-        ? !Ascii.isUpperCase(before) || continuesInLowerCase
-        : !Ascii.isLowerCase(after) || !Ascii.isLowerCase(Ascii.toLowerCase(before));
+    if (Ascii.isUpperCase(after)) {
+      // A capital starts a word, unless it continues an acronym such as CHAP.
+      boolean continuesInLowerCase =
+          at + 1 < text.length() && Ascii.isLowerCase(text.charAt(at + 1));
+      return !Ascii.isUpperCase(before) || continuesInLowerCase;
+    }
+    if (Ascii.isLowerCase(after)) {
+      boolean followsLetter = Ascii.isLowerCase(before) || Ascii.isUpperCase(before);
+      return !followsLetter;
+    }
+    return true;
   }
 
-  private static void findReformatted(Secret secret, Letters text, BitSet found) {
+  /**
+   * Marks the occurrences of a whole secret, ignoring case and everything but letters and digits.
+   */
+  private static void markReformatted(Secret secret, Letters text, BitSet found) {
     int length = secret.letters.length();
     if (length >= MIN_LENGTH) {
-      occurrences(text.text, secret.letters)
+      occurrences(text.normalized, secret.letters)
           .filter(start -> !secret.hasOnlyWords || text.isWholeWords(start, start + length))
           .forEach(start -> text.mark(start, start + length, found));
     }
   }
 
-  /**
-   * Marks partial matches. Overlapping {@link #runs} in the text are merged into one range, which
-   * is marked entirely if it looks random, is long, or is followed by an ellipsis.
-   */
-  private void findParts(Letters text, BitSet found) {
+  /** Marks partial matches. Runs at consecutive indexes of the text are merged into one range. */
+  private void markPartialMatches(Letters text, BitSet found) {
     int start = 0;
-    boolean isRandom = false;
-    for (int next = 0; next <= text.text.length() - RUN + 1; next++) {
-      Boolean run =
-          next + RUN > text.text.length() ? null : runs.get(text.text.substring(next, next + RUN));
-      if (run != null) {
-        isRandom |= run;
-        continue;
+    while (start + RUN_LENGTH <= text.length()) {
+      int runCount = 0;
+      boolean isRandom = false;
+      RunKind kind = kindOfRunAt(text, start);
+      while (kind != RunKind.NO_MATCH) {
+        isRandom |= kind == RunKind.RANDOM;
+        runCount++;
+        kind = kindOfRunAt(text, start + runCount);
       }
-      int end = next - 1 + RUN;
-      if (next > start) {
-        if (isRandom || end - start >= LONG_RUN || text.hasEllipsisAt(end)) {
-          text.mark(start, end, found);
-        } else {
-          findPhrase(text, start, end, found);
-        }
+      if (runCount > 0) {
+        int lastRunStart = start + runCount - 1;
+        markRange(text, start, lastRunStart + RUN_LENGTH, isRandom, found);
       }
-      start = next + 1;
-      isRandom = false;
+      start += runCount + 1; // Continue after the index that did not match.
+    }
+  }
+
+  private RunKind kindOfRunAt(Letters text, int start) {
+    if (start + RUN_LENGTH > text.length()) {
+      return RunKind.NO_MATCH;
+    }
+    return runs.getOrDefault(
+        text.normalized.substring(start, start + RUN_LENGTH), RunKind.NO_MATCH);
+  }
+
+  /**
+   * Marks a matching range entirely if it looks random, is long, or is followed by an ellipsis.
+   * Otherwise, it marks only the phrases in the range.
+   */
+  private void markRange(Letters text, int start, int end, boolean isRandom, BitSet found) {
+    if (isRandom || end - start >= LONG_MATCH_LENGTH || text.hasEllipsisAt(end)) {
+      text.mark(start, end, found);
+    } else {
+      markPhrases(text, start, end, found);
     }
   }
 
@@ -226,10 +296,11 @@ final class SecretFinder {
    * Marks the phrases of whole words in a matching range, unless they are a single word of a
    * secret. The range itself may extend into the adjacent words by chance.
    */
-  private void findPhrase(Letters text, int from, int to, BitSet found) {
+  private void markPhrases(Letters text, int from, int to, BitSet found) {
     for (int start = from; start < to; start++) {
-      for (int end = start + PHRASE_RUN; end <= to; end++) {
-        if (text.isWholeWords(start, end) && !words.contains(text.text.substring(start, end))) {
+      for (int end = start + MIN_PHRASE_LENGTH; end <= to; end++) {
+        if (text.isWholeWords(start, end)
+            && !words.contains(text.normalized.substring(start, end))) {
           text.mark(start, end, found);
         }
       }
@@ -240,51 +311,60 @@ final class SecretFinder {
    * Marks a prefix of the secret at the end of the text, which may have been truncated within the
    * secret.
    */
-  private static void findStartAtTheEnd(String secret, Letters text, BitSet found) {
-    for (int length = MIN_LENGTH; length < Math.min(LONG_RUN, secret.length()); length++) {
-      if (text.text.endsWith(secret.substring(0, length))) {
-        text.mark(text.text.length() - length, text.text.length(), found);
+  private static void markTruncatedPrefix(String secret, Letters text, BitSet found) {
+    for (int length = MIN_LENGTH; length < Math.min(LONG_MATCH_LENGTH, secret.length()); length++) {
+      if (text.normalized.endsWith(secret.substring(0, length))) {
+        text.mark(text.length() - length, text.length(), found);
       }
     }
   }
 
-  /** The letters and digits of a text, in lower case, with their indexes in the original. */
+  /**
+   * The letters and digits of a text, in lower case, with their indexes in the original. The
+   * methods take indexes into the letters and digits.
+   */
   private static final class Letters {
 
     private final String original;
-    private final String text;
-    private final int[] places;
+    private final String normalized;
+
+    /** For each character of {@link #normalized}, its index in {@link #original}. */
+    private final int[] originalIndexes;
 
     private Letters(String original) {
       this.original = original;
-      places =
+      originalIndexes =
           IntStream.range(0, original.length())
               .filter(i -> isLetterOrDigit(original.charAt(i)))
               .toArray();
-      var letters = new StringBuilder(places.length);
-      for (int place : places) {
-        letters.append(Ascii.toLowerCase(original.charAt(place)));
+      var letters = new StringBuilder(originalIndexes.length);
+      for (int index : originalIndexes) {
+        letters.append(Ascii.toLowerCase(original.charAt(index)));
       }
-      text = letters.toString();
+      normalized = letters.toString();
+    }
+
+    private int length() {
+      return normalized.length();
     }
 
     /** Accepts only ASCII letters and digits, because a reason can have no others. */
     private static boolean isLetterOrDigit(char c) {
-      return c < 128 && Character.isLetterOrDigit(c);
+      return c <= Ascii.MAX && Character.isLetterOrDigit(c);
     }
 
     private boolean isWholeWords(int start, int end) {
-      return isWordBoundary(original, places[start])
-          && isWordBoundary(original, places[end - 1] + 1);
+      return isWordBoundary(original, originalIndexes[start])
+          && isWordBoundary(original, originalIndexes[end - 1] + 1);
     }
 
     private boolean hasEllipsisAt(int end) {
-      int after = places[end - 1] + 1;
+      int after = originalIndexes[end - 1] + 1;
       return original.startsWith("...", after) || original.startsWith("…", after);
     }
 
     private void mark(int start, int end, BitSet found) {
-      found.set(places[start], places[end - 1] + 1);
+      found.set(originalIndexes[start], originalIndexes[end - 1] + 1);
     }
   }
 }

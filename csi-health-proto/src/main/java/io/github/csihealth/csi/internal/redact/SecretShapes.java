@@ -8,17 +8,23 @@ import java.util.stream.Stream;
 /** Distinguishes the parts of a Secret that ordinary text may share from those that look random. */
 final class SecretShapes {
 
+  /** Matches a token: a sequence of letters and digits. */
   static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9]+");
 
-  private static final Pattern WORD = Pattern.compile("[A-Z]?[a-z]+|[A-Z]+");
+  /** Matches one word within a token, such as {@code ssd} or {@code Pool} in {@code ssdPool2}. */
+  private static final Pattern CAMEL_CASE_WORD = Pattern.compile("[A-Z]?[a-z]+|[A-Z]+");
 
   /**
    * Matches a word-like token, such as {@code replicated}, {@code ssdPool2}, {@code GOLD} or {@code
    * k8s}.
    */
-  private static final Pattern WORDS =
+  private static final Pattern WORD_LIKE_TOKEN =
       Pattern.compile("([a-z]{0,15}([A-Z][a-z]{3,14}){0,4}|[A-Z]{1,15})[0-9]{0,4}|[a-z0-9]{3}");
 
+  /**
+   * Matches letters that suggest random text: five consonants in a row, or a {@code q} before a
+   * letter other than {@code u} or {@code l}.
+   */
   private static final Pattern UNPRONOUNCEABLE =
       Pattern.compile("(?i)[a-z&&[^aeiouy]]{5}|q[a-z&&[^ul]]");
 
@@ -35,11 +41,12 @@ final class SecretShapes {
               + "([-_.]?id)?");
 
   /** Matches a short value with at most three digits, such as {@code pool-12}. */
-  private static final Pattern NAME = Pattern.compile("(?!(.*[0-9]){4})[\\w.-]{1,24}");
+  private static final Pattern NAME_VALUE = Pattern.compile("(?!(.*[0-9]){4})[\\w.-]{1,24}");
 
   /**
    * Match the fields of a structured value: quoted text, the rest of a line after a key, and
-   * anything between delimiters, except keys.
+   * anything between delimiters, except keys. Group 1 is the field, which must have at least 8
+   * characters.
    */
   private static final List<Pattern> FIELDS =
       List.of(
@@ -56,12 +63,16 @@ final class SecretShapes {
 
   /** Whether a token of letters and digits reads like words, perhaps with a number at the end. */
   static boolean isWordLike(String token) {
-    return WORDS.matcher(token).matches() && !UNPRONOUNCEABLE.matcher(token).find();
+    return WORD_LIKE_TOKEN.matcher(token).matches() && !UNPRONOUNCEABLE.matcher(token).find();
   }
 
-  /** The words of a word-like token, in lower case. */
+  /** Returns the words of a word-like token, in lower case. */
   static List<String> words(String token) {
-    return WORD.matcher(token).results().map(word -> Ascii.toLowerCase(word.group())).toList();
+    return CAMEL_CASE_WORD
+        .matcher(token)
+        .results()
+        .map(word -> Ascii.toLowerCase(word.group()))
+        .toList();
   }
 
   static boolean hasOnlyWords(String value) {
@@ -70,10 +81,11 @@ final class SecretShapes {
 
   /**
    * Returns whether an entry of a Secret is a name, not a credential. Both the key and the value
-   * must look like it, so that a credential under a harmless key is still treated as one.
+   * must look like those of a name, so that a credential under a harmless key is still treated as
+   * one.
    */
   static boolean isName(String key, String value) {
-    return NAME.matcher(value.strip()).matches()
+    return NAME_VALUE.matcher(value.strip()).matches()
         && NAME_KEY.matcher(key).matches()
         && hasOnlyWords(value);
   }
