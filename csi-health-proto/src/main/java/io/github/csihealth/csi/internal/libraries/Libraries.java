@@ -4,13 +4,14 @@ import static java.util.stream.Collectors.joining;
 
 import io.github.csihealth.csi.internal.causes.Causes;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
+import java.net.URL;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Turns a linkage error into a message with the jars and the cure. It compares no version numbers,
- * so it rejects nothing that works.
+ * Turns a linkage error into a message that names the jars and the fix. It compares no version
+ * numbers, so it rejects nothing that works.
  */
 public final class Libraries {
   private static final String GRPC_API = "io.grpc.Channel";
@@ -22,6 +23,8 @@ public final class Libraries {
   /** Fails if the generated messages cannot run on the application's protobuf. */
   public static void requireProtobuf() {
     try {
+      // Building and serializing a request makes the JVM link the protobuf classes that it needs.
+      // The dummy secret includes the classes for map fields.
       var unused =
           ControllerGetVolumeHealthRequest.newBuilder().putSecrets("", "").build().toByteArray();
     } catch (LinkageError e) {
@@ -32,6 +35,7 @@ public final class Libraries {
     }
   }
 
+  /** Returns the error message for an application that has no gRPC transport. */
   public static String missingTransport() {
     return "Unix sockets need a gRPC transport. Add io.grpc:grpc-netty-shaded or grpc-netty, in the version of "
         + jarsOf(GRPC_API);
@@ -46,26 +50,41 @@ public final class Libraries {
         .filter(LinkageError.class::isInstance)
         .filter(Libraries::concernsTheTransport)
         .findFirst()
-        .map(error -> "%s (%s)".formatted(transportCure(), error));
+        .map(error -> "%s (%s)".formatted(transportAdvice(), error));
   }
 
-  /** Whether gRPC or Netty is what is missing, or what needs it. */
+  /**
+   * Whether the missing class or member belongs to gRPC or Netty, or the code that needs it does.
+   */
   private static boolean concernsTheTransport(Throwable error) {
-    return Stream.concat(Stream.of(error), Stream.of(error.getStackTrace()).limit(1))
-        .anyMatch(part -> part.toString().matches("(?s).*io[./](grpc|netty)[./].*"));
+    return mentionsTransport(error.toString()) || isThrownInTransport(error);
   }
 
-  private static String transportCure() {
-    if (jarsOf(GRPC_NETTY, GRPC_SHADED).isEmpty()) {
+  private static boolean isThrownInTransport(Throwable error) {
+    StackTraceElement[] frames = error.getStackTrace();
+    return frames.length > 0 && mentionsTransport(frames[0].toString());
+  }
+
+  /** Whether the text names a package of gRPC or Netty, with dots or with slashes. */
+  private static boolean mentionsTransport(String text) {
+    return text.matches("(?s).*io[./](grpc|netty)[./].*");
+  }
+
+  /**
+   * Returns what to change in the build, which depends on the transport that the application has.
+   */
+  private static String transportAdvice() {
+    boolean hasOwnTransport = !jarsOf(GRPC_NETTY, GRPC_SHADED).isEmpty();
+    if (!hasOwnTransport) {
       return "The testkit's transport cannot run on this gRPC. " + missingTransport();
     }
-    String grpc =
+    String grpcAdvice =
         "Unix sockets need one version of gRPC, 1.60 or later, and found %s. Import io.grpc:grpc-bom"
             .formatted(jarsOf(GRPC_API, "io.grpc.internal.GrpcUtil", GRPC_NETTY, GRPC_SHADED));
     if (jarsOf(GRPC_NETTY).isEmpty()) {
-      return grpc;
+      return grpcAdvice; // grpc-netty-shaded contains its own Netty.
     }
-    String netty =
+    String nettyJars =
         jarsOf(
             "io.netty.util.NetUtil",
             "io.netty.buffer.ByteBuf",
@@ -74,17 +93,28 @@ public final class Libraries {
             "io.netty.handler.codec.Headers",
             "io.netty.handler.codec.http2.Http2Headers");
     return "%s. They also need one version of Netty, and found [%s]. Import io.netty:netty-bom, and in a module, require io.netty.codec.http2"
-        .formatted(grpc, netty);
+        .formatted(grpcAdvice, nettyJars);
   }
 
-  /** The file names of the jars with these classes, which it does not load. */
+  /**
+   * Returns the file names of the jars that contain these classes, or an empty string if none does.
+   * It does not load the classes.
+   */
   private static String jarsOf(String... classes) {
     return Stream.of(classes)
         .map(
             name -> Libraries.class.getClassLoader().getResource(name.replace('.', '/') + ".class"))
         .filter(Objects::nonNull)
-        .map(url -> url.toString().replaceFirst(".*/([^/]+)!/.*", "$1"))
+        .map(Libraries::jarName)
         .distinct()
         .collect(joining(", "));
+  }
+
+  /**
+   * Returns {@code a.jar} for {@code jar:file:/lib/a.jar!/b/C.class}, or the whole URL if it is not
+   * in a jar.
+   */
+  private static String jarName(URL classFile) {
+    return classFile.toString().replaceFirst(".*/([^/]+)!/.*", "$1");
   }
 }

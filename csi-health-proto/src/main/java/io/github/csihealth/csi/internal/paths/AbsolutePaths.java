@@ -2,7 +2,10 @@ package io.github.csihealth.csi.internal.paths;
 
 import java.io.File;
 
-/** Decides which paths are absolute. A test on Windows uses both local and Linux paths. */
+/**
+ * Decides which paths are absolute. It accepts both Linux paths and those of this machine, because
+ * a test on Windows uses both.
+ */
 public final class AbsolutePaths {
   private AbsolutePaths() {}
 
