@@ -7,29 +7,38 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Says why a socket cannot be used. The errors of the system do not say what to do. */
+/**
+ * Explains why a socket cannot be used and how to fix that, which the operating system's errors do
+ * not.
+ */
 final class SocketAccess {
 
   private SocketAccess() {}
 
-  /** A better exception than the one of a server that could not listen. */
-  static IOException explained(UnixEndpoint endpoint, IOException failure) {
+  /**
+   * Returns an exception that says why a server could not bind its socket, or the given failure if
+   * the file system shows no reason.
+   */
+  static IOException explainBindFailure(UnixEndpoint endpoint, IOException failure) {
     Path socket = Path.of(endpoint.path()).toAbsolutePath();
     Path directory = socket.getParent();
     IOException explained;
     if (Files.notExists(directory)) {
-      explained = new NoSuchFileException(endpoint.path(), null, "its directory does not exist");
+      explained =
+          new NoSuchFileException(
+              endpoint.path(), /* other= */ null, "its directory does not exist");
     } else if (!Files.isWritable(directory)) {
       explained =
           new AccessDeniedException(
               endpoint.path(),
-              null,
-              user()
+              /* other= */ null,
+              describeUser()
                   + " may not create a socket in "
                   + directory
                   + ": grant write permission on it");
     } else if (Files.exists(socket) && !Files.isWritable(socket)) {
-      explained = new AccessDeniedException(endpoint.path(), null, notAllowed());
+      explained =
+          new AccessDeniedException(endpoint.path(), /* other= */ null, describeDeniedAccess());
     } else {
       return failure;
     }
@@ -37,25 +46,28 @@ final class SocketAccess {
     return explained;
   }
 
-  /** Why nobody can connect, if the file system tells. */
-  static Optional<String> whyNobodyConnects(UnixEndpoint endpoint) {
+  /** Returns why a client could not connect, or empty if the file system shows no reason. */
+  static Optional<String> explainConnectFailure(UnixEndpoint endpoint) {
     Path socket = Path.of(endpoint.path());
     if (Files.notExists(socket)) {
       return Optional.of("there is no socket " + socket + ": no driver listens there");
     }
     return Files.isWritable(socket)
         ? Optional.empty()
-        : Optional.of("no access to the socket " + socket + ": " + notAllowed());
+        : Optional.of("no access to the socket " + socket + ": " + describeDeniedAccess());
   }
 
-  private static String notAllowed() {
-    return user()
+  private static String describeDeniedAccess() {
+    return describeUser()
         + " may not use it: run as its owner, or change its permissions and those"
         + " of its directory";
   }
 
-  /** By number where the system tells it, since containers often have no names. */
-  private static String user() {
+  /**
+   * Returns the user of this process, by UID if {@code /proc} has it and otherwise by name. Users
+   * in containers often have no name.
+   */
+  private static String describeUser() {
     try {
       return "user " + Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {

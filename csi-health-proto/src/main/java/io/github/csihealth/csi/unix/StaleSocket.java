@@ -34,7 +34,8 @@ final class StaleSocket {
       return;
     }
     if (!mayBeSocket(Files.readAttributes(path, BasicFileAttributes.class, NOFOLLOW_LINKS))) {
-      throw new FileAlreadyExistsException(endpoint.path(), null, "it exists and is not a socket");
+      throw new FileAlreadyExistsException(
+          endpoint.path(), /* other= */ null, "it exists and is not a socket");
     }
     try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
       if (!isRefused(probe, endpoint.address())) {

@@ -19,21 +19,23 @@ final class Transports {
 
   private Transports() {}
 
-  /** Builds a channel or a server. */
-  interface User<T, E extends Exception> {
-    T on(Transport transport) throws E;
+  /** Builds a channel or a server on a transport. */
+  interface Factory<T, E extends Exception> {
+    T create(Transport transport) throws E;
   }
 
   /**
-   * Starts a transport for its user, and stops it again if the user fails.
+   * Starts a transport, and returns what the factory builds on it. If the factory throws, the
+   * transport is stopped again.
    *
    * @throws IllegalStateException if there is no transport, or its jars do not match
    */
-  static <T, E extends Exception> T start(String name, int threads, User<T, E> user) throws E {
+  static <T, E extends Exception> T start(String name, int threads, Factory<T, E> factory)
+      throws E {
     Transport transport = null;
     try {
-      transport = create(name, threads);
-      return user.on(transport);
+      transport = newTransport(name, threads);
+      return factory.create(transport);
     } catch (Exception | LinkageError e) {
       if (transport != null) {
         transport.stop();
@@ -46,17 +48,20 @@ final class Transports {
     }
   }
 
-  private static Transport create(String name, int threads) {
+  private static Transport newTransport(String name, int threads) {
     if (HAS_NETTY) {
       return new NettyTransport(name, threads);
     }
     if (HAS_SHADED_NETTY) {
       return new ShadedTransport(name, threads);
     }
-    return embedded(name, threads);
+    return newEmbeddedTransport(name, threads);
   }
 
-  /** Takes a class literal, which tools that shrink or relocate an application can follow. */
+  /**
+   * Whether a class is on the class path. It takes a class literal instead of a name, because tools
+   * that shrink or relocate an application can follow a literal.
+   */
   private static boolean exists(Supplier<Class<?>> type) {
     try {
       var unused = type.get();
@@ -66,7 +71,7 @@ final class Transports {
     }
   }
 
-  private static Transport embedded(String name, int threads) {
+  private static Transport newEmbeddedTransport(String name, int threads) {
     ServiceLoader.Provider<TransportProvider> provider = findProvider();
     try {
       return provider.get().create(name, threads);
@@ -75,7 +80,10 @@ final class Transports {
     }
   }
 
-  /** Searches this library's class loader, since the context class loader may have other jars. */
+  /**
+   * Finds the testkit's transport. It searches this library's class loader, because the context
+   * class loader may have other jars.
+   */
   private static ServiceLoader.Provider<TransportProvider> findProvider() {
     try {
       return ServiceLoader.load(TransportProvider.class, Transports.class.getClassLoader()).stream()

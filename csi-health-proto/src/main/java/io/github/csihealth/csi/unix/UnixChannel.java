@@ -43,14 +43,20 @@ import java.util.Optional;
  */
 public final class UnixChannel implements AutoCloseable {
 
-  private static final int MAX_ANSWER_BYTES = 64 * 1024 * 1024;
+  private static final int MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
-  /** As in grpc-go. An error travels in headers, and one over the limit closes the connection. */
+  /**
+   * The limit for the headers of a response, as in grpc-go. An error is sent in headers, and
+   * headers over the limit close the connection.
+   */
   private static final int MAX_HEADER_BYTES = 16 * 1024 * 1024;
 
   private static final int MAX_DESCRIPTION_LENGTH = 8192;
 
-  /** The path of the socket is not legal as an authority, and strict servers refuse it. */
+  /**
+   * The HTTP/2 authority of all calls. The socket's path is not a valid authority, so strict
+   * servers would reject it.
+   */
   private static final String AUTHORITY = "localhost";
 
   private final UnixEndpoint endpoint;
@@ -65,9 +71,9 @@ public final class UnixChannel implements AutoCloseable {
             .channelTo(address)
             .usePlaintext()
             .overrideAuthority(AUTHORITY)
-            .maxInboundMessageSize(MAX_ANSWER_BYTES)
+            .maxInboundMessageSize(MAX_RESPONSE_BYTES)
             .maxInboundMetadataSize(MAX_HEADER_BYTES)
-            .intercept(new Redial(), new Explained())
+            .intercept(new ReconnectingInterceptor(), new ExplainingInterceptor())
             .build();
   }
 
@@ -80,7 +86,9 @@ public final class UnixChannel implements AutoCloseable {
   public static UnixChannel dial(UnixEndpoint endpoint) {
     UnixDomainSocketAddress address = endpoint.address();
     return Transports.start(
-        "csi-health-unix-channel", 1, transport -> new UnixChannel(endpoint, address, transport));
+        "csi-health-unix-channel",
+        /* threads= */ 1,
+        transport -> new UnixChannel(endpoint, address, transport));
   }
 
   /**
@@ -110,25 +118,26 @@ public final class UnixChannel implements AutoCloseable {
 
   /**
    * Lets each call try to connect. By itself, gRPC waits longer after each failure, up to two
-   * minutes. That spares a remote server, but a local socket costs nothing to try.
+   * minutes. That protects a remote server, but a local socket costs nothing to try.
    */
-  private final class Redial implements ClientInterceptor {
+  private final class ReconnectingInterceptor implements ClientInterceptor {
 
     @Override
     public <ReqT, RespT> ClientCall<ReqT, RespT> interceptCall(
         MethodDescriptor<ReqT, RespT> method, CallOptions options, Channel next) {
-      if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-        channel
-            .enterIdle(); // Unlike resetConnectBackoff, this makes the call wait for the attempt.
+      if (channel.getState(/* requestConnection= */ false) == ConnectivityState.TRANSIENT_FAILURE) {
+        // Unlike resetConnectBackoff, this makes the call wait for the new attempt to connect.
+        channel.enterIdle();
       }
       return next.newCall(method, options);
     }
   }
 
   /**
-   * Lets a call that found no driver, or mismatched jars, say why. gRPC says only "io exception".
+   * Adds the reason to the error of a call that found no driver or mismatched jars, for which gRPC
+   * says only "io exception". It also truncates long descriptions.
    */
-  private final class Explained implements ClientInterceptor {
+  private final class ExplainingInterceptor implements ClientInterceptor {
 
     @Override
     public <ReqT, RespT> ClientCall<ReqT, RespT> interceptCall(
@@ -141,30 +150,37 @@ public final class UnixChannel implements AutoCloseable {
                 new SimpleForwardingClientCallListener<>(listener) {
                   @Override
                   public void onClose(Status status, Metadata trailers) {
-                    super.onClose(explained(status), trailers);
+                    super.onClose(withBetterDescription(status), trailers);
                   }
                 },
                 headers);
           } catch (LinkageError e) {
-            throw new IllegalStateException(Libraries.transportMismatch(e).orElseThrow(() -> e), e);
+            // An error that does not concern the transport is rethrown unchanged.
+            String mismatch = Libraries.transportMismatch(e).orElseThrow(() -> e);
+            throw new IllegalStateException(mismatch, e);
           }
         }
       };
     }
 
-    private Status explained(Status status) {
+    private Status withBetterDescription(Status status) {
       Throwable cause = status.getCause();
-      if (cause == null) {
-        String description = status.getDescription();
-        return description == null
-            ? status
-            : status.withDescription(Ascii.truncate(description, MAX_DESCRIPTION_LENGTH, "..."));
+      if (cause == null) { // An error that the driver has sent never has a cause.
+        return withTruncatedDescription(status);
       }
       Optional<String> why =
           cause instanceof SocketException
-              ? SocketAccess.whyNobodyConnects(endpoint)
+              ? SocketAccess.explainConnectFailure(endpoint)
               : Libraries.transportMismatch(cause);
       return why.map(status::withDescription).orElse(status);
+    }
+
+    private static Status withTruncatedDescription(Status status) {
+      String description = status.getDescription();
+      if (description == null) {
+        return status;
+      }
+      return status.withDescription(Ascii.truncate(description, MAX_DESCRIPTION_LENGTH, "..."));
     }
   }
 }

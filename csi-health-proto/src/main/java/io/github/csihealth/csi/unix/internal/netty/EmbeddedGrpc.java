@@ -17,14 +17,19 @@ import java.util.logging.Logger;
  * <p>The transport and its core are relocated, because a dependency on {@code grpc-netty} would
  * change the application's Netty, and one on {@code grpc-netty-shaded} would take over its {@code
  * ServerBuilder.forPort}. They share {@code grpc-api} with the application, whose BOM may lower it,
- * so their version is an older one that still links against the newest.
+ * so they come from an older gRPC version that still links against the newest {@code grpc-api}.
  */
 public final class EmbeddedGrpc implements TransportProvider {
   static {
+    // gRPC creates its default registries on first use, and would then warn that grpc-core is
+    // missing.
     var unused =
-        quietly(NameResolverRegistry.class, () -> NameResolverRegistry.getDefaultRegistry());
-    // The testkit's build renames this policy, so it does not replace gRPC's own.
-    quietly(LoadBalancerRegistry.class, () -> LoadBalancerRegistry.getDefaultRegistry())
+        initializeWithoutWarnings(
+            NameResolverRegistry.class, () -> NameResolverRegistry.getDefaultRegistry());
+    // A channel needs the pick-first load balancer. The testkit's build renames this copy, so that
+    // it does not replace gRPC's own.
+    initializeWithoutWarnings(
+            LoadBalancerRegistry.class, () -> LoadBalancerRegistry.getDefaultRegistry())
         .register(pickFirstPolicy());
   }
 
@@ -33,7 +38,10 @@ public final class EmbeddedGrpc implements TransportProvider {
     return new NettyTransport(name, threads);
   }
 
-  /** Uses reflection, because this module has {@code grpc-core} only at run time. */
+  /**
+   * Creates the pick-first load balancer by reflection, because this module has {@code grpc-core}
+   * only at run time.
+   */
   private static LoadBalancerProvider pickFirstPolicy() {
     try {
       return Class.forName("io.grpc.internal.PickFirstLoadBalancerProvider")
@@ -46,7 +54,7 @@ public final class EmbeddedGrpc implements TransportProvider {
   }
 
   /** Creates a registry without its warning that grpc-core is missing. */
-  private static <T> T quietly(Class<T> registry, Supplier<T> creation) {
+  private static <T> T initializeWithoutWarnings(Class<T> registry, Supplier<T> creation) {
     Logger logger = Logger.getLogger(registry.getName());
     Filter filter = logger.getFilter();
     logger.setFilter(entry -> false);

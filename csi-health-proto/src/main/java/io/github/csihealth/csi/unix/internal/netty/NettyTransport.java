@@ -23,19 +23,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs gRPC's Netty transport on the JDK's Unix sockets. */
 public final class NettyTransport implements Transport {
+  /** The connections that a server has accepted, for {@link #disconnect}. */
   private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
+
   private final EventLoopGroup eventLoops;
 
   @SuppressWarnings("deprecation") // Deprecated in Netty 4.2, but its successor is not in 4.1.
   public NettyTransport(String name, int threads) {
-    eventLoops = new NioEventLoopGroup(threads, new DefaultThreadFactory(name, true));
+    eventLoops = new NioEventLoopGroup(threads, new DefaultThreadFactory(name, /* daemon= */ true));
   }
 
   @Override
   public ManagedChannelBuilder<?> channelTo(UnixDomainSocketAddress address) {
     return NettyChannelBuilder.forAddress(address)
         .channelFactory(UnixConnection::open, UnixDomainSocketAddress.class)
-        // gRPC sets this option on all sockets. Netty would warn that Unix sockets have none.
+        // Null removes the option that gRPC sets. Netty would warn that Unix sockets lack it.
         .withOption(ChannelOption.SO_KEEPALIVE, null)
         .eventLoopGroup(eventLoops);
   }
@@ -53,7 +55,7 @@ public final class NettyTransport implements Transport {
   @SuppressWarnings("ReferenceEquality") // Clients of a Unix socket have equal addresses.
   public void disconnect(@Nullable SocketAddress peer) {
     for (Channel connection : connections) {
-      // Not through the handler of HTTP/2, which would send GOAWAY and wait.
+      // Closing at the first handler bypasses the HTTP/2 handler, which would send GOAWAY and wait.
       ChannelHandlerContext first = connection.pipeline().firstContext();
       if (connection.remoteAddress() == peer && first != null) {
         ChannelFuture unused = first.close();
@@ -64,7 +66,7 @@ public final class NettyTransport implements Transport {
   @Override
   public void stop() {
     eventLoops
-        .shutdownGracefully(0, SHUTDOWN_TIMEOUT_SECONDS, SECONDS)
+        .shutdownGracefully(/* quietPeriod= */ 0, SHUTDOWN_TIMEOUT_SECONDS, SECONDS)
         .awaitUninterruptibly(SHUTDOWN_TIMEOUT_SECONDS, SECONDS);
   }
 }

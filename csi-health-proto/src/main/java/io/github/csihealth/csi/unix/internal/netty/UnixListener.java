@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A Netty channel that accepts {@link UnixConnection}s, and deletes its socket when it closes. */
 final class UnixListener extends AbstractNioMessageChannel implements ServerChannel {
-  private static final ChannelMetadata METADATA = new ChannelMetadata(false);
+  private static final ChannelMetadata METADATA = new ChannelMetadata(/* hasDisconnect= */ false);
 
   private final ChannelConfig config =
       new DefaultChannelConfig(this) {
@@ -38,10 +38,12 @@ final class UnixListener extends AbstractNioMessageChannel implements ServerChan
 
   private final ServerSocketChannel socket;
   private final ChannelGroup connections;
+
+  /** Null until the socket is bound. The event loop writes it, and any thread may read it. */
   private volatile @Nullable UnixDomainSocketAddress bound;
 
   private UnixListener(ServerSocketChannel socket, ChannelGroup connections) {
-    super(null, socket, SelectionKey.OP_ACCEPT);
+    super(/* parent= */ null, socket, SelectionKey.OP_ACCEPT);
     this.socket = socket;
     this.connections = connections;
   }
@@ -101,7 +103,7 @@ final class UnixListener extends AbstractNioMessageChannel implements ServerChan
   @Override
   protected void doClose() throws IOException {
     UnixDomainSocketAddress address = bound;
-    // Delete it first: once it is closed, a successor may replace the file.
+    // Delete the file before closing the socket. Afterwards, it may belong to a new server.
     try (socket) {
       if (address != null) {
         Files.deleteIfExists(address.getPath());
