@@ -17,7 +17,8 @@ import javax.net.ssl.SSLEngine;
 
 /**
  * The training run for the image's AOT cache. It runs the sidecar between a fake driver and a fake
- * cluster, so that the cache has the classes that it loads. It exits with 0 once an Event arrives.
+ * cluster, so that the cache has the classes that the sidecar loads. The run exits with 0 once an
+ * Event arrives.
  */
 final class AotTraining {
 
@@ -38,7 +39,7 @@ final class AotTraining {
     Path kubeconfig =
         Files.writeString(Files.createTempFile("training", ".yaml"), server.kubeconfig());
     kubeconfig.toFile().deleteOnExit();
-    String[] sidecar = {
+    String[] sidecarArgs = {
       "run",
       "--csi-address=" + driver.endpoint(),
       "--kubeconfig=" + kubeconfig,
@@ -46,13 +47,13 @@ final class AotTraining {
       "--leader-election",
       "--leader-election-namespace=default"
     };
-    new Thread(() -> HealthMonitor.main(sidecar)).start();
-    Instant end = Instant.now().plus(TIMEOUT);
-    while (server.list("events").isEmpty() && Instant.now().isBefore(end)) {
+    new Thread(() -> HealthMonitor.main(sidecarArgs)).start();
+    Instant deadline = Instant.now().plus(TIMEOUT);
+    while (server.list("events").isEmpty() && Instant.now().isBefore(deadline)) {
       Thread.sleep(20);
     }
     int code = server.list("events").isEmpty() ? 1 : 0;
-    driver.close(); // It has a socket file to remove.
+    driver.close(); // Removes the driver's socket file.
     System.exit(code);
   }
 
@@ -65,6 +66,6 @@ final class AotTraining {
     client.setUseClientMode(true);
     client.wrap(
         ByteBuffer.allocate(0), ByteBuffer.allocate(client.getSession().getPacketBufferSize()));
-    Cipher.getInstance("ChaCha20-Poly1305");
+    Cipher.getInstance("ChaCha20-Poly1305"); // The cipher that the monitor prefers.
   }
 }

@@ -16,9 +16,9 @@ final class HealthMonitor {
   public static void main(String[] args) {
     // Output must not depend on the locale: neither its digits nor its encoding.
     Locale.setDefault(Locale.ROOT);
-    System.setOut(new PrintStream(System.out, true, UTF_8));
-    System.setErr(new PrintStream(System.err, true, UTF_8));
-    Logs.configure(0, Logs.Format.text);
+    System.setOut(new PrintStream(System.out, /* autoFlush= */ true, UTF_8));
+    System.setErr(new PrintStream(System.err, /* autoFlush= */ true, UTF_8));
+    Logs.configure(/* verbosity= */ 0, Logs.Format.text);
     try {
       System.exit(MainCommand.execute(System.getenv(), args));
     } catch (Error e) {

@@ -10,8 +10,9 @@ import java.util.List;
 public final class Errors {
 
   /**
-   * Characters with which untrusted text could control a terminal, reorder a line or start a new
-   * one.
+   * Characters with which untrusted text could control a terminal, reorder a line or start another
+   * line: control characters, marks and overrides of the text direction, line separators, the byte
+   * order mark and noncharacters.
    */
   public static final CharMatcher UNPRINTABLE =
       CharMatcher.javaIsoControl()
@@ -24,6 +25,10 @@ public final class Errors {
 
   private Errors() {}
 
+  /**
+   * Describes an error in one line: by the message of an {@link ApiException} among its causes, or
+   * else by its root cause.
+   */
   public static String describe(Throwable error) {
     for (Throwable cause : causalChain(error)) {
       if (cause instanceof ApiException known) {

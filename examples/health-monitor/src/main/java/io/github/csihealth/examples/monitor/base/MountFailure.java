@@ -9,15 +9,26 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An Event in which the kubelet or the attach controller could not provide a volume of a pod. */
+/**
+ * An Event in which the kubelet or the attach controller could not provide a volume of a pod.
+ *
+ * @param uid the pod's UID, or empty if the Event has none
+ * @param version the Event's {@code resourceVersion}, by which failures are ordered
+ */
 public record MountFailure(String namespace, String pod, String uid, String message, long version) {
   private static final Set<String> REASONS =
       Set.of("FailedMount", "FailedAttachVolume", "FailedMapVolume");
+
+  /**
+   * Matches the message about a volume that other pods use. Group 1 has their names, separated by
+   * commas.
+   */
   private static final Pattern NAMED_USERS =
       Pattern.compile("\" Volume is already used by pod\\(s\\) ([^ ,]+(?:, [^ ,]+)*+)");
 
   /** Reads a mount failure; empty for any other Event. */
   public static Optional<MountFailure> fromEvent(JsonNode event) {
+    // In events.k8s.io, "regarding" and "note" replace "involvedObject" and "message".
     JsonNode object = event.path(event.has("regarding") ? "regarding" : "involvedObject");
     if (!REASONS.contains(event.path("reason").asText())
         || !object.path("kind").asText().equals("Pod")) {
@@ -39,7 +50,9 @@ public record MountFailure(String namespace, String pod, String uid, String mess
         .max(Comparator.comparingLong(MountFailure::version));
   }
 
-  /** Whether it only says that the kubelet has waited, while another Event names the cause. */
+  /**
+   * Whether this Event only says that the kubelet has waited, while another Event names the cause.
+   */
   public boolean isSummary() {
     return message.startsWith("Unable to attach or mount volumes");
   }
@@ -53,7 +66,7 @@ public record MountFailure(String namespace, String pod, String uid, String mess
         || message.contains("ReadWriteOncePod access mode and is already in use");
   }
 
-  /** Whether the volume is attached to another node, but for no pod of this namespace. */
+  /** Whether the volume is attached to another node, where no pod of this namespace uses it. */
   public boolean isAwaitingDetach() {
     return message.contains("\" Volume is already exclusively attached")
         || isUsedInAnotherNamespace();

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What a pod's status says about its sandbox, which it gets once its volumes are mounted. */
+/**
+ * Reads the state of a pod's sandbox from the pod's status. The kubelet creates the sandbox once
+ * the pod's volumes are mounted.
+ */
 public final class PodSandbox {
 
   private static final String CONDITION = "PodReadyToStartContainers";

@@ -2,27 +2,41 @@ package io.github.csihealth.examples.monitor.base;
 
 import com.google.common.base.Strings;
 import com.google.common.collect.Streams;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Rows as kubectl prints them. */
+/** Formats a table as kubectl does. */
 public final class Table {
+
+  private static final String COLUMN_GAP = "   ";
 
   private Table() {}
 
-  /** The lines, with aligned columns. Each row has the same number of cells. */
+  /**
+   * Returns a line for each row, with aligned columns. There must be at least one row, and all rows
+   * must have the same number of cells.
+   */
   public static Stream<String> of(Iterable<List<String>> rows) {
+    int[] widths = columnWidths(rows);
+    return Streams.stream(rows).map(row -> formatRow(row, widths));
+  }
+
+  private static int[] columnWidths(Iterable<List<String>> rows) {
     int[] widths = new int[rows.iterator().next().size()];
-    rows.forEach(row -> Arrays.setAll(widths, i -> Math.max(widths[i], row.get(i).length())));
-    return Streams.stream(rows)
-        .map(
-            row ->
-                IntStream.range(0, widths.length)
-                    .mapToObj(i -> Strings.padEnd(row.get(i), widths[i], ' '))
-                    .collect(Collectors.joining("   "))
-                    .stripTrailing());
+    for (List<String> row : rows) {
+      for (int column = 0; column < widths.length; column++) {
+        widths[column] = Math.max(widths[column], row.get(column).length());
+      }
+    }
+    return widths;
+  }
+
+  private static String formatRow(List<String> row, int[] widths) {
+    return IntStream.range(0, widths.length)
+        .mapToObj(column -> Strings.padEnd(row.get(column), widths[column], ' '))
+        .collect(Collectors.joining(COLUMN_GAP))
+        .stripTrailing();
   }
 }

@@ -11,7 +11,10 @@ public final class Version implements IVersionProvider {
     return version == null ? "(not packaged)" : version;
   }
 
-  /** The version with the release number, which tells the unpublished releases apart. */
+  /**
+   * The version with the release number, if the manifest has one. That number distinguishes
+   * unpublished releases that have the same version.
+   */
   public static String withRelease() {
     String release = Version.class.getPackage().getSpecificationVersion();
     return release == null ? current() : current() + ", release " + release;

@@ -46,6 +46,7 @@ public final class CheckCommand implements Callable<Integer> {
     json
   }
 
+  /** The result for one path. It is also an entry of the JSON output. */
   record Item(
       String path,
       String health,
@@ -66,15 +67,20 @@ public final class CheckCommand implements Callable<Integer> {
       return new Item(path.toString(), health, conditions, found.layers());
     }
 
+    /** Returns a table row for each condition, or a single row if there is none. */
     Stream<List<String>> rows() {
       String name = Errors.oneLine(path);
-      return conditions.isEmpty()
-          ? Stream.of(List.of(name, health, "<none>", "<none>"))
-          : conditions.stream()
-              .map(
-                  each ->
-                      List.of(
-                          name, each.statusText(), each.reason(), Errors.oneLine(each.message())));
+      if (conditions.isEmpty()) {
+        return Stream.of(List.of(name, health, "<none>", "<none>"));
+      }
+      return conditions.stream()
+          .map(
+              condition ->
+                  List.of(
+                      name,
+                      condition.statusText(),
+                      condition.reason(),
+                      Errors.oneLine(condition.message())));
     }
   }
 
@@ -99,7 +105,6 @@ public final class CheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws ExitException, IOException {
-
     if (paths.contains(Path.of(""))) {
       throw new ExitException(Code.USAGE, "a PATH is empty; name a mount point or a block device");
     }
@@ -107,9 +112,9 @@ public final class CheckCommand implements Callable<Integer> {
     VolumeAccess access = isWritable ? VolumeAccess.READ_WRITE : VolumeAccess.AS_MOUNTED;
     Map<Path, MountInspection> found = mounts.checks().withAccess(path -> access).inspectAll(paths);
     print(found.entrySet().stream().map(each -> Item.of(each.getKey(), each.getValue())).toList());
-    return switch (VolumeHealthReport.combine(
-            found.values().stream().map(MountInspection::report).toList())
-        .state()) {
+    VolumeHealthReport overall =
+        VolumeHealthReport.combine(found.values().stream().map(MountInspection::report).toList());
+    return switch (overall.state()) {
       case REPORTED_HEALTHY -> 0;
       case UNHEALTHY -> Code.UNHEALTHY.number;
       default -> Code.HEALTH_UNKNOWN.number;
@@ -125,7 +130,7 @@ public final class CheckCommand implements Callable<Integer> {
       Table.of(Stream.concat(header, items.stream().flatMap(Item::rows)).toList())
           .forEach(out::println);
       var layers = new LayerTable();
-      items.forEach(item -> layers.add(item.path, item.layers));
+      items.forEach(item -> layers.add(item.path(), item.layers()));
       layers.lines().forEach(out::println);
     }
     out.flush();

@@ -30,7 +30,7 @@ public final class MountFlags {
               + " the detach of the device. Default: false.")
   private boolean readsAllDevices;
 
-  /** New checks with these options. */
+  /** Returns a new {@link MountHealth} with the options that these flags set. */
   public MountHealth checks() {
     MountHealth mounts = MountHealth.defaults().withTimeout(timeout);
     if (readsAllDevices) {
