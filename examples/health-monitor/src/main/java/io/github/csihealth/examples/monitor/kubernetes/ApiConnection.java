@@ -1,5 +1,10 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
+import static java.net.HttpURLConnection.HTTP_BAD_REQUEST;
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
+import static java.net.HttpURLConnection.HTTP_PROXY_AUTH;
+import static java.net.HttpURLConnection.HTTP_UNAUTHORIZED;
+
 import com.google.common.base.Strings;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.okhttp.OkHttpClientImpl;
@@ -14,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +33,21 @@ public final class ApiConnection implements AutoCloseable {
 
   public static final String SIDECAR_RBAC = "deploy/sidecar/rbac.yaml";
 
-  private static final Duration UNTIL_STREAM_BEGINS = Duration.ofSeconds(30);
+  /** How long a list or watch may take to start responding, unless --request-timeout is set. */
+  private static final Duration DEFAULT_STREAM_START_TIMEOUT = Duration.ofSeconds(30);
 
   private final Config config;
   private final Optional<HttpProxy> proxy;
   private final OkHttpClientImpl http;
   private final KubernetesApi api;
 
+  /**
+   * Creates a connection.
+   *
+   * @param timeout the value of --request-timeout
+   * @param source the kubeconfig from which a rotated CA is read; null if the configuration is not
+   *     from a file
+   */
   private ApiConnection(
       Config config,
       Optional<HttpProxy> proxy,
@@ -41,26 +55,24 @@ public final class ApiConnection implements AutoCloseable {
       @Nullable Kubeconfig source) {
     this.config = config;
     this.proxy = proxy;
-    http =
-        HttpClientFactory.create(
-            config, proxy, () -> source == null ? config : source.withCurrentAuthority(config));
+    Callable<Config> reloadCa = () -> source == null ? config : source.reloadCa(config);
+    http = HttpClientFactory.create(config, proxy, reloadCa);
     api =
         OkHttp.api(
             http.getOkHttpClient(),
             config.getMasterUrl(),
             Duration.ofMillis(config.getRequestTimeout()),
-            timeout.orElse(UNTIL_STREAM_BEGINS));
+            timeout.orElse(DEFAULT_STREAM_START_TIMEOUT));
   }
 
   /**
-   * Connects to the API server in a kubeconfig. It sends no request yet.
+   * Connects the sidecar or the node agent to the API server in a kubeconfig. It sends no request
+   * yet.
    *
    * @param kubeconfig null to find the cluster from the environment
    */
   public static ApiConnection open(@Nullable Path kubeconfig) throws ExitException {
-    var flags = new ConnectionFlags();
-    flags.isPersonal = false;
-    return open(kubeconfig, flags);
+    return open(kubeconfig, ConnectionFlags.forService());
   }
 
   /** Connects to the API server in a kubeconfig, with kubectl's connection flags applied. */
@@ -73,25 +85,22 @@ public final class ApiConnection implements AutoCloseable {
           "--context, --cluster and --user require a kubeconfig: set --kubeconfig or KUBECONFIG");
     }
     try {
-      var source = files.isEmpty() ? null : new Kubeconfig(files, flags);
-      Config config = source == null ? Config.autoConfigure(null) : source.connection();
+      Kubeconfig source = files.isEmpty() ? null : new Kubeconfig(files, flags);
+      // Without a kubeconfig, fabric8 uses the pod's service account.
+      Config config =
+          source == null ? Config.autoConfigure(/* context= */ null) : source.loadConfig();
       if (kubeconfig == null) {
         Config.configFromSysPropsOrEnvVars(config); // Such as KUBERNETES_MASTER.
       }
-      flags.impersonate(config);
+      flags.applyImpersonation(config);
       flags.timeout().ifPresent(timeout -> config.setRequestTimeout((int) timeout.toMillis()));
       config.setHttpProxy(null); // HttpProxy replaces fabric8's selection.
       config.setHttpsProxy(null);
-      Optional<HttpProxy> proxy =
-          HttpProxy.select(
-              URI.create(config.getMasterUrl()),
-              source == null ? "" : source.proxyUrl(),
-              System.getenv());
-      return new ApiConnection(config, proxy, flags.timeout(), source);
+      return new ApiConnection(config, selectProxy(config, source), flags.timeout(), source);
     } catch (KubectlYaml.MalformedException e) {
       throw new ExitException(Code.USAGE, "the kubeconfig " + e.getMessage());
     } catch (RuntimeException e) {
-      // Its message may quote credentials.
+      // The exception's message is left out, because it may quote credentials.
       throw new ExitException(
           Code.USAGE,
           kubeconfig == null
@@ -103,9 +112,21 @@ public final class ApiConnection implements AutoCloseable {
 
   /** Connects with a complete configuration, ignoring the environment. */
   public static ApiConnection open(Config config) {
-    return new ApiConnection(config, Optional.empty(), Optional.empty(), null);
+    return new ApiConnection(
+        config, /* proxy= */ Optional.empty(), /* timeout= */ Optional.empty(), /* source= */ null);
   }
 
+  private static Optional<HttpProxy> selectProxy(Config config, @Nullable Kubeconfig source)
+      throws ExitException {
+    URI server = URI.create(config.getMasterUrl());
+    String proxyUrl = source == null ? "" : source.proxyUrl();
+    return HttpProxy.select(server, proxyUrl, System.getenv());
+  }
+
+  /**
+   * Returns the file that --kubeconfig names, or else the default kubeconfig files that exist and
+   * are not empty.
+   */
   private static List<Path> kubeconfigFiles(@Nullable Path flag) throws ExitException {
     if (flag == null) {
       return Config.getKubeconfigFilenames().stream()
@@ -139,17 +160,19 @@ public final class ApiConnection implements AutoCloseable {
    * directory.
    */
   public ExitException failure(ApiException error, String rbac) {
+    // This cause means that a header with credentials or impersonation has an invalid character.
     if (error.getCause() instanceof IllegalArgumentException) {
       return new ExitException(
           Code.USAGE, "the credentials for " + server() + " cannot be sent: check --kubeconfig");
     }
-    String hint =
-        switch (error.isUnauthenticated() ? 401 : error.status()) {
-          case 403 -> "see " + rbac;
-          case 407 -> "check the user and password in the proxy URL";
-          default -> "check --kubeconfig";
-        };
-    return failureWithHint(error, hint);
+    // A 403 for an anonymous user is a problem of the credentials, not of RBAC.
+    if (error.status() == HTTP_FORBIDDEN && !error.isUnauthenticated()) {
+      return failureWithHint(error, "see " + rbac);
+    }
+    if (error.status() == HTTP_PROXY_AUTH) {
+      return failureWithHint(error, "check the user and password in the proxy URL");
+    }
+    return failureWithHint(error, "check --kubeconfig");
   }
 
   /**
@@ -157,14 +180,16 @@ public final class ApiConnection implements AutoCloseable {
    * the label selector.
    */
   public ExitException selectorFailure(ApiException error, String flag) {
-    return error.status() == 400 ? failureWithHint(error, "check " + flag) : failure(error);
+    return error.status() == HTTP_BAD_REQUEST
+        ? failureWithHint(error, "check " + flag)
+        : failure(error);
   }
 
   private ExitException failureWithHint(ApiException error, String hint) {
     Code code =
         switch (error.status()) {
-          case 400 -> Code.USAGE;
-          case 401, 403 -> Code.NO_PERMISSION;
+          case HTTP_BAD_REQUEST -> Code.USAGE;
+          case HTTP_UNAUTHORIZED, HTTP_FORBIDDEN -> Code.NO_PERMISSION;
           default -> Code.NO_API_SERVER;
         };
     String route = proxy.map(used -> " through proxy " + used).orElse("");

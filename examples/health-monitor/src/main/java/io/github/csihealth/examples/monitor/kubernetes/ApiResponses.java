@@ -9,11 +9,11 @@ import io.github.csihealth.reconcile.ApiAnswer;
 import java.io.IOException;
 
 /**
- * Tells the API server's own responses from those of a gateway in front of it.
+ * Distinguishes the API server's own responses from those of a gateway in front of it.
  *
  * <p>A gateway can respond with any status code: a 404 while it has no route, or a 200 with a login
  * page, {@code {}} or a {@code Status}. So a status code counts only with a body that fits it. The
- * SDK's {@code Informer} checks the lists that it reads itself.
+ * SDK's {@code Informer} has its own check for the lists that it reads.
  */
 public final class ApiResponses {
 
@@ -49,7 +49,7 @@ public final class ApiResponses {
 
   /**
    * Whether the response proves that the object with this name does not exist. Act on any other 404
-   * only if a mistake is harmless, and do not remember it.
+   * only if a mistake is harmless, and do not cache its result.
    */
   public static boolean provesAbsenceOf(String name, ApiAnswer response) {
     JsonNode body = parse(response);

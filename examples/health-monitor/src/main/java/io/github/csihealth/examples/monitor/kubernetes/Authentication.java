@@ -1,5 +1,7 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
+import static java.net.HttpURLConnection.HTTP_UNAUTHORIZED;
+
 import com.google.common.base.CharMatcher;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.http.BasicBuilder;
@@ -28,13 +30,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class Authentication implements okhttp3.Interceptor, RequestTags {
 
+  /** How much of the body of a 401 is kept. */
+  private static final int MAX_REJECTION_BODY_BYTES = 64 * 1024;
+
   private final Map<String, Interceptor> interceptors;
-  private final HttpRequest toServer;
+
+  /**
+   * A request with only the server's URL, which fabric8's interceptors get in place of the real
+   * request.
+   */
+  private final HttpRequest placeholderRequest;
+
   private final ConnectionPool pool;
 
   Authentication(Config config, ConnectionPool pool) {
     this.pool = pool;
-    toServer = new StandardHttpRequest.Builder().uri(config.getMasterUrl()).build();
+    placeholderRequest = new StandardHttpRequest.Builder().uri(config.getMasterUrl()).build();
     interceptors =
         new LinkedHashMap<>(
             HttpClientUtils.createApplicableInterceptors(config, new OkHttpClientFactory()));
@@ -48,24 +59,35 @@ final class Authentication implements okhttp3.Interceptor, RequestTags {
   public Response intercept(Chain chain) throws IOException {
     var headers = new HeaderBuilder(chain.request().headers().newBuilder());
     for (Interceptor interceptor : interceptors.values()) {
-      interceptor.before(headers, toServer, this);
+      interceptor.before(headers, placeholderRequest, /* tags= */ this);
     }
     Response response = chain.proceed(headers.applyTo(chain.request()));
-    if (response.code() != 401) {
+    if (response.code() != HTTP_UNAUTHORIZED) {
       return response;
     }
-    Response rejection = buffered(response);
-    var sent = new StandardHttpRequest.Builder().uri(toServer.uri());
-    headers.all.build().forEach(header -> sent.header(header.getFirst(), header.getSecond()));
-    // The only public response class of fabric8.
-    var status = new WebSocketUpgradeResponse(sent.build(), response.code());
-    if (!Objects.requireNonNull(interceptors.get(TokenRefreshInterceptor.NAME))
-        .afterFailure(headers, status, this)
-        .join()) {
+    Response rejection = bufferAndClose(response);
+    boolean shouldRetry = refreshAfter401(headers);
+    if (!shouldRetry) {
       return rejection;
     }
     pool.evictAll(); // Idle connections may have the old client certificate.
     return chain.proceed(headers.applyTo(chain.request()));
+  }
+
+  /**
+   * Refreshes the credentials, puts them into the headers, and returns whether a retry may succeed.
+   */
+  private boolean refreshAfter401(HeaderBuilder headers) {
+    var sentRequest = new StandardHttpRequest.Builder().uri(placeholderRequest.uri());
+    headers
+        .all()
+        .build()
+        .forEach(header -> sentRequest.header(header.getFirst(), header.getSecond()));
+    // This is no WebSocket, but fabric8 has no other public class for a response.
+    var response = new WebSocketUpgradeResponse(sentRequest.build(), HTTP_UNAUTHORIZED);
+    Interceptor tokenRefresh =
+        Objects.requireNonNull(interceptors.get(TokenRefreshInterceptor.NAME));
+    return tokenRefresh.afterFailure(headers, response, /* tags= */ this).join();
   }
 
   /**
@@ -74,17 +96,21 @@ final class Authentication implements okhttp3.Interceptor, RequestTags {
    */
   static Response disconnectOn401(Chain chain) throws IOException {
     Response response = chain.proceed(chain.request());
-    if (response.code() != 401) {
+    if (response.code() != HTTP_UNAUTHORIZED) {
       return response;
     }
-    Response rejection = buffered(response);
+    Response rejection = bufferAndClose(response);
     Objects.requireNonNull(chain.connection()).socket().close();
     return rejection;
   }
 
-  private static Response buffered(Response response) throws IOException {
+  /**
+   * Returns a copy of the response with its body in memory, and closes the original to release its
+   * connection.
+   */
+  private static Response bufferAndClose(Response response) throws IOException {
     try (response) {
-      return response.newBuilder().body(response.peekBody(1 << 16)).build();
+      return response.newBuilder().body(response.peekBody(MAX_REJECTION_BODY_BYTES)).build();
     }
   }
 
@@ -122,6 +148,9 @@ final class Authentication implements okhttp3.Interceptor, RequestTags {
     }
   }
 
+  /**
+   * Returns null: fabric8's interceptors look up tags here, and the monitor's requests have none.
+   */
   @Override
   public <T> @Nullable T getTag(Class<T> type) {
     return null;

@@ -22,33 +22,33 @@ public final class ConnectionFlags {
       names = "--context",
       defaultValue = "",
       description = "Kubeconfig context to use. Default: the current context.")
-  String context = "";
+  private String context = "";
 
   @Option(
       names = "--cluster",
       defaultValue = "",
       description = "Kubeconfig cluster to use. Default: the context's cluster.")
-  String cluster = "";
+  private String cluster = "";
 
   @Option(
       names = "--user",
       defaultValue = "",
       description = "Kubeconfig user to use. Default: the context's user.")
-  String user = "";
+  private String user = "";
 
   @Option(
       names = "--as",
       defaultValue = "",
       paramLabel = "<user>",
       description = "User or service account to impersonate. Default: as in the kubeconfig.")
-  String as = "";
+  private String as = "";
 
   @Option(
       names = "--as-group",
       paramLabel = "<group>",
       description =
           "Group to impersonate; repeatable. Requires --as. Default: as in the kubeconfig.")
-  @Nullable List<String> asGroups;
+  private @Nullable List<String> asGroups;
 
   @Option(
       names = "--request-timeout",
@@ -59,11 +59,27 @@ public final class ConnectionFlags {
               + " watches, 1m for a plugin, otherwise 10s.")
   @Nullable RequestTimeout requestTimeout;
 
+  private boolean isPersonal = true;
+
+  /** Returns the settings of the sidecar and the node agent, which do not have these flags. */
+  static ConnectionFlags forService() {
+    var flags = new ConnectionFlags();
+    flags.isPersonal = false;
+    return flags;
+  }
+
   /**
    * Whether the kubeconfig belongs to a user who also uses it with kubectl, rather than to a
    * service.
    */
-  boolean isPersonal = true;
+  boolean isPersonal() {
+    return isPersonal;
+  }
+
+  /** Returns the value of --context, if it is set. */
+  Optional<String> contextName() {
+    return context.isEmpty() ? Optional.empty() : Optional.of(context);
+  }
 
   /** Applies the flags to a {@code context} entry of a kubeconfig. */
   void overrideContext(ObjectNode entry) {
@@ -71,12 +87,13 @@ public final class ConnectionFlags {
     override(entry, "user", user);
   }
 
+  /** Whether a flag names an entry of the kubeconfig. */
   boolean selectsFromKubeconfig() {
-    return !(context + cluster + user).isEmpty();
+    return !context.isEmpty() || !cluster.isEmpty() || !user.isEmpty();
   }
 
   /** Applies impersonation, which also works with a service account. */
-  void impersonate(Config config) throws ExitException {
+  void applyImpersonation(Config config) throws ExitException {
     if (!as.isEmpty()) {
       config.setImpersonateUsername(as);
     }
@@ -88,12 +105,20 @@ public final class ConnectionFlags {
     }
   }
 
-  /** The value of --request-timeout, if it is set, within the range that fabric8 takes. */
+  /**
+   * Returns the value of --request-timeout, if it is set, within the range that fabric8 takes: a
+   * positive {@code int} of milliseconds.
+   */
   Optional<Duration> timeout() {
-    return Optional.ofNullable(requestTimeout)
-        .map(RequestTimeout::value)
-        .map(value -> value.isZero() ? Integer.MAX_VALUE : value.toMillis())
-        .map(millis -> Duration.ofMillis(Longs.constrainToRange(millis, 1, Integer.MAX_VALUE)));
+    if (requestTimeout == null) {
+      return Optional.empty();
+    }
+    Duration value = requestTimeout.value();
+    if (value.isZero()) { // No timeout, so use the longest possible one.
+      return Optional.of(Duration.ofMillis(Integer.MAX_VALUE));
+    }
+    return Optional.of(
+        Duration.ofMillis(Longs.constrainToRange(value.toMillis(), 1, Integer.MAX_VALUE)));
   }
 
   private static void override(ObjectNode entry, String field, String value) {

@@ -37,9 +37,11 @@ final class CredentialPlugin {
   /** In a terminal, a user may be typing a password or logging in with a browser. */
   private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(5);
 
-  private static final int MAX_OUTPUT = 1 << 20;
+  private static final int MAX_OUTPUT_BYTES = 1024 * 1024;
   private static final Supplier<Boolean> HAS_TERMINAL =
       Suppliers.memoize(CredentialPlugin::isStdinATerminal);
+
+  /** The plugins that are running, which a shutdown hook kills. */
   private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
   static {
@@ -73,7 +75,7 @@ final class CredentialPlugin {
       if (process.exitValue() != 0) {
         throw failure("failed with exit code " + process.exitValue());
       }
-      return status(response);
+      return parseStatus(response);
     } catch (TimeoutException e) {
       throw failure("timed out after %d ms: run it by hand to see why".formatted(limit.toMillis()));
     } catch (ExecutionException e) {
@@ -174,8 +176,8 @@ final class CredentialPlugin {
   private static String readOutput(Process process) throws IOException, InterruptedException {
     process.getOutputStream().close();
     try (var stdout = process.getInputStream()) {
-      byte[] output = stdout.readNBytes(MAX_OUTPUT + 1);
-      if (output.length > MAX_OUTPUT) {
+      byte[] output = stdout.readNBytes(MAX_OUTPUT_BYTES + 1);
+      if (output.length > MAX_OUTPUT_BYTES) {
         throw new IOException("too much output");
       }
       process.waitFor();
@@ -192,7 +194,7 @@ final class CredentialPlugin {
     }
   }
 
-  private JsonNode status(String response) throws ExitException {
+  private JsonNode parseStatus(String response) throws ExitException {
     JsonNode status;
     try {
       status = KubectlYaml.parse("the output", response).path("status");
@@ -204,7 +206,8 @@ final class CredentialPlugin {
     }
     boolean hasCertificate = !status.path("clientCertificateData").asText().isEmpty();
     boolean hasKey = !status.path("clientKeyData").asText().isEmpty();
-    if (hasCertificate != hasKey || (!hasKey && status.path("token").asText().isEmpty())) {
+    boolean hasToken = !status.path("token").asText().isEmpty();
+    if (hasCertificate != hasKey || (!hasKey && !hasToken)) {
       throw failure("must return a token, or both a client certificate and its key");
     }
     return status;

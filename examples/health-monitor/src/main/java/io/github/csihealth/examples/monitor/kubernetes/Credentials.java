@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Authenticates requests as a kubeconfig user, and refreshes the credentials when they expire or
  * the API server responds with 401. fabric8 would retry with the rejected token.
+ *
+ * <p>The threads of all requests share an instance. Its lock guards the mutable fields, and is held
+ * during a refresh.
  */
 final class Credentials implements OAuthTokenProvider, Interceptor {
 
@@ -34,7 +37,10 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
   /** How often token files are reread, and a failed refresh is retried. */
   private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
-  /** Keeps clock skew or repeated 401s from running a plugin for every request. */
+  /**
+   * The least time between refreshes. It keeps clock skew or repeated 401s from running a plugin
+   * for every request.
+   */
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(10);
 
   /**
@@ -44,8 +50,15 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
    */
   record Value(String token, String certificate, String key, @Nullable Instant expiry) {
 
-    static Value ofToken(String token) {
-      return new Value(token, "", "", null);
+    /** The expiry of a plugin's credentials that have none. They are refreshed only after a 401. */
+    private static final Instant NEVER = Instant.MAX;
+
+    static Value ofStoredToken(String token) {
+      return new Value(token, /* certificate= */ "", /* key= */ "", /* expiry= */ null);
+    }
+
+    static Value ofExpiringToken(String token, Instant expiry) {
+      return new Value(token, /* certificate= */ "", /* key= */ "", expiry);
     }
 
     static Value ofPlugin(JsonNode status) {
@@ -54,7 +67,7 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
           status.path("token").asText(),
           status.path("clientCertificateData").asText(),
           status.path("clientKeyData").asText(),
-          expiry.isEmpty() ? Instant.MAX : Instant.parse(expiry));
+          expiry.isEmpty() ? NEVER : Instant.parse(expiry));
     }
 
     boolean hasCertificate() {
@@ -74,32 +87,40 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
 
   private final Source source;
   private final InstantSource clock;
-  private final LogThrottle reminder = new LogThrottle(Duration.ofMinutes(10));
+  private final LogThrottle logThrottle = new LogThrottle(Duration.ofMinutes(10));
   private Value value;
   private Instant nextRefresh;
+
+  /** The time after which a 401 may cause a refresh. The first 401 always may. */
   private Instant nextForcedRefresh = Instant.MIN;
+
   private Consumer<Value> certificateListener = unused -> {};
 
   Credentials(Source source, InstantSource clock) throws ExitException {
     this.source = source;
     this.clock = clock;
     value = source.read();
-    nextRefresh = nextRefresh(value);
+    nextRefresh = refreshTimeOf(value);
   }
 
-  /** The credentials of a config, if a plugin supplies their client certificate. */
-  static Optional<Credentials> withCertificate(Config config) {
-    return config.getOauthTokenProvider() instanceof Credentials credentials
-            && credentials.current().hasCertificate()
-        ? Optional.of(credentials)
-        : Optional.empty();
+  /**
+   * Returns the credentials of a config, if a plugin supplies their client certificate. It runs the
+   * plugin if they have expired.
+   */
+  static Optional<Credentials> findWithClientCertificate(Config config) {
+    if (config.getOauthTokenProvider() instanceof Credentials credentials
+        && credentials.getOrRefresh().hasCertificate()) {
+      return Optional.of(credentials);
+    }
+    return Optional.empty();
   }
 
   synchronized void onNewCertificate(Consumer<Value> listener) {
     certificateListener = listener;
   }
 
-  synchronized Value current() {
+  /** Returns the credentials, after a refresh if one is due. */
+  synchronized Value getOrRefresh() {
     if (clock.instant().isAfter(nextRefresh)) {
       refresh();
     }
@@ -108,12 +129,12 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
 
   @Override
   public String getToken() {
-    return current().token();
+    return getOrRefresh().token();
   }
 
   @Override
   public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
-    authorize(builder, current());
+    authorize(builder, getOrRefresh());
   }
 
   private static void authorize(BasicBuilder builder, Value credentials) {
@@ -131,16 +152,17 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
       BasicBuilder builder, HttpResponse<?> response, RequestTags tags) {
     String rejected =
         Strings.nullToEmpty(response.request().header(AUTHORIZATION)).replaceFirst("^Bearer ", "");
-    Value next = replace(rejected);
+    Value next = refreshAfterRejection(rejected);
     authorize(builder, next);
     return CompletableFuture.completedFuture(
         next.hasCertificate() || !next.token().equals(rejected));
   }
 
   /**
-   * The credentials to use after this token was rejected. Concurrent requests share one refresh.
+   * Refreshes the credentials after this token was rejected, and returns them. It skips the refresh
+   * if a concurrent request has already replaced the token, or if the last 401 was too recent.
    */
-  synchronized Value replace(String rejected) {
+  synchronized Value refreshAfterRejection(String rejected) {
     if (rejected.equals(value.token()) && clock.instant().isAfter(nextForcedRefresh)) {
       refresh();
       nextForcedRefresh = clock.instant().plus(MIN_INTERVAL);
@@ -155,11 +177,11 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
         certificateListener.accept(fresh);
       }
       value = fresh;
-      nextRefresh = nextRefresh(fresh);
+      nextRefresh = refreshTimeOf(fresh);
     } catch (ExitException | RuntimeException e) {
       nextRefresh = clock.instant().plus(REFRESH_INTERVAL);
-      if (reminder.isDue("failure")) {
-        // The message of another exception may quote credentials.
+      if (logThrottle.isDue("failure")) {
+        // Only an ExitException's message is logged, because others may quote credentials.
         LOG.warn(
             "cannot refresh the credentials; keeping the current ones: {}",
             e instanceof ExitException
@@ -169,7 +191,7 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
     }
   }
 
-  private Instant nextRefresh(Value fresh) {
+  private Instant refreshTimeOf(Value fresh) {
     Instant now = clock.instant();
     return fresh.expiry() == null
         ? now.plus(REFRESH_INTERVAL)

@@ -25,38 +25,53 @@ import okhttp3.OkHttpClient;
 /** Builds the HTTP client: fabric8 applies the TLS settings, and this class adds the rest. */
 final class HttpClientFactory extends OkHttpClientFactory {
 
-  /** Exceeds the controller's concurrent requests, so that HTTP/1.1 needs no new handshakes. */
-  private static final int MAX_IDLE = 32;
+  /**
+   * The size of the connection pool. It exceeds the controller's concurrent requests, so that
+   * HTTP/1.1 needs no new handshakes.
+   */
+  private static final int MAX_IDLE_CONNECTIONS = 32;
 
-  /** An HTTP/2 connection that misses a ping is replaced. All requests share it. */
+  /**
+   * How often the HTTP/2 connection, which all requests share, is pinged. It is replaced if it
+   * misses a ping.
+   */
   private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
 
   private final Config config;
   private final Optional<HttpProxy> proxy;
-  private final Callable<Config> currentAuthority;
+  private final Callable<Config> reloadCa;
 
-  private HttpClientFactory(
-      Config config, Optional<HttpProxy> proxy, Callable<Config> currentAuthority) {
+  private HttpClientFactory(Config config, Optional<HttpProxy> proxy, Callable<Config> reloadCa) {
     this.config = config;
     this.proxy = proxy;
-    this.currentAuthority = currentAuthority;
+    this.reloadCa = reloadCa;
   }
 
+  /**
+   * Creates the client. It may change the HTTP version and the key algorithm in the config.
+   *
+   * @param reloadCa returns a config with the current CA certificate, in case it was rotated
+   */
   static OkHttpClientImpl create(
-      Config config, Optional<HttpProxy> proxy, Callable<Config> currentAuthority) {
-    // A connection keeps its client certificate, and an HTTP/2 connection is never idle, so it
-    // would never be replaced.
+      Config config, Optional<HttpProxy> proxy, Callable<Config> reloadCa) {
+    // Use HTTP/1.1 with a plugin's client certificate. A connection keeps the certificate of its
+    // handshake, and an HTTP/2 connection is never idle, so it would never get the new certificate.
     config.setHttp2Disable(
-        config.isHttp2Disable() || Credentials.withCertificate(config).isPresent());
-    var factory = new HttpClientFactory(config, proxy, currentAuthority);
-    if (config.getClientKeyAlgo() != null) {
-      return factory.build();
-    }
+        config.isHttp2Disable() || Credentials.findWithClientCertificate(config).isPresent());
+    var factory = new HttpClientFactory(config, proxy, reloadCa);
+    return config.getClientKeyAlgo() != null ? factory.build() : factory.buildWithRsaOrEcKey();
+  }
+
+  /**
+   * Tries the client key as RSA, which is the default, and then as EC. The header of a PKCS #8 key
+   * names no algorithm.
+   */
+  private OkHttpClientImpl buildWithRsaOrEcKey() {
     try {
-      return factory.build();
+      return build();
     } catch (RuntimeException e) {
-      config.setClientKeyAlgo("EC"); // RSA was tried: a PKCS #8 header names no algorithm.
-      return factory.build();
+      config.setClientKeyAlgo("EC");
+      return build();
     }
   }
 
@@ -68,26 +83,27 @@ final class HttpClientFactory extends OkHttpClientFactory {
 
   @Override
   protected void additionalConfig(OkHttpClient.Builder builder) {
-    OkHttpClient plain = builder.build();
-    var pool = new ConnectionPool(MAX_IDLE, 1, MINUTES);
+    OkHttpClient fabric8Client =
+        builder.build(); // Only to read the TLS settings that fabric8 made.
+    var pool = new ConnectionPool(MAX_IDLE_CONNECTIONS, /* keepAliveDuration= */ 1, MINUTES);
     builder
         .connectionPool(pool)
         .pingInterval(PING_INTERVAL)
-        .fastFallback(false) // It would connect on other threads.
-        .connectionSpecs(List.of(preferChaCha20(plain), ConnectionSpec.CLEARTEXT))
+        .fastFallback(false) // Fast fallback would connect on other threads.
+        .connectionSpecs(List.of(preferChaCha20(fabric8Client), ConnectionSpec.CLEARTEXT))
         .addInterceptor(new Authentication(config, pool));
     proxy.ifPresent(builder::addInterceptor);
     var trust =
         new RotatingTrustManager(
-            Objects.requireNonNull(plain.x509TrustManager()), currentAuthority);
+            Objects.requireNonNull(fabric8Client.x509TrustManager()), reloadCa);
     builder.sslSocketFactory(sslContext(trust).getSocketFactory(), trust);
-    if (Credentials.withCertificate(config).isPresent()) {
+    if (Credentials.findWithClientCertificate(config).isPresent()) {
       builder.addNetworkInterceptor(Authentication::disconnectOn401);
     }
   }
 
   private SSLContext sslContext(TrustManager trust) {
-    Optional<Credentials> plugin = Credentials.withCertificate(config);
+    Optional<Credentials> plugin = Credentials.findWithClientCertificate(config);
     if (plugin.isPresent()) {
       return RotatingKeyManager.sslContext(trust, plugin.get());
     }

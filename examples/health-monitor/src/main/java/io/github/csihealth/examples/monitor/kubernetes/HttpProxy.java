@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
+import static java.net.HttpURLConnection.HTTP_PROXY_AUTH;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Ascii;
@@ -34,12 +35,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpProxy implements Interceptor {
 
+  /** Matches {@code [scheme://][user[:password]@]host[:port][/path]}. */
   private static final Pattern URL =
       Pattern.compile(
           "(?:(?<scheme>[a-zA-Z][a-zA-Z0-9]*)://)?(?:(?<user>[^/]*)@)?(?<address>[^/@\\s]+)(?:/[^@]*)?");
 
+  /** The variable or kubeconfig field that has set the proxy, for messages. */
   private final String source;
+
   private final HostAndPort address;
+
+  /** The value of the Proxy-Authorization header; null if the URL has no user. */
   private final @Nullable String authorization;
 
   private HttpProxy(String source, HostAndPort address, @Nullable String authorization) {
@@ -60,34 +66,40 @@ final class HttpProxy implements Interceptor {
       return Optional.of(parse("the kubeconfig's proxy-url", proxyUrl));
     }
     boolean isTls = Ascii.equalsIgnoreCase(server.getScheme(), "https");
-    String variable = spelling(isTls ? "HTTPS_PROXY" : "HTTP_PROXY", environment);
+    String variable = variableToRead(isTls ? "HTTPS_PROXY" : "HTTP_PROXY", environment);
     String url = environment.getOrDefault(variable, "");
     if (url.isEmpty()) {
       return Optional.empty();
     }
-    var target =
-        HostAndPort.fromString(Ascii.toLowerCase(server.getAuthority()).replaceFirst(".*@", ""))
-            .withDefaultPort(isTls ? 443 : 80);
-    String noProxy = environment.getOrDefault(spelling("NO_PROXY", environment), "");
-    boolean isDirect =
-        isLoopback(target.getHost())
-            || Splitter.on(',')
-                .trimResults()
-                .omitEmptyStrings()
-                .splitToStream(Ascii.toLowerCase(noProxy))
-                .anyMatch(entry -> matches(entry, target));
-    return isDirect ? Optional.empty() : Optional.of(parse(variable, url));
+    String withoutUser = Ascii.toLowerCase(server.getAuthority()).replaceFirst(".*@", "");
+    var target = HostAndPort.fromString(withoutUser).withDefaultPort(isTls ? 443 : 80);
+    if (isLoopback(target.getHost()) || isInNoProxy(target, environment)) {
+      return Optional.empty();
+    }
+    return Optional.of(parse(variable, url));
   }
 
-  /** Returns the name of the variable to read: the upper-case one, unless that is empty. */
-  private static String spelling(String variable, Map<String, String> environment) {
+  private static boolean isInNoProxy(HostAndPort server, Map<String, String> environment) {
+    String noProxy = environment.getOrDefault(variableToRead("NO_PROXY", environment), "");
+    return Splitter.on(',')
+        .trimResults()
+        .omitEmptyStrings()
+        .splitToStream(Ascii.toLowerCase(noProxy))
+        .anyMatch(entry -> matches(entry, server));
+  }
+
+  /**
+   * Returns the name of the variable to read: the upper-case name if that variable has a value, and
+   * otherwise the lower-case name.
+   */
+  private static String variableToRead(String variable, Map<String, String> environment) {
     return environment.getOrDefault(variable, "").isEmpty()
         ? Ascii.toLowerCase(variable)
         : variable;
   }
 
   private static boolean isLoopback(String host) {
-    InetAddress ip = ip(host);
+    InetAddress ip = parseIp(host);
     return ip == null ? host.equals("localhost") : ip.isLoopbackAddress();
   }
 
@@ -96,7 +108,7 @@ final class HttpProxy implements Interceptor {
     if (entry.equals("*")) {
       return true;
     }
-    InetAddress ip = ip(server.getHost());
+    InetAddress ip = parseIp(server.getHost());
     if (entry.contains("/")) {
       return ip != null && isInCidr(ip, entry);
     }
@@ -110,54 +122,74 @@ final class HttpProxy implements Interceptor {
       return false;
     }
     if (ip != null) {
-      return ip.equals(ip(rule.getHost()));
+      return ip.equals(parseIp(rule.getHost()));
     }
-    String domain = rule.getHost().replaceFirst("^\\*\\.", ".");
-    return domain.startsWith(".")
-        ? server.getHost().endsWith(domain)
-        : !domain.isEmpty() && ("." + server.getHost()).endsWith("." + domain);
+    return isInDomain(server.getHost(), rule.getHost());
+  }
+
+  /**
+   * Whether a domain in NO_PROXY covers a host. {@code .example.com} and {@code *.example.com}
+   * cover only subdomains, and {@code example.com} also covers itself.
+   */
+  private static boolean isInDomain(String host, String pattern) {
+    String domain = pattern.replaceFirst("^\\*\\.", ".");
+    if (domain.isEmpty()) {
+      return false;
+    }
+    if (domain.startsWith(".")) {
+      return host.endsWith(domain);
+    }
+    return host.equals(domain) || host.endsWith("." + domain);
   }
 
   private static boolean isInCidr(InetAddress ip, String cidr) {
     int slash = cidr.indexOf('/');
-    InetAddress network = ip(cidr.substring(0, slash));
+    InetAddress network = parseIp(cidr.substring(0, slash));
     Integer prefix = Ints.tryParse(cidr.substring(slash + 1));
-    int bits = 8 * ip.getAddress().length;
-    if (network == null || network.getClass() != ip.getClass() || prefix == null || prefix < 0) {
-      return false;
+    if (network == null || prefix == null || prefix < 0) {
+      return false; // The entry is malformed.
     }
+    if (network.getClass() != ip.getClass()) {
+      return false; // One is IPv4, and the other IPv6.
+    }
+    // The addresses may differ only in the bits after the prefix.
+    int hostBits = Byte.SIZE * ip.getAddress().length - prefix;
     BigInteger difference = InetAddresses.toBigInteger(ip).xor(InetAddresses.toBigInteger(network));
-    return difference.bitLength() <= bits - prefix;
+    return difference.bitLength() <= hostBits;
   }
 
-  private static @Nullable InetAddress ip(String host) {
+  /** Parses an IP address, and returns null for a host name. */
+  private static @Nullable InetAddress parseIp(String host) {
     return InetAddresses.isInetAddress(host) ? InetAddresses.forString(host) : null;
   }
 
   /** Parses a proxy URL. Errors do not quote the URL, which may contain a password. */
   private static HttpProxy parse(String source, String url) throws ExitException {
     Matcher parts = URL.matcher(url.strip());
-    try {
-      if (parts.matches()) {
-        String scheme = parts.group("scheme");
-        if (scheme != null && !Ascii.equalsIgnoreCase(scheme, "http")) {
-          throw new ExitException(
-              Code.USAGE,
-              "%s uses %s://, but only http:// proxies are supported: use one, or connect through kubectl proxy"
-                  .formatted(source, scheme));
-        }
-        String user = parts.group("user");
-        return new HttpProxy(
-            source,
-            HostAndPort.fromString(parts.group("address"))
-                .requireBracketsForIPv6()
-                .withDefaultPort(80),
-            user == null ? null : basicAuthorization(user));
-      }
-    } catch (IllegalArgumentException e) {
-      // Reported below.
+    if (!parts.matches()) {
+      throw invalidUrl(source);
     }
-    throw new ExitException(
+    String scheme = parts.group("scheme");
+    if (scheme != null && !Ascii.equalsIgnoreCase(scheme, "http")) {
+      throw new ExitException(
+          Code.USAGE,
+          "%s uses %s://, but only http:// proxies are supported: use one, or connect through kubectl proxy"
+              .formatted(source, scheme));
+    }
+    String user = parts.group("user");
+    try {
+      var address =
+          HostAndPort.fromString(parts.group("address"))
+              .requireBracketsForIPv6()
+              .withDefaultPort(80);
+      return new HttpProxy(source, address, user == null ? null : basicAuthorization(user));
+    } catch (IllegalArgumentException e) {
+      throw invalidUrl(source);
+    }
+  }
+
+  private static ExitException invalidUrl(String source) {
+    return new ExitException(
         Code.USAGE,
         source
             + " is not a valid proxy URL: use http://[user:password@]host[:port], and percent-encode"
@@ -166,6 +198,7 @@ final class HttpProxy implements Interceptor {
 
   private static String basicAuthorization(String userInfo) {
     String pair = userInfo.contains(":") ? userInfo : userInfo + ":";
+    // Escape each plus sign, which URLDecoder would turn into a space.
     return HttpClientUtils.basicCredentials(URLDecoder.decode(pair.replace("+", "%2B"), UTF_8));
   }
 
@@ -186,7 +219,8 @@ final class HttpProxy implements Interceptor {
       return chain.proceed(chain.request());
     } catch (IOException e) {
       if ("Failed to authenticate with proxy".equals(e.getMessage())) {
-        throw ApiException.of(new ApiAnswer(407, Map.of(), "Proxy Authentication Required"));
+        throw ApiException.of(
+            new ApiAnswer(HTTP_PROXY_AUTH, Map.of(), "Proxy Authentication Required"));
       }
       throw e;
     }

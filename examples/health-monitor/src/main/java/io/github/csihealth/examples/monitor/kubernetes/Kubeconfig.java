@@ -6,83 +6,59 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.CharMatcher;
-import com.google.common.collect.Iterables;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads kubeconfig files as kubectl does: the first file that defines a context, cluster or user
- * name wins. fabric8 gets the fields of these three that it supports, and this class handles the
- * rest.
+ * Turns the selected context of a kubeconfig into fabric8's {@link Config}. fabric8 gets the fields
+ * of the context, its cluster and its user that it supports, and this class handles the rest as
+ * kubectl does.
  */
 final class Kubeconfig {
 
   private static final Logger LOG = LoggerFactory.getLogger(Kubeconfig.class);
 
-  /** The fields whose paths may be relative to the directory of their kubeconfig file. */
-  private static final List<String> PATHS =
-      List.of("certificate-authority", "client-certificate", "client-key", "tokenFile");
+  /** The name of the only context, cluster and user in the kubeconfig that fabric8 gets. */
+  private static final String ENTRY_NAME = "current";
 
-  /**
-   * The fields in Base64, which may be wrapped over lines. Raw PEM works too, and needs its lines.
-   */
-  private static final List<String> BASE64 =
-      List.of("certificate-authority-data", "client-certificate-data", "client-key-data");
-
-  private final List<Path> files;
+  private final KubeconfigFiles files;
   private final ConnectionFlags flags;
-  private final Map<Path, Parsed> parsed = new ConcurrentHashMap<>();
 
   Kubeconfig(List<Path> files, ConnectionFlags flags) {
     this.flags = flags;
-    this.files = files;
+    this.files = new KubeconfigFiles(files);
   }
 
   /**
-   * The connection to the server of the selected context, as its user. The {@code proxy-url} is
-   * left to {@link #proxyUrl}.
+   * Returns the configuration for the server and the user of the selected context. It reads the
+   * user's credentials, which may run a plugin. The {@code proxy-url} is left to {@link #proxyUrl}.
    *
    * @throws ExitException if something is missing, or is not supported
    * @throws RuntimeException if a file is not a kubeconfig. Its message may quote credentials
    */
-  Config connection() throws ExitException {
+  Config loadConfig() throws ExitException {
     ObjectNode context = context();
     ObjectNode cluster = cluster();
     String userName = context.path("user").asText();
     ObjectNode user = user(userName);
-    Credentials credentials = null;
-    if (user.has("tokenFile") || user.has("token") || usesPlugin(user)) {
-      // Bound to the name: after a switch of context, no other user's token may go to this server.
-      credentials = new Credentials(() -> credentials(userName, cluster), InstantSource.system());
-    } else if (OidcLogin.isUsedBy(user)) {
-      Path file = locate("user", userName).file;
-      // A service's read-only kubeconfig is left to fabric8, which keeps new tokens in memory.
-      if (flags.isPersonal || Files.isWritable(file)) {
-        credentials = new Credentials(new OidcLogin(file, userName)::read, InstantSource.system());
-        user.remove("auth-provider");
-      }
+    Optional<Credentials> credentials = createCredentials(userName, user, cluster);
+    boolean usesOidcLogin = credentials.isPresent() && !usesTokenOrPlugin(user);
+    if (usesOidcLogin) {
+      user.remove("auth-provider"); // OidcLogin refreshes the tokens, so fabric8 must not.
     }
 
-    var minimal = JsonNodeFactory.instance.objectNode().put("current-context", "current");
-    add(minimal, "context", context.put("cluster", "current").put("user", "current"));
-    add(minimal, "cluster", cluster.deepCopy().without("proxy-url"));
-    add(minimal, "user", user.without(List.of("exec", "token")));
-    Config config = Config.fromKubeconfig(minimal.toString());
-
-    config.setOauthTokenProvider(credentials);
+    Config config = Config.fromKubeconfig(minimalKubeconfig(context, cluster, user));
+    config.setOauthTokenProvider(credentials.orElse(null));
     config.setImpersonateUsername(user.path("as").textValue());
     config.setImpersonateGroups(
         stream(user.path("as-groups")).map(JsonNode::asText).toArray(String[]::new));
@@ -96,28 +72,64 @@ final class Kubeconfig {
   }
 
   /**
-   * Returns the settings with the CA that the kubeconfig now embeds for the same server, if any.
+   * Reads the user's credentials, and returns an object that refreshes them. It is empty if fabric8
+   * authenticates the user.
    */
-  Config withCurrentAuthority(Config config) throws ExitException {
+  private Optional<Credentials> createCredentials(String userName, JsonNode user, JsonNode cluster)
+      throws ExitException {
+    if (usesTokenOrPlugin(user)) {
+      // A refresh looks up this user by name. If it followed a switch of the current context, it
+      // would send another user's token to this server.
+      return Optional.of(
+          new Credentials(() -> readCredentials(userName, cluster), InstantSource.system()));
+    }
+    if (!OidcLogin.isUsedBy(user)) {
+      return Optional.empty();
+    }
+    Path file = files.fileOf("user", userName);
+    if (!flags.isPersonal() && !Files.isWritable(file)) {
+      // A service's read-only kubeconfig is left to fabric8, which keeps new tokens in memory.
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Credentials(new OidcLogin(file, userName)::readOrRefresh, InstantSource.system()));
+  }
+
+  /**
+   * Returns the JSON of a kubeconfig with only these three entries, without the fields that the
+   * monitor handles itself.
+   */
+  private static String minimalKubeconfig(ObjectNode context, ObjectNode cluster, ObjectNode user) {
+    ObjectNode minimal = JsonNodeFactory.instance.objectNode().put("current-context", ENTRY_NAME);
+    addEntry(
+        minimal, "context", context.deepCopy().put("cluster", ENTRY_NAME).put("user", ENTRY_NAME));
+    addEntry(minimal, "cluster", cluster.deepCopy().without("proxy-url"));
+    addEntry(minimal, "user", user.deepCopy().without(List.of("exec", "token")));
+    return minimal.toString();
+  }
+
+  private static void addEntry(ObjectNode kubeconfig, String kind, ObjectNode value) {
+    // fabric8 does not use extensions, but would parse them into classes that a native image lacks.
+    JsonNode used = value.deepCopy().without("extensions");
+    kubeconfig.withArray(kind + "s").addObject().put("name", ENTRY_NAME).set(kind, used);
+  }
+
+  /**
+   * Rereads the kubeconfig, and returns a config that has only the CA certificate that it now
+   * embeds. If it embeds none, or now selects another server, the result is the given config.
+   */
+  Config reloadCa(Config config) throws ExitException {
     JsonNode cluster = cluster();
-    String authority = cluster.path("certificate-authority-data").asText();
+    String caData = cluster.path("certificate-authority-data").asText();
     CharMatcher slash = CharMatcher.is('/');
-    boolean isSameServer =
-        slash
-            .trimTrailingFrom(cluster.path("server").asText())
-            .equals(slash.trimTrailingFrom(config.getMasterUrl()));
-    if (authority.isEmpty() || !isSameServer) {
+    String server = slash.trimTrailingFrom(cluster.path("server").asText());
+    boolean isSameServer = server.equals(slash.trimTrailingFrom(config.getMasterUrl()));
+    if (caData.isEmpty() || !isSameServer) {
       return config;
     }
     Config current = Config.empty();
-    current.setCaCertData(authority);
+    current.setCaCertData(caData);
     return current;
-  }
-
-  private static void add(ObjectNode kubeconfig, String kind, ObjectNode value) {
-    // fabric8 does not use extensions, but would parse them into classes that a native image lacks.
-    JsonNode used = value.deepCopy().without("extensions");
-    kubeconfig.withArray(kind + "s").addObject().put("name", "current").set(kind, used);
   }
 
   /** The {@code proxy-url} of the selected cluster, or empty. */
@@ -126,7 +138,7 @@ final class Kubeconfig {
   }
 
   /** Reads the current credentials of a user, which may run its plugin. */
-  Credentials.Value credentials(String userName, JsonNode cluster) throws ExitException {
+  Credentials.Value readCredentials(String userName, JsonNode cluster) throws ExitException {
     ObjectNode user = user(userName);
     if (usesPlugin(user)) {
       var plugin = new CredentialPlugin(user.get("exec"), cluster);
@@ -135,7 +147,12 @@ final class Kubeconfig {
     }
     String file = user.path("tokenFile").asText();
     String token = user.path("token").asText();
-    return Credentials.Value.ofToken(file.isEmpty() ? token : readToken(Path.of(file), token));
+    return Credentials.Value.ofStoredToken(
+        file.isEmpty() ? token : readToken(Path.of(file), token));
+  }
+
+  private static boolean usesTokenOrPlugin(JsonNode user) {
+    return user.has("tokenFile") || user.has("token") || usesPlugin(user);
   }
 
   /**
@@ -149,7 +166,7 @@ final class Kubeconfig {
             .allMatch(field -> user.path(field).asText().isEmpty());
   }
 
-  /** Reads a token file. If that fails, the token in the kubeconfig counts, as in kubectl. */
+  /** Reads a token file. If that fails, the token in the kubeconfig is used, as in kubectl. */
   private static String readToken(Path file, String inlineToken) throws ExitException {
     try {
       String token = Files.readString(file).strip();
@@ -167,97 +184,22 @@ final class Kubeconfig {
         "the kubeconfig's tokenFile %s is missing, unreadable or empty".formatted(file));
   }
 
+  /** Rereads the entry of the selected cluster. */
   private ObjectNode cluster() throws ExitException {
-    return get("cluster", context().path("cluster").asText());
+    return files.get("cluster", context().path("cluster").asText());
   }
 
+  /** Rereads the entry of the selected context, and applies the flags to it. */
   private ObjectNode context() throws ExitException {
-    ObjectNode context = get("context", flags.context.isEmpty() ? currentContext() : flags.context);
+    Optional<String> fromFlag = flags.contextName();
+    String name = fromFlag.isPresent() ? fromFlag.get() : files.currentContext();
+    ObjectNode context = files.get("context", name);
     flags.overrideContext(context);
     return context;
   }
 
-  private String currentContext() throws ExitException {
-    for (Path file : files) {
-      String current = read(file).path("current-context").asText();
-      if (!current.isEmpty()) {
-        return current;
-      }
-    }
-    throw wrong("has no current-context: set one with kubectl config use-context");
-  }
-
   /** Rereads a user's entry. An empty name means no credentials. */
   private ObjectNode user(String name) throws ExitException {
-    return name.isEmpty() ? JsonNodeFactory.instance.objectNode() : get("user", name);
-  }
-
-  private ObjectNode get(String kind, String name) throws ExitException {
-    Entry entry = locate(kind, name);
-    Path file = entry.file;
-    ObjectNode found = entry.value;
-    BASE64.stream()
-        .filter(found::hasNonNull)
-        .filter(field -> !found.get(field).asText().contains("-----BEGIN "))
-        .forEach(
-            field ->
-                found.put(field, CharMatcher.whitespace().removeFrom(found.get(field).asText())));
-    // As in Go, an empty string counts as absent.
-    Iterables.removeIf(found, value -> "".equals(value.textValue()));
-    PATHS.stream()
-        .filter(found::hasNonNull)
-        .forEach(path -> found.put(path, beside(file, found.get(path).asText())));
-    if (found.path("exec").path("command").asText().contains("/")) {
-      ObjectNode exec = found.withObject("/exec");
-      exec.put("command", beside(file, exec.get("command").asText()));
-    }
-    return found;
-  }
-
-  private record Entry(Path file, ObjectNode value) {}
-
-  private Entry locate(String kind, String name) throws ExitException {
-    for (Path file : files) {
-      Optional<ObjectNode> found = find(read(file), kind, name);
-      if (found.isPresent()) {
-        return new Entry(file, found.get().deepCopy());
-      }
-    }
-    throw wrong("has no %s '%s'".formatted(kind, name));
-  }
-
-  static Optional<ObjectNode> find(JsonNode kubeconfig, String kind, String name) {
-    for (JsonNode each : kubeconfig.path(kind + "s")) {
-      if (each.path("name").asText().equals(name) && each.get(kind) instanceof ObjectNode found) {
-        return Optional.of(found);
-      }
-    }
-    return Optional.empty();
-  }
-
-  private static String beside(Path file, String path) {
-    return file.toAbsolutePath().resolveSibling(path).toString();
-  }
-
-  /** Rereads a file, and parses it again if it has changed. Do not modify the result. */
-  private JsonNode read(Path file) {
-    try {
-      KubeconfigText text = KubeconfigText.read(file);
-      Parsed last = parsed.get(file);
-      if (last == null || !last.text.equals(text)) {
-        last = new Parsed(text, text.parse());
-        parsed.put(file, last);
-      }
-      return last.tree;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private record Parsed(KubeconfigText text, JsonNode tree) {}
-
-  private ExitException wrong(String problem) {
-    String names = files.size() == 1 ? files.get(0).toString() : files.toString();
-    return new ExitException(Code.USAGE, "the kubeconfig " + names + " " + problem);
+    return name.isEmpty() ? JsonNodeFactory.instance.objectNode() : files.get("user", name);
   }
 }

@@ -30,8 +30,9 @@ record KubeconfigText(Path file, String text, Charset charset) {
 
   /** Reads a file that is already open. */
   static KubeconfigText read(Path file, InputStream content) throws IOException {
-    byte[] bytes = content.readNBytes(MAX_MEBIBYTES << 20);
-    if (content.read() >= 0) {
+    byte[] bytes = content.readNBytes(MAX_MEBIBYTES * 1024 * 1024);
+    boolean hasMore = content.read() >= 0;
+    if (hasMore) {
       throw new MalformedException(file.toString(), "is larger than " + MAX_MEBIBYTES + " MiB");
     }
     Charset charset = charsetOf(bytes);
@@ -44,10 +45,16 @@ record KubeconfigText(Path file, String text, Charset charset) {
     }
   }
 
-  /** Windows PowerShell writes UTF-16, with a byte order mark. */
+  /**
+   * Detects UTF-16 by its byte order mark, as Windows PowerShell writes it. Anything else is read
+   * as UTF-8.
+   */
   private static Charset charsetOf(byte[] bytes) {
-    char start = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-    return switch (start) {
+    if (bytes.length < Character.BYTES) {
+      return UTF_8;
+    }
+    char byteOrderMark = ByteBuffer.wrap(bytes).getChar();
+    return switch (byteOrderMark) {
       case 0xFEFF -> UTF_16BE;
       case 0xFFFE -> UTF_16LE;
       default -> UTF_8;

@@ -31,7 +31,10 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  * {@code <<} merges mappings, the last of two equal keys counts, and {@code yes} is a boolean.
  */
 final class KubectlYaml {
-  /** With aliases, a small file can have any number of values, or contain itself. */
+  /**
+   * This limit and the next bound the expansion of aliases, with which a small file can have any
+   * number of values, or contain itself.
+   */
   private static final int MAX_VALUES = 2_000_000;
 
   private static final int MAX_DEPTH = 200;
@@ -42,9 +45,17 @@ final class KubectlYaml {
   private static final Set<String> FALSE =
       Set.of("false", "False", "FALSE", "n", "N", "no", "No", "NO", "off", "Off", "OFF");
 
-  /** In other fields, a word such as {@code no} stays text, because it may be a name. */
+  /**
+   * The fields in which all spellings of a boolean count. In other fields, a word such as {@code
+   * no} stays text, because it may be a name.
+   */
   private static final Set<String> BOOLEAN_FIELDS =
       Set.of("insecure-skip-tls-verify", "disable-compression", "provideClusterInfo");
+
+  /**
+   * The field name of a node that is not the value of a field: a document, a key or a list item.
+   */
+  private static final String NO_FIELD = "";
 
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -61,7 +72,7 @@ final class KubectlYaml {
   }
 
   private final String source;
-  private int values;
+  private int valueCount;
 
   private KubectlYaml(String source) {
     this.source = source;
@@ -95,14 +106,17 @@ final class KubectlYaml {
         LoadSettings.builder()
             .setCodePointLimit(Integer.MAX_VALUE)
             .setMaxAliasesForCollections(Integer.MAX_VALUE)
-            .setBufferSize(text.length() + 1) // Each refill would copy the current value.
+            .setBufferSize(text.length() + 1) // Avoids refills, which copy the current value.
             .build();
     try {
       Iterator<Node> documents = new Compose(settings).composeAllFromString(text).iterator();
-      return documents.hasNext() ? convert(documents.next(), "", 0) : NODES.objectNode();
+      return documents.hasNext()
+          ? convert(documents.next(), NO_FIELD, /* depth= */ 0)
+          : NODES.objectNode();
     } catch (MarkedYamlEngineException e) {
-      // Its message quotes the file.
-      throw new MalformedException(source, "is not valid YAML" + place(e.getProblemMark()));
+      // The exception's message is left out, because it quotes the file.
+      throw new MalformedException(
+          source, "is not valid YAML" + describePosition(e.getProblemMark()));
     } catch (YamlEngineException e) {
       throw new MalformedException(source, "is not YAML text: save it as UTF-8");
     } catch (StackOverflowError e) { // The parser is recursive, and has no limit of its own.
@@ -110,33 +124,34 @@ final class KubectlYaml {
     }
   }
 
-  private static String place(Optional<Mark> mark) {
+  private static String describePosition(Optional<Mark> mark) {
     return mark.map(at -> " at line %d, column %d".formatted(at.getLine() + 1, at.getColumn() + 1))
         .orElse("");
   }
 
   private JsonNode convert(Node node, String field, int depth) {
-    if (++values > MAX_VALUES || depth > MAX_DEPTH) {
+    valueCount++;
+    if (valueCount > MAX_VALUES || depth > MAX_DEPTH) {
       throw new MalformedException(
           source,
           "has more than %d values or %d levels once its aliases are expanded"
               .formatted(MAX_VALUES, MAX_DEPTH));
     }
     if (node instanceof MappingNode mapping) {
-      return object(mapping, depth);
+      return convertMapping(mapping, depth);
     }
     if (node instanceof SequenceNode sequence) {
       ArrayNode items = NODES.arrayNode();
-      sequence.getValue().forEach(item -> items.add(convert(item, "", depth + 1)));
+      sequence.getValue().forEach(item -> items.add(convert(item, NO_FIELD, depth + 1)));
       return items;
     }
-    return scalar((ScalarNode) node, field);
+    return convertScalar((ScalarNode) node, field);
   }
 
-  private ObjectNode object(MappingNode mapping, int depth) {
+  private ObjectNode convertMapping(MappingNode mapping, int depth) {
     ObjectNode object = NODES.objectNode();
     for (NodeTuple entry : mapping.getValue()) {
-      String key = convert(entry.getKeyNode(), "", depth + 1).asText();
+      String key = convert(entry.getKeyNode(), NO_FIELD, depth + 1).asText();
       JsonNode value = convert(entry.getValueNode(), key, depth + 1);
       if (key.equals("<<")) {
         merge(object, value, entry.getKeyNode());
@@ -147,20 +162,23 @@ final class KubectlYaml {
     return object;
   }
 
-  /** Merged keys replace those above the {@code <<}. In a list, the first mapping counts. */
+  /**
+   * Merges the value of a {@code <<} key into a mapping. Merged keys replace those above the {@code
+   * <<}. If the value is a list of mappings, the first one with a key wins.
+   */
   private void merge(ObjectNode target, JsonNode value, Node key) {
     List<JsonNode> mappings =
         value.isArray() ? ImmutableList.copyOf(value).reverse() : List.of(value);
     for (JsonNode merged : mappings) {
       if (!(merged instanceof ObjectNode mapping)) {
         throw new MalformedException(
-            source, "has a << whose value is not a mapping" + place(key.getStartMark()));
+            source, "has a << whose value is not a mapping" + describePosition(key.getStartMark()));
       }
       target.setAll(mapping);
     }
   }
 
-  private static JsonNode scalar(ScalarNode node, String field) {
+  private static JsonNode convertScalar(ScalarNode node, String field) {
     String text = node.getValue();
     if (node.isPlain() && NULL.contains(text)) {
       return NODES.nullNode();
@@ -169,11 +187,18 @@ final class KubectlYaml {
     if (mayBeBoolean && (TRUE.contains(text) || FALSE.contains(text))) {
       return NODES.booleanNode(TRUE.contains(text));
     }
-    Long whole = node.getTag().equals(Tag.INT) ? Longs.tryParse(text) : null;
-    if (whole != null) {
-      return NODES.numberNode(whole);
+    if (node.getTag().equals(Tag.INT)) {
+      Long integer = Longs.tryParse(text);
+      if (integer != null) {
+        return NODES.numberNode(integer);
+      }
     }
-    Double fraction = node.getTag().equals(Tag.FLOAT) ? Doubles.tryParse(text) : null;
-    return fraction == null ? NODES.textNode(text) : NODES.numberNode(fraction);
+    if (node.getTag().equals(Tag.FLOAT)) {
+      Double decimal = Doubles.tryParse(text);
+      if (decimal != null) {
+        return NODES.numberNode(decimal);
+      }
+    }
+    return NODES.textNode(text);
   }
 }

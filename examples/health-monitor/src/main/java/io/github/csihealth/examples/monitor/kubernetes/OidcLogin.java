@@ -34,35 +34,42 @@ import java.util.regex.Pattern;
 
 /**
  * The tokens of a kubeconfig user with the {@code oidc} auth provider. Many issuers accept a
- * refresh token only once, so it is used only if its successor can be stored for kubectl.
+ * refresh token only once, so this class uses a refresh token only if it can store the new one in
+ * the file, where kubectl needs it.
  */
 record OidcLogin(Path file, String user) {
   private static final String ID_TOKEN = "id-token";
   private static final String REFRESH_TOKEN = "refresh-token";
-  private static final String AUTHORITY = "idp-certificate-authority";
-  private static final String AUTHORITY_DATA = "idp-certificate-authority-data";
+  private static final String CA_FILE = "idp-certificate-authority";
+  private static final String CA_DATA = "idp-certificate-authority-data";
+
+  /** A token counts as expired this much earlier than it says. */
   private static final Duration CLOCK_SKEW = Duration.ofSeconds(10);
+
   private static final JsonMapper JSON = new JsonMapper();
 
   static boolean isUsedBy(JsonNode user) {
     return user.at("/auth-provider/name").asText().equals("oidc");
   }
 
-  /** The ID token. If it has expired, it is refreshed first. */
-  Credentials.Value read() throws ExitException {
+  /** Returns the ID token. If it has expired, it is refreshed first, which updates the file. */
+  Credentials.Value readOrRefresh() throws ExitException {
     try {
       Map<String, String> settings = settings(KubeconfigText.read(file));
-      String token =
-          (needsRefresh(settings) ? refreshInFile() : settings).getOrDefault(ID_TOKEN, "");
-      return new Credentials.Value(token, "", "", expiry(token));
+      if (needsRefresh(settings)) {
+        settings = refreshInFile();
+      }
+      String token = settings.getOrDefault(ID_TOKEN, "");
+      return Credentials.Value.ofExpiringToken(token, expiry(token));
     } catch (IOException e) {
       throw cannotRefresh("the file cannot be updated (" + e.getClass().getSimpleName() + ")");
     }
   }
 
+  /** Returns the user's {@code auth-provider} settings, which include the tokens. */
   private Map<String, String> settings(KubeconfigText kubeconfig) {
     var settings = new HashMap<String, String>();
-    Kubeconfig.find(kubeconfig.parse(), "user", user)
+    KubeconfigFiles.findIn(kubeconfig.parse(), "user", user)
         .orElseThrow()
         .at("/auth-provider/config")
         .properties()
@@ -75,10 +82,14 @@ record OidcLogin(Path file, String user) {
         && expiry(settings.getOrDefault(ID_TOKEN, "")).isBefore(Instant.now());
   }
 
-  /** Returns when a token expires, or the epoch if it is not a JWT. */
+  /**
+   * Returns when a token counts as expired. For a token that is not a JWT, that is the epoch, so it
+   * is always expired.
+   */
   private static Instant expiry(String token) {
     try {
-      byte[] claims = BaseEncoding.base64Url().decode(Splitter.on('.').splitToList(token).get(1));
+      String payload = Splitter.on('.').splitToList(token).get(1); // Of header.payload.signature.
+      byte[] claims = BaseEncoding.base64Url().decode(payload);
       long seconds = JSON.readTree(claims).path("exp").asLong();
       return Instant.ofEpochSecond(seconds).minus(CLOCK_SKEW);
     } catch (IOException | RuntimeException e) {
@@ -87,8 +98,8 @@ record OidcLogin(Path file, String user) {
   }
 
   /**
-   * Refreshes the tokens in the file. It replaces only these two values, to preserve comments,
-   * formatting and the encoding.
+   * Refreshes the tokens in the file. It replaces only the ID token and the refresh token, to
+   * preserve comments, formatting and the encoding.
    */
   private Map<String, String> refreshInFile() throws IOException, ExitException {
     try (var channel = FileChannel.open(file, READ, WRITE)) {
@@ -98,55 +109,80 @@ record OidcLogin(Path file, String user) {
       if (!needsRefresh(old)) {
         return old;
       }
-      KubeconfigText trial = replace(text, old, Map.of(REFRESH_TOKEN, "trial"));
-      if (!"trial".equals(settings(trial).get(REFRESH_TOKEN))) {
-        throw cannotRefresh("its refresh-token is not written in a form that can be replaced");
-      }
-      Map<String, String> fresh = refresh(old);
-      byte[] updated = replace(text, old, fresh).bytes();
+      requireReplaceableRefreshToken(text, old);
+      Map<String, String> fresh = requestNewTokens(old);
+      byte[] updated = withTokens(text, old, fresh).bytes();
       Channels.newOutputStream(channel.position(0)).write(updated);
-      channel.truncate(updated.length).force(true);
-      if (expiry(fresh.getOrDefault(ID_TOKEN, "")).isBefore(Instant.now().minus(CLOCK_SKEW))) {
+      channel.truncate(updated.length).force(/* metaData= */ true);
+      Instant statedExpiry = expiry(fresh.getOrDefault(ID_TOKEN, "")).plus(CLOCK_SKEW);
+      if (statedExpiry.isBefore(Instant.now())) {
         throw cannotRefresh("the issuer sent no valid ID token");
       }
       return fresh;
     }
   }
 
-  private static KubeconfigText replace(
+  /** Does a dry run of the replacement, before the refresh token is used up. */
+  private void requireReplaceableRefreshToken(KubeconfigText text, Map<String, String> old)
+      throws ExitException {
+    String placeholder = "trial";
+    KubeconfigText edited = withTokens(text, old, Map.of(REFRESH_TOKEN, placeholder));
+    if (!placeholder.equals(settings(edited).get(REFRESH_TOKEN))) {
+      throw cannotRefresh("its refresh-token is not written in a form that can be replaced");
+    }
+  }
+
+  /** Returns the text with each old token replaced by the fresh token, if there are both. */
+  private static KubeconfigText withTokens(
       KubeconfigText kubeconfig, Map<String, String> old, Map<String, String> fresh) {
     String text = kubeconfig.text();
     for (String key : List.of(REFRESH_TOKEN, ID_TOKEN)) {
       String before = old.getOrDefault(key, "");
       String after = fresh.get(key);
       if (after != null && !before.isEmpty() && !after.equals(before)) {
-        String field =
-            "(%s[\"']?\\s*:\\s*)([\"']?)%s\\2(?![^\\s,}])".formatted(key, Pattern.quote(before));
-        text =
-            text.replaceAll(field, "$1" + Matcher.quoteReplacement(new TextNode(after).toString()));
+        text = replaceValue(text, key, before, after);
       }
     }
     return kubeconfig.withText(text);
   }
 
-  /** The new tokens, or the old ones if the issuer rejects the request. */
-  private Map<String, String> refresh(Map<String, String> old) throws ExitException {
+  /**
+   * Replaces the value of a field in YAML or JSON, as in {@code id-token: abc} or {@code
+   * "id-token": "abc"}.
+   */
+  private static String replaceValue(String text, String key, String before, String after) {
+    // Group 1 is the key with its colon, and group 2 is the value's quote, if any. The lookahead
+    // requires the value to end here.
+    String field =
+        "(%s[\"']?\\s*:\\s*)([\"']?)%s\\2(?![^\\s,}])".formatted(key, Pattern.quote(before));
+    String jsonString = new TextNode(after).toString();
+    return text.replaceAll(field, "$1" + Matcher.quoteReplacement(jsonString));
+  }
+
+  /**
+   * Returns the settings with new tokens from the issuer, or with the old tokens if it rejects the
+   * request.
+   */
+  private Map<String, String> requestNewTokens(Map<String, String> old) throws ExitException {
     var tokens = new HashMap<>(old);
     Config config = Config.empty();
     config.setAuthProvider(new AuthProviderConfig(tokens, "oidc"));
     try {
-      tokens.put(AUTHORITY_DATA, authorityData(old));
+      tokens.put(CA_DATA, readCaData(old));
       var http = new OkHttpClientFactory().newBuilder();
+      // fabric8 writes the new tokens into the map.
       OpenIDConnectionUtils.resolveOIDCTokenFromAuthConfig(config, tokens, http).get(1, MINUTES);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw cannotRefresh("interrupted");
     } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
-      // A message may quote a token.
+      // Only the exception's class is reported, because its message may quote a token.
       String cause = Errors.rootCause(e).getClass().getSimpleName();
       throw cannotRefresh("the issuer cannot be used (" + cause + ")");
     }
-    tokens.values().removeIf(Strings::isNullOrEmpty); // An issuer may keep the refresh token.
+    // If the issuer sends no new refresh token, dropping its empty value keeps the old one in the
+    // file.
+    tokens.values().removeIf(Strings::isNullOrEmpty);
     return tokens;
   }
 
@@ -154,9 +190,9 @@ record OidcLogin(Path file, String user) {
    * Returns the issuer's CA certificate as Base64, or an empty string for the system's CAs. As in
    * kubectl, the file is read only if the kubeconfig does not contain the certificate.
    */
-  private String authorityData(Map<String, String> settings) throws IOException {
-    String data = settings.getOrDefault(AUTHORITY_DATA, "");
-    String path = settings.getOrDefault(AUTHORITY, "");
+  private String readCaData(Map<String, String> settings) throws IOException {
+    String data = settings.getOrDefault(CA_DATA, "");
+    String path = settings.getOrDefault(CA_FILE, "");
     if (!data.isEmpty() || path.isEmpty()) {
       return data;
     }

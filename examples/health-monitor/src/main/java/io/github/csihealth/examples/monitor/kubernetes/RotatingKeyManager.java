@@ -19,6 +19,16 @@ import javax.net.ssl.X509ExtendedKeyManager;
 /** Presents the latest client certificate of a credential plugin on each new connection. */
 final class RotatingKeyManager extends X509ExtendedKeyManager {
 
+  /**
+   * The password of the key and of its key store. It is no secret, because the store exists only in
+   * memory.
+   */
+  private static final String KEYSTORE_PASSWORD = "changeit";
+
+  /**
+   * The manager of the latest certificate. The thread that refreshes the credentials replaces it,
+   * and TLS handshakes read it.
+   */
   private volatile X509ExtendedKeyManager current;
 
   private RotatingKeyManager(X509ExtendedKeyManager first) {
@@ -27,7 +37,7 @@ final class RotatingKeyManager extends X509ExtendedKeyManager {
 
   /** Creates a TLS context that picks up each new certificate of the credentials. */
   static SSLContext sslContext(TrustManager trust, Credentials credentials) {
-    var keys = new RotatingKeyManager(load(credentials.current()));
+    var keys = new RotatingKeyManager(load(credentials.getOrRefresh()));
     SSLContext context = SSLUtils.sslContext(new KeyManager[] {keys}, new TrustManager[] {trust});
     credentials.onNewCertificate(
         value -> {
@@ -60,13 +70,13 @@ final class RotatingKeyManager extends X509ExtendedKeyManager {
       KeyManager[] managers =
           SSLUtils.keyManagers(
               value.certificate(),
-              null,
+              /* certFile= */ null,
               value.key(),
-              null,
+              /* keyFile= */ null,
               algorithm,
-              "changeit",
-              null,
-              "changeit");
+              /* passphrase= */ KEYSTORE_PASSWORD,
+              /* keyStoreFile= */ null,
+              /* keyStorePassphrase= */ KEYSTORE_PASSWORD);
       return (X509ExtendedKeyManager) managers[0];
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException(e);

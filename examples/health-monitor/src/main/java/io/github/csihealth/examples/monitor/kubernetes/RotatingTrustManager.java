@@ -11,12 +11,15 @@ import javax.net.ssl.X509TrustManager;
  * Reads the CA again when a server's certificate is untrusted, because it may have been rotated.
  */
 final class RotatingTrustManager implements X509TrustManager {
-  private final Callable<Config> currentAuthority;
+  /** Returns a config with the current CA certificate. */
+  private final Callable<Config> reloadCa;
+
+  /** The manager of the latest CA. The thread of any TLS handshake may replace it. */
   private volatile X509TrustManager trusted;
 
-  RotatingTrustManager(X509TrustManager first, Callable<Config> currentAuthority) {
+  RotatingTrustManager(X509TrustManager first, Callable<Config> reloadCa) {
     this.trusted = first;
-    this.currentAuthority = currentAuthority;
+    this.reloadCa = reloadCa;
   }
 
   @Override
@@ -27,7 +30,7 @@ final class RotatingTrustManager implements X509TrustManager {
     } catch (CertificateException untrusted) {
       X509TrustManager reloaded;
       try {
-        reloaded = (X509TrustManager) SSLUtils.trustManagers(currentAuthority.call())[0];
+        reloaded = (X509TrustManager) SSLUtils.trustManagers(reloadCa.call())[0];
       } catch (Exception e) {
         throw untrusted; // The file may be half written. The next connection tries again.
       }

@@ -39,6 +39,7 @@ public final class UpstreamSidecar {
    */
   public static String leaseName(String driver) {
     String name = LEASE_PREFIX + driver.replaceAll("[^a-zA-Z0-9]", "-");
+    // As in the upstream sidecar, an X is appended, because a name must not end with a hyphen.
     return name.endsWith("-") ? name + "X" : name;
   }
 }

@@ -126,7 +126,7 @@ class KubeconfigTest {
   private static Credentials credentials(Path file, InstantSource clock) throws ExitException {
     var kubeconfig = new Kubeconfig(List.of(file), new ConnectionFlags());
     return new Credentials(
-        () -> kubeconfig.credentials("u", JsonNodeFactory.instance.objectNode()), clock);
+        () -> kubeconfig.readCredentials("u", JsonNodeFactory.instance.objectNode()), clock);
   }
 
   private String authorization(String user) throws Exception {
@@ -221,12 +221,14 @@ class KubeconfigTest {
     pluginReturns(Map.of("token", "two"));
     now.set(Instant.EPOCH.plusSeconds(86_400));
     assertThat(credentials.getToken()).isEqualTo("one");
-    assertThat(credentials.replace("one").token()).isEqualTo("two");
+    assertThat(credentials.refreshAfterRejection("one").token()).isEqualTo("two");
     pluginReturns(Map.of("token", "three"));
-    assertThat(credentials.replace("two").token()).as("rate limit").isEqualTo("two");
+    assertThat(credentials.refreshAfterRejection("two").token()).as("rate limit").isEqualTo("two");
     now.set(now.get().plusSeconds(11));
-    assertThat(credentials.replace("one").token()).as("already replaced").isEqualTo("two");
-    assertThat(credentials.replace("two").token()).isEqualTo("three");
+    assertThat(credentials.refreshAfterRejection("one").token())
+        .as("already replaced")
+        .isEqualTo("two");
+    assertThat(credentials.refreshAfterRejection("two").token()).isEqualTo("three");
   }
 
   @Test
@@ -549,7 +551,7 @@ class KubeconfigTest {
     Path first = folder.resolve("first");
     Files.writeString(first, "users: [{name: u, user: {token: first}}]\ncurrent-context: ''");
     Path second = kubeconfig("{server: 'http://127.0.0.1:1'}", "{token: second}");
-    var config = new Kubeconfig(List.of(first, second), new ConnectionFlags()).connection();
+    var config = new Kubeconfig(List.of(first, second), new ConnectionFlags()).loadConfig();
     assertThat(config.getMasterUrl()).isEqualTo("http://127.0.0.1:1/");
     assertThat(config.getOauthTokenProvider().getToken()).isEqualTo("first");
   }
@@ -595,11 +597,11 @@ class KubeconfigTest {
     String cluster = "{server: 'https://127.0.0.1:1', certificate-authority-data: %s}";
     Path file = kubeconfig(cluster.formatted("\"QUJD\\r\\nREVG\\n\""), "{}");
     var kubeconfig = new Kubeconfig(List.of(file), new ConnectionFlags());
-    assertThat(kubeconfig.connection().getCaCertData()).isEqualTo("QUJDREVG");
+    assertThat(kubeconfig.loadConfig().getCaCertData()).isEqualTo("QUJDREVG");
 
     kubeconfig(cluster.formatted("'', certificate-authority: ca.pem"), "{}");
-    assertThat(kubeconfig.connection().getCaCertData()).isNull();
-    assertThat(kubeconfig.connection().getCaCertFile()).endsWith("ca.pem");
+    assertThat(kubeconfig.loadConfig().getCaCertData()).isNull();
+    assertThat(kubeconfig.loadConfig().getCaCertFile()).endsWith("ca.pem");
   }
 
   @Test
@@ -608,6 +610,6 @@ class KubeconfigTest {
     String cluster = "{server: 'https://127.0.0.1:1', certificate-authority-data: \"%s\"}";
     Path file = kubeconfig(cluster.formatted(pem.replace("\n", "\\n")), "{}");
     var kubeconfig = new Kubeconfig(List.of(file), new ConnectionFlags());
-    assertThat(kubeconfig.connection().getCaCertData()).isEqualTo(pem);
+    assertThat(kubeconfig.loadConfig().getCaCertData()).isEqualTo(pem);
   }
 }

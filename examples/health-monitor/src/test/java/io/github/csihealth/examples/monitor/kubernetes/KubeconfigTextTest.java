@@ -45,7 +45,7 @@ class KubeconfigTextTest {
 
   private static String tokenIn(Path file) throws Exception {
     ApiConnection.open(file).close();
-    return Kubeconfig.find(KubeconfigText.read(file).parse(), "user", "u")
+    return KubeconfigFiles.findIn(KubeconfigText.read(file).parse(), "user", "u")
         .orElseThrow()
         .path("token")
         .asText();
