@@ -15,7 +15,7 @@ import io.github.csihealth.csi.v1.ListVolumesResponse;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.Version;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
-import io.github.csihealth.examples.monitor.sidecar.Driver;
+import io.github.csihealth.examples.monitor.sidecar.DriverConnector;
 import io.github.csihealth.examples.monitor.telemetry.Logs;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -52,10 +52,19 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields.
 final class DemoCommand implements Callable<Integer> {
 
-  private static final Duration BETWEEN_POLLS = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** The timeout of each step. It only limits how long a failing demo takes. */
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+  /**
+   * A step waits for more than this many new list calls. Otherwise, a step that expects no change
+   * would pass before the monitor has polled.
+   */
+  private static final int POLLS_TO_SETTLE = 2;
+
+  /** The stored conditions of a healthy PVC, as text: it has none. */
+  private static final String HEALTHY = "";
 
   @Option(
       names = "--today",
@@ -63,13 +72,16 @@ final class DemoCommand implements Callable<Integer> {
         "Simulate a cluster with the CSIVolumeHealth feature gate disabled, and a driver"
             + " that predates CSI v1.13. Default: false."
       })
-  private boolean isToday;
+  private boolean isLegacy;
 
   @Spec private CommandSpec spec;
 
   private final Predicate<BooleanSupplier> awaitStep;
+
+  // These two are set when the demo starts.
   private FakeDriver driver;
   private InMemoryApiServer server;
+
   private boolean isAsExpected = true;
 
   DemoCommand() {
@@ -77,7 +89,7 @@ final class DemoCommand implements Callable<Integer> {
   }
 
   /**
-   * Creates a demo that waits in another way.
+   * Creates a demo with a custom way to wait, for tests.
    *
    * @param awaitStep waits for the expected result of a step, and returns whether it came
    */
@@ -88,106 +100,112 @@ final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws ExitException, InterruptedException {
     Logs.silence();
-    try (var fakeDriver = isToday ? FakeDriver.start().playVolumeConditions() : FakeDriver.start();
+    try (var fakeDriver =
+            isLegacy ? FakeDriver.start().playVolumeConditions() : FakeDriver.start();
         var fakeServer = InMemoryApiServer.start();
         var connection = ApiConnection.open(Config.fromKubeconfig(fakeServer.kubeconfig()));
         var socket = UnixChannel.dial(fakeDriver.endpoint())) {
       driver = fakeDriver;
       server = fakeServer;
-      server.setVolumeHealthEnabled(!isToday);
+      server.setVolumeHealthEnabled(!isLegacy);
       for (String claim : List.of("orders", "media")) {
         driver.healthy("vol-" + claim);
         server.boundClaim("shop", claim, driver.name(), "vol-" + claim);
       }
+      String driverName = new DriverConnector(socket, TIMEOUT).connect().name();
       try (var monitor =
-          HealthMonitor.builder(connection.api(), new Driver(socket, TIMEOUT).name())
+          HealthMonitor.builder(connection.api(), driverName)
               .source(CsiSource.of(socket.channel()))
-              .interval(BETWEEN_POLLS)
-              .annotations(isToday)
+              .interval(POLL_INTERVAL)
+              .annotations(isLegacy)
               .heartbeat("default")
               .start()) {
-        tellStory();
+        runSteps();
         isAsExpected &= monitor.readiness().isOk();
       }
     }
     return isAsExpected ? 0 : 1;
   }
 
-  private void tellStory() {
-    String lost = stored("Inaccessible", "VolumeNotFound: no such volume");
-    String oneDown = stored("Degraded", "ReplicaDown: 1 of 3 replicas is down");
-    String twoDown = stored("Degraded", "ReplicaDown: 2 of 3 replicas are down");
+  private void runSteps() {
+    String lost = storedForm("Inaccessible", "VolumeNotFound: no such volume");
+    String oneDown = storedForm("Degraded", "ReplicaDown: 1 of 3 replicas is down");
+    String twoDown = storedForm("Degraded", "ReplicaDown: 2 of 3 replicas are down");
     print("@|bold Volume health, from a CSI driver to PersistentVolumeClaims (PVCs)|@");
-    if (isToday) {
+    if (isLegacy) {
       print("The driver reports only whether a volume is abnormal. Health is in annotations.");
     }
-    tell("Two PVCs are bound to healthy volumes.", "", "");
+    showStep("Two PVCs are bound to healthy volumes.", HEALTHY, HEALTHY);
 
     driver.setHealth("vol-orders", entry(INACCESSIBLE, "VolumeNotFound", "no such volume"));
-    tell("An admin deletes the volume of orders on the storage backend.", lost, "");
+    showStep("An admin deletes the volume of orders on the storage backend.", lost, HEALTHY);
 
     driver.setHealth("vol-media", entry(DEGRADED, "ReplicaDown", "1 of 3 replicas is down"));
-    tell("A replica of the volume of media fails.", lost, oneDown);
+    showStep("A replica of the volume of media fails.", lost, oneDown);
 
-    driver.failNext(list(), Status.UNAVAILABLE);
-    tell("The driver's list call fails: the last known health is kept.", lost, oneDown);
+    driver.failNext(listMethod(), Status.UNAVAILABLE);
+    showStep("The driver's list call fails: the last known health is kept.", lost, oneDown);
 
-    if (isToday) {
+    if (isLegacy) {
       driver.answerNext(LIST_VOLUMES, ListVolumesResponse.getDefaultInstance());
     } else {
-      driver.answerNext(LIST_VOLUME_HEALTH, FakeDriver.page(""));
+      driver.answerNext(LIST_VOLUME_HEALTH, FakeDriver.page(/* nextToken= */ ""));
     }
-    tell("A list is empty by mistake: the monitor polls each volume.", lost, oneDown);
+    showStep("A list is empty by mistake: the monitor polls each volume.", lost, oneDown);
 
     driver.setHealth("vol-media", entry(DEGRADED, "ReplicaDown", "2 of 3 replicas are down"));
-    tell("A second replica fails: the same condition with another message.", lost, twoDown);
+    showStep("A second replica fails: the same condition with another message.", lost, twoDown);
 
     driver.healthy("vol-media");
-    tell("The replicas of media are rebuilt.", lost, "");
+    showStep("The replicas of media are rebuilt.", lost, HEALTHY);
 
     driver.forget("vol-orders");
-    tell("The driver no longer knows the volume of orders: that is not a recovery.", lost, "");
+    showStep(
+        "The driver no longer knows the volume of orders: that is not a recovery.", lost, HEALTHY);
 
     driver.healthy("vol-orders");
-    tell("The volume of orders is restored from a snapshot.", "", "");
+    showStep("The volume of orders is restored from a snapshot.", HEALTHY, HEALTHY);
   }
 
-  private MethodDescriptor<?, ?> list() {
-    return isToday ? LIST_VOLUMES : LIST_VOLUME_HEALTH;
+  private MethodDescriptor<?, ?> listMethod() {
+    return isLegacy ? LIST_VOLUMES : LIST_VOLUME_HEALTH;
   }
 
   /** Returns a condition in the form in which a PVC stores it. */
-  private String stored(String status, String details) {
-    return isToday ? VolumeHealthCondition.abnormal(details).toString() : status + "/" + details;
+  private String storedForm(String status, String details) {
+    return isLegacy ? VolumeHealthCondition.abnormal(details).toString() : status + "/" + details;
   }
 
   /** Prints a step, waits until the two PVCs store the given health, and prints what changed. */
-  private void tell(String event, String orders, String media) {
-    Map<String, String> before = health();
-    Map<String, String> expected = Map.of("orders", orders, "media", media);
-    print("\n@|bold " + event + "|@");
-    int lists = driver.calls(list());
-    boolean hasSucceeded =
-        awaitStep.test(() -> driver.calls(list()) > lists + 2 && health().equals(expected));
-    health()
-        .forEach(
-            (claim, health) -> {
-              if (!health.equals(before.get(claim))) {
-                print(
-                    "  PVC shop/"
-                        + claim
-                        + ": "
-                        + (health.isEmpty() ? "@|green healthy|@" : "@|red " + health + "|@"));
-              }
-            });
-    if (!hasSucceeded) {
+  private void showStep(String title, String ordersHealth, String mediaHealth) {
+    Map<String, String> before = storedHealth();
+    Map<String, String> expected = Map.of("orders", ordersHealth, "media", mediaHealth);
+    print("\n@|bold " + title + "|@");
+    int listCallsBefore = driver.calls(listMethod());
+    boolean hasExpectedHealth =
+        awaitStep.test(
+            () ->
+                driver.calls(listMethod()) > listCallsBefore + POLLS_TO_SETTLE
+                    && storedHealth().equals(expected));
+    printChanges(before, storedHealth());
+    if (!hasExpectedHealth) {
       isAsExpected = false;
       print("  @|bold,red not as expected: " + expected + "|@");
     }
   }
 
-  /** Returns the stored health of each PVC, by name. */
-  private Map<String, String> health() {
+  private void printChanges(Map<String, String> before, Map<String, String> after) {
+    after.forEach(
+        (claim, health) -> {
+          if (!health.equals(before.get(claim))) {
+            String markup = health.equals(HEALTHY) ? "@|green healthy|@" : "@|red " + health + "|@";
+            print("  PVC shop/" + claim + ": " + markup);
+          }
+        });
+  }
+
+  /** Returns the stored conditions of each PVC as text, by the PVC's name. */
+  private Map<String, String> storedHealth() {
     return server.list("persistentvolumeclaims").stream()
         .map(Claim::parse)
         .collect(
@@ -197,12 +215,13 @@ final class DemoCommand implements Callable<Integer> {
                     claim.health().conditions().stream().map(Object::toString).collect(joining())));
   }
 
-  private static boolean await(BooleanSupplier isSo) {
+  /** Waits until the condition holds or the timeout has passed, and returns whether it holds. */
+  private static boolean await(BooleanSupplier condition) {
     long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (!isSo.getAsBoolean() && System.nanoTime() - end < 0) {
+    while (!condition.getAsBoolean() && System.nanoTime() - end < 0) {
       Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(5));
     }
-    return isSo.getAsBoolean();
+    return condition.getAsBoolean();
   }
 
   private void print(String markup) {

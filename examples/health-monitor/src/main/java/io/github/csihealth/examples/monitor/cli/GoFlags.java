@@ -9,29 +9,34 @@ import picocli.CommandLine.TypeConversionException;
 /** Parses flags in Go syntax, where it differs from picocli's. */
 final class GoFlags {
 
-  private static final Pattern ONE_DASH =
+  private static final Pattern LONG_FLAG_WITH_ONE_DASH =
       Pattern.compile("-[a-z][a-z0-9_-]+(=.*)?", Pattern.DOTALL);
 
-  private static final Pattern PART =
+  /**
+   * Matches a number (group 1) with its unit (group 2), such as {@code 1m} or {@code 30s} in {@code
+   * 1m30s}. Go accepts both the micro sign and the Greek letter mu.
+   */
+  private static final Pattern DURATION_PART =
       Pattern.compile("(\\d+(?:\\.\\d*)?|\\.\\d+)(ns|us|\\u00b5s|\\u03bcs|ms|s|m|h)");
 
   private GoFlags() {}
 
   /** Rewrites {@code -flag} to {@code --flag}, because Go accepts both. */
   static String withTwoDashes(String argument) {
-    return ONE_DASH.matcher(argument).matches() ? "-" + argument : argument;
+    return LONG_FLAG_WITH_ONE_DASH.matcher(argument).matches() ? "-" + argument : argument;
   }
 
   /** Parses a Go duration, which must be greater than zero. */
   static Duration toDuration(String text) {
-    Matcher part = PART.matcher(text);
+    Matcher part = DURATION_PART.matcher(text);
     double nanos = 0;
     int end = 0;
     while (part.find() && part.start() == end) {
-      nanos += Double.parseDouble(part.group(1)) * nanos(part.group(2));
+      nanos += Double.parseDouble(part.group(1)) * nanosPerUnit(part.group(2));
       end = part.end();
     }
-    if (end != text.length() || nanos < 1) {
+    boolean isFullyParsed = end == text.length();
+    if (!isFullyParsed || nanos < 1) {
       throw new TypeConversionException(
           "'" + text + "' is not a duration greater than 0: write it like 300ms, 15s or 1m30s");
     }
@@ -43,8 +48,8 @@ final class GoFlags {
    */
   static RequestTimeout toRequestTimeout(String text) {
     String withUnit = text.matches("\\d+") ? text + "s" : text;
-    return new RequestTimeout(
-        withUnit.matches("0+(ms|s|m|h)") ? Duration.ZERO : toDuration(withUnit));
+    boolean isZero = withUnit.matches("0+(ms|s|m|h)");
+    return new RequestTimeout(isZero ? Duration.ZERO : toDuration(withUnit));
   }
 
   static boolean toBoolean(String text) {
@@ -55,7 +60,7 @@ final class GoFlags {
     };
   }
 
-  private static double nanos(String unit) {
+  private static double nanosPerUnit(String unit) {
     return switch (unit) {
       case "h" -> 3600e9;
       case "m" -> 60e9;

@@ -6,7 +6,8 @@ import java.time.Duration;
 
 /**
  * Collects the old generation whenever the heap has grown by a third. The serial collector of Java
- * 25 does that only at the maximum heap size, which without a memory limit is half of the node.
+ * 25 collects it only at the maximum heap size, which is half of the node's memory if the container
+ * has no limit.
  */
 final class HeapTrimmer {
 
@@ -19,14 +20,14 @@ final class HeapTrimmer {
    * The least growth that triggers a collection. It exceeds the young generation, whose usage
    * fluctuates.
    */
-  private static final long MIN_GROWTH = 24 << 20;
+  private static final long MIN_GROWTH_BYTES = 24 * 1024 * 1024;
 
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private HeapTrimmer() {}
 
   static void start() {
-    // The native binary has a serial collector too, but no jvm.options.
+    // The native binary always trims: it has a serial collector too, but reads no jvm.options.
     if (NativeBinary.isRunning() || Boolean.getBoolean(PROPERTY)) {
       var thread = new Thread(HeapTrimmer::run, "heap-trimmer");
       thread.setDaemon(true);
@@ -35,12 +36,13 @@ final class HeapTrimmer {
   }
 
   private static void run() {
-    long live = usedBytes();
+    long bytesAfterGc = usedBytes();
     while (true) {
       Uninterruptibles.sleepUninterruptibly(INTERVAL);
-      if (usedBytes() - live > Math.max(MIN_GROWTH, live / 3)) {
+      long growth = usedBytes() - bytesAfterGc;
+      if (growth > Math.max(MIN_GROWTH_BYTES, bytesAfterGc / 3)) {
         System.gc();
-        live = usedBytes();
+        bytesAfterGc = usedBytes();
       }
     }
   }

@@ -14,6 +14,7 @@ final class KubeconfigFlag {
               + " account.")
   private @Nullable Path kubeconfig;
 
+  /** Returns the path, or null if the flag is not set. */
   @Nullable Path path() {
     return kubeconfig;
   }

@@ -20,7 +20,7 @@ final class LogFlags {
   /**
    * Creates the flags for one command.
    *
-   * @param debugTopics what its debug log shows, such as "each decision"
+   * @param debugTopics what the command's debug log shows, such as "each decision"
    */
   LogFlags(String debugTopics) {
     verbosity =
@@ -40,6 +40,7 @@ final class LogFlags {
             .build();
   }
 
+  /** Adds the flags to the command. picocli calls this method when it sets up the mixin. */
   @Spec
   void addOptionsTo(CommandSpec spec) {
     spec.addOption(verbosity).addOption(format);

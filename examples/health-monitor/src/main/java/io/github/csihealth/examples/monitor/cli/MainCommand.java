@@ -3,7 +3,6 @@ package io.github.csihealth.examples.monitor.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Ascii;
-import com.google.common.base.Strings;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.base.Errors;
 import io.github.csihealth.examples.monitor.base.ExitException;
@@ -19,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete.GenerateCompletion;
@@ -57,30 +57,44 @@ public final class MainCommand {
    */
   public static int execute(
       Map<String, String> environment, OutputStream out, OutputStream err, String... args) {
-    // The kubectl plugin's launcher sets this. Its users never type "status".
+    // The kubectl plugin's launcher sets this property, and adds "status" to the user's arguments.
     String pluginName = System.getProperty("health-monitor.name", "");
+    boolean isKubectlPlugin = !pluginName.isEmpty() && startsWith(args, "status");
     CommandLine program;
-    String[] arguments = args;
-    if (!pluginName.isEmpty() && args.length > 0 && args[0].equals("status")) {
+    String[] arguments;
+    if (isKubectlPlugin) {
       program = new CommandLine(StatusCommand.class).setCommandName(pluginName);
       arguments = Arrays.copyOfRange(args, 1, args.length);
-    } else if (args.length > 0 && args[0].equals("run")) {
-      // Reading the annotations of the other commands would slow the sidecar's start.
-      program =
-          new CommandLine(
-              CommandSpec.create()
-                  .name("health-monitor")
-                  .addSubcommand("run", new CommandLine(RunCommand.class)));
+    } else if (startsWith(args, "run")) {
+      program = newProgramWithOnlyRun();
       arguments = Stream.of(args).map(GoFlags::withTwoDashes).toArray(String[]::new);
     } else {
       program = new CommandLine(new MainCommand());
+      arguments = args;
     }
-    program.setOut(new PrintWriter(out, true, UTF_8));
-    program.setErr(new PrintWriter(err, true, UTF_8));
-    return execute(program, environment, arguments);
+    program.setOut(new PrintWriter(out, /* autoFlush= */ true, UTF_8));
+    program.setErr(new PrintWriter(err, /* autoFlush= */ true, UTF_8));
+    configureParsing(program, environment);
+    configureErrorHandling(program);
+    return program.execute(arguments);
   }
 
-  private static int execute(CommandLine program, Map<String, String> environment, String[] args) {
+  private static boolean startsWith(String[] args, String subcommand) {
+    return args.length > 0 && args[0].equals(subcommand);
+  }
+
+  /**
+   * Returns a program without the other subcommands, because reading their annotations would slow
+   * the sidecar's start.
+   */
+  private static CommandLine newProgramWithOnlyRun() {
+    return new CommandLine(
+        CommandSpec.create()
+            .name("health-monitor")
+            .addSubcommand("run", new CommandLine(RunCommand.class)));
+  }
+
+  private static void configureParsing(CommandLine program, Map<String, String> environment) {
     program.setOverwrittenOptionsAllowed(true); // The last value wins.
     program.registerConverter(Boolean.class, GoFlags::toBoolean);
     program.registerConverter(Duration.class, GoFlags::toDuration);
@@ -88,20 +102,27 @@ public final class MainCommand {
     program.registerConverter(UnixEndpoint.class, UnixEndpoint::parse);
     program.registerConverter(SecretName.class, SecretName::parse);
     program.registerConverter(Path.class, MainCommand::toPath);
+    // A flag's environment variable replaces its default, unless the variable is unset or empty.
     program.setDefaultValueProvider(
-        argument -> Strings.emptyToNull(environment.getOrDefault(variable(argument), "")));
+        argument ->
+            environmentVariableOf(argument)
+                .map(environment::get)
+                .filter(value -> !value.isEmpty())
+                .orElse(null));
+  }
+
+  private static void configureErrorHandling(CommandLine program) {
     program.setParameterExceptionHandler(
         (e, unused) -> {
           String command = e.getCommandLine().getCommandSpec().qualifiedName();
           String message = e.getMessage() + " (see " + command + " --help)";
-          return fail(e.getCommandLine(), Code.USAGE, message);
+          return reportError(e.getCommandLine(), Code.USAGE, message);
         });
     program.setExecutionExceptionHandler(
         (e, command, parsed) ->
             e instanceof ExitException exit
-                ? fail(command, exit.code, exit.getMessage())
-                : fail(command, Code.FAILED, Errors.describe(e)));
-    return program.execute(args);
+                ? reportError(command, exit.code, exit.getMessage())
+                : reportError(command, Code.FAILED, Errors.describe(e)));
   }
 
   private static Path toPath(String text) {
@@ -113,7 +134,8 @@ public final class MainCommand {
     }
   }
 
-  private static int fail(CommandLine command, Code code, @Nullable String message) {
+  /** Prints an error, in the command's log format if it has one, and returns the exit code. */
+  private static int reportError(CommandLine command, Code code, @Nullable String message) {
     String line = Errors.oneLine(String.valueOf(message));
     for (Object mixin : command.getMixins().values()) {
       if (mixin instanceof LogFlags logFlags) {
@@ -126,14 +148,14 @@ public final class MainCommand {
   }
 
   /**
-   * The environment variable of a flag: HEALTH_MONITOR_CSI_ADDRESS for --csi-address. Empty if it
-   * has none.
+   * Returns the environment variable of a flag, such as HEALTH_MONITOR_CSI_ADDRESS for
+   * --csi-address. Positional parameters, --help and --version have none.
    */
-  static String variable(ArgSpec argument) {
+  static Optional<String> environmentVariableOf(ArgSpec argument) {
     if (!(argument instanceof OptionSpec option) || option.usageHelp() || option.versionHelp()) {
-      return "";
+      return Optional.empty();
     }
     String name = option.names()[0].replaceFirst("^-+", "").replace('-', '_');
-    return "HEALTH_MONITOR_" + Ascii.toUpperCase(name);
+    return Optional.of("HEALTH_MONITOR_" + Ascii.toUpperCase(name));
   }
 }

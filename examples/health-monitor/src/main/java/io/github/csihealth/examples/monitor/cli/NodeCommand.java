@@ -20,12 +20,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The flags of the node agent. */
+/** Parses the flags of the node agent, and runs it. */
 @Command(
     name = "node",
     mixinStandardHelpOptions = true,
@@ -44,6 +45,9 @@ final class NodeCommand implements Callable<Integer> {
 
   private static final Logger LOG = Loggers.forCommand(NodeCommand.class);
   private static final String DEFAULT = " Default: ${DEFAULT-VALUE}.";
+
+  /** How long the agent may take to stop after SIGTERM. */
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
   @Option(
       names = "--node-name",
@@ -124,17 +128,7 @@ final class NodeCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     logFlags.configureLogging();
     LOG.info("health-monitor {}", Version.withRelease());
-    if (!node.matches("[a-z0-9.-]+")) {
-      throw new ExitException(
-          Code.USAGE, "\"" + node + "\" is not a node name: set --node-name or NODE_NAME");
-    }
-    for (String label : excludedLabels) {
-      if (!label.matches("[\\w./-]+(=[\\w.-]*)?")) {
-        throw new ExitException(
-            Code.USAGE, "--exclude-label takes KEY or KEY=VALUE, not \"" + label + "\"");
-      }
-    }
-
+    checkFlags();
     HeapTrimmer.start();
     var settings =
         new NodeAgent.Settings(
@@ -147,18 +141,31 @@ final class NodeCommand implements Callable<Integer> {
             sockets,
             timeout);
     settings.requireMounts();
-    Termination.await(() -> run(settings), Duration.ofSeconds(5));
+    Termination.runUntilSigterm(() -> run(settings), GRACE_PERIOD);
     return 0;
   }
 
+  private void checkFlags() throws ExitException {
+    if (!node.matches("[a-z0-9.-]+")) {
+      throw new ExitException(
+          Code.USAGE, "\"" + node + "\" is not a node name: set --node-name or NODE_NAME");
+    }
+    for (String label : excludedLabels) {
+      if (!label.matches("[\\w./-]+(=[\\w.-]*)?")) {
+        throw new ExitException(
+            Code.USAGE, "--exclude-label takes KEY or KEY=VALUE, not \"" + label + "\"");
+      }
+    }
+  }
+
+  /** Returns the namespace of the agent's Lease, and the pod that owns the Lease. */
   private ReportPublisher.Place leaseFor(ApiConnection connection) {
     String namespace = connection.leaseNamespace(leaseNamespace);
-    // An owner must be in the same namespace.
-    boolean isOwned = namespace.equals(System.getenv("POD_NAMESPACE"));
+    // An owner must be in the same namespace. An empty name means that the Lease has no owner.
+    boolean isInPodNamespace = namespace.equals(System.getenv("POD_NAMESPACE"));
+    String ownerName = isInPodNamespace ? Strings.nullToEmpty(System.getenv("POD_NAME")) : "";
     return new ReportPublisher.Place(
-        namespace,
-        isOwned ? Strings.nullToEmpty(System.getenv("POD_NAME")) : "",
-        Strings.nullToEmpty(System.getenv("POD_UID")));
+        namespace, ownerName, Strings.nullToEmpty(System.getenv("POD_UID")));
   }
 
   @SuppressWarnings("try") // The HTTP server only needs to stay open.
@@ -166,16 +173,20 @@ final class NodeCommand implements Callable<Integer> {
     Path kubeconfig = kubeconfigFlag.path();
     try (ApiConnection connection = ApiConnection.open(kubeconfig);
         var agent = new NodeAgent(connection, settings, Optional.of(leaseFor(connection)));
-        var pages =
-            httpEndpoint.isEmpty()
-                ? null
-                : new HttpPages(
-                    httpEndpoint,
-                    "/metrics",
-                    agent.registry(),
-                    agent::liveness,
-                    agent::readiness)) {
+        var pages = startHttpServerIfEnabled(agent)) {
       agent.run();
     }
+  }
+
+  /**
+   * Starts the server for metrics and probes. If it is disabled, the result is null, which
+   * try-with-resources accepts.
+   */
+  private @Nullable HttpPages startHttpServerIfEnabled(NodeAgent agent) throws ExitException {
+    if (httpEndpoint.isEmpty()) {
+      return null;
+    }
+    return new HttpPages(
+        httpEndpoint, "/metrics", agent.registry(), agent::liveness, agent::readiness);
   }
 }

@@ -17,27 +17,31 @@ final class Termination {
 
   private Termination() {}
 
-  /** Runs the work, and gives it this long to clean up after the interrupt. */
-  static void await(Work work, Duration grace) throws Exception {
+  /**
+   * Runs the work on the current thread. SIGTERM interrupts the work, which then has the grace
+   * period to clean up.
+   */
+  static void runUntilSigterm(Work work, Duration gracePeriod) throws Exception {
     Thread worker = Thread.currentThread();
-    var ended = new CountDownLatch(1);
+    var workEnded = new CountDownLatch(1);
     Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> {
-                  // After its work, the worker is the thread that exits, and an interrupt would
-                  // crash the native binary.
-                  if (ended.getCount() > 0) {
-                    worker.interrupt();
-                  }
-                  var unused = Uninterruptibles.awaitUninterruptibly(ended, grace);
-                }));
+        .addShutdownHook(new Thread(() -> interruptAndAwait(worker, workEnded, gracePeriod)));
     try {
       work.run();
     } catch (InterruptedException e) {
       LOG.info("stopped");
     } finally {
-      ended.countDown();
+      workEnded.countDown();
     }
+  }
+
+  private static void interruptAndAwait(
+      Thread worker, CountDownLatch workEnded, Duration gracePeriod) {
+    // Interrupt only while the work is running. Afterwards, the worker is the thread that exits the
+    // process, and interrupting it would crash the native binary.
+    if (workEnded.getCount() > 0) {
+      worker.interrupt();
+    }
+    var unused = Uninterruptibles.awaitUninterruptibly(workEnded, gracePeriod);
   }
 }

@@ -28,6 +28,9 @@ import org.slf4j.Logger;
 
 /**
  * Waits for the driver, runs a {@link HealthMonitor} beside it, and serves its probes and metrics.
+ *
+ * <p>The thread that calls {@link #run} writes the two volatile fields, and the HTTP server's
+ * threads read them for the probes.
  */
 public final class Sidecar {
 
@@ -81,21 +84,17 @@ public final class Sidecar {
       Optional<Election> election,
       boolean heartbeat,
       String httpEndpoint,
-      String metricsPath) {
-
-    private HealthMonitor.Builder monitor(KubernetesApi api, String driver, Channel channel) {
-      return monitorFactory.create(api, driver, channel);
-    }
-  }
+      String metricsPath) {}
 
   private final Flags flags;
   private final Consumer<String> printError;
-  private final LogThrottle reminder = new LogThrottle(Duration.ofMinutes(10));
+  private final LogThrottle logThrottle = new LogThrottle(Duration.ofMinutes(10));
 
-  /** Null until the driver is known. */
+  /** Null until the driver is known and the monitor has started. */
   private volatile @Nullable HealthMonitor monitor;
 
-  private volatile String state = "waiting for the driver";
+  /** The message of the readiness probe until the monitor has started. */
+  private volatile String waitMessage = "waiting for the driver";
 
   /**
    * Creates a sidecar that is not running yet.
@@ -110,92 +109,115 @@ public final class Sidecar {
   /** Runs until its thread is interrupted. */
   @SuppressWarnings("try") // The HTTP server only needs to stay open.
   public void run() throws Exception {
-    Metrics metrics = flags.httpEndpoint.isEmpty() ? null : new Metrics();
-    try (ApiConnection connection = ApiConnection.open(flags.kubeconfig);
-        var pages =
-            metrics == null
-                ? null
-                : new HttpPages(
-                    flags.httpEndpoint,
-                    flags.metricsPath,
-                    metrics.registry,
-                    this::liveness,
-                    this::readiness);
-        var socket = UnixChannel.dial(flags.csiAddress)) {
-      Driver ready = awaitDriver(socket);
-      String driver = ready.name();
-      LOG.info("driver {} is on {}", driver, flags.csiAddress);
-      ready.whyIneffective(flags.deletedVolumes).ifPresent(problem -> LOG.warn("{}", problem));
+    Optional<Metrics> metrics =
+        flags.httpEndpoint().isEmpty() ? Optional.empty() : Optional.of(new Metrics());
+    try (ApiConnection connection = ApiConnection.open(flags.kubeconfig());
+        var pages = startHttpServerIfEnabled(metrics);
+        var socket = UnixChannel.dial(flags.csiAddress())) {
+      Driver driver = awaitDriver(socket);
+      LOG.info("driver {} is on {}", driver.name(), flags.csiAddress());
+      driver.whyIneffective(flags.deletedVolumes()).ifPresent(problem -> LOG.warn("{}", problem));
       var failure = new CompletableFuture<MonitorException>();
       HealthMonitor.Builder options =
-          flags.monitor(connection.api(), driver, socket.channel()).onFailure(failure::complete);
-      addLeases(options, connection.leaseNamespace(flags.leaseNamespace), driver);
+          flags
+              .monitorFactory()
+              .create(connection.api(), driver.name(), socket.channel())
+              .onFailure(failure::complete);
+      addLeases(options, connection.leaseNamespace(flags.leaseNamespace()), driver.name());
       try (HealthMonitor running = options.start()) {
-        if (metrics != null) {
-          metrics.bindTo(running);
-        }
+        metrics.ifPresent(enabled -> enabled.bindTo(running));
         monitor = running;
-        throw exit(failure.get(), connection);
+        MonitorException cause = failure.get(); // Blocks for as long as the monitor works.
+        throw toExitException(cause, connection);
       }
     }
+  }
+
+  /**
+   * Starts the server for metrics and probes. If it is disabled, the result is null, which
+   * try-with-resources accepts.
+   */
+  private @Nullable HttpPages startHttpServerIfEnabled(Optional<Metrics> metrics)
+      throws ExitException {
+    if (metrics.isEmpty()) {
+      return null;
+    }
+    return new HttpPages(
+        flags.httpEndpoint(),
+        flags.metricsPath(),
+        metrics.get().registry(),
+        this::liveness,
+        this::readiness);
   }
 
   private ProbeResult liveness() {
     HealthMonitor running = monitor;
-    return running == null ? new ProbeResult(true, "ok") : running.liveness();
+    return running == null ? new ProbeResult(/* isOk= */ true, "ok") : running.liveness();
   }
 
   private ProbeResult readiness() {
     HealthMonitor running = monitor;
-    return running == null ? new ProbeResult(false, state) : running.readiness();
+    return running == null ? new ProbeResult(/* isOk= */ false, waitMessage) : running.readiness();
   }
 
   private Driver awaitDriver(UnixChannel socket) throws ExitException, InterruptedException {
-    DriverWait wait = flags.driverWait;
+    DriverWait wait = flags.driverWait();
+    var connector = new DriverConnector(socket, wait.timeout());
     while (true) {
       try {
-        if (wait.exitsAfterTimeout) {
-          return new Driver(socket, wait.timeout);
+        if (wait.exitsAfterTimeout()) {
+          return connector.connect();
         }
-        return Driver.await(socket, wait.timeout, reason -> waitFor("the driver", reason));
+        return connector.connectWhenReady(reason -> reportWaiting("the driver", reason));
       } catch (ExitException e) {
-        boolean hasHealth = e.code != Code.NO_CAPABILITY && e.code != Code.LIST_WITHOUT_GET;
-        if (hasHealth || !wait.waitsForHealth) {
+        boolean lacksHealthCapability =
+            e.code == Code.NO_CAPABILITY || e.code == Code.LIST_WITHOUT_GET;
+        if (!lacksHealthCapability || !wait.waitsForHealth()) {
           throw e;
         }
-        waitFor("a driver that reports health", String.valueOf(e.getMessage()));
-        Thread.sleep(wait.retryInterval.toMillis());
+        reportWaiting("a driver that reports health", String.valueOf(e.getMessage()));
+        Thread.sleep(wait.retryInterval().toMillis());
       }
     }
   }
 
-  private void waitFor(String what, String reason) {
-    state = "waiting for " + what + ": " + reason;
-    if (reminder.isDue(what, state)) {
-      LOG.warn("{}", state);
+  /**
+   * Shows in the readiness probe what the sidecar is waiting for, and logs it at a limited rate.
+   */
+  private void reportWaiting(String what, String reason) {
+    waitMessage = "waiting for " + what + ": " + reason;
+    if (logThrottle.isDue(what, waitMessage)) {
+      LOG.warn("{}", waitMessage);
     }
   }
 
+  /**
+   * Configures leader election and the heartbeat. An invalid name or namespace of a Lease is fatal
+   * only with leader election.
+   */
   private void addLeases(HealthMonitor.Builder options, String namespace, String driver)
       throws ExitException {
+    // Start without the heartbeat, which leader election would publish by default. It stays off
+    // with --heartbeat=false, and if its namespace turns out to be invalid.
     options.withoutHeartbeat();
     try {
-      if (flags.election.isPresent()) {
-        Election election = flags.election.get();
-        String name = election.leaseName.isEmpty() ? defaultLeaseName(driver) : election.leaseName;
+      if (flags.election().isPresent()) {
+        Election election = flags.election().get();
+        String name =
+            election.leaseName().isEmpty() ? defaultLeaseName(driver) : election.leaseName();
         options
             .leaderElection(
                 LeaderElection.in(namespace)
                     .withLeaseName(name)
                     .withTiming(
-                        election.leaseDuration, election.renewDeadline, election.retryPeriod))
-            .onLeadershipLost(() -> leaseLost(namespace, name));
+                        election.leaseDuration(), election.renewDeadline(), election.retryPeriod()))
+            .onLeadershipLost(() -> haltAfterLeaseLoss(namespace, name));
       }
-      if (flags.heartbeat) {
+      if (flags.heartbeat()) {
         options.heartbeat(namespace);
       }
     } catch (IllegalArgumentException e) {
-      if (flags.election.isPresent()) {
+      if (flags.election().isPresent()) {
         throw new ExitException(Code.USAGE, e.getMessage() + "; check the --leader-election flags");
       }
       LOG.warn(
@@ -207,8 +229,9 @@ public final class Sidecar {
   private static String defaultLeaseName(String driver) {
     String name = LeaderElection.defaultLeaseName(driver);
     String upstream = UpstreamSidecar.leaseName(driver);
-    // A name with upper-case letters is invalid, so the upstream sidecar never leads then.
-    if (!name.equals(upstream) && upstream.equals(Ascii.toLowerCase(upstream))) {
+    // A Lease name with upper-case letters is invalid, so the upstream sidecar cannot use it.
+    boolean upstreamCanLead = upstream.equals(Ascii.toLowerCase(upstream));
+    if (upstreamCanLead && !name.equals(upstream)) {
       LOG.warn(
           "Lease {} differs from that of csi-external-health-monitor-controller, so both sidecars"
               + " can be leader at once; to share its Lease, set --leader-election-lease-name={} on"
@@ -220,16 +243,16 @@ public final class Sidecar {
   }
 
   /** Exits immediately and without cleanup, because another replica may soon become leader. */
-  private void leaseLost(String namespace, String name) {
+  private void haltAfterLeaseLoss(String namespace, String name) {
     printError.accept(
         "Lease %s/%s was lost: exiting; restart the monitor to rejoin the election"
             .formatted(namespace, name));
     Runtime.getRuntime().halt(Code.LEASE_LOST.number);
   }
 
-  private ExitException exit(MonitorException failure, ApiConnection connection) {
+  private ExitException toExitException(MonitorException failure, ApiConnection connection) {
     if (failure.getCause() instanceof ApiException error) {
-      return flags.claimSelector.isEmpty()
+      return flags.claimSelector().isEmpty()
           ? connection.failure(error)
           : connection.selectorFailure(error, "--claim-selector");
     }
@@ -241,7 +264,7 @@ public final class Sidecar {
           new ExitException(
               Code.OTHER_DRIVER,
               "%s on %s: restart the monitor to monitor the new driver"
-                  .formatted(problem, flags.csiAddress));
+                  .formatted(problem, flags.csiAddress()));
       default -> new ExitException(Code.FAILED, problem);
     };
   }

@@ -25,6 +25,7 @@ public final class HttpPages implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpPages.class);
   private static final int THREADS = 4;
+  private static final int DEFAULT_BACKLOG = 0;
   private static final String LIVENESS_PATH = "/healthz";
   private static final String READINESS_PATH = "/readyz";
 
@@ -52,7 +53,7 @@ public final class HttpPages implements AutoCloseable {
               .formatted(metricsPath));
     }
     try {
-      server = HttpServer.create(socketAddress(address), 0);
+      server = HttpServer.create(socketAddress(address), DEFAULT_BACKLOG);
       pages(metricsPath, metrics, liveness, readiness).forEach(server::createContext);
     } catch (IOException | RuntimeException e) {
       throw new ExitException(
@@ -75,9 +76,9 @@ public final class HttpPages implements AutoCloseable {
         metricsPath,
         new MetricsHandler(metrics),
         LIVENESS_PATH,
-        page(liveness),
+        probeHandler(liveness),
         READINESS_PATH,
-        page(readiness));
+        probeHandler(readiness));
   }
 
   private static InetSocketAddress socketAddress(String address) {
@@ -88,7 +89,7 @@ public final class HttpPages implements AutoCloseable {
   }
 
   /** Responds with the message of a probe, and with status 200 if it succeeds or 503 if not. */
-  private static HttpHandler page(Supplier<ProbeResult> probe) {
+  private static HttpHandler probeHandler(Supplier<ProbeResult> probe) {
     return exchange -> {
       ProbeResult result = probe.get();
       byte[] body = (result.message() + "\n").getBytes(UTF_8);
@@ -101,6 +102,6 @@ public final class HttpPages implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop(0);
+    server.stop(/* delay= */ 0);
   }
 }

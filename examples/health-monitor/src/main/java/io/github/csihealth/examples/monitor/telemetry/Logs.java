@@ -23,11 +23,14 @@ public final class Logs {
   }
 
   /**
-   * In the native binary, {@code System.Logger} goes through this logger. The field keeps it from
-   * being collected with its level.
+   * The logger that the SDK's {@code System.Logger} uses in the native binary. java.util.logging
+   * holds loggers only weakly, so without this field, the logger and its level could be garbage
+   * collected.
    */
   private static final java.util.logging.Logger JDK_LOGGER =
       java.util.logging.Logger.getLogger("io.github.csihealth");
+
+  private static final int DEBUG_VERBOSITY = 4;
 
   private Logs() {}
 
@@ -41,11 +44,12 @@ public final class Logs {
     var context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.reset();
     context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.INFO);
-    context.getLogger("io.github.csihealth").setLevel(verbosity >= 4 ? Level.DEBUG : Level.INFO);
-    JDK_LOGGER.setLevel(verbosity >= 4 ? java.util.logging.Level.FINE : null);
+    boolean isDebug = verbosity >= DEBUG_VERBOSITY;
+    context.getLogger("io.github.csihealth").setLevel(isDebug ? Level.DEBUG : Level.INFO);
+    JDK_LOGGER.setLevel(isDebug ? java.util.logging.Level.FINE : null); // Null inherits the level.
     // fabric8 logs stack traces for errors that the monitor logs in one line.
     context.getLogger("io.fabric8").setLevel(Level.OFF);
-    // So does the exporter when a scrape times out, which Prometheus shows in its "up" metric.
+    // The exporter logs a stack trace when a scrape times out, which the "up" metric already shows.
     context.getLogger("io.prometheus.metrics.exporter").setLevel(Level.OFF);
     var appender = new ConsoleAppender<ILoggingEvent>();
     appender.setContext(context);

@@ -26,43 +26,62 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** Exposes the {@linkplain Metric metrics} of a monitor to Prometheus. */
+/**
+ * Exposes the {@linkplain Metric metrics} of a monitor to Prometheus. The monitor's threads add to
+ * the histograms, while the HTTP server's threads collect.
+ */
 public final class Metrics {
 
-  public final PrometheusRegistry registry = new PrometheusRegistry();
+  /** Prometheus omits the creation time of a counter if it has this value. */
+  private static final long NO_CREATED_TIMESTAMP = 0;
+
+  private final PrometheusRegistry registry = new PrometheusRegistry();
 
   private final Map<Metric, Histogram> histograms = new ConcurrentHashMap<>();
-  private volatile Supplier<List<Sample>> samples = Metrics::withoutDriver;
+  private volatile Supplier<List<Sample>> samples = Metrics::placeholderSamples;
 
   public Metrics() {
     registry.register((MultiCollector) this::collect);
   }
 
+  public PrometheusRegistry registry() {
+    return registry;
+  }
+
+  /** Replaces the placeholder samples with those of a monitor that has started. */
   public void bindTo(HealthMonitor monitor) {
     samples = monitor::metrics;
     monitor.onObservation(
         sample ->
             histograms
-                .computeIfAbsent(sample.metric(), this::histogram)
+                .computeIfAbsent(sample.metric(), this::registerHistogram)
                 .labelValues(sample.labelValues().toArray(String[]::new))
                 .observe(sample.value()));
   }
 
   /**
-   * Returns the samples that the alerts need from a sidecar that is still waiting for its driver.
+   * Returns the samples that the alerts need from a sidecar that is still waiting for its driver:
+   * the version, and zero for each metric whose series are known without a driver. The driver's
+   * name is empty.
    */
-  private static List<Sample> withoutDriver() {
+  private static List<Sample> placeholderSamples() {
     var idle = new ArrayList<Sample>();
     idle.add(new Sample(Metric.BUILD_INFO, List.of(Version.current()), 1));
     for (Metric metric : Metric.values()) {
-      if (metric != Metric.POLLS && List.of("driver_name").containsAll(metric.labels())) {
-        idle.add(new Sample(metric, Collections.nCopies(metric.labels().size(), ""), 0));
+      // POLLS is left out, because it appears only after the first poll that returns health.
+      if (metric != Metric.POLLS && hasNoLabelButDriver(metric)) {
+        List<String> emptyLabelValues = Collections.nCopies(metric.labels().size(), "");
+        idle.add(new Sample(metric, emptyLabelValues, 0));
       }
     }
     return idle;
   }
 
-  private Histogram histogram(Metric metric) {
+  private static boolean hasNoLabelButDriver(Metric metric) {
+    return metric.labels().stream().allMatch("driver_name"::equals);
+  }
+
+  private Histogram registerHistogram(Metric metric) {
     return Histogram.builder()
         .name(metric.metricName())
         .help(metric.help())
@@ -81,6 +100,7 @@ public final class Metrics {
   }
 
   private static MetricSnapshot snapshot(Metric metric, Collection<Sample> series) {
+    // The Prometheus client appends these suffixes itself.
     String name = metric.metricName().replaceFirst("_(total|info)$", "");
     if (metric == Metric.BUILD_INFO) {
       var info = InfoSnapshot.builder().name(name).help(metric.help());
@@ -91,12 +111,16 @@ public final class Metrics {
       var counter = CounterSnapshot.builder().name(name).help(metric.help());
       series.forEach(
           each ->
-              counter.dataPoint(new CounterDataPointSnapshot(each.value(), labels(each), null, 0)));
+              counter.dataPoint(
+                  new CounterDataPointSnapshot(
+                      each.value(), labels(each), /* exemplar= */ null, NO_CREATED_TIMESTAMP)));
       return counter.build();
     }
     var gauge = GaugeSnapshot.builder().name(name).help(metric.help());
     series.forEach(
-        each -> gauge.dataPoint(new GaugeDataPointSnapshot(each.value(), labels(each), null)));
+        each ->
+            gauge.dataPoint(
+                new GaugeDataPointSnapshot(each.value(), labels(each), /* exemplar= */ null)));
     return gauge.build();
   }
 

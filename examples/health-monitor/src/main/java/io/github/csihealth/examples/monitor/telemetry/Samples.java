@@ -21,7 +21,7 @@ public final class Samples {
 
   public static CounterSnapshot counter(String name, String help, Labels labels, long value) {
     return CounterSnapshot.builder()
-        .name(name.replaceFirst("_total$", ""))
+        .name(name.replaceFirst("_total$", "")) // The Prometheus client appends this suffix itself.
         .help(help)
         .dataPoint(CounterDataPointSnapshot.builder().labels(labels).value((double) value).build())
         .build();

@@ -8,8 +8,13 @@ import com.google.common.base.Strings;
 import io.github.csihealth.examples.monitor.base.Errors;
 import java.time.ZoneOffset;
 
-/** A log entry as one line of text, with its stack trace if it has one. */
+/**
+ * Formats a log entry as one line of text. Line breaks become spaces, including those of a stack
+ * trace.
+ */
 final class TextLine extends LayoutBase<ILoggingEvent> {
+
+  private static final int LEVEL_WIDTH = "ERROR".length();
 
   private final CachingDateFormatter time =
       new CachingDateFormatter("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", ZoneOffset.UTC);
@@ -22,7 +27,7 @@ final class TextLine extends LayoutBase<ILoggingEvent> {
     return String.join(
             " ",
             time.format(event.getTimeStamp()),
-            Strings.padEnd(event.getLevel().toString(), 5, ' '),
+            Strings.padEnd(event.getLevel().toString(), LEVEL_WIDTH, ' '),
             logger.substring(logger.lastIndexOf('.') + 1),
             Errors.UNPRINTABLE.collapseFrom(text.stripTrailing(), ' '))
         + System.lineSeparator();

@@ -173,7 +173,7 @@ class DeployFilesTest {
     Set<String> known =
         new CommandLine(RunCommand.class)
             .getCommandSpec().options().stream()
-                .map(MainCommand::variable)
+                .map(option -> MainCommand.environmentVariableOf(option).orElse(""))
                 .collect(Collectors.toSet());
     assertThat(
             Pattern.compile("HEALTH_MONITOR_\\w+")

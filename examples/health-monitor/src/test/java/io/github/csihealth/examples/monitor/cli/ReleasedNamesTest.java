@@ -139,7 +139,7 @@ class ReleasedNamesTest {
         }
         for (String value : values(option)) {
           String defaultValue = Strings.nullToEmpty(option.defaultValue());
-          String variable = MainCommand.variable(option);
+          String variable = MainCommand.environmentVariableOf(option).orElse("");
           String line = "%-43s %-15s %s".formatted(name + value, defaultValue, variable);
           program.put(command, line.strip());
         }
@@ -184,15 +184,15 @@ class ReleasedNamesTest {
         metrics.bindTo(monitor);
         eventually(
             "each metric has a series",
-            () -> metrics.registry.scrape().size() == Metric.values().length);
+            () -> metrics.registry().scrape().size() == Metric.values().length);
         addMetricsAndPages(metrics);
       }
     }
   }
 
   private void addMetricsAndPages(Metrics metrics) throws IOException {
-    metrics.registry.register(nodeMetrics());
-    var all = metrics.registry.scrape();
+    metrics.registry().register(nodeMetrics());
+    var all = metrics.registry().scrape();
     assertThat(all)
         .as("a metric without a series does not show its labels: make one here")
         .noneMatch(metric -> metric.getDataPoints().isEmpty());
@@ -208,7 +208,7 @@ class ReleasedNamesTest {
     String path = run.findOption("--metrics-path").defaultValue();
     var ok = new ProbeResult(true, "ok");
     program.putAll(
-        "HTTP pages", HttpPages.pages(path, metrics.registry, () -> ok, () -> ok).keySet());
+        "HTTP pages", HttpPages.pages(path, metrics.registry(), () -> ok, () -> ok).keySet());
   }
 
   private static NodeMetrics nodeMetrics() throws IOException {

@@ -52,7 +52,7 @@ class DriverTest {
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return Driver.await(socket, SHORT, why -> reason = why);
+                return new DriverConnector(socket, SHORT).connectWhenReady(why -> reason = why);
               } catch (ExitException | InterruptedException e) {
                 throw new AssertionError(e);
               }
@@ -70,14 +70,15 @@ class DriverTest {
   void anInterruptEndsTheWait() {
     fake.stop();
     Thread.currentThread().interrupt();
-    assertThatThrownBy(() -> Driver.await(socket, SHORT, why -> {}))
+    assertThatThrownBy(() -> new DriverConnector(socket, SHORT).connectWhenReady(why -> {}))
         .isInstanceOf(InterruptedException.class);
   }
 
   @Test
   void doesNotWaitForAServerThatIsNotADriver() {
     fake.fail(PROBE, Status.UNIMPLEMENTED);
-    assertThatThrownBy(() -> Driver.await(socket, SHORT, why -> reason = why))
+    assertThatThrownBy(
+            () -> new DriverConnector(socket, SHORT).connectWhenReady(why -> reason = why))
         .isInstanceOfSatisfying(
             ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NOT_CSI));
   }
@@ -85,7 +86,8 @@ class DriverTest {
   @Test
   void aMalformedResponseIsReportedWithoutAStackTrace() {
     fake.fail(PROBE, DriverFault.garbage(0xff));
-    assertThatThrownBy(() -> Driver.await(socket, SHORT, why -> reason = why))
+    assertThatThrownBy(
+            () -> new DriverConnector(socket, SHORT).connectWhenReady(why -> reason = why))
         .isInstanceOf(ExitException.class)
         .hasMessageContaining("does not respond as a CSI driver (")
         .hasMessageNotContaining("Exception");
@@ -94,9 +96,10 @@ class DriverTest {
   /** The CSI specification has two ways to say it. */
   @Test
   void failedPreconditionMeansNotReady() throws Exception {
-    assertThat(Driver.await(socket, SHORT, why -> {}).name()).isEqualTo(fake.name());
+    assertThat(new DriverConnector(socket, SHORT).connectWhenReady(why -> {}).name())
+        .isEqualTo(fake.name());
     fake.fail(PROBE, Status.FAILED_PRECONDITION);
-    assertThatThrownBy(() -> new Driver(socket, PATIENT, timingOutWithAProbe()))
+    assertThatThrownBy(() -> new DriverConnector(socket, PATIENT, timingOutWithAProbe()).connect())
         .isInstanceOfSatisfying(
             ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NOT_READY));
   }
@@ -104,7 +107,7 @@ class DriverTest {
   @Test
   void exitsIfTheDriverIsNotReady() {
     fake.ready(false);
-    assertThatThrownBy(() -> new Driver(socket, PATIENT, timingOutWithAProbe()))
+    assertThatThrownBy(() -> new DriverConnector(socket, PATIENT, timingOutWithAProbe()).connect())
         .hasMessageContainingAll(fake.endpoint().toString(), "3600000 ms", "--timeout")
         .isInstanceOfSatisfying(
             ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NOT_READY));
@@ -126,7 +129,7 @@ class DriverTest {
     Path path = Path.of(fake.endpoint().path());
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("---------"));
     assumeThat(Files.isWritable(path)).as("this user may do everything").isFalse();
-    assertThatThrownBy(() -> new Driver(socket, SHORT))
+    assertThatThrownBy(() -> new DriverConnector(socket, SHORT).connect())
         .hasMessageContainingAll("permission", path.toString(), "fsGroup");
   }
 
@@ -157,7 +160,11 @@ class DriverTest {
     fake.answer(CsiMethods.CONTROLLER_GET_CAPABILITIES, request -> capabilities.build());
 
     var flags = new Sidecar.DeletedVolumes(isCentral, storesCondition);
-    assertThat(Driver.await(socket, SHORT, why -> {}).whyIneffective(flags).isPresent())
+    assertThat(
+            new DriverConnector(socket, SHORT)
+                .connectWhenReady(why -> {})
+                .whyIneffective(flags)
+                .isPresent())
         .isEqualTo(warns);
   }
 
@@ -168,7 +175,7 @@ class DriverTest {
     capabilities.addCapabilitiesBuilder().getRpcBuilder().setTypeValue(volumeCondition);
     fake.answer(CsiMethods.CONTROLLER_GET_CAPABILITIES, request -> capabilities.build());
 
-    assertThatThrownBy(() -> new Driver(socket, PATIENT))
+    assertThatThrownBy(() -> new DriverConnector(socket, PATIENT).connect())
         .hasMessageContaining("offers VOLUME_CONDITION, but neither LIST_VOLUMES nor GET_VOLUME")
         .isInstanceOfSatisfying(
             ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NO_CAPABILITY));
