@@ -33,48 +33,64 @@ final class ThirdPartyNotices {
       Pattern.compile("(?i)(META-INF/(.+/)?)?[^/]*(LICENSE|NOTICE|COPYING)[^/]*(?<!\\.class)");
   private static final Pattern APACHE_2 = Pattern.compile("Apache.*2\\.0");
 
+  private static final String SEPARATOR_LINE = "=".repeat(80);
+
   public static void main(String[] args) throws Exception {
-    var libraries = new TreeMap<String, Path>();
-    for (String entry : args[0].split(File.pathSeparator)) {
-      Path jar = Path.of(entry);
-      if (entry.endsWith(".jar") && !jar.getFileName().toString().startsWith("csi-health-")) {
-        libraries.put(Pom.of(jar).coordinates(), jar);
-      }
-    }
+    String classPath = args[0];
+    Path supplementFolder = Path.of(args[1]);
+    Path outputFile = Path.of(args[2]);
 
     var out = new StringBuilder("health-monitor.jar contains these libraries.");
     out.append(" The Apache License 2.0 is in LICENSE, and other texts follow the list.\n\n");
     Map<String, Set<String>> librariesByText = new LinkedHashMap<>();
-    for (var library : libraries.entrySet()) {
-      Pom pom = Pom.of(library.getValue());
+    for (var library : thirdPartyJars(classPath).entrySet()) {
+      String coordinates = library.getKey();
+      Path jar = library.getValue();
+      Pom pom = Pom.of(jar);
       List<String> licenses = pom.licenses();
-      List<String> texts = textsIn(library.getValue());
-      Path supplement = Path.of(args[1], pom.get("groupId") + ".txt");
+      List<String> texts = textsIn(jar);
+      Path supplement = supplementFolder.resolve(pom.ownOrParentValue("groupId") + ".txt");
       if (Files.exists(supplement)) {
         texts.add(Files.readString(supplement));
       }
       if (texts.isEmpty() && licenses.stream().noneMatch(APACHE_2.asPredicate())) {
         System.err.printf(
             "%s has the licenses %s, and no text in its jar. Add the text as %s%n",
-            library.getKey(), licenses, supplement);
+            coordinates, licenses, supplement);
         System.exit(1);
       }
-      out.append(library.getKey() + " (" + String.join("; ", licenses) + ")\n");
+      out.append(coordinates + " (" + String.join("; ", licenses) + ")\n");
       for (String text : texts) {
         librariesByText
             .computeIfAbsent(text.replace("\r", "").stripTrailing(), key -> new TreeSet<>())
-            .add(library.getKey());
+            .add(coordinates);
       }
     }
-    String rule = "=".repeat(80);
-    librariesByText.forEach(
-        (text, names) ->
-            out.append(String.join("\n", "", rule, String.join("\n", names), rule, text, "")));
-    Path file = Path.of(args[2]);
-    Files.createDirectories(file.getParent());
-    Files.writeString(file, out);
+    librariesByText.forEach((text, libraries) -> out.append(section(libraries, text)));
+    Files.createDirectories(outputFile.getParent());
+    Files.writeString(outputFile, out);
   }
 
+  /** Returns the jars of other projects, sorted by their Maven coordinates. */
+  private static Map<String, Path> thirdPartyJars(String classPath) throws Exception {
+    var jars = new TreeMap<String, Path>();
+    for (String entry : classPath.split(File.pathSeparator)) {
+      Path jar = Path.of(entry);
+      if (entry.endsWith(".jar") && !jar.getFileName().toString().startsWith("csi-health-")) {
+        jars.put(Pom.of(jar).coordinates(), jar);
+      }
+    }
+    return jars;
+  }
+
+  /** Formats a text below a heading that names the libraries to which it applies. */
+  private static String section(Set<String> libraries, String text) {
+    return "\n"
+        + String.join("\n", SEPARATOR_LINE, String.join("\n", libraries), SEPARATOR_LINE, text)
+        + "\n";
+  }
+
+  /** Returns the contents of the license and notice files in a jar. */
   private static List<String> textsIn(Path jar) throws IOException {
     var texts = new ArrayList<String>();
     try (var zip = new ZipFile(jar.toFile())) {
@@ -91,42 +107,52 @@ final class ThirdPartyNotices {
   private record Pom(Path folder, Document xml) {
 
     static Pom of(Path jar) throws Exception {
-      return in(jar.getParent());
+      return readFrom(jar.getParent());
     }
 
-    static Pom in(Path folder) throws Exception {
+    static Pom readFrom(Path folder) throws Exception {
       String name = folder.getParent().getFileName() + "-" + folder.getFileName() + ".pom";
       var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
       return new Pom(folder, parser.parse(folder.resolve(name).toFile()));
     }
 
     String coordinates() throws Exception {
-      return get("groupId") + ":" + get("artifactId") + ":" + folder.getFileName();
+      return ownOrParentValue("groupId")
+          + ":"
+          + ownOrParentValue("artifactId")
+          + ":"
+          + folder.getFileName();
     }
 
-    /** Its own licenses, or those that it inherits. */
+    /** Returns the names of this POM's licenses, or of those that it inherits. */
     List<String> licenses() throws Exception {
-      List<String> names = all("licenses/license/name");
-      return names.isEmpty() && !all("parent").isEmpty() ? parent().licenses() : names;
+      List<String> names = valuesAt("licenses/license/name");
+      return names.isEmpty() && !valuesAt("parent").isEmpty() ? parent().licenses() : names;
     }
 
     private Pom parent() throws Exception {
-      int depth = get("groupId").split("\\.").length + 2;
-      return in(
+      // Up to the repository: a folder for each part of the group, the artifact and the version.
+      int depth = ownOrParentValue("groupId").split("\\.").length + 2;
+      return readFrom(
           folder
               .resolve("../".repeat(depth))
-              .resolve(get("parent/groupId").replace('.', '/'))
-              .resolve(get("parent/artifactId"))
-              .resolve(get("parent/version"))
+              .resolve(ownOrParentValue("parent/groupId").replace('.', '/'))
+              .resolve(ownOrParentValue("parent/artifactId"))
+              .resolve(ownOrParentValue("parent/version"))
               .normalize());
     }
 
-    String get(String path) throws Exception {
-      List<String> own = all(path);
-      return (own.isEmpty() ? all("parent/" + path) : own).get(0);
+    /**
+     * Returns the first value at a path, or else the value at the same path in the {@code <parent>}
+     * element.
+     */
+    String ownOrParentValue(String path) throws Exception {
+      List<String> own = valuesAt(path);
+      return (own.isEmpty() ? valuesAt("parent/" + path) : own).get(0);
     }
 
-    private List<String> all(String path) throws Exception {
+    /** Returns the texts of all elements at a path below {@code <project>}. */
+    private List<String> valuesAt(String path) throws Exception {
       var xpath = XPathFactory.newInstance().newXPath();
       var nodes = (NodeList) xpath.evaluate("/project/" + path, xml, XPathConstants.NODESET);
       var values = new ArrayList<String>();
