@@ -21,6 +21,9 @@ import java.util.regex.Pattern;
 /**
  * Sanitizes the reports for one request: it redacts the request's secrets, and logs the changes
  * that make a report valid for CSI.
+ *
+ * <p>Only a report's {@code conditions()} are redacted. Its {@code unknownConditions()} are never
+ * sent.
  */
 final class SafeReports {
 
@@ -32,7 +35,8 @@ final class SafeReports {
 
   /**
    * Matches a reason that the model has repaired, as "not valid" becomes {@code notValid_769bd23d}.
-   * Its letters or its hash may reveal a secret in the original.
+   * That is, a whole word that ends with an underscore and a hash of eight hex digits. Its letters
+   * or its hash may reveal a secret in the original.
    */
   private static final Pattern REPAIRED_REASON =
       Pattern.compile("(?<![\\w,:*])[\\w,:*]*_[0-9a-f]{8}\\b");
@@ -79,27 +83,31 @@ final class SafeReports {
   /** Returns a volume's report without secrets, and logs its repairs and truncations. */
   VolumeHealthReport sanitizeVolume(String volumeId, VolumeHealthReport report) {
     var conditions = redactConditions(report.conditions(), report.problems());
-    if (!report.equals(VolumeHealthReport.UNKNOWN)) {
+    // A wholly unknown report needs no changes, so logChanges would clear the volume's logged
+    // problem. But a failed check does not show that the problem is gone.
+    boolean isWhollyUnknown = report.equals(VolumeHealthReport.UNKNOWN);
+    if (!isWhollyUnknown) {
       logChanges(volumeId, repairsOf(report, VolumeHealthReport.UNKNOWN), conditions);
     }
     if (conditions.equals(report.conditions())) {
-      return report; // Its unknown conditions need no redaction, because no response has them.
+      return report;
     }
-    return report.isUnknown()
-        ? PartialReports.ofVolume(conditions)
-        : VolumeHealthReport.of(conditions);
+    boolean hasFailedCheck = report.isUnknown();
+    return hasFailedCheck ? PartialReports.ofVolume(conditions) : VolumeHealthReport.of(conditions);
   }
 
-  /** Returns the storage's report without secrets, and logs its repairs and truncations. */
+  /** Does for the storage's report what {@link #sanitizeVolume} does for a volume's. */
   StorageHealthReport sanitizeStorage(StorageHealthReport report) {
     var conditions = redactConditions(report.conditions(), report.problems());
-    if (!report.equals(StorageHealthReport.UNKNOWN)) {
+    boolean isWhollyUnknown = report.equals(StorageHealthReport.UNKNOWN);
+    if (!isWhollyUnknown) {
       logChanges(ProblemLog.NO_VOLUME, repairsOf(report, StorageHealthReport.UNKNOWN), conditions);
     }
     if (conditions.equals(report.conditions())) {
       return report;
     }
-    return report.isUnknown()
+    boolean hasFailedCheck = report.isUnknown();
+    return hasFailedCheck
         ? PartialReports.ofStorage(conditions)
         : StorageHealthReport.of(conditions);
   }
