@@ -80,7 +80,8 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
               Optional<VolumeHealthReport> report = requireNonNull(driverSource.get(request));
               return () -> report;
             },
-            request -> new SourceThreads.Subject("and", request.volumeId()),
+            request ->
+                new SourceThreads.Subject(/* source= */ "MountHealth.and", request.volumeId()),
             driverThreads);
     this.mountChecks = mountChecks;
     this.mountTimeout = mountTimeout;
@@ -90,11 +91,14 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
   public Optional<VolumeHealthReport> get(HealthRequest request) throws Exception {
     Optional<CurrentCall> serviceCall = CurrentCall.get();
     Duration timeout = serviceCall.map(CurrentCall::timeout).orElse(DEFAULT_TIMEOUT);
-    // The offer stays empty outside a service, and if this request joins a call or starts a retry.
-    // Withdrawing it then does nothing.
+    // A service's executor may be full, so the check goes there through an offer, which can be
+    // withdrawn. The fallback executor is never full, so it gets the check directly. The offer then
+    // stays empty, as it does if this request joins a call or starts a retry, and withdrawing an
+    // empty offer does nothing.
     var offer = new TaskOffer(serviceCall.map(CurrentCall::executor).orElse(FALLBACK_EXECUTOR));
+    Executor checkExecutor = serviceCall.isPresent() ? offer : FALLBACK_EXECUTOR;
     Future<Optional<VolumeHealthReport>> driverCheck =
-        driverChecks.call(request, timeout, serviceCall.isPresent() ? offer : FALLBACK_EXECUTOR);
+        driverChecks.call(request, timeout, checkExecutor);
     try {
       VolumeHealthReport mountReport = mountChecks.apply(request);
       if (mountReport.conditions().isEmpty()) {
@@ -103,10 +107,13 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
       return Optional.of(
           combine(awaitDriverCheckWhileTimeIsLeft(driverCheck, offer, serviceCall), mountReport));
     } catch (InterruptedException e) {
+      // The service interrupts this thread when its call times out. Pass that timeout on, so that
+      // the driver's check is interrupted too.
       driverChecks.timeOut(request);
       throw e;
     } finally {
-      // Later requests share the driver's check, so it must run even if the mount checks throw.
+      // If the mount checks have thrown, the driver's check may still be on offer. Later requests
+      // join that check, so it must not be left without a thread.
       offer.withdraw().ifPresent(FALLBACK_EXECUTOR::execute);
     }
   }
@@ -118,7 +125,7 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
    */
   private static Optional<VolumeHealthReport> awaitDriverCheck(
       Future<Optional<VolumeHealthReport>> driverCheck, TaskOffer offer) throws Exception {
-    offer.withdrawAfter(START_WAIT_WITHOUT_FAULT).ifPresent(offer::runOnCaller);
+    offer.withdrawAfter(START_WAIT_WITHOUT_FAULT).ifPresent(offer::runWithExecutorState);
     return resultOf(driverCheck);
   }
 

@@ -32,10 +32,11 @@ public final class TaskOffer implements Executor {
   private final CountDownLatch accepted = new CountDownLatch(1);
 
   /**
-   * Whether the executor has run the submission on the offering thread, as {@code CallerRunsPolicy}
-   * does.
+   * Whether the offering thread may have lost the executor's thread-local state. That happens if a
+   * full executor runs the submission on that thread, as {@code CallerRunsPolicy} does, and clears
+   * the state afterwards.
    */
-  private volatile boolean executorRunsOnCaller;
+  private volatile boolean mayHaveLostExecutorState;
 
   public TaskOffer(Executor executor) {
     this.executor = executor;
@@ -72,7 +73,7 @@ public final class TaskOffer implements Executor {
   /** Takes the task and runs it, unless the executor is using the offering thread. */
   private void acceptUnlessOn(Thread caller) {
     if (Thread.currentThread().equals(caller)) {
-      executorRunsOnCaller = true;
+      mayHaveLostExecutorState = true;
       return;
     }
     Optional<Runnable> task = withdraw();
@@ -81,13 +82,13 @@ public final class TaskOffer implements Executor {
   }
 
   /**
-   * Runs a withdrawn task with the executor's thread-local state, and may block until the task
-   * ends.
+   * Runs a withdrawn task with the executor's thread-local state. The caller must be a thread of
+   * the executor. It usually runs the task itself, and so blocks until the task ends.
    */
-  public void runOnCaller(Runnable task) {
-    if (executorRunsOnCaller) {
-      // The executor may have cleared this thread's thread-local state after it ran the submission
-      // here. Going through the executor again sets that state up for the task.
+  public void runWithExecutorState(Runnable task) {
+    if (mayHaveLostExecutorState) {
+      // Submitting the task makes the executor set the state up again. If the executor is still
+      // full, it runs the task on this thread, and otherwise on a thread that has become free.
       executor.execute(task);
     } else {
       task.run();
