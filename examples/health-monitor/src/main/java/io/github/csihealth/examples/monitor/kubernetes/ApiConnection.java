@@ -75,9 +75,15 @@ public final class ApiConnection implements AutoCloseable {
     return open(kubeconfig, ConnectionFlags.forService());
   }
 
-  /** Connects to the API server in a kubeconfig, with kubectl's connection flags applied. */
+  /**
+   * Connects to the API server in a kubeconfig, with kubectl's connection flags applied.
+   *
+   * @param kubeconfig the value of --kubeconfig; null to use the default kubeconfig files, or the
+   *     pod's service account if there are none
+   */
   public static ApiConnection open(@Nullable Path kubeconfig, ConnectionFlags flags)
       throws ExitException {
+    boolean hasKubeconfigFlag = kubeconfig != null;
     List<Path> files = kubeconfigFiles(kubeconfig);
     if (files.isEmpty() && flags.selectsFromKubeconfig()) {
       throw new ExitException(
@@ -85,11 +91,10 @@ public final class ApiConnection implements AutoCloseable {
           "--context, --cluster and --user require a kubeconfig: set --kubeconfig or KUBECONFIG");
     }
     try {
-      Kubeconfig source = files.isEmpty() ? null : new Kubeconfig(files, flags);
-      // Without a kubeconfig, fabric8 uses the pod's service account.
-      Config config =
-          source == null ? Config.autoConfigure(/* context= */ null) : source.loadConfig();
-      if (kubeconfig == null) {
+      boolean usesServiceAccount = files.isEmpty();
+      Kubeconfig source = usesServiceAccount ? null : new Kubeconfig(files, flags);
+      Config config = source == null ? serviceAccountConfig() : source.loadConfig();
+      if (!hasKubeconfigFlag) {
         Config.configFromSysPropsOrEnvVars(config); // Such as KUBERNETES_MASTER.
       }
       flags.applyImpersonation(config);
@@ -103,10 +108,10 @@ public final class ApiConnection implements AutoCloseable {
       // The exception's message is left out, because it may quote credentials.
       throw new ExitException(
           Code.USAGE,
-          kubeconfig == null
-              ? "the kubeconfig or the service account cannot be used"
-              : "--kubeconfig %s cannot be used: is it a kubeconfig, and its certificate valid?"
-                  .formatted(kubeconfig));
+          hasKubeconfigFlag
+              ? "--kubeconfig %s cannot be used: is it a kubeconfig, and its certificate valid?"
+                  .formatted(kubeconfig)
+              : "the kubeconfig or the service account cannot be used");
     }
   }
 
@@ -114,6 +119,11 @@ public final class ApiConnection implements AutoCloseable {
   public static ApiConnection open(Config config) {
     return new ApiConnection(
         config, /* proxy= */ Optional.empty(), /* timeout= */ Optional.empty(), /* source= */ null);
+  }
+
+  /** Returns the configuration that fabric8 derives from the pod's service account. */
+  private static Config serviceAccountConfig() {
+    return Config.autoConfigure(/* context= */ null);
   }
 
   private static Optional<HttpProxy> selectProxy(Config config, @Nullable Kubeconfig source)

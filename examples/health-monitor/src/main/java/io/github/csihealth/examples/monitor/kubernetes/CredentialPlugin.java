@@ -207,7 +207,9 @@ final class CredentialPlugin {
     boolean hasCertificate = !status.path("clientCertificateData").asText().isEmpty();
     boolean hasKey = !status.path("clientKeyData").asText().isEmpty();
     boolean hasToken = !status.path("token").asText().isEmpty();
-    if (hasCertificate != hasKey || (!hasKey && !hasToken)) {
+    boolean hasIncompletePair = hasCertificate != hasKey;
+    boolean hasCredentials = hasCertificate || hasToken;
+    if (hasIncompletePair || !hasCredentials) {
       throw failure("must return a token, or both a client certificate and its key");
     }
     return status;

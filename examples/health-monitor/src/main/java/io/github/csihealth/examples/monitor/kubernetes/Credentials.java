@@ -104,10 +104,10 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
   }
 
   /**
-   * Returns the credentials of a config, if a plugin supplies their client certificate. It runs the
-   * plugin if they have expired.
+   * Returns the credentials of a config, if a plugin supplies their client certificate. It uses the
+   * cached credentials, and runs the plugin again only if they have expired.
    */
-  static Optional<Credentials> findWithClientCertificate(Config config) {
+  static Optional<Credentials> loadIfClientCertificate(Config config) {
     if (config.getOauthTokenProvider() instanceof Credentials credentials
         && credentials.getOrRefresh().hasCertificate()) {
       return Optional.of(credentials);

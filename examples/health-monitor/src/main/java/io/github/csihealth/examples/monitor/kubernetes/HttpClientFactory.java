@@ -22,7 +22,13 @@ import okhttp3.ConnectionPool;
 import okhttp3.ConnectionSpec;
 import okhttp3.OkHttpClient;
 
-/** Builds the HTTP client: fabric8 applies the TLS settings, and this class adds the rest. */
+/**
+ * Builds the HTTP client: fabric8 applies the TLS settings, and this class adds the rest.
+ *
+ * <p>A client certificate from a credential plugin can change while the client runs. For such a
+ * certificate, the client uses HTTP/1.1, presents the latest certificate on each new connection,
+ * and closes a connection after a 401.
+ */
 final class HttpClientFactory extends OkHttpClientFactory {
 
   /**
@@ -57,7 +63,7 @@ final class HttpClientFactory extends OkHttpClientFactory {
     // Use HTTP/1.1 with a plugin's client certificate. A connection keeps the certificate of its
     // handshake, and an HTTP/2 connection is never idle, so it would never get the new certificate.
     config.setHttp2Disable(
-        config.isHttp2Disable() || Credentials.findWithClientCertificate(config).isPresent());
+        config.isHttp2Disable() || Credentials.loadIfClientCertificate(config).isPresent());
     var factory = new HttpClientFactory(config, proxy, reloadCa);
     return config.getClientKeyAlgo() != null ? factory.build() : factory.buildWithRsaOrEcKey();
   }
@@ -81,10 +87,14 @@ final class HttpClientFactory extends OkHttpClientFactory {
     return (OkHttpClientImpl) builder.build();
   }
 
+  /**
+   * Adds the monitor's own settings. fabric8 calls this method during {@link #build}, after it has
+   * applied its TLS settings.
+   */
   @Override
   protected void additionalConfig(OkHttpClient.Builder builder) {
-    OkHttpClient fabric8Client =
-        builder.build(); // Only to read the TLS settings that fabric8 made.
+    // This client serves only to read fabric8's TLS settings.
+    OkHttpClient fabric8Client = builder.build();
     var pool = new ConnectionPool(MAX_IDLE_CONNECTIONS, /* keepAliveDuration= */ 1, MINUTES);
     builder
         .connectionPool(pool)
@@ -97,13 +107,13 @@ final class HttpClientFactory extends OkHttpClientFactory {
         new RotatingTrustManager(
             Objects.requireNonNull(fabric8Client.x509TrustManager()), reloadCa);
     builder.sslSocketFactory(sslContext(trust).getSocketFactory(), trust);
-    if (Credentials.findWithClientCertificate(config).isPresent()) {
+    if (Credentials.loadIfClientCertificate(config).isPresent()) {
       builder.addNetworkInterceptor(Authentication::disconnectOn401);
     }
   }
 
   private SSLContext sslContext(TrustManager trust) {
-    Optional<Credentials> plugin = Credentials.findWithClientCertificate(config);
+    Optional<Credentials> plugin = Credentials.loadIfClientCertificate(config);
     if (plugin.isPresent()) {
       return RotatingKeyManager.sslContext(trust, plugin.get());
     }

@@ -19,7 +19,6 @@ import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.URL;
 import java.net.URLDecoder;
 import java.util.Map;
 import java.util.Optional;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpProxy implements Interceptor {
 
   /** Matches {@code [scheme://][user[:password]@]host[:port][/path]}. */
-  private static final Pattern URL =
+  private static final Pattern PROXY_URL =
       Pattern.compile(
           "(?:(?<scheme>[a-zA-Z][a-zA-Z0-9]*)://)?(?:(?<user>[^/]*)@)?(?<address>[^/@\\s]+)(?:/[^@]*)?");
 
@@ -165,7 +164,7 @@ final class HttpProxy implements Interceptor {
 
   /** Parses a proxy URL. Errors do not quote the URL, which may contain a password. */
   private static HttpProxy parse(String source, String url) throws ExitException {
-    Matcher parts = URL.matcher(url.strip());
+    Matcher parts = PROXY_URL.matcher(url.strip());
     if (!parts.matches()) {
       throw invalidUrl(source);
     }

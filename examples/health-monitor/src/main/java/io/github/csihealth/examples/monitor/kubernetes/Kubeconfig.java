@@ -31,6 +31,16 @@ final class Kubeconfig {
   /** The name of the only context, cluster and user in the kubeconfig that fabric8 gets. */
   private static final String ENTRY_NAME = "current";
 
+  /** How the monitor gets a user's credentials. */
+  private enum Login {
+    /** It reads a token, or runs a credential plugin. */
+    TOKEN_OR_PLUGIN,
+    /** {@link OidcLogin} refreshes the tokens, and stores them in the kubeconfig. */
+    OIDC,
+    /** It leaves the credentials to fabric8, as for a client certificate in the kubeconfig. */
+    FABRIC8
+  }
+
   private final KubeconfigFiles files;
   private final ConnectionFlags flags;
 
@@ -51,13 +61,10 @@ final class Kubeconfig {
     ObjectNode cluster = cluster();
     String userName = context.path("user").asText();
     ObjectNode user = user(userName);
-    Optional<Credentials> credentials = createCredentials(userName, user, cluster);
-    boolean usesOidcLogin = credentials.isPresent() && !usesTokenOrPlugin(user);
-    if (usesOidcLogin) {
-      user.remove("auth-provider"); // OidcLogin refreshes the tokens, so fabric8 must not.
-    }
+    Login login = chooseLogin(userName, user);
+    Optional<Credentials> credentials = createCredentials(login, userName, cluster);
 
-    Config config = Config.fromKubeconfig(minimalKubeconfig(context, cluster, user));
+    Config config = Config.fromKubeconfig(minimalKubeconfig(context, cluster, user, login));
     config.setOauthTokenProvider(credentials.orElse(null));
     config.setImpersonateUsername(user.path("as").textValue());
     config.setImpersonateGroups(
@@ -71,40 +78,56 @@ final class Kubeconfig {
     return config;
   }
 
+  private Login chooseLogin(String userName, JsonNode user) throws ExitException {
+    if (user.has("tokenFile") || user.has("token") || usesPlugin(user)) {
+      return Login.TOKEN_OR_PLUGIN;
+    }
+    if (!OidcLogin.isUsedBy(user)) {
+      return Login.FABRIC8;
+    }
+    // A service's read-only kubeconfig is left to fabric8, which keeps new tokens in memory.
+    boolean storesTokensInFile =
+        flags.isPersonal() || Files.isWritable(files.fileOf("user", userName));
+    return storesTokensInFile ? Login.OIDC : Login.FABRIC8;
+  }
+
   /**
    * Reads the user's credentials, and returns an object that refreshes them. It is empty if fabric8
    * authenticates the user.
+   *
+   * <p>A refresh looks up this user by name. If it followed a switch of the current context, it
+   * would send another user's token to this server.
    */
-  private Optional<Credentials> createCredentials(String userName, JsonNode user, JsonNode cluster)
+  private Optional<Credentials> createCredentials(Login login, String userName, JsonNode cluster)
       throws ExitException {
-    if (usesTokenOrPlugin(user)) {
-      // A refresh looks up this user by name. If it followed a switch of the current context, it
-      // would send another user's token to this server.
-      return Optional.of(
-          new Credentials(() -> readCredentials(userName, cluster), InstantSource.system()));
-    }
-    if (!OidcLogin.isUsedBy(user)) {
-      return Optional.empty();
-    }
-    Path file = files.fileOf("user", userName);
-    if (!flags.isPersonal() && !Files.isWritable(file)) {
-      // A service's read-only kubeconfig is left to fabric8, which keeps new tokens in memory.
-      return Optional.empty();
-    }
-    return Optional.of(
-        new Credentials(new OidcLogin(file, userName)::readOrRefresh, InstantSource.system()));
+    return switch (login) {
+      case TOKEN_OR_PLUGIN ->
+          Optional.of(
+              new Credentials(() -> readCredentials(userName, cluster), InstantSource.system()));
+      case OIDC -> {
+        var oidc = new OidcLogin(files.fileOf("user", userName), userName);
+        yield Optional.of(new Credentials(oidc::readOrRefresh, InstantSource.system()));
+      }
+      case FABRIC8 -> Optional.empty();
+    };
   }
 
   /**
    * Returns the JSON of a kubeconfig with only these three entries, without the fields that the
-   * monitor handles itself.
+   * monitor handles itself. {@code tokenFile} can stay, because fabric8 ignores it.
    */
-  private static String minimalKubeconfig(ObjectNode context, ObjectNode cluster, ObjectNode user) {
+  private static String minimalKubeconfig(
+      ObjectNode context, ObjectNode cluster, ObjectNode user, Login login) {
+    ObjectNode fabric8User = user.deepCopy();
+    fabric8User.remove(List.of("exec", "token"));
+    if (login == Login.OIDC) {
+      fabric8User.remove("auth-provider"); // OidcLogin refreshes the tokens, so fabric8 must not.
+    }
     ObjectNode minimal = JsonNodeFactory.instance.objectNode().put("current-context", ENTRY_NAME);
     addEntry(
         minimal, "context", context.deepCopy().put("cluster", ENTRY_NAME).put("user", ENTRY_NAME));
     addEntry(minimal, "cluster", cluster.deepCopy().without("proxy-url"));
-    addEntry(minimal, "user", user.deepCopy().without(List.of("exec", "token")));
+    addEntry(minimal, "user", fabric8User);
     return minimal.toString();
   }
 
@@ -149,10 +172,6 @@ final class Kubeconfig {
     String token = user.path("token").asText();
     return Credentials.Value.ofStoredToken(
         file.isEmpty() ? token : readToken(Path.of(file), token));
-  }
-
-  private static boolean usesTokenOrPlugin(JsonNode user) {
-    return user.has("tokenFile") || user.has("token") || usesPlugin(user);
   }
 
   /**

@@ -32,11 +32,12 @@ import org.snakeyaml.engine.v2.nodes.Tag;
  */
 final class KubectlYaml {
   /**
-   * This limit and the next bound the expansion of aliases, with which a small file can have any
-   * number of values, or contain itself.
+   * Limits the values after aliases are expanded. With aliases, a small file can have any number of
+   * values.
    */
   private static final int MAX_VALUES = 2_000_000;
 
+  /** Limits the nesting, because an alias can make a value contain itself. */
   private static final int MAX_DEPTH = 200;
 
   private static final Set<String> NULL = Set.of("", "~", "null", "Null", "NULL");

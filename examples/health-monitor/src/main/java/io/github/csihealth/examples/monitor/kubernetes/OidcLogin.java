@@ -82,16 +82,21 @@ record OidcLogin(Path file, String user) {
         && expiry(settings.getOrDefault(ID_TOKEN, "")).isBefore(Instant.now());
   }
 
-  /**
-   * Returns when a token counts as expired. For a token that is not a JWT, that is the epoch, so it
-   * is always expired.
-   */
+  /** Returns when a token counts as expired, which allows for clock skew. */
   private static Instant expiry(String token) {
+    return statedExpiry(token).minus(CLOCK_SKEW);
+  }
+
+  /**
+   * Returns the expiry that a token states. For a token that is not a JWT with a positive {@code
+   * exp}, that is the epoch, so it is always expired.
+   */
+  private static Instant statedExpiry(String token) {
     try {
       String payload = Splitter.on('.').splitToList(token).get(1); // Of header.payload.signature.
       byte[] claims = BaseEncoding.base64Url().decode(payload);
       long seconds = JSON.readTree(claims).path("exp").asLong();
-      return Instant.ofEpochSecond(seconds).minus(CLOCK_SKEW);
+      return seconds > 0 ? Instant.ofEpochSecond(seconds) : Instant.EPOCH;
     } catch (IOException | RuntimeException e) {
       return Instant.EPOCH;
     }
@@ -114,8 +119,9 @@ record OidcLogin(Path file, String user) {
       byte[] updated = withTokens(text, old, fresh).bytes();
       Channels.newOutputStream(channel.position(0)).write(updated);
       channel.truncate(updated.length).force(/* metaData= */ true);
-      Instant statedExpiry = expiry(fresh.getOrDefault(ID_TOKEN, "")).plus(CLOCK_SKEW);
-      if (statedExpiry.isBefore(Instant.now())) {
+      // The ID token is checked only after the file is written. The old refresh token is used up,
+      // so the new refresh token must be stored even without a valid ID token.
+      if (statedExpiry(fresh.getOrDefault(ID_TOKEN, "")).isBefore(Instant.now())) {
         throw cannotRefresh("the issuer sent no valid ID token");
       }
       return fresh;
