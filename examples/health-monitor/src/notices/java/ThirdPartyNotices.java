@@ -136,9 +136,9 @@ final class ThirdPartyNotices {
       return readFrom(
           folder
               .resolve("../".repeat(depth))
-              .resolve(ownOrParentValue("parent/groupId").replace('.', '/'))
-              .resolve(ownOrParentValue("parent/artifactId"))
-              .resolve(ownOrParentValue("parent/version"))
+              .resolve(valueAt("parent/groupId").replace('.', '/'))
+              .resolve(valueAt("parent/artifactId"))
+              .resolve(valueAt("parent/version"))
               .normalize());
     }
 
@@ -149,6 +149,10 @@ final class ThirdPartyNotices {
     String ownOrParentValue(String path) throws Exception {
       List<String> own = valuesAt(path);
       return (own.isEmpty() ? valuesAt("parent/" + path) : own).get(0);
+    }
+
+    private String valueAt(String path) throws Exception {
+      return valuesAt(path).get(0);
     }
 
     /** Returns the texts of all elements at a path below {@code <project>}. */

@@ -12,6 +12,21 @@ import java.util.regex.Pattern;
 /**
  * An Event in which the kubelet or the attach controller could not provide a volume of a pod.
  *
+ * <p>Only the message shows that the volume is in use elsewhere. Kubernetes has these messages for
+ * that, where the start of the first three differs between its versions:
+ *
+ * <ul>
+ *   <li>{@code … for volume "pv" Volume is already used by pod(s) a, b} satisfies {@link
+ *       #isUsedByAnotherPod} and {@link #isUsedBy}.
+ *   <li>{@code … for volume "pv" Volume is already used by 1 pod(s) in different namespaces}
+ *       satisfies {@link #isUsedByAnotherPod}, {@link #isUsedInAnotherNamespace} and {@link
+ *       #isAwaitingDetach}.
+ *   <li>{@code … for volume "pv" Volume is already exclusively attached to one node …} satisfies
+ *       only {@link #isAwaitingDetach}.
+ *   <li>{@code … volume uses the ReadWriteOncePod access mode and is already in use by another pod}
+ *       satisfies only {@link #isUsedByAnotherPod}.
+ * </ul>
+ *
  * @param uid the pod's UID, or empty if the Event has none
  * @param version the Event's {@code resourceVersion}, by which failures are ordered
  */
@@ -57,16 +72,16 @@ public record MountFailure(String namespace, String pod, String uid, String mess
     return message.startsWith("Unable to attach or mount volumes");
   }
 
-  /**
-   * Whether another pod has the volume. Only the message shows that, and its start differs between
-   * versions of Kubernetes: "Multi-Attach error" or "Waiting for detach".
-   */
+  /** Whether another pod, of any namespace, has the volume. */
   public boolean isUsedByAnotherPod() {
     return message.contains("\" Volume is already used by ")
         || message.contains("ReadWriteOncePod access mode and is already in use");
   }
 
-  /** Whether the volume is attached to another node, where no pod of this namespace uses it. */
+  /**
+   * Whether the volume must first be detached from another node, for a reason that the pods of this
+   * namespace do not show: either no pod uses it there, or a pod of another namespace does.
+   */
   public boolean isAwaitingDetach() {
     return message.contains("\" Volume is already exclusively attached")
         || isUsedInAnotherNamespace();

@@ -65,16 +65,16 @@ public final class Metrics {
    * name is empty.
    */
   private static List<Sample> placeholderSamples() {
-    var idle = new ArrayList<Sample>();
-    idle.add(new Sample(Metric.BUILD_INFO, List.of(Version.current()), 1));
+    var placeholders = new ArrayList<Sample>();
+    placeholders.add(new Sample(Metric.BUILD_INFO, List.of(Version.current()), 1));
     for (Metric metric : Metric.values()) {
       // POLLS is left out, because it appears only after the first poll that returns health.
       if (metric != Metric.POLLS && hasNoLabelButDriver(metric)) {
         List<String> emptyLabelValues = Collections.nCopies(metric.labels().size(), "");
-        idle.add(new Sample(metric, emptyLabelValues, 0));
+        placeholders.add(new Sample(metric, emptyLabelValues, 0));
       }
     }
-    return idle;
+    return placeholders;
   }
 
   private static boolean hasNoLabelButDriver(Metric metric) {
