@@ -11,6 +11,10 @@ import java.io.IOException;
 
 /** Serves a monitor's /metrics, /readyz and /healthz. */
 class Endpoints {
+  // The special response lengths of HttpExchange.sendResponseHeaders.
+  private static final int NO_BODY = -1;
+  private static final int CHUNKED_BODY = 0;
+
   static HTTPServer serve(HealthMonitor monitor, String host, int port) throws IOException {
     var metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     new HealthMetrics(monitor).bindTo(metrics);
@@ -27,14 +31,14 @@ class Endpoints {
       switch (exchange.getRequestURI().getPath()) {
         case "/readyz" -> send(exchange, monitor.readiness());
         case "/healthz" -> send(exchange, monitor.liveness());
-        default -> exchange.sendResponseHeaders(404, -1);
+        default -> exchange.sendResponseHeaders(404, NO_BODY);
       }
     }
   }
 
   private static void send(HttpExchange exchange, ProbeResult probe) throws IOException {
     exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
-    exchange.sendResponseHeaders(probe.isOk() ? 200 : 503, 0);
+    exchange.sendResponseHeaders(probe.isOk() ? 200 : 503, CHUNKED_BODY);
     exchange.getResponseBody().write(probe.message().getBytes(UTF_8));
   }
 }

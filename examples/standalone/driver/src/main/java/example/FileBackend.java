@@ -22,12 +22,14 @@ record FileBackend(Path file) implements DiskDriver.Backend {
   public Map<String, VolumeHealthReport> disks() {
     var states = new Properties();
     try {
-      // Some editors add a byte order mark, which would become part of the first disk's ID.
+      // Strip the byte order mark that some editors add, or it becomes part of the first disk's ID.
       states.load(new StringReader(Files.readString(file).replace("\uFEFF", "")));
     } catch (IOException e) {
       throw Status.UNAVAILABLE.withDescription("cannot read the disks: " + e).asRuntimeException();
     }
-    if (states.isEmpty()) { // It may be being rewritten, which must not look like a deletion.
+    // Treat an empty file as an outage. It may be in the middle of a rewrite, which must not look
+    // as if all disks were deleted.
+    if (states.isEmpty()) {
       throw Status.UNAVAILABLE.withDescription(file + " has no disks").asRuntimeException();
     }
     var disks = new HashMap<String, VolumeHealthReport>();
@@ -36,8 +38,8 @@ record FileBackend(Path file) implements DiskDriver.Backend {
   }
 
   /**
-   * Reads the whole file again, so a disk counts as deleted if the file omits it. With a real
-   * storage API, request this one disk instead.
+   * Looks up one disk by reading the whole file, so a disk counts as deleted if the file omits it.
+   * With a real storage API, request this one disk instead.
    */
   @Override
   public Optional<VolumeHealthReport> disk(String id) {

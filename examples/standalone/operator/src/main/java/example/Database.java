@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Version;
 import java.util.List;
 
-/** A database on one local volume. It restores its last backup when it starts on an empty one. */
+/** A database on one local volume. If it starts on an empty volume, it restores its last backup. */
 @Group("example.com")
 @Version("v1")
 public class Database extends CustomResource<Database.Spec, Database.Status> implements Namespaced {

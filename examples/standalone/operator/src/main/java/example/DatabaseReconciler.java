@@ -14,14 +14,16 @@ import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
 import io.javaoperatorsdk.operator.processing.retry.GradualRetry;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 
 /** Runs each database in one pod, and gives it a new volume when its disk has failed. */
-@GradualRetry(maxAttempts = -1, maxInterval = 30_000) // By default, it gives up after five retries.
+@GradualRetry(maxAttempts = -1, maxInterval = 30_000) // Retry forever. The default is five retries.
 public class DatabaseReconciler implements Reconciler<Database> {
   private static final System.Logger LOG = System.getLogger(DatabaseReconciler.class.getName());
+  private static final String DEFAULT_MONITOR_NAMESPACE = "storage";
 
   private final KubernetesClient client;
   private final StorageHealth health;
@@ -48,31 +50,41 @@ public class DatabaseReconciler implements Reconciler<Database> {
 
   private static void start(String[] args) throws Exception {
     String namespace = System.getenv().getOrDefault("WATCH_NAMESPACE", "");
-    String trustedDriver = System.getenv().getOrDefault("TRUSTED_DRIVER", "");
+    boolean watchesOneNamespace = !namespace.isBlank();
     var operator = new Operator(options -> options
         .withCloseClientOnStop(false) // The watcher uses the client until the JVM exits.
         .withReconciliationTerminationTimeout(Duration.ofSeconds(10)));
     var client = operator.getKubernetesClient();
     var watcher = HealthWatcher.builder(Fabric8.api(client)).podSelector(Manifests.LABEL);
-    if (!namespace.isBlank()) {
+    if (watchesOneNamespace) {
       watcher.inNamespaces(namespace);
     }
-    if (!trustedDriver.isBlank()) {
-      watcher.trustWithoutHeartbeat(trustedDriver);
-    }
-    if (trustedDriver.isBlank() || args.length > 0) {
-      watcher.trustHeartbeatsIn(args.length == 0 ? "storage" : args[0]);
-    }
+    configureTrust(watcher, args);
     operator.register(
         new DatabaseReconciler(client, new StorageHealth(watcher.start()), Duration.ofMinutes(1)),
         options -> {
-          if (!namespace.isBlank()) {
+          if (watchesOneNamespace) {
             options.settingNamespace(namespace);
           }
         });
     // On SIGTERM, running reconciliations can finish. Remove this if you add leader election.
     operator.installShutdownHook();
     operator.start();
+  }
+
+  /** Sets whose health the operator acts on: that of TRUSTED_DRIVER, or that with a heartbeat. */
+  private static void configureTrust(HealthWatcher.Builder watcher, String[] args) {
+    String trustedDriver = System.getenv().getOrDefault("TRUSTED_DRIVER", "");
+    boolean hasTrustedDriver = !trustedDriver.isBlank();
+    if (hasTrustedDriver) {
+      watcher.trustWithoutHeartbeat(trustedDriver);
+    }
+    if (args.length > 0) {
+      String monitorNamespace = args[0];
+      watcher.trustHeartbeatsIn(monitorNamespace);
+    } else if (!hasTrustedDriver) {
+      watcher.trustHeartbeatsIn(DEFAULT_MONITOR_NAMESPACE);
+    }
   }
 
   @Override
@@ -88,8 +100,8 @@ public class DatabaseReconciler implements Reconciler<Database> {
       createIfMissing(Manifests.claim(database));
       createIfMissing(Manifests.pod(database));
     } catch (KubernetesClientException e) {
-      // A quota or a webhook may reject them. The next reconciliation tries again.
-      boolean isReplacing = !step.volumeName().isEmpty();
+      // A quota or a webhook may reject the PVC or the pod. The next reconciliation tries again.
+      boolean isReplacing = !step.volumeName().isEmpty(); // A replacement names its old volume.
       warn(
           database,
           isReplacing ? "ReplacementBlocked" : "FailedCreate",
@@ -110,29 +122,32 @@ public class DatabaseReconciler implements Reconciler<Database> {
 
   private void createIfMissing(HasMetadata object) {
     if (client.resource(object).get() == null) {
-      client.resource(object).createOr(existing -> object); // Another replica may have been faster.
+      // Ignore a conflict, because another replica of the operator may have just created the object.
+      client.resource(object).createOr(existing -> object);
     }
   }
 
+  /** Emits an Event if a replacement begins or is blocked, and logs each step that is not routine. */
   private void report(Database database, ReplacementStep step) {
     if (step.kind() == ReplacementStep.Kind.RETAINING_VOLUME) {
       warn(database, "ReplacingVolume", step.message());
     } else if (step.needsAttention()) {
       warn(database, "ReplacementBlocked", step.message());
     }
-    boolean awaitsPvc = // As each new database does.
+    // Waiting for the PVC is routine, because a new database has no PVC yet.
+    boolean awaitsPvc =
         step.kind() == ReplacementStep.Kind.WAITING && step.reason() == Decision.Reason.NO_CLAIM;
     if (step.reason() != Decision.Reason.NOT_FAILED && !awaitsPvc) {
       LOG.log(System.Logger.Level.INFO, database.getMetadata().getName() + ": " + step.message());
     }
   }
 
-  /** Emits an Event, unless the database has one with this message already. */
+  /** Emits an Event, unless the database already has an Event with this message. */
   private void warn(Database database, String reason, String message) {
     try {
       client.resource(Manifests.warning(database, reason, message)).create();
     } catch (KubernetesClientException e) {
-      if (e.getCode() != 409) {
+      if (e.getCode() != HttpURLConnection.HTTP_CONFLICT) {
         LOG.log(System.Logger.Level.WARNING, "Cannot emit the Event " + reason + ": " + message, e);
       }
     }

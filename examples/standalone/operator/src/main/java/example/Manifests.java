@@ -32,6 +32,7 @@ final class Manifests {
   }
 
   static Pod pod(Database database) {
+    String claimName = claim(database).getMetadata().getName();
     var pod =
         new PodBuilder()
             .withMetadata(metadata(database, database.getMetadata().getName()))
@@ -46,7 +47,7 @@ final class Manifests {
             .endContainer()
             .addNewVolume()
             .withName("data")
-            .withNewPersistentVolumeClaim(claim(database).getMetadata().getName(), false)
+            .withNewPersistentVolumeClaim(claimName, /* readOnly= */ false)
             .endVolume()
             .endSpec()
             .build();
@@ -54,19 +55,20 @@ final class Manifests {
     return pod;
   }
 
+  /** Builds an Event whose name depends on the message, so a repeated message is stored once. */
   static Event warning(Database database, String reason, String message) {
-    var of = database.getMetadata();
+    var involved = database.getMetadata();
     return new EventBuilder()
         .withNewMetadata()
-        .withNamespace(of.getNamespace())
-        .withName("%s.%x".formatted(of.getName(), Objects.hash(of.getUid(), message)))
+        .withNamespace(involved.getNamespace())
+        .withName("%s.%x".formatted(involved.getName(), Objects.hash(involved.getUid(), message)))
         .endMetadata()
         .withNewInvolvedObject()
         .withApiVersion(database.getApiVersion())
         .withKind(database.getKind())
-        .withNamespace(of.getNamespace())
-        .withName(of.getName())
-        .withUid(of.getUid())
+        .withNamespace(involved.getNamespace())
+        .withName(involved.getName())
+        .withUid(involved.getUid())
         .endInvolvedObject()
         .withType("Warning")
         .withReason(reason)

@@ -17,6 +17,8 @@ import java.util.Set;
 
 /** All of this operator's volume health logic. */
 class StorageHealth {
+  private static final long DEFAULT_REPLACE_AFTER_SECONDS = 300;
+
   private final HealthWatcher watcher;
   private final VolumeReplacer replacer;
 
@@ -25,7 +27,7 @@ class StorageHealth {
     replacer = VolumeReplacer.on(watcher);
   }
 
-  /** Reconciles a database when the storage health of its pod changes. */
+  /** Returns an event source that reconciles a database when its pod's storage health changes. */
   SimpleInboundEventSource<Database> changes() {
     var source = new SimpleInboundEventSource<Database>();
     watcher.onOwnerChange(
@@ -33,6 +35,7 @@ class StorageHealth {
     return source;
   }
 
+  /** Returns the database's conditions, with StorageHealthy brought up to date. */
   List<Condition> conditions(Database database) {
     var metadata = database.getMetadata();
     var health =
@@ -43,11 +46,13 @@ class StorageHealth {
 
   /** Takes the next step to replace the volume if it has failed. The old volume is retained. */
   ReplacementStep replaceFailedVolume(Database database) {
-    long seconds = Objects.requireNonNullElse(database.getSpec().replaceAfterSeconds(), 300L);
+    long seconds =
+        Objects.requireNonNullElse(
+            database.getSpec().replaceAfterSeconds(), DEFAULT_REPLACE_AFTER_SECONDS);
     var policy =
         ReplacementPolicy.after(Duration.ofSeconds(seconds), Set.of(INACCESSIBLE))
             .withReplicaOwners("Database"::equals)
-            .allowingOnlyCopy(); // There is a backup.
+            .allowingOnlyCopy(); // The database restores its backup on the new volume.
     var claim = Manifests.claim(database).getMetadata();
     return replacer.reconcile(claim.getNamespace(), claim.getName(), policy);
   }

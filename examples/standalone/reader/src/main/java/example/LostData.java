@@ -11,10 +11,7 @@ class LostData {
   static List<String> in(List<String> claims) {
     return claims.stream()
         .map(Claim::parse)
-        .filter(
-            claim ->
-                claim.health().conditions().stream()
-                    .anyMatch(condition -> condition.status() == VolumeHealthStatusType.DATA_LOSS))
+        .filter(claim -> claim.health().has(VolumeHealthStatusType.DATA_LOSS))
         .map(claim -> claim.namespace() + "/" + claim.name())
         .toList();
   }
