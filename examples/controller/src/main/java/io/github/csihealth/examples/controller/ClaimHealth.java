@@ -22,9 +22,10 @@ final class ClaimHealth {
   private final PatchSender client;
 
   /**
-   * The last reason that concerned all PVCs, or STORED. It keeps a problem from being logged twice.
+   * The reason of the last problem that concerned all PVCs, so that such a problem is logged only
+   * once. A successful write resets it to STORED. All of the framework's worker threads share it.
    */
-  private final AtomicReference<Reason> known = new AtomicReference<>(Reason.STORED);
+  private final AtomicReference<Reason> lastSharedReason = new AtomicReference<>(Reason.STORED);
 
   ClaimHealth(String driver, PatchSender client) {
     this.writer = ClaimHealthWriter.forDriver(driver);
@@ -37,13 +38,18 @@ final class ClaimHealth {
   Optional<Duration> reconcile(
       String claimJson, String volumeJson, Map<String, VolumeHealthReport> reports) {
     Plan plan = writer.plan(claimJson, volumeJson, reports, Instant.now()).sendInline(client);
-    boolean isNews = !plan.reason().concernsAllClaims() || known.get() != plan.reason();
-    if (plan.problem().isPresent() && isNews) {
+    logProblem(plan);
+    return plan.lookAgain();
+  }
+
+  private void logProblem(Plan plan) {
+    Reason reason = plan.reason();
+    boolean isRepeat = reason.concernsAllClaims() && reason == lastSharedReason.get();
+    if (plan.problem().isPresent() && !isRepeat) {
       LOG.warn("health is not written: {}", plan.problem().get());
     }
-    if (plan.reason().concernsAllClaims() || plan.reason() == Reason.STORED) {
-      known.set(plan.reason());
+    if (reason.concernsAllClaims() || reason == Reason.STORED) {
+      lastSharedReason.set(reason);
     }
-    return plan.lookAgain();
   }
 }

@@ -44,11 +44,14 @@ final class SelfMonitoringDriver {
     try (var server = serve(UnixEndpoint.parse(args[0]), vendor);
         var self = UnixChannel.dial(server.endpoint());
         var client = new KubernetesClientBuilder().withConfig(config).build();
-        var monitor = monitor(self.channel(), client, args[2], Duration.ofSeconds(30))) {
+        var monitor = startMonitor(self.channel(), client, args[2], Duration.ofSeconds(30))) {
       monitor.awaitTermination();
     }
   }
 
+  /**
+   * Starts the driver's gRPC server. Its list RPC returns only the volumes that are not healthy.
+   */
   static UnixServer serve(UnixEndpoint endpoint, VendorApi vendor) throws IOException {
     HealthService health =
         HealthService.on(Executors.newCachedThreadPool())
@@ -66,7 +69,7 @@ final class SelfMonitoringDriver {
    * Starts a monitor that polls the driver's own socket, so that the timeouts and validation of
    * {@link HealthService} apply.
    */
-  static HealthMonitor monitor(
+  static HealthMonitor startMonitor(
       Channel self, KubernetesClient client, String namespace, Duration interval) {
     return HealthMonitor.builder(Fabric8.api(client), NAME)
         .source(CsiSource.of(self))

@@ -37,9 +37,9 @@ final class VendorApi {
     URLConnection connection = volumes.openConnection();
     connection.setConnectTimeout(TIMEOUT_MILLIS);
     connection.setReadTimeout(TIMEOUT_MILLIS);
-    try (InputStream answer = connection.getInputStream()) {
+    try (InputStream response = connection.getInputStream()) {
       var reports = new HashMap<String, VolumeHealthReport>();
-      for (JsonNode volume : new ObjectMapper().readTree(answer)) {
+      for (JsonNode volume : new ObjectMapper().readTree(response)) {
         reports.put(volume.path("id").asText(), report(volume));
       }
       return reports;

@@ -43,7 +43,8 @@ class ControllersTest {
               SelfMonitoringDriver.serve(
                   UnixEndpoint.parse(folder.resolve("csi.sock").toString()), vendor);
           var self = UnixChannel.dial(driver.endpoint());
-          var monitor = SelfMonitoringDriver.monitor(self.channel(), client, "storage", INTERVAL)) {
+          var monitor =
+              SelfMonitoringDriver.startMonitor(self.channel(), client, "storage", INTERVAL)) {
         monitor.awaitTermination();
       }
     }

@@ -41,7 +41,7 @@ class SelfMonitoringDriverTest {
         var driver = SelfMonitoringDriver.serve(endpoint, new VendorApi(backend.toUri().toURL()));
         var self = UnixChannel.dial(driver.endpoint());
         var monitor =
-            SelfMonitoringDriver.monitor(
+            SelfMonitoringDriver.startMonitor(
                 self.channel(), client, "storage", Duration.ofMillis(100))) {
       await(server, Freshness.FRESH);
       while (server.claim("shop", "data").health().isHealthy() || server.list("events").isEmpty()) {
