@@ -17,7 +17,6 @@ import io.github.csihealth.examples.driver.csi.ValidateVolumeCapabilitiesRespons
 import io.github.csihealth.examples.driver.csi.Volume;
 import io.github.csihealth.examples.driver.csi.VolumeCapability;
 import io.grpc.stub.StreamObserver;
-import java.nio.file.Path;
 import java.util.List;
 
 /** Creates and deletes volumes. */
@@ -33,7 +32,7 @@ final class ControllerService extends ControllerGrpc.ControllerImplBase {
   public void controllerGetCapabilities(
       ControllerGetCapabilitiesRequest request,
       StreamObserver<ControllerGetCapabilitiesResponse> observer) {
-    Answers.answer(
+    Responses.respond(
         observer,
         () ->
             ControllerGetCapabilitiesResponse.newBuilder()
@@ -46,13 +45,13 @@ final class ControllerService extends ControllerGrpc.ControllerImplBase {
   @Override
   public void createVolume(
       CreateVolumeRequest request, StreamObserver<CreateVolumeResponse> observer) {
-    Answers.answer(
+    Responses.respond(
         observer,
         () -> {
           List<VolumeCapability> capabilities = request.getVolumeCapabilitiesList();
           checkArgument(!request.getName().isEmpty(), "name is empty");
           checkArgument(!capabilities.isEmpty(), "volume_capabilities is empty");
-          checkArgument(areMounted(capabilities), "volumes cannot be block devices");
+          checkArgument(areAllFilesystems(capabilities), "volumes cannot be block devices");
           long capacity = request.getCapacityRange().getRequiredBytes();
           String id = volumes.create(request.getName(), capacity);
           return CreateVolumeResponse.newBuilder()
@@ -61,14 +60,14 @@ final class ControllerService extends ControllerGrpc.ControllerImplBase {
         });
   }
 
-  private static boolean areMounted(List<VolumeCapability> capabilities) {
+  private static boolean areAllFilesystems(List<VolumeCapability> capabilities) {
     return capabilities.stream().noneMatch(VolumeCapability::hasBlock);
   }
 
   @Override
   public void deleteVolume(
       DeleteVolumeRequest request, StreamObserver<DeleteVolumeResponse> observer) {
-    Answers.answer(
+    Responses.respond(
         observer,
         () -> {
           checkArgument(!request.getVolumeId().isEmpty(), "volume_id is empty");
@@ -81,19 +80,20 @@ final class ControllerService extends ControllerGrpc.ControllerImplBase {
   public void validateVolumeCapabilities(
       ValidateVolumeCapabilitiesRequest request,
       StreamObserver<ValidateVolumeCapabilitiesResponse> observer) {
-    Answers.answer(
+    Responses.respond(
         observer,
         () -> {
           List<VolumeCapability> capabilities = request.getVolumeCapabilitiesList();
           checkArgument(!request.getVolumeId().isEmpty(), "volume_id is empty");
           checkArgument(!capabilities.isEmpty(), "volume_capabilities is empty");
-          Path unused = volumes.get(request.getVolumeId());
-          var answer = ValidateVolumeCapabilitiesResponse.newBuilder();
-          return areMounted(capabilities)
-              ? answer
-                  .setConfirmed(Confirmed.newBuilder().addAllVolumeCapabilities(capabilities))
-                  .build()
-              : answer.setMessage("volumes cannot be block devices").build();
+          volumes.requireExists(request.getVolumeId());
+          var response = ValidateVolumeCapabilitiesResponse.newBuilder();
+          if (areAllFilesystems(capabilities)) {
+            response.setConfirmed(Confirmed.newBuilder().addAllVolumeCapabilities(capabilities));
+          } else {
+            response.setMessage("volumes cannot be block devices");
+          }
+          return response.build();
         });
   }
 }

@@ -27,7 +27,10 @@ public final class FolderDriver {
       System.exit(2);
     }
     UnixServer server =
-        start(UnixEndpoint.parse(args[0]), Path.of(args[1]), new Publisher(!linksOnly));
+        start(
+            UnixEndpoint.parse(args[0]),
+            Path.of(args[1]),
+            new Publisher(/* mayMount= */ !linksOnly));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> server.stop(SHUTDOWN_TIMEOUT)));
     System.out.println("Serving the volumes in " + args[1] + " on " + server.endpoint());
     server.awaitTermination();

@@ -1,5 +1,7 @@
 package io.github.csihealth.examples.driver;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
@@ -36,6 +38,23 @@ final class HealthFiles {
 
   private static final Logger LOGGER = System.getLogger(HealthFiles.class.getName());
 
+  /** A line of a health file. Its message may contain spaces. */
+  private record Line(String status, String reason, String message) {
+    static Line parse(String text) {
+      String[] fields = text.split(" ", 3);
+      checkArgument(fields.length == 3);
+      return new Line(fields[0], fields[1], fields[2]);
+    }
+
+    VolumeHealthCondition toVolumeCondition() {
+      return new VolumeHealthCondition(VolumeHealthStatusType.valueOf(status), reason, message);
+    }
+
+    StorageHealthCondition toStorageCondition() {
+      return new StorageHealthCondition(StorageHealthStatusType.valueOf(status), reason, message);
+    }
+  }
+
   private final VolumeFolders volumes;
 
   HealthFiles(VolumeFolders volumes) {
@@ -44,7 +63,7 @@ final class HealthFiles {
 
   Optional<VolumeHealthReport> ofVolume(HealthRequest request) throws IOException {
     Optional<Path> folder = volumes.find(request.volumeId());
-    return folder.isPresent() ? Optional.of(read(folder.get())) : Optional.empty();
+    return folder.isPresent() ? Optional.of(readVolumeHealth(folder.get())) : Optional.empty();
   }
 
   Map<String, VolumeHealthReport> ofAllVolumes(HealthRequest request) throws IOException {
@@ -61,42 +80,31 @@ final class HealthFiles {
    */
   private VolumeHealthReport readIfPossible(Path folder) {
     try {
-      return read(folder);
+      return readVolumeHealth(folder);
     } catch (IOException | StatusRuntimeException e) {
       LOGGER.log(Level.WARNING, "cannot read the health of " + folder, e);
       return VolumeHealthReport.UNKNOWN;
     }
   }
 
-  private VolumeHealthReport read(Path folder) throws IOException {
-    return VolumeHealthReport.of(
-        read(
-            folder,
-            words ->
-                new VolumeHealthCondition(
-                    VolumeHealthStatusType.valueOf(words[0]), words[1], words[2])));
+  private VolumeHealthReport readVolumeHealth(Path folder) throws IOException {
+    return VolumeHealthReport.of(readConditions(folder, Line::toVolumeCondition));
   }
 
   StorageHealthReport ofStorage(HealthRequest request) throws IOException {
-    return StorageHealthReport.of(
-        read(
-            volumes.root(),
-            words ->
-                new StorageHealthCondition(
-                    StorageHealthStatusType.valueOf(words[0]), words[1], words[2])));
+    return StorageHealthReport.of(readConditions(volumes.root(), Line::toStorageCondition));
   }
 
-  private <C> List<C> read(Path folder, Function<String[], C> toCondition) throws IOException {
+  private <C> List<C> readConditions(Path folder, Function<Line, C> toCondition)
+      throws IOException {
     Path file = folder.resolve("health");
     if (Files.notExists(file)) {
       volumes.requireReachable();
       return List.of();
     }
     try {
-      return Files.readAllLines(file).stream()
-          .map(line -> toCondition.apply(line.split(" ", 3)))
-          .toList();
-    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      return Files.readAllLines(file).stream().map(Line::parse).map(toCondition).toList();
+    } catch (IllegalArgumentException e) {
       throw Status.INTERNAL
           .withDescription("each line of " + file + " must have a status, a reason and a message")
           .asRuntimeException();

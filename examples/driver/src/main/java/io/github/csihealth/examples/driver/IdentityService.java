@@ -17,7 +17,7 @@ final class IdentityService extends IdentityGrpc.IdentityImplBase {
   @Override
   public void getPluginInfo(
       GetPluginInfoRequest request, StreamObserver<GetPluginInfoResponse> observer) {
-    Answers.answer(
+    Responses.respond(
         observer,
         () ->
             GetPluginInfoResponse.newBuilder()
@@ -30,7 +30,7 @@ final class IdentityService extends IdentityGrpc.IdentityImplBase {
   public void getPluginCapabilities(
       GetPluginCapabilitiesRequest request,
       StreamObserver<GetPluginCapabilitiesResponse> observer) {
-    Answers.answer(
+    Responses.respond(
         observer,
         () ->
             GetPluginCapabilitiesResponse.newBuilder()
@@ -42,6 +42,6 @@ final class IdentityService extends IdentityGrpc.IdentityImplBase {
 
   @Override
   public void probe(ProbeRequest request, StreamObserver<ProbeResponse> observer) {
-    Answers.answer(observer, ProbeResponse::getDefaultInstance);
+    Responses.respond(observer, ProbeResponse::getDefaultInstance);
   }
 }

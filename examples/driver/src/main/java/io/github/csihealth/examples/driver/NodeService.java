@@ -28,20 +28,20 @@ final class NodeService extends NodeGrpc.NodeImplBase {
   @Override
   public void nodeGetCapabilities(
       NodeGetCapabilitiesRequest request, StreamObserver<NodeGetCapabilitiesResponse> observer) {
-    Answers.answer(observer, NodeGetCapabilitiesResponse::getDefaultInstance);
+    Responses.respond(observer, NodeGetCapabilitiesResponse::getDefaultInstance);
   }
 
   @Override
   public void nodeGetInfo(
       NodeGetInfoRequest request, StreamObserver<NodeGetInfoResponse> observer) {
     String node = System.getenv().getOrDefault("NODE_NAME", "localhost");
-    Answers.answer(observer, () -> NodeGetInfoResponse.newBuilder().setNodeId(node).build());
+    Responses.respond(observer, () -> NodeGetInfoResponse.newBuilder().setNodeId(node).build());
   }
 
   @Override
   public void nodePublishVolume(
       NodePublishVolumeRequest request, StreamObserver<NodePublishVolumeResponse> observer) {
-    Answers.answer(
+    Responses.respond(
         observer,
         () -> {
           checkArgument(!request.getVolumeId().isEmpty(), "volume_id is empty");
@@ -56,7 +56,7 @@ final class NodeService extends NodeGrpc.NodeImplBase {
   @Override
   public void nodeUnpublishVolume(
       NodeUnpublishVolumeRequest request, StreamObserver<NodeUnpublishVolumeResponse> observer) {
-    Answers.answer(
+    Responses.respond(
         observer,
         () -> {
           checkArgument(!request.getVolumeId().isEmpty(), "volume_id is empty");

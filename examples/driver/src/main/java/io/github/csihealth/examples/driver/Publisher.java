@@ -12,6 +12,8 @@ import java.nio.file.Path;
  * Publishes a volume at a target path. It uses a bind mount, which is what real drivers use and
  * what the node agent can check. That requires root and mount propagation; without them, it falls
  * back to a symbolic link.
+ *
+ * @param mayMount false with {@code --links}, which always publishes symbolic links
  */
 record Publisher(boolean mayMount) {
 
@@ -21,7 +23,8 @@ record Publisher(boolean mayMount) {
     }
     if (canMountIn(target.toAbsolutePath().getParent())) {
       Files.createDirectories(target);
-      require("mount", "-o", isReadOnly ? "bind,ro" : "bind", data.toString(), target.toString());
+      runOrThrow(
+          "mount", "-o", isReadOnly ? "bind,ro" : "bind", data.toString(), target.toString());
     } else {
       Files.createSymbolicLink(target, data);
     }
@@ -29,7 +32,7 @@ record Publisher(boolean mayMount) {
 
   void unpublish(Path target) throws IOException {
     if (isMounted(target)) {
-      require("umount", target.toString());
+      runOrThrow("umount", target.toString());
     }
     Files.deleteIfExists(target);
   }
@@ -47,7 +50,7 @@ record Publisher(boolean mayMount) {
         && start("mountpoint", "-q", target.toString()).onExit().join().exitValue() == 0;
   }
 
-  private static void require(String... command) throws IOException {
+  private static void runOrThrow(String... command) throws IOException {
     Process process = start(command);
     String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
     if (process.onExit().join().exitValue() != 0) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,17 +30,17 @@ final class VolumeFolders {
     return root;
   }
 
-  /** Creates a volume, or finds the one that was created with this name before. */
+  /** Creates a volume, unless a volume with this name exists. Returns the volume ID. */
   synchronized String create(String name, long capacity) throws IOException {
     requireReachable();
     String id = UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).toString();
     Path folder = Files.createDirectories(root.resolve(id));
     Files.createDirectories(folder.resolve("data"));
-    Path size = folder.resolve("capacity");
-    if (Files.notExists(size)) {
-      Files.writeString(size, Long.toString(capacity));
+    Path capacityFile = folder.resolve("capacity");
+    if (Files.notExists(capacityFile)) {
+      Files.writeString(capacityFile, Long.toString(capacity));
     }
-    if (!Files.readString(size).equals(Long.toString(capacity))) {
+    if (!Files.readString(capacityFile).equals(Long.toString(capacity))) {
       throw Status.ALREADY_EXISTS
           .withDescription("volume " + name + " exists with another capacity")
           .asRuntimeException();
@@ -50,7 +51,8 @@ final class VolumeFolders {
   synchronized void delete(String volumeId) throws IOException {
     Optional<Path> folder = find(volumeId);
     if (folder.isPresent()) {
-      // Only Windows and macOS need the option. On Linux, Guava still guards against link races.
+      // Only Windows and macOS need ALLOW_INSECURE. On Linux, Guava still guards against a folder
+      // that is replaced with a symbolic link during the deletion.
       MoreFiles.deleteRecursively(folder.get(), RecursiveDeleteOption.ALLOW_INSECURE);
     }
   }
@@ -86,8 +88,9 @@ final class VolumeFolders {
     }
   }
 
-  /** The folder of a volume that must exist. */
-  Path get(String volumeId) {
+  /** Fails the RPC with NOT_FOUND if there is no such volume. Otherwise, returns its folder. */
+  @CanIgnoreReturnValue
+  Path requireExists(String volumeId) {
     return find(volumeId)
         .orElseThrow(
             () ->
@@ -98,7 +101,7 @@ final class VolumeFolders {
 
   /** Returns the folder that is published to the pods that use a volume. */
   Path data(String volumeId) {
-    Path data = get(volumeId).resolve("data");
+    Path data = requireExists(volumeId).resolve("data");
     if (!Files.isDirectory(data)) {
       throw Status.FAILED_PRECONDITION
           .withDescription("volume " + volumeId + " has lost its data")

@@ -7,20 +7,20 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 
 /** Sends the responses of unary RPCs. */
-final class Answers {
+final class Responses {
 
-  private Answers() {}
+  private Responses() {}
 
   /** Runs the work and responds with its result, or with the gRPC status for its exception. */
-  static <A> void answer(StreamObserver<A> observer, Callable<A> work) {
-    A answer;
+  static <R> void respond(StreamObserver<R> observer, Callable<R> work) {
+    R response;
     try {
-      answer = work.call();
+      response = work.call();
     } catch (Exception e) {
       observer.onError(statusOf(e).asRuntimeException());
       return;
     }
-    observer.onNext(answer);
+    observer.onNext(response);
     observer.onCompleted();
   }
 
@@ -36,10 +36,11 @@ final class Answers {
       return Status.INVALID_ARGUMENT.withDescription(error.getMessage());
     }
     if (error instanceof IOException) {
-      // It has only paths and the output of mount, to which this driver passes no secret.
+      // The message is safe to send: it holds only paths and the output of the mount command, to
+      // which this driver passes no secret.
       return Status.UNKNOWN.withDescription(error.toString());
     }
-    // The message of an unexpected exception could quote the request.
+    // Send only the class of an unexpected exception, because its message could quote the request.
     return Status.UNKNOWN.withDescription(error.getClass().getName());
   }
 }

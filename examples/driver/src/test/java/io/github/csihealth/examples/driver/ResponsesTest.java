@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(600)
-class AnswersTest {
+class ResponsesTest {
 
   @Test
   void anIoErrorIsDescribed() {
@@ -40,7 +40,7 @@ class AnswersTest {
 
   private static Status statusFor(Exception error) {
     var status = new AtomicReference<Status>();
-    Answers.answer(
+    Responses.respond(
         new StreamObserver<String>() {
           @Override
           public void onNext(String response) {}
