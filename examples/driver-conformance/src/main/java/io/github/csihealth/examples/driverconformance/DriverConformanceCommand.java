@@ -1,13 +1,10 @@
 package io.github.csihealth.examples.driverconformance;
 
-import static java.util.stream.Collectors.counting;
-import static java.util.stream.Collectors.groupingBy;
 
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.testkit.conformance.DriverConformance;
 import io.github.csihealth.testkit.conformance.RuleResult;
-import io.github.csihealth.testkit.conformance.Verdict;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -15,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -34,7 +30,7 @@ import picocli.CommandLine.Spec;
     description =
         "Checks the health RPCs of a CSI driver. It creates volumes, publishes them in a temporary"
             + " directory, and deletes them afterwards.",
-    exitCodeOnExecutionException = 3,
+    exitCodeOnExecutionException = Summary.EXIT_INCOMPLETE,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:the driver passes",
@@ -110,7 +106,7 @@ final class DriverConformanceCommand implements Callable<Integer> {
       description =
           "Secrets to send with all RPCs that accept them: a Kubernetes Secret, a"
               + " csi-sanity secrets file, or lines such as \"key: value\".")
-  private @Nullable Path secrets;
+  private @Nullable Path secretsFile;
 
   @Option(
       names = "--timeout",
@@ -118,7 +114,7 @@ final class DriverConformanceCommand implements Callable<Integer> {
       paramLabel = "<seconds>",
       defaultValue = "15",
       description = "Timeout for each RPC and each --inject command. Default: ${DEFAULT-VALUE}.")
-  private int timeout;
+  private int timeoutSeconds;
 
   @Spec private CommandSpec spec;
 
@@ -137,83 +133,58 @@ final class DriverConformanceCommand implements Callable<Integer> {
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    Duration limit = limit();
     try (UnixChannel channel = dial()) {
-      var conformance = DriverConformance.of(channel.channel()).timeout(limit).volumes(volumeIds);
-      if (volumeConditions) {
-        conformance.volumeConditions().volumePaths(volumePaths);
-      }
-      if (inject != null) {
-        conformance.faults(new FaultCommand(inject, injectsOutages, limit));
-      } else if (injectsOutages) {
-        throw new IllegalArgumentException("--inject-outages needs a command: add --inject");
-      }
-      if (volumeParameters != null) {
-        conformance.volumeParameters(YamlFile.readMap("volume parameters", volumeParameters));
-      }
-      if (secrets != null) {
-        conformance.secrets(secrets());
-      }
-      err.println(
-          new FirstCalls(channel, limit)
-              .driver()
-              .introduction(
-                  volumeConditions
-                      ? "It is checked against CSI v1.12."
-                      : "It is not checked here. Add --volume-conditions to check it.",
-                  "most rules will be skipped."));
-      var printed = new ArrayList<RuleResult>();
-      var results =
-          conformance.run(
-              result -> {
-                printed.add(result);
-                out.println(result);
-                out.flush();
-              });
-      Map<Verdict, Long> counts =
-          results.stream().collect(groupingBy(RuleResult::verdict, TreeMap::new, counting()));
-      out.println(summary(counts, /* notEnabled= */ printed.size() - results.size()));
-      return hasFailed(counts) ? 1 : counts.containsKey(Verdict.INCONCLUSIVE) ? 3 : 0;
+      DriverConformance conformance = configure(channel);
+      DriverProbe.Driver driver = new DriverProbe(channel, timeout()).probe();
+      String legacyNote =
+          volumeConditions
+              ? "It is checked against CSI v1.12."
+              : "It is not checked here. Add --volume-conditions to check it.";
+      err.println(driver.describe(legacyNote, /* noHealthNote= */ "most rules will be skipped."));
+      Summary summary = runRules(conformance, out);
+      out.println(summary.text());
+      return summary.exitCode();
     } catch (IOException e) {
       err.println(e.getMessage());
-      return 3;
+      return Summary.EXIT_INCOMPLETE;
     } catch (IllegalArgumentException e) {
       throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
     }
   }
 
-  private boolean hasFailed(Map<Verdict, Long> counts) {
-    return counts.containsKey(Verdict.FAIL)
-        || (failsOnWarnings && counts.containsKey(Verdict.WARN));
+  /** Creates the conformance suite that the options describe. */
+  private DriverConformance configure(UnixChannel channel) {
+    var conformance = DriverConformance.of(channel.channel()).timeout(timeout()).volumes(volumeIds);
+    if (volumeConditions) {
+      conformance.volumeConditions().volumePaths(volumePaths);
+    }
+    if (inject != null) {
+      conformance.faults(new FaultCommand(inject, injectsOutages, timeout()));
+    } else if (injectsOutages) {
+      throw new IllegalArgumentException("--inject-outages needs a command: add --inject");
+    }
+    if (volumeParameters != null) {
+      conformance.volumeParameters(YamlFile.readMap("volume parameters", volumeParameters));
+    }
+    if (secretsFile != null) {
+      conformance.secrets(readSecrets());
+    }
+    return conformance;
   }
 
-  private String summary(Map<Verdict, Long> counts, long notEnabled) {
-    var parts = new ArrayList<String>();
-    counts.forEach(
-        (verdict, count) ->
-            parts.add(
-                count
-                    + switch (verdict) {
-                      case PASS -> " passed";
-                      case WARN -> " with a warning";
-                      case FAIL -> " failed";
-                      case SKIPPED -> " skipped for a missing capability";
-                      case INCONCLUSIVE -> " could not be checked";
-                    }));
-    if (notEnabled > 0) {
-      parts.add(notEnabled + " not enabled");
-    }
-    String result =
-        hasFailed(counts)
-            ? "The driver does not conform"
-            : counts.containsKey(Verdict.INCONCLUSIVE)
-                ? "The check is incomplete"
-                : "The driver conforms";
-    return "%s: of %d rules, %s."
-        .formatted(
-            result,
-            counts.values().stream().mapToLong(count -> count).sum() + notEnabled,
-            String.join(", ", parts));
+  /** Checks the rules, and prints each result as soon as it is known. */
+  private Summary runRules(DriverConformance conformance, PrintWriter out) {
+    var printed = new ArrayList<RuleResult>();
+    List<RuleResult> results =
+        conformance.run(
+            result -> {
+              printed.add(result);
+              out.println(result);
+              out.flush();
+            });
+    // A rule that is not enabled is passed to the listener, but is not among the returned results.
+    int notEnabled = printed.size() - results.size();
+    return new Summary(results, notEnabled, failsOnWarnings);
   }
 
   UnixChannel dial() {
@@ -221,12 +192,12 @@ final class DriverConformanceCommand implements Callable<Integer> {
   }
 
   /** Returns the timeout of each call. */
-  Duration limit() {
-    return Duration.ofSeconds(timeout);
+  Duration timeout() {
+    return Duration.ofSeconds(timeoutSeconds);
   }
 
   /** Returns the secrets in the --secrets file; empty if the flag is not set. */
-  Map<String, String> secrets() {
-    return secrets == null ? Map.of() : SecretsFile.read(secrets);
+  Map<String, String> readSecrets() {
+    return secretsFile == null ? Map.of() : SecretsFile.read(secretsFile);
   }
 }

@@ -11,10 +11,12 @@ import java.util.concurrent.TimeUnit;
 /**
  * Injects and repairs faults by running a shell command.
  *
- * @param hasOutages whether the command knows the arguments for a backend outage. Its exit code
- *     cannot show that, since a script may ignore an unknown argument or take it for a repair
+ * @param supportsOutages whether the command accepts {@code disconnect-backend} and {@code
+ *     reconnect-backend}. The user must declare this, because a script may exit with 0 for an
+ *     argument that it does not know
  */
-record FaultCommand(String command, boolean hasOutages, Duration timeout) implements FaultInjector {
+record FaultCommand(String command, boolean supportsOutages, Duration timeout)
+    implements FaultInjector {
 
   FaultCommand {
     if (System.getProperty("os.name").startsWith("Windows")) {
@@ -45,7 +47,7 @@ record FaultCommand(String command, boolean hasOutages, Duration timeout) implem
 
   @Override
   public void disconnectBackend() throws IOException, InterruptedException {
-    if (!hasOutages) {
+    if (!supportsOutages) {
       throw new UnsupportedOperationException("--inject-outages is not set");
     }
     run("disconnect-backend");
@@ -57,8 +59,10 @@ record FaultCommand(String command, boolean hasOutages, Duration timeout) implem
   }
 
   private void run(String... arguments) throws IOException, InterruptedException {
-    // Volume IDs are passed as positional arguments, so the shell does not interpret them.
-    var words = new ArrayList<>(List.of("/bin/sh", "-c", "exec >&2; " + command + " \"$@\"", "sh"));
+    // Redirect the command's output to stderr, and pass the arguments as "$@", so that the shell
+    // does not interpret a volume ID. The word after the script becomes its $0.
+    String script = "exec >&2; " + command + " \"$@\"";
+    var words = new ArrayList<>(List.of("/bin/sh", "-c", script, "sh"));
     words.addAll(List.of(arguments));
     Process process = new ProcessBuilder(words).redirectError(Redirect.INHERIT).start();
     try {

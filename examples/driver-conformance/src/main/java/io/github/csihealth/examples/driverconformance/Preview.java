@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.driverconformance;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static java.net.HttpURLConnection.HTTP_OK;
 
 import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.unix.UnixChannel;
@@ -25,31 +26,37 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** An in-memory cluster with a pod for each volume of a driver. */
+/**
+ * Shows what Kubernetes stores for a driver's health, by polling the driver into an in-memory
+ * cluster. Each volume gets a PVC and a pod. The PVC, the pod and the pod's volume share one name.
+ */
 final class Preview implements AutoCloseable {
 
   private static final String NAMESPACE = "preview";
   private static final String NODE = "node";
 
+  /** The namespace argument for an object that has no namespace. */
+  private static final String CLUSTER_SCOPED = "";
+
   private final InMemoryApiServer server;
   private final Map<String, String> claimsByVolume = new LinkedHashMap<>();
-  private final FirstCalls.Driver driver;
+  private final DriverProbe.Driver driver;
   private final FakeKubelet kubelet;
   private final HealthPoller poller;
   private final ClaimHealthWriter writer;
 
   Preview(
-      FirstCalls.Driver driver,
+      DriverProbe.Driver driver,
       UnixChannel channel,
-      Duration limit,
+      Duration timeout,
       Map<String, String> secrets,
       List<String> volumeIds,
       KubernetesVersion version) {
     this.driver = driver;
     server = InMemoryApiServer.start(version);
-    kubelet = FakeKubelet.of(NODE, channel.channel(), server).withTimeout(limit);
+    kubelet = FakeKubelet.of(NODE, channel.channel(), server).withTimeout(timeout);
     poller =
-        HealthPoller.on(channel.channel(), limit)
+        HealthPoller.on(channel.channel(), timeout)
             .withSecrets(volume -> secrets)
             .withListSecrets(() -> secrets);
     writer = ClaimHealthWriter.forDriver(driver.name());
@@ -63,116 +70,116 @@ final class Preview implements AutoCloseable {
   }
 
   /** Polls the driver once, and returns lines that describe what the cluster then stores. */
-  List<String> lines() {
+  List<String> poll() {
     var lines = new ArrayList<String>();
     List<Problem> problems = kubelet.poll();
     claimsByVolume.forEach(
         (volumeId, claim) -> {
           lines.add(volumeId);
-          var inPod =
-              server
-                  .pod(NAMESPACE, claim)
-                  .volumeHealth()
-                  .getOrDefault(claim, VolumeHealthStatus.ABSENT);
-          add(
-              lines,
-              "pod",
-              inPod.isReportedHealthy() ? List.of("Healthy") : inPod.conditions(),
-              about(volumeId, problems));
-          List<String> reasons = writeClaim(volumeId, claim);
-          add(lines, "PVC", server.claim(NAMESPACE, claim).health().conditions(), reasons);
+          lines.addAll(section("pod", podConditions(claim), volumeProblems(volumeId, problems)));
+          List<String> claimProblems = writeClaim(volumeId, claim);
+          VolumeHealthStatus claimHealth = server.claim(NAMESPACE, claim).health();
+          lines.addAll(section("PVC", claimHealth.conditions(), claimProblems));
         });
     lines.add("storage");
-    List<String> reasons =
-        driver.calls().contains("NodeGetStorageHealth")
-            ? about("", problems)
-            : List.of(
-                "the kubelet does not poll: let NodeGetCapabilities offer GET_STORAGE_HEALTH");
-    StorageHealthStatus storage = inCsiNode();
-    add(
-        lines,
-        "CSINode",
-        storage.isReportedHealthy()
-            ? List.of("StorageHealthy")
-            : storage.conditions().stream().map(Preview::text).toList(),
-        reasons);
+    lines.addAll(section("CSINode", storageConditions(), storageProblems(problems)));
     return lines;
+  }
+
+  private List<?> podConditions(String name) {
+    VolumeHealthStatus health =
+        server.pod(NAMESPACE, name).volumeHealth().getOrDefault(name, VolumeHealthStatus.ABSENT);
+    return health.isReportedHealthy() ? List.of("Healthy") : health.conditions();
+  }
+
+  private List<String> storageConditions() {
+    if (server.get("csinodes", CLUSTER_SCOPED, NODE).isEmpty()) {
+      return List.of();
+    }
+    StorageHealthStatus health =
+        server
+            .csiNode(NODE)
+            .storageHealth()
+            .getOrDefault(driver.name(), StorageHealthStatus.ABSENT);
+    return health.isReportedHealthy()
+        ? List.of("StorageHealthy")
+        : health.conditions().stream().map(Preview::format).toList();
   }
 
   /**
    * Formats a condition like {@code StorageDegraded/PathLost (ReadWriteOnce, Block): 1 of 2 paths
    * is lost}.
    */
-  private static String text(StorageHealthCondition condition) {
+  private static String format(StorageHealthCondition condition) {
     AccessMode accessMode = condition.accessMode();
     VolumeMode volumeMode = condition.volumeMode();
-    return condition.status().value()
-        + "/"
-        + condition.reason()
-        + (accessMode == null || volumeMode == null
-            ? ""
-            : " (%s, %s)".formatted(accessMode.value(), volumeMode.value()))
-        + (condition.message().isEmpty() ? "" : ": " + condition.message());
+    String text = condition.status().value() + "/" + condition.reason();
+    if (accessMode != null && volumeMode != null) {
+      text += " (%s, %s)".formatted(accessMode.value(), volumeMode.value());
+    }
+    return condition.message().isEmpty() ? text : text + ": " + condition.message();
   }
 
-  private static List<String> about(String volumeId, List<Problem> problems) {
+  private static List<String> volumeProblems(String volumeId, List<Problem> problems) {
     return problems.stream()
         .filter(problem -> problem.volumeId().equals(volumeId))
         .map(Problem::text)
         .toList();
   }
 
-  private StorageHealthStatus inCsiNode() {
-    return server.get("csinodes", "", NODE).isEmpty()
-        ? StorageHealthStatus.ABSENT
-        : server
-            .csiNode(NODE)
-            .storageHealth()
-            .getOrDefault(driver.name(), StorageHealthStatus.ABSENT);
+  private List<String> storageProblems(List<Problem> problems) {
+    if (!driver.healthRpcs().contains("NodeGetStorageHealth")) {
+      return List.of("the kubelet does not poll: let NodeGetCapabilities offer GET_STORAGE_HEALTH");
+    }
+    // A problem with the storage health has no volume ID.
+    return problems.stream()
+        .filter(problem -> problem.volumeId().isEmpty())
+        .map(Problem::text)
+        .toList();
   }
 
   /** Updates the PVC as the health monitor does, and returns why anything was not stored. */
   private List<String> writeClaim(String volumeId, String claim) {
-    // Poll the volume as if it were unhealthy: otherwise its absence from a list means nothing.
-    VolumeHealthReport report = poller.poll(List.of(volumeId), List.of(volumeId)).get(volumeId);
+    // Pass the volume as unhealthy, so that the poller requests it if the driver's list omits it.
+    List<String> volumes = List.of(volumeId);
+    VolumeHealthReport report = poller.poll(volumes, /* unhealthy= */ volumes).get(volumeId);
     if (report == null) {
       return List.of("nothing changes: " + poller.problem().orElse("the driver reports nothing"));
     }
-    var reasons = new ArrayList<>(report.problems());
+    var problems = new ArrayList<>(report.problems());
+    String claimJson = server.get("persistentvolumeclaims", NAMESPACE, claim).orElseThrow();
+    String volumeName = server.claim(NAMESPACE, claim).volumeName();
+    String volumeJson = server.get("persistentvolumes", CLUSTER_SCOPED, volumeName).orElseThrow();
     Plan plan =
         writer
-            .plan(
-                server.get("persistentvolumeclaims", NAMESPACE, claim).orElseThrow(),
-                server
-                    .get("persistentvolumes", "", server.claim(NAMESPACE, claim).volumeName())
-                    .orElseThrow(),
-                Map.of(volumeId, report),
-                Instant.now())
+            .plan(claimJson, volumeJson, Map.of(volumeId, report), Instant.now())
             .sendInline(patch -> send(claim, patch));
     if (plan.reason() == Plan.Reason.PACED) {
-      reasons.add("a change to only the message is stored at most once in 5 minutes");
+      problems.add("a change to only the message is stored at most once in 5 minutes");
     }
-    plan.problem().ifPresent(reasons::add);
-    return reasons;
+    plan.problem().ifPresent(problems::add);
+    return problems;
   }
 
   private ApiAnswer send(String claim, ClaimWrite patch) {
-    return new ApiAnswer(
-        200,
-        Map.of(),
-        server.patchStatus("persistentvolumeclaims", NAMESPACE, claim, patch.body()));
+    String patched = server.patchStatus("persistentvolumeclaims", NAMESPACE, claim, patch.body());
+    return new ApiAnswer(HTTP_OK, /* headers= */ Map.of(), patched);
   }
 
-  private void add(List<String> lines, String place, List<?> conditions, List<String> reasons) {
+  /** Returns the lines for one object: its kind, beside its conditions and then its problems. */
+  private List<String> section(String kind, List<?> conditions, List<String> problems) {
     var texts = new ArrayList<String>();
     conditions.forEach(condition -> texts.add(condition.toString()));
     if (conditions.isEmpty()) {
+      // Kubernetes v1.37 cannot store "Healthy", so it does not show whether health was reported.
       texts.add(server.version() == V1_37 ? "nothing is stored" : "nothing: not reported");
     }
-    reasons.forEach(reason -> texts.add("! " + reason));
-    for (int i = 0; i < texts.size(); i++) {
-      lines.add("  %-8s %s".formatted(i == 0 ? place : "", texts.get(i)));
+    problems.forEach(problem -> texts.add("! " + problem));
+    var lines = new ArrayList<String>();
+    for (String text : texts) {
+      lines.add("  %-8s %s".formatted(lines.isEmpty() ? kind : "", text));
     }
+    return lines;
   }
 
   @Override

@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
     description =
         "Shows what Kubernetes would store for the driver's current health, and what is lost."
             + " It is read-only and needs no cluster.",
-    exitCodeOnExecutionException = 3,
+    exitCodeOnExecutionException = PreviewCommand.EXIT_NO_PREVIEW,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:the preview was printed",
@@ -38,6 +38,8 @@ import picocli.CommandLine.Spec;
       "3:the driver is unreachable, or has no health capability"
     })
 final class PreviewCommand implements Callable<Integer> {
+
+  static final int EXIT_NO_PREVIEW = 3;
 
   @Parameters(paramLabel = "<volume-id>", description = "IDs of the volumes to preview.")
   private List<String> volumeIds = List.of();
@@ -47,7 +49,7 @@ final class PreviewCommand implements Callable<Integer> {
       paramLabel = "<seconds>",
       description =
           "Poll at this interval, but at most once a second, and print each change, until Ctrl-C.")
-  private @Nullable Integer watch;
+  private @Nullable Integer watchSeconds;
 
   @Option(
       names = "--kubernetes-version",
@@ -67,42 +69,51 @@ final class PreviewCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
     try (UnixChannel channel = options.dial()) {
-      Map<String, String> secrets = options.secrets();
-      FirstCalls.Driver driver = new FirstCalls(channel, options.limit()).driver();
+      Map<String, String> secrets = options.readSecrets();
+      DriverProbe.Driver driver = new DriverProbe(channel, options.timeout()).probe();
       err.println(
-          driver.introduction("The kubelet does not read it.", "Kubernetes stores nothing."));
-      if (driver.calls().isEmpty() && !driver.hasConditions()) {
-        return 3;
+          driver.describe(
+              /* legacyNote= */ "The kubelet does not read it.",
+              /* noHealthNote= */ "Kubernetes stores nothing."));
+      if (driver.healthRpcs().isEmpty() && !driver.hasLegacyConditions()) {
+        return EXIT_NO_PREVIEW;
       }
       if (driver.name().isEmpty()) {
         err.println("GetPluginInfo returned no name, so Kubernetes cannot register the driver.");
-        return 3;
+        return EXIT_NO_PREVIEW;
       }
-      UnaryOperator<String> redacted = RedactedText.withoutValues(secrets);
+      UnaryOperator<String> redact = RedactedText.withoutValues(secrets);
       try (var preview =
-          new Preview(driver, channel, options.limit(), secrets, volumeIds, version)) {
-        List<String> shown = List.of();
-        while (true) {
-          List<String> lines = preview.lines();
-          if (!lines.equals(shown)) {
-            if (!shown.isEmpty()) {
-              out.println();
-            }
-            lines.forEach(line -> out.println(redacted.apply(line).replaceAll("\\p{Cntrl}", "?")));
-            out.flush();
-            shown = lines;
-          }
-          if (watch == null) {
-            return 0;
-          }
-          TimeUnit.SECONDS.sleep(Math.max(1, watch));
-        }
+          new Preview(driver, channel, options.timeout(), secrets, volumeIds, version)) {
+        print(preview, redact, out);
+        return CommandLine.ExitCode.OK;
       }
     } catch (IOException e) {
       err.println(e.getMessage());
-      return 3;
+      return EXIT_NO_PREVIEW;
     } catch (IllegalArgumentException e) {
       throw new CommandLine.ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+  }
+
+  /** Prints the preview. With --watch, keeps polling, and prints it again whenever it changes. */
+  private void print(Preview preview, UnaryOperator<String> redact, PrintWriter out)
+      throws InterruptedException {
+    List<String> shown = List.of();
+    while (true) {
+      List<String> lines = preview.poll();
+      if (!lines.equals(shown)) {
+        if (!shown.isEmpty()) {
+          out.println();
+        }
+        lines.forEach(line -> out.println(redact.apply(line).replaceAll("\\p{Cntrl}", "?")));
+        out.flush();
+        shown = lines;
+      }
+      if (watchSeconds == null) {
+        return;
+      }
+      TimeUnit.SECONDS.sleep(Math.max(1, watchSeconds));
     }
   }
 

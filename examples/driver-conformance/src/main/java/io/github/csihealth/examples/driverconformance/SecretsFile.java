@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -46,30 +47,56 @@ final class SecretsFile {
 
   private void readDocument(Node root) {
     List<NodeTuple> entries = entries(root);
-    boolean isSecret = false;
+    if (isSecretManifest(entries)) {
+      readSecretManifest(entries);
+    } else {
+      readPlainEntries(entries);
+    }
+  }
+
+  /**
+   * Returns whether the document is a Kubernetes Secret.
+   *
+   * @throws IllegalArgumentException if it is a Kubernetes object of another kind
+   */
+  private static boolean isSecretManifest(List<NodeTuple> entries) {
+    boolean hasKind = false;
     for (NodeTuple entry : entries) {
       if (text(entry.getKeyNode()).equals("kind")) {
-        isSecret = true;
+        hasKind = true;
         if (!text(entry.getValueNode()).equals("Secret")) {
           throw new IllegalArgumentException(line(entry.getKeyNode()) + " needs the kind Secret");
         }
       }
     }
-    for (NodeTuple entry : entries) {
-      Node value = entry.getValueNode();
-      if (!isSecret) {
-        // csi-sanity has a section for each call.
-        if (value instanceof MappingNode) {
-          entries(value).forEach(secret -> add(secret, text(secret.getValueNode())));
-        } else {
-          add(entry, text(value));
-        }
-      } else if (text(entry.getKeyNode()).equals("stringData")) {
-        entries(value).forEach(secret -> add(secret, text(secret.getValueNode())));
-      } else if (text(entry.getKeyNode()).equals("data")) {
-        entries(value).forEach(secret -> add(secret, decoded(secret.getValueNode())));
+    return hasKind;
+  }
+
+  private void readSecretManifest(List<NodeTuple> fields) {
+    for (NodeTuple field : fields) {
+      String name = text(field.getKeyNode());
+      if (name.equals("stringData")) {
+        addAll(field.getValueNode(), YamlFile::text);
+      } else if (name.equals("data")) {
+        addAll(field.getValueNode(), SecretsFile::decodeBase64);
       }
     }
+  }
+
+  /** Reads plain keys and values, or a csi-sanity file, which nests them in a section per RPC. */
+  private void readPlainEntries(List<NodeTuple> entries) {
+    for (NodeTuple entry : entries) {
+      Node value = entry.getValueNode();
+      if (value instanceof MappingNode) {
+        addAll(value, YamlFile::text);
+      } else {
+        add(entry, text(value));
+      }
+    }
+  }
+
+  private void addAll(Node mapping, Function<Node, String> readValue) {
+    entries(mapping).forEach(entry -> add(entry, readValue.apply(entry.getValueNode())));
   }
 
   private void add(NodeTuple entry, String value) {
@@ -81,12 +108,13 @@ final class SecretsFile {
     }
   }
 
-  private static String decoded(Node node) {
+  private static String decodeBase64(Node node) {
     try {
       String text = text(node).replaceAll("\\s", "");
       byte[] bytes = BaseEncoding.base64().decode(text);
-      checkArgument(
-          text.length() <= BaseEncoding.base64().encode(bytes).length()); // Surplus padding.
+      // Reject surplus "=" characters at the end, which Guava's decoder ignores.
+      boolean hasSurplusPadding = text.length() > BaseEncoding.base64().encode(bytes).length();
+      checkArgument(!hasSurplusPadding);
       return UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (IllegalArgumentException | CharacterCodingException e) {
       throw new IllegalArgumentException(

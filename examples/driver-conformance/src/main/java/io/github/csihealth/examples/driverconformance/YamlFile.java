@@ -30,9 +30,9 @@ final class YamlFile {
    *
    * @throws IllegalArgumentException if the file cannot be read; the message is meant for users
    */
-  static Map<String, String> readMap(String what, Path file) {
+  static Map<String, String> readMap(String contents, Path file) {
     return read(
-        what,
+        contents,
         file,
         documents -> {
           var map = new HashMap<String, String>();
@@ -47,32 +47,32 @@ final class YamlFile {
   /**
    * Passes the documents of a file to a reader, which may throw {@link IllegalArgumentException}.
    *
-   * @param what what the file holds, for error messages
+   * @param contents what the file holds, such as "secrets", for error messages
    */
-  static <T> T read(String what, Path file, Function<Iterable<Node>, T> reader) {
+  static <T> T read(String contents, Path file, Function<Iterable<Node>, T> reader) {
     try {
       var in = new ByteArrayInputStream(Files.readAllBytes(file));
       // Read YAML nodes, so that a value such as 0123 or yes does not become a number or boolean.
       var documents = new Compose(LoadSettings.builder().build()).composeAllFromInputStream(in);
-      // A trailing --- begins an empty document.
+      // Skip empty documents, such as the one that a trailing --- begins.
       return reader.apply(Iterables.filter(documents, document -> !isEmpty(document)));
     } catch (StackOverflowError e) { // The parser is recursive, and has no limit of its own.
-      throw problem(what, file, "it is nested too deeply");
+      throw problem(contents, file, "it is nested too deeply");
     } catch (NoSuchFileException e) {
-      throw problem(what, file, "there is no such file");
+      throw problem(contents, file, "there is no such file");
     } catch (MarkedYamlEngineException e) {
       throw problem(
-          what,
+          contents,
           file,
           e.getProblemMark()
               .map(mark -> "line " + (mark.getLine() + 1) + " cannot be read as YAML")
               .orElse("it cannot be read as YAML"));
     } catch (YamlEngineException e) {
-      throw problem(what, file, "it is not valid text: save it as UTF-8");
+      throw problem(contents, file, "it is not valid text: save it as UTF-8");
     } catch (IOException e) {
-      throw problem(what, file, "it cannot be opened (" + e.getClass().getSimpleName() + ")");
+      throw problem(contents, file, "it cannot be opened (" + e.getClass().getSimpleName() + ")");
     } catch (IllegalArgumentException e) {
-      throw problem(what, file, String.valueOf(e.getMessage()));
+      throw problem(contents, file, String.valueOf(e.getMessage()));
     }
   }
 
@@ -81,8 +81,9 @@ final class YamlFile {
   }
 
   /** Creates the exception without a cause, because the cause may quote the file. */
-  private static IllegalArgumentException problem(String what, Path file, String problem) {
-    return new IllegalArgumentException("cannot read " + what + " from " + file + ": " + problem);
+  private static IllegalArgumentException problem(String contents, Path file, String problem) {
+    return new IllegalArgumentException(
+        "cannot read " + contents + " from " + file + ": " + problem);
   }
 
   static List<NodeTuple> entries(Node node) {

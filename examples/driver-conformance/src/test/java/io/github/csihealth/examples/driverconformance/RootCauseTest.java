@@ -12,13 +12,13 @@ class RootCauseTest {
   @Test
   void theInnermostCauseIsFound() {
     var root = new IOException("root");
-    assertThat(FirstCalls.rootCause(new IOException(new IOException(root)))).isSameAs(root);
+    assertThat(DriverProbe.rootCause(new IOException(new IOException(root)))).isSameAs(root);
   }
 
   @Test
   void causesMayFormALoop() {
     var outer = new IOException("outer");
     outer.initCause(new IOException("inner", outer));
-    assertThat(FirstCalls.rootCause(outer)).isIn(outer, outer.getCause());
+    assertThat(DriverProbe.rootCause(outer)).isIn(outer, outer.getCause());
   }
 }

@@ -25,57 +25,59 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks that a driver is reachable, and finds out which health RPCs it supports. */
-record FirstCalls(UnixChannel channel, Duration limit) {
+record DriverProbe(UnixChannel channel, Duration timeout) {
 
   /** An RPC, and the enum number of the capability that advertises it. */
-  private record Call(String name, int capability) {}
+  private record Rpc(String name, int capability) {}
 
-  private static final List<Call> OF_CONTROLLER =
+  private static final List<Rpc> CONTROLLER_RPCS =
       List.of(
-          new Call(
+          new Rpc(
               "ControllerGetVolumeHealth",
               ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH_VALUE),
-          new Call(
+          new Rpc(
               "ControllerListVolumeHealth",
               ControllerServiceCapability.RPC.Type.LIST_VOLUME_HEALTH_VALUE));
 
-  private static final List<Call> OF_NODE =
+  private static final List<Rpc> NODE_RPCS =
       List.of(
-          new Call("NodeGetVolumeHealth", NodeServiceCapability.RPC.Type.GET_VOLUME_HEALTH_VALUE),
-          new Call(
-              "NodeGetStorageHealth", NodeServiceCapability.RPC.Type.GET_STORAGE_HEALTH_VALUE));
+          new Rpc("NodeGetVolumeHealth", NodeServiceCapability.RPC.Type.GET_VOLUME_HEALTH_VALUE),
+          new Rpc("NodeGetStorageHealth", NodeServiceCapability.RPC.Type.GET_STORAGE_HEALTH_VALUE));
 
-  /**
-   * The numbers of the controller and node VOLUME_CONDITION capabilities, reserved since CSI v1.13.
-   */
-  private static final int CONTROLLER_CONDITION = 11;
-
-  private static final int NODE_CONDITION = 4;
+  // The enum numbers of the legacy VOLUME_CONDITION capabilities, which CSI v1.13 has reserved.
+  private static final int CONTROLLER_VOLUME_CONDITION = 11;
+  private static final int NODE_VOLUME_CONDITION = 4;
 
   /**
    * A reachable driver.
    *
    * @param name its name; empty if GetPluginInfo fails or returns none, which a conformance rule
    *     checks
-   * @param calls the health RPCs that it advertises
-   * @param hasConditions whether it reports the legacy VolumeCondition from before CSI v1.13
+   * @param healthRpcs the health RPCs that it advertises
+   * @param hasLegacyConditions whether it reports the legacy VolumeCondition from before CSI v1.13
    */
-  record Driver(String name, String version, List<String> calls, boolean hasConditions) {
+  record Driver(String name, String version, List<String> healthRpcs, boolean hasLegacyConditions) {
 
-    /** Returns one line with the driver's name and the health RPCs that it supports. */
-    String introduction(String ifItIsOld, String ifItHasNone) {
+    /**
+     * Returns one line with the driver's name and the health RPCs that it supports.
+     *
+     * @param legacyNote the sentence to add if the driver has only the legacy VolumeCondition
+     * @param noHealthNote what follows "offers no health calls, so" if it reports no health at all
+     */
+    String describe(String legacyNote, String noHealthNote) {
       String driver =
           name.isEmpty()
               ? "The driver"
               : "%s %s".formatted(name, version).replaceAll("\\p{Cntrl}", "?");
-      if (!calls.isEmpty()) {
-        return driver + " offers " + String.join(", ", calls) + ".";
+      if (!healthRpcs.isEmpty()) {
+        return driver + " offers " + String.join(", ", healthRpcs) + ".";
       }
-      return hasConditions
-          ? driver
-              + " reports health through the legacy, pre-CSI v1.13 VolumeCondition. "
-              + ifItIsOld
-          : driver + " offers no health calls, so " + ifItHasNone;
+      if (hasLegacyConditions) {
+        return driver
+            + " reports health through the legacy, pre-CSI v1.13 VolumeCondition. "
+            + legacyNote;
+      }
+      return driver + " offers no health calls, so " + noHealthNote;
     }
   }
 
@@ -84,31 +86,37 @@ record FirstCalls(UnixChannel channel, Duration limit) {
    *
    * @throws IOException if no driver responds; the one-line message says what to do
    */
-  Driver driver() throws IOException {
-    GetPluginInfoResponse info = info();
+  Driver probe() throws IOException {
+    GetPluginInfoResponse info = requestPluginInfo();
     Set<Integer> controller = controllerCapabilities();
     Set<Integer> node = nodeCapabilities();
-    List<String> calls =
+    List<String> healthRpcs =
         Stream.concat(
-                OF_CONTROLLER.stream().filter(call -> controller.contains(call.capability)),
-                OF_NODE.stream().filter(call -> node.contains(call.capability)))
-            .map(Call::name)
+                CONTROLLER_RPCS.stream().filter(rpc -> controller.contains(rpc.capability())),
+                NODE_RPCS.stream().filter(rpc -> node.contains(rpc.capability())))
+            .map(Rpc::name)
             .toList();
     return new Driver(
         info.getName(),
         info.getVendorVersion(),
-        calls,
-        controller.contains(CONTROLLER_CONDITION) || node.contains(NODE_CONDITION));
+        healthRpcs,
+        controller.contains(CONTROLLER_VOLUME_CONDITION) || node.contains(NODE_VOLUME_CONDITION));
   }
 
-  private GetPluginInfoResponse info() throws IOException {
+  /**
+   * Calls GetPluginInfo. Returns an empty response if a driver is there, but fails the call.
+   *
+   * @throws IOException if no server responds, or if the server does not implement the call
+   */
+  private GetPluginInfoResponse requestPluginInfo() throws IOException {
     try {
       return IdentityGrpc.newBlockingStub(channel.channel())
-          .withDeadlineAfter(limit)
+          .withDeadlineAfter(timeout)
           .getPluginInfo(GetPluginInfoRequest.getDefaultInstance());
     } catch (StatusRuntimeException e) {
-      boolean hasAnswered = e.getTrailers() != null && !e.getTrailers().keys().isEmpty();
-      if (hasAnswered && e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+      // Trailers show that a server sent the error, rather than the gRPC client itself.
+      boolean isFromServer = e.getTrailers() != null && !e.getTrailers().keys().isEmpty();
+      if (isFromServer && e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
         return GetPluginInfoResponse.getDefaultInstance();
       }
       Path socket = Path.of(channel.endpoint().path()).toAbsolutePath();
@@ -120,7 +128,7 @@ record FirstCalls(UnixChannel channel, Duration limit) {
 
   /** Describes why no driver responded, and what to do about it. */
   private static String problem(Status status, Throwable cause) {
-    if (cause instanceof BindException) { // Java's name for EACCES.
+    if (cause instanceof BindException) { // Java throws this for EACCES (permission denied).
       return cause.getMessage() + ". Run this as a user with permission to use the socket.";
     }
     if (cause instanceof SocketException) {
@@ -134,7 +142,7 @@ record FirstCalls(UnixChannel channel, Duration limit) {
     return capabilities(
         () ->
             ControllerGrpc.newBlockingStub(channel.channel())
-                .withDeadlineAfter(limit)
+                .withDeadlineAfter(timeout)
                 .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
                 .getCapabilitiesList()
                 .stream()
@@ -145,7 +153,7 @@ record FirstCalls(UnixChannel channel, Duration limit) {
     return capabilities(
         () ->
             NodeGrpc.newBlockingStub(channel.channel())
-                .withDeadlineAfter(limit)
+                .withDeadlineAfter(timeout)
                 .nodeGetCapabilities(NodeGetCapabilitiesRequest.getDefaultInstance())
                 .getCapabilitiesList()
                 .stream()
@@ -156,7 +164,8 @@ record FirstCalls(UnixChannel channel, Duration limit) {
     try {
       return call.get().collect(Collectors.toSet());
     } catch (StatusRuntimeException e) {
-      return Set.of(); // The driver has no such service. The rules check other failures.
+      // The driver may lack this service. The conformance rules report any other failure.
+      return Set.of();
     }
   }
 
