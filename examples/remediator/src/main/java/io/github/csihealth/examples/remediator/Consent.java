@@ -11,29 +11,39 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The statuses for which a PVC has opted in to replacement, and after how long. */
 record Consent(Set<VolumeHealthStatusType> statuses, Duration minAge) {
 
   /**
+   * A duration such as {@code 1h30m} or {@code 2.5s}, in either case. Hours, minutes and seconds
+   * are each optional, so the lookahead {@code (?=.)} rejects an empty text.
+   */
+  private static final Pattern DURATION =
+      Pattern.compile("(?i)(?=.)(\\d{1,9}h)?(\\d{1,9}m)?(\\d{1,9}(\\.\\d{1,9})?s)?");
+
+  /** An error message quotes at most this many characters of an invalid value. */
+  private static final int MAX_QUOTED_LENGTH = 100;
+
+  /**
    * Reads the annotations of a PVC; empty if it has not opted in.
    *
-   * @throws IllegalArgumentException if one is invalid
+   * @throws IllegalArgumentException if an annotation is invalid
    */
   static Optional<Consent> of(Map<String, String> annotations) {
-    return Optional.ofNullable(annotations.get(Remediator.REPLACE_AFTER))
-        .map(
-            after ->
-                new Consent(
-                    Sets.immutableEnumSet(
-                        INACCESSIBLE,
-                        status(
-                            annotations.getOrDefault(Remediator.REPLACE_ON, INACCESSIBLE.value()))),
-                    duration(Remediator.REPLACE_AFTER, after)));
+    String replaceAfter = annotations.get(Remediator.REPLACE_AFTER);
+    if (replaceAfter == null) {
+      return Optional.empty();
+    }
+    VolumeHealthStatusType extraStatus =
+        parseStatus(annotations.getOrDefault(Remediator.REPLACE_ON, INACCESSIBLE.value()));
+    Duration minAge = parseDuration(Remediator.REPLACE_AFTER, replaceAfter);
+    return Optional.of(new Consent(Sets.immutableEnumSet(INACCESSIBLE, extraStatus), minAge));
   }
 
-  private static VolumeHealthStatusType status(String text) {
+  private static VolumeHealthStatusType parseStatus(String text) {
     return Stream.of(DEGRADED, INACCESSIBLE, DATA_LOSS)
         .filter(known -> known.value().equals(text))
         .findFirst()
@@ -41,8 +51,13 @@ record Consent(Set<VolumeHealthStatusType> statuses, Duration minAge) {
             () -> invalid(Remediator.REPLACE_ON, "Degraded, Inaccessible or DataLoss", text));
   }
 
-  static Duration duration(String setting, String text) {
-    if (!text.matches("(?i)(?=.)(\\d{1,9}h)?(\\d{1,9}m)?(\\d{1,9}(\\.\\d{1,9})?s)?")) {
+  /**
+   * Parses a duration such as {@code 5m}.
+   *
+   * @param setting the name of the annotation or flag, for the error message
+   */
+  static Duration parseDuration(String setting, String text) {
+    if (!DURATION.matcher(text).matches()) {
       throw invalid(setting, "a duration such as 5m or 1h30m", text);
     }
     return Duration.parse("PT" + text);
@@ -50,6 +65,7 @@ record Consent(Set<VolumeHealthStatusType> statuses, Duration minAge) {
 
   private static IllegalArgumentException invalid(String setting, String expected, String text) {
     return new IllegalArgumentException(
-        "%s must be %s, not \"%s\"".formatted(setting, expected, Ascii.truncate(text, 100, "...")));
+        "%s must be %s, not \"%s\""
+            .formatted(setting, expected, Ascii.truncate(text, MAX_QUOTED_LENGTH, "...")));
   }
 }

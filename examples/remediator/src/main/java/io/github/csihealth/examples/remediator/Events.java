@@ -1,5 +1,8 @@
 package io.github.csihealth.examples.remediator;
 
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -20,6 +23,7 @@ record Events(KubernetesClient client, boolean isDryRun) {
 
   private static final Logger LOG = LoggerFactory.getLogger(Events.class);
 
+  /** The reason of the Event for each kind of step that is announced. */
   private static final Map<Kind, String> REASONS =
       Map.of(
           Kind.RETAINING_VOLUME, "ReplacingVolume",
@@ -32,39 +36,47 @@ record Events(KubernetesClient client, boolean isDryRun) {
   private static final Set<Reason> NOTHING_TO_DO =
       Set.of(Reason.NOT_FAILED, Reason.TOO_EARLY, Reason.NO_CLAIM);
 
-  /** Emits the Event for a step before it is taken. Returns whether to take the step. */
-  boolean announce(String namespace, String claim, ReplacementStep step) {
+  /**
+   * Emits the Event for a step before it is taken. In a dry run, the Event says what is skipped.
+   */
+  void announce(String namespace, String claim, ReplacementStep step) {
     String reason = REASONS.get(step.kind());
-    if (reason != null && isDryRun) {
+    if (reason == null) {
+      return;
+    }
+    if (isDryRun) {
       publish(
           namespace, claim, step.claimUid(), "DryRun", "Not done in a dry run: " + step.message());
-    } else if (reason != null) {
+    } else {
       publish(namespace, claim, step.claimUid(), reason, step.message());
     }
-    return !isDryRun;
   }
 
-  /** Reports why no step was taken. */
+  /** Reports why no step was taken, in an Event or in the log. */
   void explain(String namespace, String claim, ReplacementStep step) {
+    boolean canEmitEvent = !step.claimUid().isEmpty(); // An Event needs the PVC's UID.
     if (step.kind() == Kind.BLOCKED) {
       String reason = step.reason() == Reason.STALLED ? "ReplacementBlocked" : "EvictionBlocked";
       publish(namespace, claim, step.claimUid(), reason, step.message());
-    } else if (step.kind() == Kind.FAILED || (step.needsAttention() && step.claimUid().isEmpty())) {
-      LOG.warn("{}/{}: {}", namespace, claim, step.message()); // An Event needs the PVC's UID.
-    } else if (step.needsAttention() || isWaitWorthAnEvent(step)) {
+    } else if (step.kind() == Kind.FAILED || (step.needsAttention() && !canEmitEvent)) {
+      LOG.warn("{}/{}: {}", namespace, claim, step.message());
+    } else if (canEmitEvent && (step.needsAttention() || delaysReplacement(step))) {
       publish(namespace, claim, step.claimUid(), "NotReplacingVolume", step.message() + hint(step));
     }
   }
 
-  /** Whether it is a wait that ends by itself, but delays the replacement of a failed volume. */
-  private static boolean isWaitWorthAnEvent(ReplacementStep step) {
-    boolean endsAtOnce = step.checkAgain().filter(delay -> delay.toSeconds() <= 1).isPresent();
-    return step.kind() == Kind.WAITING
-        && !NOTHING_TO_DO.contains(step.reason())
-        && !step.claimUid().isEmpty()
-        && !endsAtOnce;
+  /** Whether the step is a wait that delays the replacement of a failed volume noticeably. */
+  private static boolean delaysReplacement(ReplacementStep step) {
+    boolean isQuickRecheck =
+        step.checkAgain()
+            .filter(delay -> delay.toSeconds() <= Preflight.RECHECK_DELAY.toSeconds())
+            .isPresent();
+    return step.kind() == Kind.WAITING && !NOTHING_TO_DO.contains(step.reason()) && !isQuickRecheck;
   }
 
+  /**
+   * Returns a suffix for the message that names the flag or file behind the wait, if there is one.
+   */
   private static String hint(ReplacementStep step) {
     if (step.reason() == Reason.NO_HEARTBEAT) {
       return "; --require-heartbeat is set";
@@ -72,7 +84,7 @@ record Events(KubernetesClient client, boolean isDryRun) {
     return step.message().contains("returned 403") ? "; see rbac.yaml" : "";
   }
 
-  /** Publishes an Event, unless the PVC has one with this reason and message already. */
+  /** Publishes an Event, unless the PVC already has an Event with this reason and message. */
   void publish(String namespace, String claim, String uid, String reason, String message) {
     String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     Event event =
@@ -104,17 +116,20 @@ record Events(KubernetesClient client, boolean isDryRun) {
       if (isNamespaceDeleted(e)) {
         LOG.info(
             "{}/{} {}, in a deleted namespace: {}", namespace, claim, reason, oneLine(message));
-      } else if (e.getCode() != 409) { // It exists.
+      } else if (e.getCode() != HTTP_CONFLICT) { // A conflict means that the Event already exists.
         throw e;
       }
     }
   }
 
   private static boolean isNamespaceDeleted(KubernetesClientException e) {
-    return e.getCode() == 404 || String.valueOf(e.getMessage()).contains("is being terminated");
+    return e.getCode() == HTTP_NOT_FOUND
+        || String.valueOf(e.getMessage()).contains("is being terminated");
   }
 
-  /** A message can quote an annotation, which must not start a log line of its own. */
+  /**
+   * Replaces control characters and line breaks, so a quoted annotation cannot forge a log line.
+   */
   private static String oneLine(String message) {
     return message.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]+", " ");
   }

@@ -29,7 +29,7 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
     } catch (IllegalArgumentException e) {
       System.err.println(e.getMessage() + "\n" + USAGE);
       System.exit(2);
-      throw e;
+      throw e; // Not reached, but the compiler does not know that exit never returns.
     }
   }
 
@@ -40,19 +40,19 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
     for (Iterator<String> words = all.iterator(); words.hasNext(); ) {
       String word = words.next();
       if (hasName(word, SETTLE_TIME)) {
-        settleTime = Consent.duration(SETTLE_TIME, value(word, words));
+        settleTime = Consent.parseDuration(SETTLE_TIME, takeValue(word, words));
       } else if (hasName(word, HEARTBEAT_NAMESPACE)) {
-        namespaces.add(value(word, words));
+        namespaces.add(takeValue(word, words));
       } else if (!Set.of("--act", "--dry-run", "--require-heartbeat").contains(word)) {
         throw new IllegalArgumentException("unknown argument: " + word);
       }
     }
-    return new Flags(
-        !all.contains("--act") || all.contains("--dry-run"),
-        settleTime,
-        new HeartbeatPolicy(namespaces, all.contains("--require-heartbeat")));
+    boolean isDryRun = !all.contains("--act") || all.contains("--dry-run");
+    boolean requiresHeartbeat = all.contains("--require-heartbeat");
+    return new Flags(isDryRun, settleTime, new HeartbeatPolicy(namespaces, requiresHeartbeat));
   }
 
+  /** Returns a builder for the watcher that these flags describe. */
   HealthWatcher.Builder watcher(KubernetesClient client) {
     return HealthWatcher.builder(Fabric8.api(client))
         .trustHeartbeatsIn(heartbeats.trustedNamespaces().toArray(String[]::new))
@@ -64,7 +64,11 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
     return word.equals(name) || word.startsWith(name + "=");
   }
 
-  private static String value(String word, Iterator<String> rest) {
+  /**
+   * Returns the value of {@code --flag=value}, or consumes the next word for {@code --flag value}.
+   * A missing value is returned as an empty string, which no flag accepts.
+   */
+  private static String takeValue(String word, Iterator<String> rest) {
     if (word.contains("=")) {
       return word.substring(word.indexOf('=') + 1);
     }

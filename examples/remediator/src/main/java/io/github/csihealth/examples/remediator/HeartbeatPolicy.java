@@ -13,11 +13,14 @@ import java.util.Set;
  */
 record HeartbeatPolicy(Set<String> trustedNamespaces, boolean isRequired) {
 
+  /** The syntax of a namespace name. */
+  private static final String DNS_LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
+
   HeartbeatPolicy {
     trustedNamespaces = Set.copyOf(trustedNamespaces);
     for (String namespace : trustedNamespaces) {
       checkArgument(
-          namespace.matches("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?"),
+          namespace.matches(DNS_LABEL),
           "--heartbeat-namespace must name one namespace, not \"%s\"",
           namespace);
     }

@@ -11,21 +11,29 @@ import java.util.Optional;
 /** Decides whether to replace the volume of a PVC, using the policy in the PVC's annotations. */
 record Preflight(HealthWatcher health, Events events, boolean requiresHeartbeat) {
 
-  /** Returns the decision for this resourceVersion of the PVC. */
+  /** How long to wait for another check, if the PVC has changed during this check. */
+  static final Duration RECHECK_DELAY = Duration.ofSeconds(1);
+
+  /**
+   * Returns the decision for this resourceVersion of the PVC. Emits an Event if the PVC has an
+   * invalid annotation.
+   */
   Decision check(Claim claim) {
-    Optional<Consent> consent = consent(claim);
+    Optional<Consent> consent = readConsentOrWarn(claim);
     if (consent.isEmpty()) {
       return new Decision(Reason.NOT_FAILED, "The PVC has not opted in", Optional.empty());
     }
     Decision decision = mayReplace(claim, consent.get());
-    if (decision.isSafe() && !decision.claimVersion().equals(claim.resourceVersion())) {
+    // The watcher decides on its latest copy of the PVC, whose annotations may differ from these.
+    boolean isForAnotherVersion = !decision.claimVersion().equals(claim.resourceVersion());
+    if (decision.isSafe() && isForAnotherVersion) {
       return new Decision(
-          Reason.INCOMPLETE_VIEW, "The PVC has changed", Optional.of(Duration.ofSeconds(1)));
+          Reason.INCOMPLETE_VIEW, "The PVC has changed", Optional.of(RECHECK_DELAY));
     }
     return decision;
   }
 
-  private Optional<Consent> consent(Claim claim) {
+  private Optional<Consent> readConsentOrWarn(Claim claim) {
     try {
       return Consent.of(claim.annotations());
     } catch (IllegalArgumentException e) {
@@ -39,16 +47,25 @@ record Preflight(HealthWatcher health, Events events, boolean requiresHeartbeat)
     }
   }
 
+  /**
+   * Decides in two attempts. The first treats the pods of any owner as replicas of each other. If
+   * it finds no other replica or no single workload, the second accepts the loss of the only copy,
+   * but only for the kinds of workloads that the library knows.
+   *
+   * <p>The two options are never combined. An unknown owner may have other replicas that are merely
+   * stopped, so its last pod must not count as a workload with a single replica.
+   */
   private Decision mayReplace(Claim claim, Consent consent) {
     var policy =
         ReplacementPolicy.after(consent.minAge(), consent.statuses()).allowingForbiddenCsiNodes();
-    policy = requiresHeartbeat ? policy : policy.allowingMissingHeartbeat();
-    Decision decision =
-        health.mayReplace(claim.namespace(), claim.name(), policy.withReplicaOwners(kind -> true));
-    // An unknown owner may have other replicas that are merely stopped, so its last pod does not
-    // count as a single-replica workload.
-    return decision.reason() == Reason.ONLY_COPY || decision.reason() == Reason.UNKNOWN_WORKLOAD
-        ? health.mayReplace(claim.namespace(), claim.name(), policy.allowingOnlyCopy())
-        : decision;
+    if (!requiresHeartbeat) {
+      policy = policy.allowingMissingHeartbeat();
+    }
+    ReplacementPolicy withAnyOwner = policy.withReplicaOwners(kind -> true);
+    Decision decision = health.mayReplace(claim.namespace(), claim.name(), withAnyOwner);
+    if (decision.reason() == Reason.ONLY_COPY || decision.reason() == Reason.UNKNOWN_WORKLOAD) {
+      return health.mayReplace(claim.namespace(), claim.name(), policy.allowingOnlyCopy());
+    }
+    return decision;
   }
 }

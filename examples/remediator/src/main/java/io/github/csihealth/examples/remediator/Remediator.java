@@ -38,9 +38,11 @@ import org.slf4j.LoggerFactory;
  * {@link VolumeReplacer} takes the steps, and keeps the old volume.
  */
 @ControllerConfiguration(
-    generationAwareEventProcessing = false, // Health is in the status.
-    triggerReconcilerOnAllEvents = true) // The loss of an old PV is reported.
-@GradualRetry(maxAttempts = -1, maxInterval = 30_000) // By default, it gives up after five retries.
+    // Reconcile when the status changes too, because the health is stored there.
+    generationAwareEventProcessing = false,
+    // Reconcile a deleted PV too, so that the loss of an old PV is reported.
+    triggerReconcilerOnAllEvents = true)
+@GradualRetry(maxAttempts = -1, maxInterval = 30_000) // Retry forever. The default is five retries.
 final class Remediator implements Reconciler<PersistentVolume> {
 
   /**
@@ -54,7 +56,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
    */
   static final String REPLACE_ON = "csihealth.github.io/replace-on";
 
-  /** Annotation on a PV that is being replaced: the PVC to recreate. */
+  /** Annotation on a PV that is being replaced: the JSON of the PVC to recreate. */
   static final String CLAIM = "csihealth.github.io/claim";
 
   /** Annotation on a replaced PV, until a pod is Ready on the new volume. */
@@ -66,26 +68,27 @@ final class Remediator implements Reconciler<PersistentVolume> {
   private final Function<Claim, Decision> preflight;
   private final Events events;
   private final VolumeReplacer replacer;
-  private final Duration pause;
+  private final Duration resync;
 
   /**
    * Creates a reconciler that acts on the decisions of a {@link Preflight}.
    *
-   * @param pause the longest interval between two reconciliations of a volume
+   * @param resync the longest interval between two reconciliations of a volume
    */
   Remediator(
-      HealthWatcher health, Function<Claim, Decision> preflight, Events events, Duration pause) {
+      HealthWatcher health, Function<Claim, Decision> preflight, Events events, Duration resync) {
     this.health = health;
     this.preflight = preflight;
     this.events = events;
-    this.pause = pause;
+    this.resync = resync;
     replacer = VolumeReplacer.on(health).recreatingClaims().oneAtATime();
   }
 
-  static Remediator of(KubernetesClient client, HealthWatcher health, Flags flags, Duration pause) {
+  static Remediator of(
+      KubernetesClient client, HealthWatcher health, Flags flags, Duration resync) {
     var events = new Events(client, flags.isDryRun());
     var preflight = new Preflight(health, events, flags.heartbeats().isRequired());
-    return new Remediator(health, preflight::check, events, pause);
+    return new Remediator(health, preflight::check, events, resync);
   }
 
   /** Starts the operator. It does a dry run unless you pass {@code --act}. */
@@ -122,11 +125,12 @@ final class Remediator implements Reconciler<PersistentVolume> {
     return context.isPrimaryResourceDeleted() ? control : control.rescheduleAfter(delay);
   }
 
-  /** Takes the next step for this PV, and returns the delay until the one after it. */
+  /** Takes the next step for this PV, and returns the delay until the next reconciliation. */
   Duration reconcile(PersistentVolume volume) {
     try {
       if (hasOptedIn(volume)) {
-        return Comparators.min(takeStep(volume).checkAgain().orElse(pause), pause);
+        ReplacementStep step = takeStep(volume);
+        return Comparators.min(step.checkAgain().orElse(resync), resync);
       }
     } catch (KubernetesClientException e) {
       LOG.warn(
@@ -134,7 +138,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
           volume.getMetadata().getName(),
           rootCause(e).toString());
     }
-    return pause;
+    return resync;
   }
 
   /**
@@ -142,25 +146,25 @@ final class Remediator implements Reconciler<PersistentVolume> {
    * the same annotations, and those PVs are left to them.
    */
   private boolean hasOptedIn(PersistentVolume volume) {
-    ObjectReference bound = volume.getSpec().getClaimRef();
+    ObjectReference claimRef = volume.getSpec().getClaimRef();
     Map<String, String> annotations = volume.getMetadata().getAnnotations();
-    if (bound == null) {
+    if (claimRef == null) {
       return false;
     }
-    if (annotations.containsKey(CLAIM)) {
+    if (annotations.containsKey(CLAIM)) { // A replacement is running, so the PVC may be gone.
       return hadOptedIn(annotations.get(CLAIM));
     }
-    return annotations.containsKey(AWAITING_READY)
-        || health
-            .claim(bound.getNamespace(), bound.getName())
-            .filter(claim -> claim.uid().equals(bound.getUid()))
-            .filter(claim -> claim.annotations().containsKey(REPLACE_AFTER))
-            .isPresent();
+    if (annotations.containsKey(AWAITING_READY)) { // Only the wait for a Ready pod remains.
+      return true;
+    }
+    return health
+        .claim(claimRef.getNamespace(), claimRef.getName())
+        .filter(claim -> claim.uid().equals(claimRef.getUid()))
+        .filter(claim -> claim.annotations().containsKey(REPLACE_AFTER))
+        .isPresent();
   }
 
-  /**
-   * Whether the PVC that a replacement recorded had opted in. A record that is not JSON has not.
-   */
+  /** Whether the PVC in a {@link #CLAIM} annotation had opted in; false if the JSON is invalid. */
   private static boolean hadOptedIn(String claimJson) {
     try {
       return Claim.parse(claimJson).annotations().containsKey(REPLACE_AFTER);
@@ -169,24 +173,38 @@ final class Remediator implements Reconciler<PersistentVolume> {
     }
   }
 
-  /** A PVC can have several old PVs. The steps for the others depend on their own opt-in. */
+  /**
+   * Takes the next step for the PV's PVC, unless that step concerns another PV. A PVC can have
+   * several old PVs, and each is reconciled according to its own opt-in.
+   */
   private ReplacementStep takeStep(PersistentVolume volume) {
     String namespace = volume.getSpec().getClaimRef().getNamespace();
     String name = volume.getSpec().getClaimRef().getName();
-    Predicate<ReplacementStep> isOwn =
-        step -> List.of("", volume.getMetadata().getName()).contains(step.volumeName());
+    Predicate<ReplacementStep> announceAndPermit =
+        next -> {
+          if (concernsAnotherVolume(next, volume)) {
+            return false;
+          }
+          events.announce(namespace, name, next);
+          return !events.isDryRun();
+        };
     var noClaim = new Decision(Decision.Reason.NO_CLAIM, "The PVC is gone", Optional.empty());
     ReplacementStep step =
         replacer
-            .beforeEachStep(next -> isOwn.test(next) && events.announce(namespace, name, next))
+            .beforeEachStep(announceAndPermit)
             .reconcile(
                 namespace,
                 name,
                 () -> health.claim(namespace, name).map(preflight).orElse(noClaim));
-    if (isOwn.test(step)) {
+    if (!concernsAnotherVolume(step, volume)) {
       events.explain(namespace, name, step);
     }
     return step;
+  }
+
+  private static boolean concernsAnotherVolume(ReplacementStep step, PersistentVolume volume) {
+    boolean namesVolume = !step.volumeName().isEmpty();
+    return namesVolume && !step.volumeName().equals(volume.getMetadata().getName());
   }
 
   /** Returns the innermost cause. Unlike Guava's method, it accepts causes that form a loop. */
