@@ -352,6 +352,16 @@ class ScalerTest {
     expect(1, "ScaledUp");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"two", "0"})
+  void anInvalidReplicasAnnotationBlocksTheRestart(String replicas) {
+    database.patch(
+        "{'metadata': {'annotations': {'scaler.example.com/replicas': '%s'}}, 'spec': {'replicas': 0}}"
+            .formatted(replicas));
+    recover();
+    expect(0, "NotScalingUp");
+  }
+
   @Test
   void aDryRunOnlyEmitsEvents() {
     scheduler.shutdown();
