@@ -1,5 +1,8 @@
 package io.github.csihealth.examples.scaler;
 
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -21,15 +24,16 @@ final class EventRecorder {
   private static final Logger LOG = LoggerFactory.getLogger(EventRecorder.class);
 
   /**
-   * The queue limit, beyond which the oldest Events are dropped, as when RBAC forbids creating
-   * them.
+   * The queue limit, beyond which the oldest Events are dropped. The queue fills up if RBAC forbids
+   * creating Events, for example.
    */
   private static final int MAX_PENDING = 10_000;
 
-  private static final Set<String> NORMAL = Set.of("ScaledUp", "ScalingResumed", "SpecChanged");
+  private static final Set<String> NORMAL_REASONS =
+      Set.of("ScaledUp", "ScalingResumed", "SpecChanged");
 
   private final KubernetesClient client;
-  private final Map<String, Event> pending = new LinkedHashMap<>();
+  private final Map<String, Event> pendingByName = new LinkedHashMap<>();
 
   EventRecorder(KubernetesClient client) {
     this.client = client;
@@ -57,7 +61,7 @@ final class EventRecorder {
             .withName(metadata.getName())
             .withUid(metadata.getUid())
             .endInvolvedObject()
-            .withType(NORMAL.contains(reason) ? "Normal" : "Warning")
+            .withType(NORMAL_REASONS.contains(reason) ? "Normal" : "Warning")
             .withReason(reason)
             .withMessage(message)
             .withReportingComponent("scaler")
@@ -65,27 +69,29 @@ final class EventRecorder {
             .withLastTimestamp(time)
             .withCount(1)
             .build();
-    pending.putIfAbsent(name, event);
-    if (pending.size() > MAX_PENDING) {
-      pending.remove(pending.keySet().iterator().next());
+    pendingByName.putIfAbsent(name, event);
+    if (pendingByName.size() > MAX_PENDING) {
+      pendingByName.remove(pendingByName.keySet().iterator().next());
     }
   }
 
   /**
-   * Sends the queued Events. After a failure, the rest of that namespace waits for the next call.
+   * Sends the queued Events. After a failure, the other Events of that namespace stay queued until
+   * the next call.
    */
   void flush() {
-    var failing = new HashSet<String>();
-    for (Event event : List.copyOf(pending.values())) {
+    var failingNamespaces = new HashSet<String>();
+    for (Event event : List.copyOf(pendingByName.values())) {
       String namespace = event.getMetadata().getNamespace();
-      if (!failing.contains(namespace) && send(event)) {
-        pending.remove(event.getMetadata().getName());
+      if (!failingNamespaces.contains(namespace) && send(event)) {
+        pendingByName.remove(event.getMetadata().getName());
       } else {
-        failing.add(namespace);
+        failingNamespaces.add(namespace);
       }
     }
   }
 
+  /** Creates the Event in the API server. Returns false if it must be retried. */
   private boolean send(Event event) {
     String text =
         "%s/%s %s: %s"
@@ -98,7 +104,9 @@ final class EventRecorder {
       client.resource(event).create();
       LOG.info("{}", text);
     } catch (KubernetesClientException e) {
-      if (e.getCode() != 409 && e.getCode() != 404) { // It exists, or its namespace is gone.
+      boolean alreadyExists = e.getCode() == HTTP_CONFLICT;
+      boolean isNamespaceGone = e.getCode() == HTTP_NOT_FOUND;
+      if (!alreadyExists && !isNamespaceGone) {
         LOG.warn("cannot emit the Event \"{}\": {}", text, e.getMessage());
         return false;
       }

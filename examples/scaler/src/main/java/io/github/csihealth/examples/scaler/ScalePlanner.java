@@ -2,10 +2,7 @@ package io.github.csihealth.examples.scaler;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 
-import com.google.common.base.Splitter;
-import com.google.common.collect.Sets;
-import com.google.common.primitives.Ints;
-import com.google.common.primitives.Longs;
+import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.github.csihealth.model.Claim;
@@ -13,32 +10,26 @@ import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.reconcile.Decision;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Decides what to do about one StatefulSet. It does no I/O. */
-record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
-
-  /** Annotation on a stopped StatefulSet: its replica count before it was stopped. */
-  static final String REPLICAS = "scaler.example.com/replicas";
-
-  /** Annotation on a stopped StatefulSet: the last generation at which no user had scaled it. */
-  private static final String GENERATION = "scaler.example.com/generation";
-
-  /**
-   * Annotation on a stopped StatefulSet: its PVCs that were unbound, and so had no data to lose.
-   */
-  private static final String UNBOUND = "scaler.example.com/unbound-claims";
-
-  /**
-   * Annotation on a stopped StatefulSet that lacked a PVC: the PVCs that existed. Without the
-   * annotation, all of them existed.
-   */
-  private static final String EXISTING = "scaler.example.com/existing-claims";
+/**
+ * Decides what to do about one StatefulSet. It does no I/O.
+ *
+ * <p>A StatefulSet is in one of these states:
+ *
+ * <ul>
+ *   <li>Running: it has replicas. The scaler stops it if a PVC stays inaccessible.
+ *   <li>Stopped by the scaler: it has no replicas, and a {@link StoppedState}. The scaler restarts
+ *       it once its PVCs are accessible.
+ *   <li>Stopped by a user: it has no replicas, and no {@code StoppedState}. The scaler ignores it.
+ *   <li>Overridden: a user has started it despite a failure. It counts as running again once its
+ *       PVCs are accessible.
+ * </ul>
+ */
+record ScalePlanner(StatefulSet set, ClaimIndex allClaims) {
 
   /**
    * Annotation on a StatefulSet that a user started during a failure, until its PVCs are
@@ -46,6 +37,9 @@ record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
    */
   private static final String OVERRIDDEN = "scaler.example.com/overridden";
 
+  private static final Map<String, String> NO_ANNOTATIONS = Map.of();
+
+  /** How long a PVC must have been inaccessible before its StatefulSet is stopped. */
   private static final Duration MIN_AGE = Duration.ofMinutes(10);
 
   /** A decision: the Event to emit, and the StatefulSet to store, if it changes. */
@@ -58,27 +52,45 @@ record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
    */
   Optional<Step> plan(ActionGuard guard, boolean wasAtZero, Instant now) {
     int replicas = replicas(set);
-    boolean wasStopped = !annotation(REPLICAS).isEmpty();
+    boolean wasStoppedByScaler = StoppedState.isStoredIn(set);
     if (replicas == 0) {
-      return wasStopped ? planStart() : Optional.empty();
+      return wasStoppedByScaler ? planRestart() : Optional.empty();
     }
     var claims = SetClaims.of(set, replicas, allClaims);
-    if (wasStopped || (wasAtZero && !claims.areAccessible())) {
-      return update(
-          "ScalingOverridden",
-          "A user started the StatefulSet; it is left alone until its PVCs are accessible",
-          replicas,
-          Map.of(OVERRIDDEN, "true"));
+    boolean wasStartedDuringFailure = wasAtZero && !claims.areAccessible();
+    if (wasStoppedByScaler || wasStartedDuringFailure) {
+      return planOverride();
     }
-    if (!annotation(OVERRIDDEN).isEmpty()) {
-      return claims.areAccessible()
-          ? update(
-              "ScalingResumed",
-              "All PVCs are accessible; the next failure stops the StatefulSet again",
-              replicas,
-              Map.of())
-          : Optional.empty();
+    if (isOverridden()) {
+      return planResume(claims);
     }
+    return planStopIfFailed(claims, guard, now);
+  }
+
+  private Optional<Step> planOverride() {
+    return update(
+        "ScalingOverridden",
+        "A user started the StatefulSet; it is left alone until its PVCs are accessible",
+        replicas(set),
+        Map.of(OVERRIDDEN, "true"));
+  }
+
+  private Optional<Step> planResume(SetClaims claims) {
+    if (!claims.areAccessible()) {
+      return Optional.empty();
+    }
+    return update(
+        "ScalingResumed",
+        "All PVCs are accessible; the next failure stops the StatefulSet again",
+        replicas(set),
+        NO_ANNOTATIONS);
+  }
+
+  /**
+   * Plans a stop if a PVC has been inaccessible for {@link #MIN_AGE}. Otherwise, plans an Event if
+   * the guard cannot prove the failure of a PVC.
+   */
+  private Optional<Step> planStopIfFailed(SetClaims claims, ActionGuard guard, Instant now) {
     Optional<Step> unproven = Optional.empty();
     for (Claim claim : claims.claims().toList()) {
       Decision decision = guard.checkAge(claim, Set.of(INACCESSIBLE), MIN_AGE, now);
@@ -86,7 +98,7 @@ record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
         return planStop(claims, "PVC " + claim.name() + " stays inaccessible");
       }
       if (decision.reason() == Decision.Reason.UNPROVEN) {
-        unproven = block("NotScalingDown", "PVC " + claim.name() + ": " + decision.message());
+        unproven = eventOnly("NotScalingDown", "PVC " + claim.name() + ": " + decision.message());
       }
     }
     return unproven;
@@ -94,138 +106,126 @@ record ScalePlanner(StatefulSet set, SetClaims.Index allClaims) {
 
   private Optional<Step> planStop(SetClaims claims, String cause) {
     Optional<String> loss = whyScalingDeletes(claims);
-    return loss.isPresent()
-        ? block("NotScalingDown", cause + ", but scaling down would delete PVCs: " + loss.get())
-        : update(
-            "ScaledDown",
-            "%s: scale from %s to 0".formatted(cause, replicas(set)),
-            0,
-            stopped(
-                replicas(set),
-                generation() + 1,
-                String.join(",", claims.unbound()),
-                claims.missing() > 0 ? String.join(",", claims.names()) : ""));
+    if (loss.isPresent()) {
+      return eventOnly(
+          "NotScalingDown", cause + ", but scaling down would delete PVCs: " + loss.get());
+    }
+    return update(
+        "ScaledDown",
+        "%s: scale from %s to 0".formatted(cause, replicas(set)),
+        /* replicas= */ 0,
+        StoppedState.forStopOf(set, replicas(set), claims).toAnnotations());
   }
 
+  /** Returns why scaling to zero would delete a PVC; empty if all PVCs would remain. */
   private Optional<String> whyScalingDeletes(SetClaims claims) {
     var retention = set.getSpec().getPersistentVolumeClaimRetentionPolicy();
     if (retention != null && "Delete".equals(retention.getWhenScaled())) {
       return Optional.of("persistentVolumeClaimRetentionPolicy.whenScaled is Delete");
     }
-    return set.getSpec().getTemplate().getSpec().getVolumes().stream()
-        .filter(volume -> volume.getEphemeral() != null)
-        .map(volume -> "volume " + volume.getName() + " is ephemeral")
-        .findFirst()
-        .or(() -> allClaims.ownedByPodOf(set).map(name -> name + " is owned by a pod"))
-        .or(
-            () ->
-                claims
-                    .terminating()
-                    .or(() -> allClaims.terminatingInPodOf(set))
-                    .map(name -> name + " is Terminating, and only its pod keeps it"));
+    for (Volume volume : set.getSpec().getTemplate().getSpec().getVolumes()) {
+      if (volume.getEphemeral() != null) {
+        return Optional.of("volume " + volume.getName() + " is ephemeral");
+      }
+    }
+    Optional<String> ownedByPod = allClaims.ownedByPodOf(set);
+    if (ownedByPod.isPresent()) {
+      return Optional.of(ownedByPod.get() + " is owned by a pod");
+    }
+    Optional<String> terminating =
+        claims.firstTerminating().or(() -> allClaims.terminatingInPodOf(set));
+    return terminating.map(name -> name + " is Terminating, and only its pod keeps it");
   }
 
-  private Optional<Step> planStart() {
-    Integer replicas = Ints.tryParse(annotation(REPLICAS));
-    if (replicas == null || replicas <= 0) {
-      return block("NotScalingUp", "The annotation " + REPLICAS + " must be a positive number");
+  /**
+   * Plans the next step for a StatefulSet that the scaler has stopped, and that is still at zero.
+   */
+  private Optional<Step> planRestart() {
+    Optional<StoppedState> stored = StoppedState.read(set);
+    if (stored.isEmpty()) {
+      return eventOnly(
+          "NotScalingUp", "The annotation " + StoppedState.REPLICAS + " must be a positive number");
+    }
+    StoppedState stopped = stored.get();
+    long generation = set.getMetadata().getGeneration();
+    long specChanges = generation - stopped.generation();
+    if (specChanges == 0) {
+      return planRestartIfRecovered(stopped);
     }
     // Scaling up and back to zero takes two spec changes, so a single change was not scaling.
-    long changes =
-        generation()
-            - Objects.requireNonNullElse(Longs.tryParse(annotation(GENERATION)), generation());
-    if (changes < 0 || changes > 1) {
-      return update(
-          "ScalingOverridden",
-          "A user may have scaled the StatefulSet to 0; it stays there. It had %s replicas"
-              .formatted(replicas),
-          0,
-          Map.of());
-    }
-    if (changes == 1) {
+    if (specChanges == 1) {
       return update(
           "SpecChanged",
           "The spec changed, but not its replicas; the StatefulSet is still restarted on recovery",
-          0,
-          stopped(replicas, generation(), annotation(UNBOUND), annotation(EXISTING)));
+          /* replicas= */ 0,
+          stopped.withGeneration(generation).toAnnotations());
     }
+    return update(
+        "ScalingOverridden",
+        "A user may have scaled the StatefulSet to 0; it stays there. It had %s replicas"
+            .formatted(stopped.replicas()),
+        /* replicas= */ 0,
+        NO_ANNOTATIONS);
+  }
+
+  private Optional<Step> planRestartIfRecovered(StoppedState stopped) {
+    int replicas = stopped.replicas();
     var claims = SetClaims.of(set, replicas, allClaims);
-    Optional<String> loss = whyDataIsMissing(claims);
+    Optional<String> loss = whyDataIsMissing(claims, stopped);
     if (loss.isPresent()) {
-      return block(
+      return eventOnly(
           "NotScalingUp",
           "%s, so a replica would start on an empty volume. Restore the PVC, or scale to %s yourself"
               .formatted(loss.get(), replicas));
     }
-    return claims.areAccessible()
-        ? update(
-            "ScaledUp", "All PVCs are accessible: scale from 0 to " + replicas, replicas, Map.of())
-        : Optional.empty();
+    if (!claims.areAccessible()) {
+      return Optional.empty();
+    }
+    return update(
+        "ScaledUp",
+        "All PVCs are accessible: scale from 0 to " + replicas,
+        replicas,
+        NO_ANNOTATIONS);
   }
 
-  private Optional<String> whyDataIsMissing(SetClaims claims) {
-    List<String> existed = Splitter.on(',').omitEmptyStrings().splitToList(annotation(EXISTING));
-    long lost =
-        existed.isEmpty()
-            ? claims.missing()
-            : Sets.difference(Set.copyOf(existed), Set.copyOf(claims.names())).size();
+  /** Returns why a replica would start without its data; empty if no replica would. */
+  private static Optional<String> whyDataIsMissing(SetClaims claims, StoppedState stopped) {
+    long lost = stopped.countLost(claims);
     if (lost > 0) {
       return Optional.of("The StatefulSet is missing " + lost + " of its PVCs");
     }
-    List<String> neverBound = Splitter.on(',').splitToList(annotation(UNBOUND));
-    return claims
-        .terminating()
-        .map(name -> "PVC " + name + " is Terminating")
-        .or(
-            () ->
-                claims.unbound().stream()
-                    .filter(name -> !neverBound.contains(name))
-                    .filter(name -> existed.isEmpty() || existed.contains(name))
-                    .map(name -> "PVC " + name + " is no longer Bound")
-                    .findFirst());
-  }
-
-  private static Map<String, String> stopped(
-      int replicas, long generation, String unbound, String existing) {
-    var state =
-        new HashMap<>(
-            Map.of(
-                REPLICAS,
-                Integer.toString(replicas),
-                GENERATION,
-                Long.toString(generation),
-                UNBOUND,
-                unbound));
-    if (!existing.isEmpty()) {
-      state.put(EXISTING, existing);
+    Optional<String> terminating = claims.firstTerminating();
+    if (terminating.isPresent()) {
+      return Optional.of("PVC " + terminating.get() + " is Terminating");
     }
-    return state;
+    return claims.unboundNames().stream()
+        .filter(stopped::wasBound)
+        .findFirst()
+        .map(name -> "PVC " + name + " is no longer Bound");
   }
 
+  /** Returns the desired replica count, which Kubernetes defaults to 1. */
   static int replicas(StatefulSet set) {
     return Objects.requireNonNullElse(set.getSpec().getReplicas(), 1);
   }
 
-  private long generation() {
-    return set.getMetadata().getGeneration();
+  private boolean isOverridden() {
+    return !set.getMetadata().getAnnotations().getOrDefault(OVERRIDDEN, "").isEmpty();
   }
 
-  private String annotation(String name) {
-    return set.getMetadata().getAnnotations().getOrDefault(name, "");
-  }
-
-  private static Optional<Step> block(String reason, String message) {
+  private static Optional<Step> eventOnly(String reason, String message) {
     return Optional.of(new Step(reason, message, Optional.empty()));
   }
 
+  /** Returns a step that sets the replica count, and replaces all of the scaler's annotations. */
   private Optional<Step> update(
-      String reason, String message, int replicas, Map<String, String> state) {
+      String reason, String message, int replicas, Map<String, String> annotations) {
     var metadata = new StatefulSetBuilder(set).editMetadata();
-    List.of(REPLICAS, GENERATION, UNBOUND, EXISTING, OVERRIDDEN)
-        .forEach(metadata::removeFromAnnotations);
+    StoppedState.ANNOTATIONS.forEach(metadata::removeFromAnnotations);
     StatefulSet next =
         metadata
-            .addToAnnotations(state)
+            .removeFromAnnotations(OVERRIDDEN)
+            .addToAnnotations(annotations)
             .endMetadata()
             .editSpec()
             .withReplicas(replicas)
