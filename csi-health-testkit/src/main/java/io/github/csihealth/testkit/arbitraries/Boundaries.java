@@ -19,7 +19,9 @@ final class Boundaries {
         .withDistribution(RandomDistribution.uniform())
         .edgeCases(
             cases -> {
-              // jqwik uses only so many edge cases, and its own would be duplicates.
+              // Drop the built-in edge cases. They would be duplicates, and jqwik uses only a
+              // limited
+              // number of edge cases.
               cases.filter(builtIn -> false);
               for (int index = 0; index < values.size(); index++) {
                 cases.add(index);

@@ -1,6 +1,6 @@
 package io.github.csihealth.testkit.arbitraries;
 
-import static io.github.csihealth.testkit.arbitraries.ConditionArbitraries.MAX_SIZE;
+import static io.github.csihealth.testkit.arbitraries.ConditionLists.MAX_SIZE;
 
 import com.google.common.base.Ascii;
 import io.github.csihealth.model.HealthCondition;
@@ -17,20 +17,26 @@ import net.jqwik.api.Tuple;
  * A small change to a list of conditions. It is generated without the list, so that both shrink
  * independently.
  *
- * @param position selects the condition to change
- * @param choice selects the new value of the field
+ * <p>No edit gives two conditions the same key, which is their status, reason and modes.
+ *
+ * @param field the field that a {@link Kind#FIELD} edit changes
+ * @param position selects the condition to change, modulo the size of the list
+ * @param choice selects one of the possible new values of a field or message
  * @param other the condition to add, or the source of a new message
  * @param unknown the conditions of a wholly unknown report
  */
 record ConditionEdit<C extends HealthCondition<C>>(
     Kind kind, ConditionField<C> field, int position, int choice, C other, List<C> unknown) {
 
-  /** An edit shrinks toward the first kind. */
+  /** The {@code choice} for which a new message differs from the old message only in case. */
+  private static final int CHOICE_OF_OTHER_CASE = 3;
+
+  /** What an edit does, with its relative frequency. An edit shrinks toward the first kind. */
   enum Kind {
     EQUAL(3),
     HEALTHY(4),
     REMOVE(3),
-    /** Its weight is per field. */
+    /** Changes one field. The weight is multiplied by the number of fields. */
     FIELD(4),
     MESSAGE(6),
     CASE_OF_REASON(3),
@@ -52,7 +58,7 @@ record ConditionEdit<C extends HealthCondition<C>>(
 
   static <C extends HealthCondition<C>> Arbitrary<ConditionEdit<C>> any(
       ConditionArbitraries<C> conditions) {
-    List<ConditionField<C>> fields = ConditionField.allOf(conditions.type());
+    List<ConditionField<C>> fields = ConditionField.allOf(conditions.templates().type());
     var kinds = new ArrayList<Tuple.Tuple2<Integer, Kind>>();
     for (Kind kind : Kind.values()) {
       kinds.add(Tuple.of(kind == Kind.FIELD ? kind.weight * fields.size() : kind.weight, kind));
@@ -61,16 +67,17 @@ record ConditionEdit<C extends HealthCondition<C>>(
             Arbitraries.frequency(kinds),
             Arbitraries.of(fields),
             Arbitraries.integers().between(0, MAX_SIZE - 1),
-            Arbitraries.of(0, 1, 2, 3),
+            Arbitraries.of(0, 1, 2, CHOICE_OF_OTHER_CASE),
             conditions.valid(),
             conditions.unknownLists())
         .as(ConditionEdit<C>::new)
         .withoutEdgeCases();
   }
 
-  /** Returns what a driver reports after these conditions were stored. No key occurs twice. */
-  List<C> from(List<C> stored) {
-    // As from the wire, no reason is the same object as a stored one.
+  /** Returns the conditions that a driver reports next, after the given ones were stored. */
+  List<C> nextReport(List<C> stored) {
+    // Copy each reason into a new String, as parsing a response does, so that code under test that
+    // compares reasons with == fails.
     return applyTo(stored).stream()
         .map(each -> each.with(String.valueOf(each.reason().toCharArray()), each.message()))
         .toList();
@@ -78,20 +85,15 @@ record ConditionEdit<C extends HealthCondition<C>>(
 
   private List<C> applyTo(List<C> stored) {
     var next = new ArrayList<>(stored.stream().filter(C::isKnown).toList());
-    if (kind == Kind.UNKNOWN) {
-      return unknown;
-    }
     if (next.isEmpty()) {
-      return switch (kind) {
-        case EQUAL, REORDER -> stored;
-        case HEALTHY, REMOVE -> List.of();
-        case ADD_UNKNOWN, MESSAGE -> unknown;
-        default -> List.of(other);
-      };
+      return applyWithoutKnownConditions(stored);
     }
     int index = position % next.size();
     switch (kind) {
-      case EQUAL, UNKNOWN -> {}
+      case EQUAL -> {}
+      case UNKNOWN -> {
+        return unknown;
+      }
       case HEALTHY -> next.clear();
       case REMOVE -> next.remove(index);
       case FIELD -> replace(next, index, field.variantsOf(next.get(index)));
@@ -99,48 +101,66 @@ record ConditionEdit<C extends HealthCondition<C>>(
       case CASE_OF_REASON -> edit(next, index, ConditionEdit::withReasonInOtherCase);
       case END_OF_REASON -> edit(next, index, ConditionEdit::withOtherEndOfReason);
       case REORDER -> Collections.swap(next, index, (index + 1) % next.size());
-      case ADD -> add(next);
+      case ADD -> addOther(next);
       case ADD_UNKNOWN -> next.add(index, unknown.get(0).with("Unplugged", ""));
       case ADD_AND_MESSAGE -> {
         edit(next, index, this::withOtherMessage);
-        add(next);
+        addOther(next);
       }
       case REPLACE_ALL -> {
         next.clear();
-        add(next);
+        addOther(next);
       }
       case ADD_BEYOND_THE_LIMIT -> {
         while (next.size() <= MAX_SIZE) {
-          add(next);
+          addOther(next);
         }
       }
     }
     return next;
   }
 
+  /**
+   * Handles a stored list that is empty or wholly unknown. It has no condition to edit, so each
+   * kind maps to one of four reports: the same, a healthy one, an unknown one, or a new fault.
+   */
+  private List<C> applyWithoutKnownConditions(List<C> stored) {
+    return switch (kind) {
+      case EQUAL, REORDER -> stored;
+      case HEALTHY, REMOVE -> List.of();
+      case UNKNOWN, ADD_UNKNOWN, MESSAGE -> unknown;
+      default -> List.of(other);
+    };
+  }
+
   private void edit(List<C> conditions, int index, UnaryOperator<C> change) {
     replace(conditions, index, List.of(change.apply(conditions.get(index))));
   }
 
-  /** Replaces a condition with one of the candidates, unless each has the key of another. */
+  /**
+   * Replaces a condition with a candidate whose key is unused. Keeps it if there is no such
+   * candidate.
+   */
   private void replace(List<C> conditions, int index, List<C> candidates) {
     C old = conditions.remove(index);
-    List<C> free = candidates.stream().filter(each -> isNew(each, conditions)).toList();
+    List<C> free = candidates.stream().filter(each -> hasUnusedKey(each, conditions)).toList();
     conditions.add(index, free.isEmpty() ? old : free.get(choice % free.size()));
   }
 
-  private void add(List<C> conditions) {
+  /** Inserts {@code other}, under a new reason if its key is taken. */
+  private void addOther(List<C> conditions) {
     C added = other;
-    for (int i = 0; !isNew(added, conditions); i++) {
+    for (int i = 0; !hasUnusedKey(added, conditions); i++) {
       added = other.with("Disk" + i, other.message());
     }
     conditions.add(position % (conditions.size() + 1), added);
   }
 
   private C withOtherMessage(C condition) {
-    String message = choice == 3 ? inOtherCase(condition.message()) : other.message();
-    return condition.with(
-        condition.reason(), message.equals(condition.message()) ? "rebuilding" : message);
+    String message =
+        choice == CHOICE_OF_OTHER_CASE ? inOtherCase(condition.message()) : other.message();
+    boolean isUnchanged = message.equals(condition.message());
+    return condition.with(condition.reason(), isUnchanged ? "rebuilding" : message);
   }
 
   private static <C extends HealthCondition<C>> C withReasonInOtherCase(C condition) {
@@ -154,11 +174,11 @@ record ConditionEdit<C extends HealthCondition<C>>(
 
   private static <C extends HealthCondition<C>> C withOtherEndOfReason(C condition) {
     String reason = condition.reason();
-    return condition.with(
-        reason.replaceFirst(".?$", reason.endsWith("X") ? "Y" : "X"), condition.message());
+    String newLastCharacter = reason.endsWith("X") ? "Y" : "X";
+    return condition.with(reason.replaceFirst(".?$", newLastCharacter), condition.message());
   }
 
-  private boolean isNew(C condition, List<C> conditions) {
+  private boolean hasUnusedKey(C condition, List<C> conditions) {
     return conditions.stream().noneMatch(each -> each.compareTo(condition) == 0);
   }
 }

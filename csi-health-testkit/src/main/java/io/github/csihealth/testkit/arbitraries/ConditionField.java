@@ -17,10 +17,13 @@ import org.jspecify.annotations.Nullable;
  */
 record ConditionField<C>(Class<C> type, RecordComponent component) {
 
-  /** The status text follows from the status, and only stored conditions have a time. */
+  /**
+   * The fields that a driver does not set: the status text is derived, and the time is added when
+   * stored.
+   */
   private static final Set<String> NOT_REPORTED = Set.of("statusText", "lastTransitionTime");
 
-  /** Each is a valid reason and a valid message. */
+  /** The values for a String field. Each is valid both as a reason and as a message. */
   private static final List<String> TEXTS = List.of("Rebuilding", "Rebuilding2", "PathsLost", "R");
 
   static <C> List<ConditionField<C>> allOf(Class<C> type) {
@@ -41,6 +44,7 @@ record ConditionField<C>(Class<C> type, RecordComponent component) {
     return variants;
   }
 
+  /** Returns the valid values to try for this field. */
   private List<@Nullable Object> values() {
     if (component.getType() == String.class) {
       return new ArrayList<>(TEXTS);
@@ -54,13 +58,15 @@ record ConditionField<C>(Class<C> type, RecordComponent component) {
     if (component.getType() == VolumeHealthStatusType.class) {
       values.retainAll(HealthSchema.defaultStatuses());
     }
-    // The other enums are optional. Their @Nullable need not be on the class path at runtime.
+    // Each enum field but the status may be null. This goes by the field's name, because the
+    // @Nullable annotation need not be on the class path at runtime.
     if (!component.getName().equals("status")) {
       values.add(null);
     }
     return values;
   }
 
+  /** Returns a copy of the condition in which this field has the value. */
   private C with(C condition, @Nullable Object value) {
     var types = new ArrayList<Class<?>>();
     var arguments = new ArrayList<@Nullable Object>();

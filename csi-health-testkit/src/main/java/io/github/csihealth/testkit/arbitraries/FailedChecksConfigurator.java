@@ -26,7 +26,7 @@ public final class FailedChecksConfigurator implements ArbitraryConfigurator {
   @Override
   @SuppressWarnings({
     "unchecked", // Adding a failed check keeps the type.
-    "NullAway" // It sees jqwik's nullable bound of T on JDK 25, but not on 17.
+    "NullAway" // NullAway sees jqwik's nullable bound of T on JDK 25, but not on 17.
   })
   public <T> Arbitrary<T> configure(Arbitrary<T> values, TypeUsage type) {
     if (!type.isAnnotated(WithFailedChecks.class)) {
@@ -35,7 +35,8 @@ public final class FailedChecksConfigurator implements ArbitraryConfigurator {
     return (Arbitrary<T>) withFailedChecks(values, type.getRawType());
   }
 
-  // The same as the default method, which japicmp takes for an abstract one.
+  // This repeats the interface's default method, because the API compatibility check (japicmp)
+  // mistakes that method for an abstract one.
   @Override
   public int compareTo(ArbitraryConfigurator other) {
     return Integer.compare(order(), other.order());
@@ -43,17 +44,20 @@ public final class FailedChecksConfigurator implements ArbitraryConfigurator {
 
   private static Arbitrary<?> withFailedChecks(Arbitrary<?> values, Class<?> type) {
     if (type == VolumeHealthReport.class) {
-      return sometimes(values.map(VolumeHealthReport.class::cast), FailedChecksConfigurator::addTo);
+      return sometimes(
+          values.map(VolumeHealthReport.class::cast), FailedChecksConfigurator::plusFailedCheck);
     }
     if (type == StorageHealthReport.class) {
       return sometimes(
-          values.map(StorageHealthReport.class::cast), FailedChecksConfigurator::addTo);
+          values.map(StorageHealthReport.class::cast), FailedChecksConfigurator::plusFailedCheck);
     }
     if (type == VolumeUpdate.class) {
-      return sometimes(values.map(VolumeUpdate.class::cast), FailedChecksConfigurator::addTo);
+      return sometimes(
+          values.map(VolumeUpdate.class::cast), FailedChecksConfigurator::plusFailedCheck);
     }
     if (type == StorageUpdate.class) {
-      return sometimes(values.map(StorageUpdate.class::cast), FailedChecksConfigurator::addTo);
+      return sometimes(
+          values.map(StorageUpdate.class::cast), FailedChecksConfigurator::plusFailedCheck);
     }
     throw new IllegalArgumentException(
         "@WithFailedChecks applies to reports and updates, not to "
@@ -62,8 +66,8 @@ public final class FailedChecksConfigurator implements ArbitraryConfigurator {
   }
 
   /**
-   * Adds a failed check to a third of the values. Shrinking removes it if a property fails without
-   * it.
+   * Adds a failed check to a third of the values. Shrinking removes the failed check if the
+   * property also fails without it.
    */
   private static <T> Arbitrary<T> sometimes(Arbitrary<T> values, UnaryOperator<T> addFailedCheck) {
     Arbitrary<Boolean> failures = Arbitraries.frequency(Tuple.of(2, false), Tuple.of(1, true));
@@ -71,19 +75,19 @@ public final class FailedChecksConfigurator implements ArbitraryConfigurator {
         .as((value, hasFailed) -> hasFailed ? addFailedCheck.apply(value) : value);
   }
 
-  static VolumeHealthReport addTo(VolumeHealthReport report) {
+  static VolumeHealthReport plusFailedCheck(VolumeHealthReport report) {
     return VolumeHealthReport.combine(List.of(report, VolumeHealthReport.UNKNOWN));
   }
 
-  static StorageHealthReport addTo(StorageHealthReport report) {
+  static StorageHealthReport plusFailedCheck(StorageHealthReport report) {
     return StorageHealthReport.combine(List.of(report, StorageHealthReport.UNKNOWN));
   }
 
-  private static VolumeUpdate addTo(VolumeUpdate update) {
-    return new VolumeUpdate(update.stored(), update.reported(), true);
+  private static VolumeUpdate plusFailedCheck(VolumeUpdate update) {
+    return new VolumeUpdate(update.stored(), update.reported(), /* hasFailedCheck= */ true);
   }
 
-  private static StorageUpdate addTo(StorageUpdate update) {
-    return new StorageUpdate(update.stored(), update.reported(), true);
+  private static StorageUpdate plusFailedCheck(StorageUpdate update) {
+    return new StorageUpdate(update.stored(), update.reported(), /* hasFailedCheck= */ true);
   }
 }

@@ -108,10 +108,11 @@ public final class HealthArbitraries {
   private static final ConditionArbitraries<StorageHealthCondition> STORAGE =
       ConditionArbitraries.storage(TextLimit.KUBERNETES);
 
-  // Shared, because jqwik caches generators by arbitrary and flatMap needs one for each value.
-  private static final Arbitrary<ConditionEdit<VolumeHealthCondition>> VOLUME_STEPS =
+  // These arbitraries are created once, so that jqwik can reuse its cached generators for them. A
+  // flatMap over conditionsNear would otherwise build new generators for each value.
+  private static final Arbitrary<ConditionEdit<VolumeHealthCondition>> VOLUME_EDITS =
       ConditionEdit.any(VOLUME);
-  private static final Arbitrary<ConditionEdit<StorageHealthCondition>> STORAGE_STEPS =
+  private static final Arbitrary<ConditionEdit<StorageHealthCondition>> STORAGE_EDITS =
       ConditionEdit.any(STORAGE);
 
   /**
@@ -133,13 +134,13 @@ public final class HealthArbitraries {
 
     /** Creates an update in which no further check has failed. */
     public VolumeUpdate(VolumeHealthStatus stored, List<VolumeHealthCondition> reported) {
-      this(stored, reported, false);
+      this(stored, reported, /* hasFailedCheck= */ false);
     }
 
     /** Returns the reported conditions, and any failed check, as a report, which sorts them. */
     public VolumeHealthReport report() {
       VolumeHealthReport report = VolumeHealthReport.of(reported);
-      return hasFailedCheck ? FailedChecksConfigurator.addTo(report) : report;
+      return hasFailedCheck ? FailedChecksConfigurator.plusFailedCheck(report) : report;
     }
   }
 
@@ -162,13 +163,13 @@ public final class HealthArbitraries {
 
     /** Creates an update in which no further check has failed. */
     public StorageUpdate(StorageHealthStatus stored, List<StorageHealthCondition> reported) {
-      this(stored, reported, false);
+      this(stored, reported, /* hasFailedCheck= */ false);
     }
 
     /** Returns the reported conditions, and any failed check, as a report, which sorts them. */
     public StorageHealthReport report() {
       StorageHealthReport report = StorageHealthReport.of(reported);
-      return hasFailedCheck ? FailedChecksConfigurator.addTo(report) : report;
+      return hasFailedCheck ? FailedChecksConfigurator.plusFailedCheck(report) : report;
     }
   }
 
@@ -300,7 +301,7 @@ public final class HealthArbitraries {
    * </ul>
    */
   public static Arbitrary<List<VolumeHealthCondition>> conditionsNear(VolumeHealthStatus stored) {
-    return VOLUME_STEPS.map(step -> step.from(stored.conditions()));
+    return VOLUME_EDITS.map(edit -> edit.nextReport(stored.conditions()));
   }
 
   /**
@@ -316,8 +317,8 @@ public final class HealthArbitraries {
    * #conditionsNear(VolumeHealthStatus) equal or close} to it.
    */
   public static Arbitrary<VolumeUpdate> volumeUpdates(Arbitrary<VolumeHealthStatus> statuses) {
-    return Combinators.combine(statuses, VOLUME_STEPS)
-        .as((stored, step) -> new VolumeUpdate(stored, step.from(stored.conditions())));
+    return Combinators.combine(statuses, VOLUME_EDITS)
+        .as((stored, edit) -> new VolumeUpdate(stored, edit.nextReport(stored.conditions())));
   }
 
   /** Generates adverse storage conditions that every API server accepts. */
@@ -407,7 +408,7 @@ public final class HealthArbitraries {
    * The conditions have no transition times.
    */
   public static Arbitrary<List<StorageHealthCondition>> conditionsNear(StorageHealthStatus stored) {
-    return STORAGE_STEPS.map(step -> step.from(withoutTimes(stored)));
+    return STORAGE_EDITS.map(edit -> edit.nextReport(withoutTimes(stored)));
   }
 
   /**
@@ -423,8 +424,8 @@ public final class HealthArbitraries {
    * #conditionsNear(StorageHealthStatus) equal or close} to it.
    */
   public static Arbitrary<StorageUpdate> storageUpdates(Arbitrary<StorageHealthStatus> statuses) {
-    return Combinators.combine(statuses, STORAGE_STEPS)
-        .as((stored, step) -> new StorageUpdate(stored, step.from(withoutTimes(stored))));
+    return Combinators.combine(statuses, STORAGE_EDITS)
+        .as((stored, edit) -> new StorageUpdate(stored, edit.nextReport(withoutTimes(stored))));
   }
 
   /** Generates bound PersistentVolumeClaims (PVCs) whose health comes from the given generator. */
@@ -484,8 +485,8 @@ public final class HealthArbitraries {
             JsonLayout.any(),
             layouts)
         .as(
-            (number, volumes, layout, spec) ->
-                Manifests.pod(number, volumes, version, layout, spec));
+            (number, volumes, jsonLayout, podLayout) ->
+                Manifests.pod(number, volumes, version, jsonLayout, podLayout));
   }
 
   /**

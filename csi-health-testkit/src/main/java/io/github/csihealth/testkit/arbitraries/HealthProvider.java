@@ -65,14 +65,17 @@ import net.jqwik.api.providers.TypeUsage;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not allow @hidden on a class.
 public final class HealthProvider implements ArbitraryProvider {
 
-  private record Choice(Arbitrary<?> valid, Arbitrary<?> invalid) {}
+  /**
+   * The generators for one type: for a plain parameter, and for a parameter with {@link Invalid}.
+   */
+  private record Choice(Arbitrary<?> byDefault, Arbitrary<?> invalid) {}
 
   private final Map<Class<?>, Choice> choices =
       Map.ofEntries(
           entry(VolumeHealthCondition.class, volumeConditions(), invalidVolumeConditions()),
           entry(
               VolumeHealthReport.class,
-              mostly(volumeReports(), invalidVolumeReports()),
+              mostlyValid(volumeReports(), invalidVolumeReports()),
               invalidVolumeReports()),
           entry(VolumeHealthStatus.class, volumeStatuses(), invalidVolumeStatuses()),
           entry(
@@ -83,7 +86,7 @@ public final class HealthProvider implements ArbitraryProvider {
           entry(StorageHealthCondition.class, storageConditions(), invalidStorageConditions()),
           entry(
               StorageHealthReport.class,
-              mostly(storageReports(), invalidStorageReports()),
+              mostlyValid(storageReports(), invalidStorageReports()),
               invalidStorageReports()),
           entry(StorageHealthStatus.class, storageStatuses(), invalidStorageStatuses()),
           entry(
@@ -113,18 +116,18 @@ public final class HealthProvider implements ArbitraryProvider {
               invalidNodeStorageResponses()),
           entry(
               VolumeHealth.class,
-              mostly(
+              mostlyValid(
                   ResponseArbitraries.validVolumes(),
                   ResponseArbitraries.volumes(invalidVolumeConditionLists())),
               ResponseArbitraries.invalidVolumes()));
 
   private static <T> Map.Entry<Class<?>, Choice> entry(
-      Class<T> type, Arbitrary<T> valid, Arbitrary<T> invalid) {
-    return Map.entry(type, new Choice(valid, invalid));
+      Class<T> type, Arbitrary<T> byDefault, Arbitrary<T> invalid) {
+    return Map.entry(type, new Choice(byDefault, invalid));
   }
 
-  private static <T> Arbitrary<T> mostly(Arbitrary<T> usual, Arbitrary<T> rare) {
-    return Arbitraries.frequencyOf(Tuple.of(5, usual), Tuple.of(1, rare));
+  private static <T> Arbitrary<T> mostlyValid(Arbitrary<T> valid, Arbitrary<T> invalid) {
+    return Arbitraries.frequencyOf(Tuple.of(5, valid), Tuple.of(1, invalid));
   }
 
   @Override
@@ -135,10 +138,12 @@ public final class HealthProvider implements ArbitraryProvider {
   @Override
   public Set<Arbitrary<?>> provideFor(TypeUsage type, SubtypeProvider subtypes) {
     Choice choice = Objects.requireNonNull(choices.get(type.getRawType()));
-    return Set.of(type.isAnnotated(Invalid.class) ? choice.invalid() : choice.valid());
+    return Set.of(type.isAnnotated(Invalid.class) ? choice.invalid() : choice.byDefault());
   }
 
-  /** Returns less than the default, so that a user's provider for the same type wins. */
+  /**
+   * Returns a priority below the default of 0, so that a user's provider for the same type wins.
+   */
   @Override
   public int priority() {
     return -1;

@@ -14,20 +14,20 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 
 /**
- * One of the ways in which an API server stores the same health. Other writers differ from {@code
- * toJson}, and the server keeps what they send.
+ * One of the equivalent forms of the same health in JSON. Other writers format health differently
+ * from the model's {@code toJson}, and the API server stores what they send.
  *
- * @param isReversed whether the mildest condition comes first, and the entry of the last volume or
- *     driver
- * @param hasEmptyEntries whether absent health is an entry without conditions, instead of none
- * @param isRedundant whether it has what a reader must ignore, such as {@code Healthy} beside other
- *     conditions
+ * @param isReversed whether the conditions are in reverse order, with the mildest first, and so are
+ *     the entries of the volumes or drivers
+ * @param hasEmptyEntries whether absent health is an entry without conditions, instead of no entry
+ * @param isRedundant whether the JSON has parts that a reader must ignore, such as {@code Healthy}
+ *     beside other conditions
  */
 record JsonLayout(boolean isReversed, boolean hasEmptyEntries, boolean isRedundant) {
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /** A status with an unknown condition is one of Kubernetes v1.38, which also has these. */
+  /** The healthy status that corresponds to each unknown status. Kubernetes v1.38 added both. */
   private static final Map<String, String> HEALTHY_BY_UNKNOWN =
       Map.of("Unknown", "Healthy", "StorageHealthUnknown", "StorageHealthy");
 
@@ -36,13 +36,17 @@ record JsonLayout(boolean isReversed, boolean hasEmptyEntries, boolean isRedunda
     return Combinators.combine(flags, flags, flags).as(JsonLayout::new).withoutEdgeCases();
   }
 
-  /** Returns the indexes of so many volumes or drivers, in the order of their status entries. */
+  /**
+   * Returns the indexes of {@code count} volumes or drivers, in the order of their status entries.
+   */
   List<Integer> orderOf(int count) {
     List<Integer> indexes = IntStream.range(0, count).boxed().toList();
     return isReversed ? Lists.reverse(indexes) : indexes;
   }
 
-  /** Rearranges the conditions in the JSON of a status. */
+  /**
+   * Parses the model's JSON of a status, whose mildest condition is last, and applies this layout.
+   */
   JsonNode apply(String json) {
     JsonNode status = parse(json);
     if (status.findPath("healthConditions") instanceof ArrayNode conditions) {
@@ -55,21 +59,31 @@ record JsonLayout(boolean isReversed, boolean hasEmptyEntries, boolean isRedunda
     return status;
   }
 
+  /**
+   * Adds parts that do not change the meaning of the conditions, as far as the API accepts them.
+   */
   private static void addRedundancy(ArrayNode conditions, JsonNode mildest) {
     String status = mildest.path("status").asText();
-    if (HEALTHY_BY_UNKNOWN.containsValue(status)) {
+    boolean isExplicitlyHealthy = HEALTHY_BY_UNKNOWN.containsValue(status);
+    boolean isUnknown = HEALTHY_BY_UNKNOWN.containsKey(status);
+    boolean isStorageCondition = status.startsWith("Storage");
+    if (isExplicitlyHealthy) {
+      // A reader ignores the texts of a healthy condition.
       ((ObjectNode) mildest).put("reason", "AllPathsUp").put("message", "the last check passed");
     }
-    if (conditions.size() >= ConditionArbitraries.MAX_SIZE) {
+    if (conditions.size() >= ConditionLists.MAX_SIZE) {
       return;
     }
-    if (HEALTHY_BY_UNKNOWN.containsKey(status)) {
+    if (isUnknown) {
+      // Add a healthy condition. The unknown condition shows that the server is v1.38, which allows
+      // it.
       conditions
           .insertObject(0)
           .put("status", HEALTHY_BY_UNKNOWN.get(status))
           .put("reason", "AllPathsUp");
-    } else if (status.startsWith("Storage")) {
-      conditions.add(mildest); // The list of a CSINode is atomic, so it may repeat a key.
+    } else if (isStorageCondition) {
+      // Repeat a condition. A CSINode's list is atomic, so the server accepts duplicates.
+      conditions.add(mildest);
     }
   }
 

@@ -18,11 +18,19 @@ import net.jqwik.api.Arbitrary;
 /** Writes the JSON of Kubernetes objects with given health. */
 final class Manifests {
 
-  /** The first name is a prefix of the second, and a suffix of the third. */
+  /**
+   * Driver names that are easy to confuse: the first is a prefix of the second, and a suffix of the
+   * third.
+   */
   static final List<String> DRIVERS =
       List.of("disk.example.com", "disk.example.com.cn", "cache.disk.example.com");
 
   private static final List<String> NAMESPACES = List.of("shop", "shop-1", "data");
+
+  // The high bits of the UIDs, so that objects of different kinds never share a UID.
+  private static final long CLAIM_UID_PREFIX = 1;
+  private static final long POD_UID_PREFIX = 2;
+  private static final long CSI_NODE_UID_PREFIX = 3;
 
   private Manifests() {}
 
@@ -31,12 +39,14 @@ final class Manifests {
     return Arbitraries.integers().between(0, 999);
   }
 
+  /** Returns a factory for the JSON of the PVC with this number, and of its PV. */
   static VolumeObjects objectsOf(int number) {
     return new VolumeObjects(
-        namespace(number), "data-web-" + number, new UUID(1, number).toString());
+        namespace(number), "data-web-" + number, new UUID(CLAIM_UID_PREFIX, number).toString());
   }
 
   static String claim(int number, VolumeHealthStatus health, JsonLayout layout) {
+    // Build the PVC without health, and then add the health in the given layout.
     var claim = objectsOf(number).claim("pv-" + number, "Bound", VolumeHealthStatus.ABSENT);
     if (layout.hasEmptyEntries() || !health.equals(VolumeHealthStatus.ABSENT)) {
       objectAt(claim, "/status").set("healthStatus", layout.apply(health.toJson()));
@@ -50,16 +60,16 @@ final class Manifests {
       List<VolumeHealthStatus> volumes,
       KubernetesVersion version,
       JsonLayout layout,
-      PodLayout spec) {
-    ObjectNode pod = object("v1", "Pod", "web-" + number, new UUID(2, number));
+      PodLayout podLayout) {
+    ObjectNode pod = object("v1", "Pod", "web-" + number, new UUID(POD_UID_PREFIX, number));
     objectAt(pod, "/metadata").put("namespace", namespace(number));
     objectAt(pod, "/spec").put("nodeName", nodeName(number)).put("serviceAccountName", "default");
-    spec.addVolumes(pod, volumes.size());
-    spec.state().applyTo(pod);
+    podLayout.addVolumes(pod, volumes.size());
+    podLayout.state().applyTo(pod);
     ObjectNode status = objectAt(pod, "/status");
     String field = HealthSchema.podField(version);
     for (int i : layout.orderOf(volumes.size())) {
-      String name = spec.names().get(i);
+      String name = podLayout.names().get(i);
       if (!volumes.get(i).equals(VolumeHealthStatus.ABSENT)) {
         arrayAt(status, "/" + field).add(layout.apply(volumes.get(i).toJson(name, version)));
       } else if (layout.hasEmptyEntries()) {
@@ -70,8 +80,12 @@ final class Manifests {
   }
 
   static String csiNode(int number, List<StorageHealthStatus> drivers, JsonLayout layout) {
-
-    ObjectNode node = object("storage.k8s.io/v1", "CSINode", nodeName(number), new UUID(3, number));
+    ObjectNode node =
+        object(
+            "storage.k8s.io/v1",
+            "CSINode",
+            nodeName(number),
+            new UUID(CSI_NODE_UID_PREFIX, number));
     ObjectNode status = node.putObject("status");
     for (int i = 0; i < drivers.size(); i++) {
       arrayAt(node, "/spec/drivers")

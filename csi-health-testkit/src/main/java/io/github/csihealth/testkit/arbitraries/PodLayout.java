@@ -16,8 +16,11 @@ import net.jqwik.api.Combinators;
 /**
  * The state of a pod, and the names, kinds and uses of its volumes.
  *
- * @param names in no particular order; one is a prefix of another
- * @param others volumes that cannot have health, which are added while there is room
+ * @param names the names of the volumes that can have health, in random order. One name is a prefix
+ *     of another
+ * @param sources the source of each of those volumes
+ * @param uses how the containers use each of those volumes
+ * @param others the sources of further volumes, which cannot have health
  */
 record PodLayout(
     List<String> names,
@@ -38,6 +41,7 @@ record PodLayout(
     INLINE_CSI
   }
 
+  /** The source of a volume that cannot have health. */
   enum OtherSource {
     TOKEN,
     CONFIG_MAP,
@@ -64,11 +68,14 @@ record PodLayout(
         .withoutEdgeCases();
   }
 
-  /** Adds so many volumes that can have health, the others, and the containers that use them. */
+  /**
+   * Adds {@code count} volumes that can have health, then other volumes up to a total of {@link
+   * #MAX_VOLUMES}, and the containers that use them.
+   */
   void addVolumes(ObjectNode pod, int count) {
     for (int i = 0; i < count; i++) {
       ObjectNode volume = arrayAt(pod, "/spec/volumes").addObject().put("name", names.get(i));
-      setSource(volume, i, pod.at("/metadata/name").asText(), names.get(i == 0 ? 1 : 0));
+      setSource(volume, i, pod.at("/metadata/name").asText());
       uses.get(i).addTo(pod, volume);
     }
     others.stream()
@@ -76,9 +83,10 @@ record PodLayout(
         .forEach(source -> VolumeUse.MOUNT.addTo(pod, addOther(pod, source)));
   }
 
-  private void setSource(ObjectNode volume, int index, String pod, String otherVolume) {
+  private void setSource(ObjectNode volume, int index, String podName) {
+    String otherVolume = names.get(index == 0 ? 1 : 0);
     switch (sources.get(index)) {
-      case PVC_OF_A_STATEFUL_SET -> PodManifests.setClaim(volume, names.get(index) + "-" + pod);
+      case PVC_OF_A_STATEFUL_SET -> PodManifests.setClaim(volume, names.get(index) + "-" + podName);
       case PVC_OF_THE_SAME_NAME -> PodManifests.setClaim(volume, names.get(index));
       case PVC_NAMED_AS_ANOTHER_VOLUME -> PodManifests.setClaim(volume, otherVolume);
       case SHARED_PVC -> PodManifests.setClaim(volume, "files.example.com");
@@ -87,7 +95,9 @@ record PodLayout(
     }
   }
 
-  /** The token comes last, where Kubernetes adds it. The others come first. */
+  /**
+   * Adds a volume without health. A token is appended, as Kubernetes does; any other is prepended.
+   */
   private static ObjectNode addOther(ObjectNode pod, OtherSource source) {
     return switch (source) {
       case TOKEN -> PodManifests.addToken(pod);

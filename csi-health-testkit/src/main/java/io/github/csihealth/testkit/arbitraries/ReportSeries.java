@@ -68,7 +68,7 @@ record ReportSeries(VolumeHealthCondition fault) {
         Tuple.of(1, State.FLAPPING));
   }
 
-  /** Only shrinking gives a length of 0, which removes a phase. */
+  /** Generates the lengths of phases. Only shrinking gives a length of 0, which removes a phase. */
   private static Arbitrary<Integer> lengths() {
     return Arbitraries.integers()
         .between(0, MAX_LONG_PHASE)
@@ -76,7 +76,8 @@ record ReportSeries(VolumeHealthCondition fault) {
   }
 
   private static BigInteger randomLength(Random random) {
-    int max = random.nextInt(10) == 0 ? MAX_LONG_PHASE : MAX_SHORT_PHASE;
+    boolean mayBeLong = random.nextInt(10) == 0; // One phase in ten.
+    int max = mayBeLong ? MAX_LONG_PHASE : MAX_SHORT_PHASE;
     return BigInteger.valueOf(1 + random.nextInt(max));
   }
 
@@ -100,7 +101,8 @@ record ReportSeries(VolumeHealthCondition fault) {
       case WORSE -> VolumeHealthReport.of(worseFault());
       case TWO_FAULTS -> VolumeHealthReport.of(fault, otherFault());
       case OTHER_FAULT -> VolumeHealthReport.of(otherFault());
-      case PARTLY_UNKNOWN -> FailedChecksConfigurator.addTo(VolumeHealthReport.of(otherFault()));
+      case PARTLY_UNKNOWN ->
+          FailedChecksConfigurator.plusFailedCheck(VolumeHealthReport.of(otherFault()));
       case FLAPPING ->
           indexInPhase % 2 == 0 ? VolumeHealthReport.of(fault) : VolumeHealthReport.HEALTHY;
     };
@@ -111,6 +113,7 @@ record ReportSeries(VolumeHealthCondition fault) {
     return new VolumeHealthCondition(status, fault.reason(), fault.message());
   }
 
+  /** Returns a second fault, whose reason always differs from that of the first. */
   private VolumeHealthCondition otherFault() {
     return new VolumeHealthCondition(
         DEGRADED, fault.reason().equals("Slow") ? "PathDown" : "Slow", "");

@@ -28,13 +28,27 @@ import net.jqwik.api.Tuple;
  */
 final class ResponseArbitraries {
 
-  private static final int UNRECOGNIZED = 99;
+  /** An enum number that CSI does not define for a status. */
+  private static final int UNRECOGNIZED_STATUS = 99;
+
+  /** The longest volume ID that CSI allows. */
+  private static final String LONGEST_VOLUME_ID = "v".repeat(128);
+
+  /** The forms of a CSI volume capability that Kubernetes maps to the same modes. */
+  private enum CapabilityForm {
+    /** The form that {@link HealthMapping} sends. */
+    CANONICAL,
+    /** ReadWriteOnce is SINGLE_NODE_READER_ONLY, and a mount has options. */
+    READER_WITH_MOUNT_OPTIONS,
+    /** ReadWriteOnce is SINGLE_NODE_MULTI_WRITER. */
+    MULTI_WRITER
+  }
 
   private ResponseArbitraries() {}
 
   static Arbitrary<VolumeHealth> volumes(Arbitrary<List<VolumeHealthCondition>> lists) {
     return Combinators.combine(
-            Arbitraries.of("vol-0", "vol-1", "pool-1/vol-2", "v".repeat(128)), lists)
+            Arbitraries.of("vol-0", "vol-1", "pool-1/vol-2", LONGEST_VOLUME_ID), lists)
         .as(
             (id, list) ->
                 VolumeHealth.newBuilder()
@@ -54,7 +68,10 @@ final class ResponseArbitraries {
         Tuple.of(7, volumes(invalidLists(ConditionArbitraries::volume))));
   }
 
-  /** Texts exceed the limits of CSI, or those of Kubernetes too. */
+  /**
+   * Generates invalid lists. An oversized text exceeds either the limit of CSI, or that of
+   * Kubernetes too.
+   */
   static <C extends HealthCondition<C>> Arbitrary<List<C>> invalidLists(
       Function<TextLimit, ConditionArbitraries<C>> conditions) {
     return Arbitraries.oneOf(
@@ -73,6 +90,7 @@ final class ResponseArbitraries {
         .withoutEdgeCases();
   }
 
+  /** Builds a page with the first entry of each volume ID. */
   private static ControllerListVolumeHealthResponse page(List<VolumeHealth> volumes, String token) {
     var byId = new LinkedHashMap<String, VolumeHealth>();
     volumes.forEach(volume -> byId.putIfAbsent(volume.getVolumeId(), volume));
@@ -85,41 +103,46 @@ final class ResponseArbitraries {
   static Arbitrary<ControllerListVolumeHealthResponse> invalidPages() {
     return Combinators.combine(pages(validVolumes()), invalidVolumes())
         .as(
-            (page, invalid) ->
-                page(
-                    ConditionArbitraries.prepend(invalid, page.getEntriesList()),
-                    page.getNextToken()));
+            (page, invalid) -> {
+              // Put the invalid entry first, so that it is kept if another entry has the same ID.
+              List<VolumeHealth> entries =
+                  Stream.concat(Stream.of(invalid), page.getEntriesList().stream()).toList();
+              return page(entries, page.getNextToken());
+            });
   }
 
   static Arbitrary<NodeGetStorageHealthResponse> storage(
       Arbitrary<List<StorageHealthCondition>> lists) {
-    return Combinators.combine(lists, Arbitraries.of(0, 1, 2))
+    return Combinators.combine(lists, Arbitraries.of(CapabilityForm.values()))
         .as(
-            (conditions, variant) ->
+            (conditions, form) ->
                 NodeGetStorageHealthResponse.newBuilder()
                     .addAllBackendHealth(
                         conditions.stream()
                             .flatMap(ResponseArbitraries::backends)
-                            .map(backend -> withEquivalentCapability(backend, variant))
+                            .map(backend -> withEquivalentCapability(backend, form))
                             .toList())
                     .build());
   }
 
-  /** Several CSI capabilities mean the same modes in Kubernetes. Variant 0 is the one we send. */
+  /** Rewrites the entry's canonical capability in the given form. */
   private static StorageBackendHealth withEquivalentCapability(
-      StorageBackendHealth backend, int variant) {
-    if (!backend.hasVolumeCapability() || variant == 0) {
+      StorageBackendHealth backend, CapabilityForm form) {
+    if (!backend.hasVolumeCapability() || form == CapabilityForm.CANONICAL) {
       return backend;
     }
     VolumeCapability.Builder capability = backend.getVolumeCapability().toBuilder();
     Mode mode = capability.getAccessMode().getMode();
     if (mode == Mode.SINGLE_NODE_WRITER) {
-      mode = variant == 1 ? Mode.SINGLE_NODE_READER_ONLY : Mode.SINGLE_NODE_MULTI_WRITER;
+      mode =
+          form == CapabilityForm.MULTI_WRITER
+              ? Mode.SINGLE_NODE_MULTI_WRITER
+              : Mode.SINGLE_NODE_READER_ONLY;
     } else if (mode == Mode.MULTI_NODE_MULTI_WRITER) {
-      mode = Mode.MULTI_NODE_SINGLE_WRITER;
+      mode = Mode.MULTI_NODE_SINGLE_WRITER; // Both mean ReadWriteMany.
     }
     capability.getAccessModeBuilder().setMode(mode);
-    if (capability.hasMount() && variant == 1) {
+    if (capability.hasMount() && form == CapabilityForm.READER_WITH_MOUNT_OPTIONS) {
       capability
           .getMountBuilder()
           .setFsType("xfs")
@@ -130,26 +153,33 @@ final class ResponseArbitraries {
   }
 
   private static VolumeHealthEntry entry(VolumeHealthCondition condition) {
-    int status =
-        condition.isKnown()
-            ? HealthMapping.toMessage("", VolumeHealthReport.of(condition))
-                .getHealthStatuses(0)
-                .getStatusValue()
-            : number(condition.statusText());
     return VolumeHealthEntry.newBuilder()
-        .setStatusValue(status)
+        .setStatusValue(statusNumber(condition))
         .setReason(condition.reason())
         .setMessage(condition.message())
         .build();
   }
 
+  private static int statusNumber(VolumeHealthCondition condition) {
+    if (!condition.isKnown()) {
+      return unrecognizedNumber(condition.statusText());
+    }
+    VolumeHealth mapped =
+        HealthMapping.toMessage(/* volumeId= */ "", VolumeHealthReport.of(condition));
+    return mapped.getHealthStatuses(0).getStatusValue();
+  }
+
+  /**
+   * Returns the entries for a condition. {@link HealthMapping} supplies the status and capability,
+   * and the original texts are then restored, because a report repairs them.
+   */
   private static Stream<StorageBackendHealth> backends(StorageHealthCondition condition) {
     List<StorageBackendHealth> backends =
         condition.isKnown()
             ? HealthMapping.toMessage(StorageHealthReport.of(condition)).getBackendHealthList()
             : List.of(
                 StorageBackendHealth.newBuilder()
-                    .setStatusValue(number(condition.statusText()))
+                    .setStatusValue(unrecognizedNumber(condition.statusText()))
                     .build());
     return backends.stream()
         .map(
@@ -160,8 +190,9 @@ final class ResponseArbitraries {
                     .build());
   }
 
-  private static int number(String statusText) {
+  /** Returns the enum number for an unrecognized status: the text itself, if that is a number. */
+  private static int unrecognizedNumber(String statusText) {
     Integer number = Ints.tryParse(statusText);
-    return number == null ? UNRECOGNIZED : number;
+    return number == null ? UNRECOGNIZED_STATUS : number;
   }
 }

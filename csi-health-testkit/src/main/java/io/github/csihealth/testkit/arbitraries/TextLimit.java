@@ -13,13 +13,15 @@ import net.jqwik.api.Tuple;
 
 /** Generates reasons and messages up to, and just beyond, a size limit in bytes. */
 enum TextLimit {
-  KUBERNETES(256, 1024),
-  CSI(128, 128);
+  KUBERNETES(/* reasonBytes= */ 256, /* messageBytes= */ 1024),
+  CSI(/* reasonBytes= */ 128, /* messageBytes= */ 128);
 
   private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
   private static final String DIGITS = "0123456789";
 
-  /** A longer text repeats so many random characters, so that it is quick to shrink. */
+  private static final int MAX_SHORT_TEXT_BYTES = 24;
+
+  /** A random text repeats a pattern of at most this many characters, so it is quick to shrink. */
   private static final int MAX_PATTERN_LENGTH = 12;
 
   private final int reasonBytes;
@@ -31,8 +33,9 @@ enum TextLimit {
   }
 
   /**
-   * Most reasons are among a few, so that independent conditions often share one. jqwik fails a
-   * property whose assumption holds in fewer than one of seven tries.
+   * Generates valid reasons. Most are among a few, so that independent conditions often share a
+   * reason. A property can then assume equal reasons: jqwik fails a property whose assumption holds
+   * in fewer than one of seven tries.
    */
   Arbitrary<String> reasons() {
     return mix(commonReasons(), anyReasons(), boundaryReasons());
@@ -45,8 +48,9 @@ enum TextLimit {
   record Texts(String reason, String message) {}
 
   /**
-   * The texts of the edge cases. Each pairs a boundary with a common text, because jqwik spends
-   * about a quarter of its tries on edge cases, which should often share a text too.
+   * Returns the texts of the edge cases. Each pairs a boundary reason with a common message, or the
+   * reverse. jqwik spends about a quarter of its tries on edge cases, so those conditions should
+   * often share a text too.
    */
   List<Texts> boundaryTexts() {
     return Stream.concat(
@@ -55,6 +59,7 @@ enum TextLimit {
         .toList();
   }
 
+  /** Picks a common text six times in seven, and otherwise a random text or, rarely, a boundary. */
   private static Arbitrary<String> mix(
       Arbitrary<String> common, Arbitrary<String> any, List<String> boundaries) {
     return Arbitraries.frequencyOf(
@@ -74,15 +79,21 @@ enum TextLimit {
         Tuple.of(2, "R".repeat(reasonBytes)));
   }
 
-  /** Kubernetes allows underscores after the first letter, and commas and colons inside. */
+  /**
+   * Generates random reasons: a letter, followed by letters and digits. Kubernetes also allows
+   * underscores after the first letter, and commas and colons except at either end.
+   */
   private Arbitrary<String> anyReasons() {
-    String last = LETTERS + DIGITS + (this == CSI ? "" : "_");
-    String inner = last + (this == CSI ? "" : ",:");
+    String lastCharacters = LETTERS + DIGITS + (this == CSI ? "" : "_");
+    String middleCharacters = lastCharacters + (this == CSI ? "" : ",:");
+    int maxMiddleBytes = reasonBytes - 2; // The first and the last character take a byte each.
     return Combinators.combine(
             Arbitraries.of(LETTERS.toCharArray()),
-            repeated(Arbitraries.of(inner.toCharArray()).map(String::valueOf), reasonBytes - 2),
-            Arbitraries.of(last.toCharArray()))
-        .as((first, middle, end) -> first + middle + end);
+            repeated(
+                Arbitraries.of(middleCharacters.toCharArray()).map(String::valueOf),
+                maxMiddleBytes),
+            Arbitraries.of(lastCharacters.toCharArray()))
+        .as((first, middle, last) -> first + middle + last);
   }
 
   private List<String> boundaryReasons() {
@@ -94,7 +105,9 @@ enum TextLimit {
         "R".repeat(reasonBytes));
   }
 
-  /** A message is any Unicode text. Its characters take one to four bytes in UTF-8. */
+  /**
+   * Generates random messages: mostly printable ASCII, with characters of one to four UTF-8 bytes.
+   */
   private Arbitrary<String> anyMessages() {
     Arbitrary<Integer> codePoints =
         Arbitraries.frequencyOf(
@@ -116,18 +129,25 @@ enum TextLimit {
         "\0\r\n\u2028",
         "m".repeat(messageBytes - 1),
         "m".repeat(messageBytes),
-        "m".repeat(messageBytes - 3) + "€",
-        "💾".repeat(messageBytes / 4));
+        "m".repeat(messageBytes - 3) + "€", // The euro sign takes three bytes.
+        longestEmojiMessage());
   }
 
-  /** Generates texts of up to so many bytes. Two in three are short. */
+  /** Returns a message of four-byte characters that is exactly at the limit. */
+  private String longestEmojiMessage() {
+    return "💾".repeat(messageBytes / 4);
+  }
+
+  /** Generates texts of up to {@code maxBytes} bytes. Two in three are short. */
   private static Arbitrary<String> repeated(Arbitrary<String> characters, int maxBytes) {
     Arbitrary<Integer> sizes =
-        Arbitraries.frequencyOf(Tuple.of(2, uniform(0, 24)), Tuple.of(1, uniform(0, maxBytes)));
+        Arbitraries.frequencyOf(
+            Tuple.of(2, uniform(0, MAX_SHORT_TEXT_BYTES)), Tuple.of(1, uniform(0, maxBytes)));
     return Combinators.combine(characters.list().ofMinSize(1).ofMaxSize(MAX_PATTERN_LENGTH), sizes)
         .as(TextLimit::fill);
   }
 
+  /** Repeats the pattern until the next character would exceed the size. */
   private static String fill(List<String> pattern, int maxBytes) {
     var text = new StringBuilder();
     int bytes = 0;
@@ -153,7 +173,7 @@ enum TextLimit {
         Tuple.of(2, "\"sda\" für 5 s 💾"),
         Tuple.of(1, " <path> & C:\\100%\n\tfailed "),
         Tuple.of(1, "m".repeat(messageBytes)),
-        Tuple.of(1, "💾".repeat(messageBytes / 4)));
+        Tuple.of(1, longestEmojiMessage()));
   }
 
   Arbitrary<String> invalidReasons() {
@@ -172,7 +192,7 @@ enum TextLimit {
     return Boundaries.of(
         List.of(
             "m".repeat(messageBytes + 1),
-            "m" + "💾".repeat(messageBytes / 4),
+            "m" + longestEmojiMessage(),
             "two\nlines\0" + "m".repeat(messageBytes)));
   }
 }

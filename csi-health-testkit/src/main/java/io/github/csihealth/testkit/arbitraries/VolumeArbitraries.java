@@ -16,7 +16,10 @@ import net.jqwik.api.Tuple;
 /** Generates the JSON of PersistentVolumes (PVs). */
 final class VolumeArbitraries {
 
-  /** The forms that drivers use. Some have characters that a name or a URL path cannot have. */
+  /**
+   * The forms of volume handles that drivers use, with {@code %d} for the PV's number. Some have
+   * characters that a name or a URL path cannot have.
+   */
   private static final List<String> HANDLES =
       List.of(
           "vol-%d",
@@ -26,13 +29,16 @@ final class VolumeArbitraries {
           "fs-0a1b2c::fsap-%d",
           "nfs.example.com#export/shop#pvc-%d##");
 
+  /** The handle and the driver name of a PV without a CSI driver, which becomes an NFS volume. */
+  private static final String NOT_CSI = "";
+
   private VolumeArbitraries() {}
 
   static Arbitrary<String> valid() {
     return trees().map(ObjectNode::toString);
   }
 
-  /** Each has a field of the wrong type. */
+  /** Generates PVs in which one field of the spec has the wrong type: it is a number. */
   static Arbitrary<String> invalid() {
     return Combinators.combine(
             trees(), Arbitraries.of("csi", "claimRef", "accessModes", "volumeMode"))
@@ -48,7 +54,7 @@ final class VolumeArbitraries {
     return Combinators.combine(
             Manifests.numbers(),
             Arbitraries.frequencyOf(
-                Tuple.of(7, Arbitraries.of(HANDLES)), Tuple.of(1, Arbitraries.just(""))),
+                Tuple.of(7, Arbitraries.of(HANDLES)), Tuple.of(1, Arbitraries.just(NOT_CSI))),
             Arbitraries.frequency(
                 Tuple.of(5, "Bound"),
                 Tuple.of(1, "Available"),
@@ -60,7 +66,7 @@ final class VolumeArbitraries {
         .withoutEdgeCases();
   }
 
-  /** Kubernetes allows ReadWriteOncePod only on its own. */
+  /** Generates valid sets of access modes. Kubernetes allows ReadWriteOncePod only on its own. */
   private static Arbitrary<Set<AccessMode>> accessModes() {
     Arbitrary<Set<AccessMode>> combinable =
         Arbitraries.of(
@@ -73,11 +79,11 @@ final class VolumeArbitraries {
         Tuple.of(1, Arbitraries.just(Set.of(AccessMode.READ_WRITE_ONCE_POD))));
   }
 
-  /** Without a handle, it is an NFS volume without a CSI driver, which cannot be a block device. */
+  /** Builds a PV. An NFS volume cannot be a block device, so only a CSI volume gets the mode. */
   private static ObjectNode volume(
       int number, String handle, String phase, Set<AccessMode> accessModes, VolumeMode mode) {
-    boolean isCsi = !handle.isEmpty();
-    String driver = isCsi ? Manifests.driver(number) : "";
+    boolean isCsi = !handle.equals(NOT_CSI);
+    String driver = isCsi ? Manifests.driver(number) : NOT_CSI;
     ObjectNode volume =
         Manifests.objectsOf(number)
             .volume("pv-" + number, driver, handle.replace("%d", Integer.toString(number)), phase);
