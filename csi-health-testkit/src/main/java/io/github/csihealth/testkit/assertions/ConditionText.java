@@ -12,11 +12,15 @@ import java.util.stream.Collectors;
 /** Formats conditions for failure messages. */
 final class ConditionText {
 
-  /** A reason that cannot be mistaken for a shorter one with a mode or a message after it. */
+  /**
+   * A reason that needs no quotes: it has no whitespace, and does not end with a colon. Any other
+   * reason could be misread as a shorter reason that is followed by a mode or a message.
+   */
   private static final Pattern PLAIN_REASON = Pattern.compile("\\S*(?<!:)");
 
   private ConditionText() {}
 
+  /** Formats each condition on a new, indented line that begins with the label. */
   static String lines(String label, List<? extends HealthCondition<?>> conditions) {
     return conditions.stream()
         .map(condition -> "\n  " + label + of(condition))
@@ -36,7 +40,10 @@ final class ConditionText {
     return ((VolumeHealthCondition) condition).statusText() + "/" + reason + message;
   }
 
-  /** Both kinds of modes have the value {@code Unknown}, so that value gets a label. */
+  /**
+   * Formats the modes and the transition time. An {@code Unknown} mode gets a label, because it
+   * could be either the access mode or the volume mode.
+   */
   private static String modesAndTime(StorageHealthCondition condition) {
     var text = new StringBuilder();
     AccessMode accessMode = condition.accessMode();

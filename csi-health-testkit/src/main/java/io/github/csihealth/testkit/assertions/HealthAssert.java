@@ -28,6 +28,10 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
 
   private final Function<A, Observed<C>> reader;
   private final Function<C, S> statusOf;
+
+  /**
+   * The conditions that the last {@link #hasCondition} and the assertions after it have matched.
+   */
   private List<C> selected = List.of();
 
   HealthAssert(A actual, Function<A, Observed<C>> reader, Function<C, S> statusOf) {
@@ -56,9 +60,12 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
    * {@code HealthReport.isUnknown()}, it is not satisfied by a partly unknown report.
    */
   public HealthAssert<A, S, C> isUnknown() {
-    boolean isPartlyUnknown = actual instanceof HealthReport<?> report && report.isUnknown();
+    // The advice is shown only if the state is not UNKNOWN. A report with unknown parts is then
+    // only
+    // partly unknown.
+    boolean hasUnknownParts = actual instanceof HealthReport<?> report && report.isUnknown();
     String advice =
-        isPartlyUnknown
+        hasUnknownParts
             ? "\nThe report is only partly unknown. To accept that, use assertThat(report.isUnknown()).isTrue()"
             : "";
     return check(health().state() == HealthState.UNKNOWN, "to be UNKNOWN", advice);
@@ -108,9 +115,7 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
     var unexpected = new ArrayList<>(health().conditions());
     var missing = new ArrayList<C>();
     for (C wanted : expected) {
-      int index =
-          Iterables.indexOf(
-              unexpected, c -> c.compareTo(wanted) == 0 && c.message().equals(wanted.message()));
+      int index = Iterables.indexOf(unexpected, found -> equalsIgnoringTime(found, wanted));
       if (index < 0) {
         missing.add(wanted);
       } else {
@@ -131,7 +136,7 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
    */
   public HealthAssert<A, S, C> withMessage(String expected) {
     Preconditions.checkState(!selected.isEmpty(), "call hasCondition before withMessage");
-    return narrow(c -> c.message().equals(expected), "with message \"" + expected + "\"");
+    return narrowSelection(c -> c.message().equals(expected), "with message \"" + expected + "\"");
   }
 
   /**
@@ -151,7 +156,7 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
               : "";
       return check(statusMatches, "to have lastTransitionTime " + time, advice);
     }
-    return narrow(
+    return narrowSelection(
         c ->
             c instanceof StorageHealthCondition storage
                 ? time.equals(storage.lastTransitionTime())
@@ -159,7 +164,13 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
         "since " + time);
   }
 
-  private HealthAssert<A, S, C> narrow(Predicate<C> matches, String detail) {
+  private boolean equalsIgnoringTime(C found, C wanted) {
+    boolean hasSameStatusReasonAndModes = found.compareTo(wanted) == 0;
+    return hasSameStatusReasonAndModes && found.message().equals(wanted.message());
+  }
+
+  /** Keeps only the selected conditions that match, and fails if none is left. */
+  private HealthAssert<A, S, C> narrowSelection(Predicate<C> matches, String detail) {
     C first = selected.get(0);
     selected = selected.stream().filter(matches).toList();
     return check(

@@ -31,8 +31,7 @@ public final class HealthGroupAssert<A, S, C extends HealthCondition<C>>
    */
   public HealthGroupAssert<A, S, C> isHealthy() {
     ObservedGroup<C> group = group();
-    if (!group.problems().isEmpty()
-        || !group.members().values().stream().allMatch(Observed::isHealthy)) {
+    if (!group.isHealthy()) {
       throw failure(
           "Expecting %s to be healthy, but found%n%s", actual.getClass().getSimpleName(), group);
     }

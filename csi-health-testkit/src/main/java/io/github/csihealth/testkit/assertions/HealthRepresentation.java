@@ -14,7 +14,10 @@ import org.assertj.core.presentation.StandardRepresentation;
 final class HealthRepresentation extends StandardRepresentation {
   private final Representation configured;
 
-  /** Creates a representation that leaves other objects to the one that the user has configured. */
+  /**
+   * Creates a representation that delegates other objects to the representation that the user has
+   * configured.
+   */
   HealthRepresentation(Representation configured) {
     this.configured = configured;
   }

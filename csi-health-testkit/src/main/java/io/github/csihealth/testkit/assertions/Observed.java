@@ -18,17 +18,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The health in a status, report or response, in one shape.
+ * The health in a status, report or response, in the common form that the assertions check.
  *
- * @param conditions the recognized and the unrecognized ones
+ * @param conditions all conditions, including the unrecognized ones
  * @param problems what is unreadable or invalid
- * @param time the transition time of the whole status
+ * @param time the transition time of the whole status; null if it has none, as in a report or
+ *     response
  */
 record Observed<C extends HealthCondition<C>>(
     HealthState state, List<C> conditions, List<String> problems, @Nullable Instant time) {
 
   Observed {
-    state = conditions.isEmpty() && !problems.isEmpty() ? HealthState.UNKNOWN : state;
+    // Unreadable health without conditions counts as unknown, whatever state the source gives.
+    if (conditions.isEmpty() && !problems.isEmpty()) {
+      state = HealthState.UNKNOWN;
+    }
   }
 
   static Observed<VolumeHealthCondition> of(VolumeHealthStatus status, List<String> problems) {
@@ -41,43 +45,46 @@ record Observed<C extends HealthCondition<C>>(
   }
 
   static <C extends HealthCondition<C>> Observed<C> of(HealthReport<C> report) {
-    return new Observed<>(report.state(), all(report).toList(), report.problems(), null);
+    return new Observed<>(
+        report.state(), allConditions(report).toList(), report.problems(), /* time= */ null);
   }
 
-  /** Maps each entry separately, so that none is repaired, merged or dropped. */
+  /**
+   * Reads a message as the driver sent it. A report repairs, merges and drops conditions, so each
+   * entry is mapped on its own, and then gets its original reason and message back.
+   */
   static Observed<VolumeHealthCondition> of(VolumeHealth health) {
     var conditions = new ArrayList<VolumeHealthCondition>();
     for (var entry : health.getHealthStatusesList()) {
       var single = VolumeHealth.newBuilder().addHealthStatuses(entry).build();
-      all(HealthMapping.toReport(single))
+      allConditions(HealthMapping.toReport(single))
           .forEach(c -> conditions.add(c.with(entry.getReason(), entry.getMessage())));
     }
     var report = HealthMapping.toReport(health);
-    return new Observed<>(
-        report.state(),
-        conditions,
+    List<String> problems =
         health.getVolumeId().isEmpty()
             ? List.of("volume_health or its volume_id is absent")
-            : report.problems(),
-        null);
+            : report.problems();
+    return new Observed<>(report.state(), conditions, problems, /* time= */ null);
   }
 
+  /** Reads a response as the driver sent it, in the same way as {@link #of(VolumeHealth)}. */
   static Observed<StorageHealthCondition> of(NodeGetStorageHealthResponse response) {
     var conditions = new ArrayList<StorageHealthCondition>();
     for (var entry : response.getBackendHealthList()) {
       var single = NodeGetStorageHealthResponse.newBuilder().addBackendHealth(entry).build();
-      all(HealthMapping.toReport(single))
+      allConditions(HealthMapping.toReport(single))
           .forEach(c -> conditions.add(c.with(entry.getReason(), entry.getMessage())));
     }
     var report = HealthMapping.toReport(response);
-    return new Observed<>(report.state(), conditions, report.problems(), null);
+    return new Observed<>(report.state(), conditions, report.problems(), /* time= */ null);
   }
 
-  private static <C extends HealthCondition<C>> Stream<C> all(HealthReport<C> report) {
+  private static <C extends HealthCondition<C>> Stream<C> allConditions(HealthReport<C> report) {
     return Stream.concat(report.conditions().stream(), report.unknownConditions().stream());
   }
 
-  /** Whether a missing condition is known to be absent. */
+  /** Whether nothing is unreadable or unknown, so that the list of conditions is complete. */
   boolean isCertain() {
     return problems.isEmpty() && conditions.stream().allMatch(C::isKnown);
   }

@@ -60,17 +60,18 @@ public final class PlanAssert extends AbstractObjectAssert<PlanAssert, Plan> {
   private PlanAssert check(Predicate<Plan> holds, String expectation) {
     isNotNull();
     if (!holds.test(actual)) {
-      throw failure(
-          "Expecting the plan %s%nbut it is %s%s%s%s",
-          expectation,
-          actual.reason(),
-          actual
-              .write()
-              .map(write -> "\n  stored: " + write.stored().toJson() + "\n  patch: " + write.body())
-              .orElse(""),
-          actual.lookAgain().map(delay -> "\n  look again after " + delay).orElse(""),
-          actual.problem().map(problem -> "\n  problem: " + problem).orElse(""));
+      throw failure("Expecting the plan %s%nbut it is %s", expectation, describe(actual));
     }
     return this;
+  }
+
+  private static String describe(Plan plan) {
+    String write =
+        plan.write()
+            .map(patch -> "\n  stored: " + patch.stored().toJson() + "\n  patch: " + patch.body())
+            .orElse("");
+    String requeue = plan.lookAgain().map(delay -> "\n  look again after " + delay).orElse("");
+    String problem = plan.problem().map(text -> "\n  problem: " + text).orElse("");
+    return plan.reason() + write + requeue + problem;
   }
 }
