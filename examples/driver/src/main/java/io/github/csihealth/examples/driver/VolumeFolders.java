@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -89,7 +88,6 @@ final class VolumeFolders {
   }
 
   /** Fails the RPC with NOT_FOUND if there is no such volume. Otherwise, returns its folder. */
-  @CanIgnoreReturnValue
   Path requireExists(String volumeId) {
     return find(volumeId)
         .orElseThrow(
