@@ -27,8 +27,10 @@ class BackgroundScan implements HealthSource<Map<String, VolumeHealthReport>> {
   private volatile Snapshot latest; // Null until a scan has succeeded.
   private volatile String lastError = "none";
 
-  BackgroundScan(Callable<Map<String, VolumeHealthReport>> scan, ScheduledExecutorService scheduler) {
-    scheduler.scheduleWithFixedDelay(() -> refresh(scan), 0, SCAN_DELAY.toSeconds(), TimeUnit.SECONDS);
+  BackgroundScan(
+      Callable<Map<String, VolumeHealthReport>> scan, ScheduledExecutorService scheduler) {
+    scheduler.scheduleWithFixedDelay(
+        () -> refresh(scan), 0, SCAN_DELAY.toSeconds(), TimeUnit.SECONDS);
   }
 
   private void refresh(Callable<Map<String, VolumeHealthReport>> scan) {

@@ -72,7 +72,10 @@ public class DatabaseReconciler implements Reconciler<Database> {
     operator.start();
   }
 
-  /** Sets whose health the operator acts on: that of TRUSTED_DRIVER, or that with a heartbeat. */
+  /**
+   * Sets which health the watcher trusts. By default, health needs a heartbeat from the health
+   * monitor. With TRUSTED_DRIVER, heartbeats are trusted only if the monitor's namespace is given.
+   */
   private static void configureTrust(HealthWatcher.Builder watcher, String[] args) {
     String trustedDriver = System.getenv().getOrDefault("TRUSTED_DRIVER", "");
     boolean hasTrustedDriver = !trustedDriver.isBlank();
@@ -122,12 +125,12 @@ public class DatabaseReconciler implements Reconciler<Database> {
 
   private void createIfMissing(HasMetadata object) {
     if (client.resource(object).get() == null) {
-      // Ignore a conflict, because another replica of the operator may have just created the object.
+      // Ignore a conflict, because another operator replica may have just created the object.
       client.resource(object).createOr(existing -> object);
     }
   }
 
-  /** Emits an Event if a replacement begins or is blocked, and logs each step that is not routine. */
+  /** Emits an Event if a replacement begins or is blocked, and logs all but routine steps. */
   private void report(Database database, ReplacementStep step) {
     if (step.kind() == ReplacementStep.Kind.RETAINING_VOLUME) {
       warn(database, "ReplacingVolume", step.message());

@@ -19,9 +19,8 @@ final class Boundaries {
         .withDistribution(RandomDistribution.uniform())
         .edgeCases(
             cases -> {
-              // Drop the built-in edge cases. They would be duplicates, and jqwik uses only a
-              // limited
-              // number of edge cases.
+              // Drop the built-in edge cases. They would be duplicates, and jqwik uses only
+              // a limited number of edge cases.
               cases.filter(builtIn -> false);
               for (int index = 0; index < values.size(); index++) {
                 cases.add(index);

@@ -75,8 +75,7 @@ record JsonLayout(boolean isReversed, boolean hasEmptyEntries, boolean isRedunda
       return;
     }
     if (isUnknown) {
-      // Add a healthy condition. The unknown condition shows that the server is v1.38, which allows
-      // it.
+      // Add a healthy condition. Only v1.38 accepts it, which the unknown condition needs too.
       conditions
           .insertObject(0)
           .put("status", HEALTHY_BY_UNKNOWN.get(status))

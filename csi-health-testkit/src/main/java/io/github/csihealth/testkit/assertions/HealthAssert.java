@@ -60,9 +60,8 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
    * {@code HealthReport.isUnknown()}, it is not satisfied by a partly unknown report.
    */
   public HealthAssert<A, S, C> isUnknown() {
-    // The advice is shown only if the state is not UNKNOWN. A report with unknown parts is then
-    // only
-    // partly unknown.
+    // The advice is shown only if the state is not UNKNOWN. A report with unknown parts
+    // is then only partly unknown.
     boolean hasUnknownParts = actual instanceof HealthReport<?> report && report.isUnknown();
     String advice =
         hasUnknownParts
