@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
@@ -33,8 +34,15 @@ record Events(KubernetesClient client, boolean isDryRun) {
           Kind.REPLACED, "VolumeReplaced",
           Kind.ABANDONED, "KeepingVolume");
 
+  /** The reasons for a wait in which no replacement is due. Such a wait gets no Event. */
   private static final Set<Reason> NOTHING_TO_DO =
       Set.of(Reason.NOT_FAILED, Reason.TOO_EARLY, Reason.NO_CLAIM);
+
+  /**
+   * An ordinary wait gets no Event if it is shorter than this. An example is the one-second wait
+   * after a PVC has changed during a check.
+   */
+  private static final Duration NOTICEABLE_WAIT = Duration.ofSeconds(2);
 
   /**
    * Emits the Event for a step before it is taken. In a dry run, the Event says what is skipped.
@@ -54,24 +62,35 @@ record Events(KubernetesClient client, boolean isDryRun) {
 
   /** Reports why no step was taken, in an Event or in the log. */
   void explain(String namespace, String claim, ReplacementStep step) {
-    boolean canEmitEvent = !step.claimUid().isEmpty(); // An Event needs the PVC's UID.
     if (step.kind() == Kind.BLOCKED) {
       String reason = step.reason() == Reason.STALLED ? "ReplacementBlocked" : "EvictionBlocked";
       publish(namespace, claim, step.claimUid(), reason, step.message());
-    } else if (step.kind() == Kind.FAILED || (step.needsAttention() && !canEmitEvent)) {
-      LOG.warn("{}/{}: {}", namespace, claim, step.message());
-    } else if (canEmitEvent && (step.needsAttention() || delaysReplacement(step))) {
+      return;
+    }
+    if (step.kind() == Kind.FAILED) {
+      logWarning(namespace, claim, step);
+      return;
+    }
+    if (step.claimUid().isEmpty()) { // An Event needs the PVC's UID, so log instead.
+      if (step.needsAttention()) {
+        logWarning(namespace, claim, step);
+      }
+      return;
+    }
+    if (step.needsAttention() || delaysReplacement(step)) {
       publish(namespace, claim, step.claimUid(), "NotReplacingVolume", step.message() + hint(step));
     }
   }
 
+  private static void logWarning(String namespace, String claim, ReplacementStep step) {
+    LOG.warn("{}/{}: {}", namespace, claim, step.message());
+  }
+
   /** Whether the step is a wait that delays the replacement of a failed volume noticeably. */
   private static boolean delaysReplacement(ReplacementStep step) {
-    boolean isQuickRecheck =
-        step.checkAgain()
-            .filter(delay -> delay.toSeconds() <= Preflight.RECHECK_DELAY.toSeconds())
-            .isPresent();
-    return step.kind() == Kind.WAITING && !NOTHING_TO_DO.contains(step.reason()) && !isQuickRecheck;
+    boolean isBrief =
+        step.checkAgain().filter(delay -> delay.compareTo(NOTICEABLE_WAIT) < 0).isPresent();
+    return step.kind() == Kind.WAITING && !NOTHING_TO_DO.contains(step.reason()) && !isBrief;
   }
 
   /**
@@ -81,10 +100,16 @@ record Events(KubernetesClient client, boolean isDryRun) {
     if (step.reason() == Reason.NO_HEARTBEAT) {
       return "; --require-heartbeat is set";
     }
-    return step.message().contains("returned 403") ? "; see rbac.yaml" : "";
+    // A step has no status code. VolumeReplacer quotes the code of a failed request in the message,
+    // as in "the API server returned 403".
+    boolean isForbidden = step.message().contains("returned 403");
+    return isForbidden ? "; see rbac.yaml" : "";
   }
 
-  /** Publishes an Event, unless the PVC already has an Event with this reason and message. */
+  /**
+   * Publishes an Event, unless the PVC already has an Event with this reason and message. The
+   * Event's name is derived from both, so the API server rejects a repeat as a conflict.
+   */
   void publish(String namespace, String claim, String uid, String reason, String message) {
     String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     Event event =
@@ -122,6 +147,7 @@ record Events(KubernetesClient client, boolean isDryRun) {
     }
   }
 
+  /** Whether the Event was rejected because its namespace is gone, or is still Terminating. */
   private static boolean isNamespaceDeleted(KubernetesClientException e) {
     return e.getCode() == HTTP_NOT_FOUND
         || String.valueOf(e.getMessage()).contains("is being terminated");

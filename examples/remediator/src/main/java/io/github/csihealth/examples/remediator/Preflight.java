@@ -12,7 +12,7 @@ import java.util.Optional;
 record Preflight(HealthWatcher health, Events events, boolean requiresHeartbeat) {
 
   /** How long to wait for another check, if the PVC has changed during this check. */
-  static final Duration RECHECK_DELAY = Duration.ofSeconds(1);
+  private static final Duration RECHECK_DELAY = Duration.ofSeconds(1);
 
   /**
    * Returns the decision for this resourceVersion of the PVC. Emits an Event if the PVC has an
@@ -21,6 +21,7 @@ record Preflight(HealthWatcher health, Events events, boolean requiresHeartbeat)
   Decision check(Claim claim) {
     Optional<Consent> consent = readConsentOrWarn(claim);
     if (consent.isEmpty()) {
+      // The volume may have failed, but NOT_FAILED causes neither a replacement nor an Event.
       return new Decision(Reason.NOT_FAILED, "The PVC has not opted in", Optional.empty());
     }
     Decision decision = mayReplace(claim, consent.get());
@@ -56,6 +57,8 @@ record Preflight(HealthWatcher health, Events events, boolean requiresHeartbeat)
    * stopped, so its last pod must not count as a workload with a single replica.
    */
   private Decision mayReplace(Claim claim, Consent consent) {
+    // If RBAC forbids listing CSINodes, decide without them. Another replica then counts as working
+    // even if its node reports a failure of the storage backend.
     var policy =
         ReplacementPolicy.after(consent.minAge(), consent.statuses()).allowingForbiddenCsiNodes();
     if (!requiresHeartbeat) {

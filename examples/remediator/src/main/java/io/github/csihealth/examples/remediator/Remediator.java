@@ -56,10 +56,13 @@ final class Remediator implements Reconciler<PersistentVolume> {
    */
   static final String REPLACE_ON = "csihealth.github.io/replace-on";
 
-  /** Annotation on a PV that is being replaced: the JSON of the PVC to recreate. */
+  /** PV annotation that {@link VolumeReplacer} writes during a replacement: the old PVC as JSON. */
   static final String CLAIM = "csihealth.github.io/claim";
 
-  /** Annotation on a replaced PV, until a pod is Ready on the new volume. */
+  /**
+   * PV annotation with which {@link VolumeReplacer} replaces {@link #CLAIM} once the new PVC
+   * exists. It stays until a pod is Ready on the new volume.
+   */
   private static final String AWAITING_READY = "csihealth.github.io/awaiting-ready";
 
   private static final Logger LOG = LoggerFactory.getLogger(Remediator.class);
@@ -128,7 +131,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
   /** Takes the next step for this PV, and returns the delay until the next reconciliation. */
   Duration reconcile(PersistentVolume volume) {
     try {
-      if (hasOptedIn(volume)) {
+      if (isResponsibleFor(volume)) {
         ReplacementStep step = takeStep(volume);
         return Comparators.min(step.checkAgain().orElse(resync), resync);
       }
@@ -142,10 +145,11 @@ final class Remediator implements Reconciler<PersistentVolume> {
   }
 
   /**
-   * Whether this operator is responsible for the PV. Other operators record their replacements in
-   * the same annotations, and those PVs are left to them.
+   * Whether this operator is responsible for the PV, which it is if the PV's PVC has opted in.
+   * Other operators record their replacements in the same annotations, and this check leaves those
+   * PVs to them until the new PVC exists.
    */
-  private boolean hasOptedIn(PersistentVolume volume) {
+  private boolean isResponsibleFor(PersistentVolume volume) {
     ObjectReference claimRef = volume.getSpec().getClaimRef();
     Map<String, String> annotations = volume.getMetadata().getAnnotations();
     if (claimRef == null) {
@@ -154,7 +158,9 @@ final class Remediator implements Reconciler<PersistentVolume> {
     if (annotations.containsKey(CLAIM)) { // A replacement is running, so the PVC may be gone.
       return hadOptedIn(annotations.get(CLAIM));
     }
-    if (annotations.containsKey(AWAITING_READY)) { // Only the wait for a Ready pod remains.
+    if (annotations.containsKey(AWAITING_READY)) {
+      // The PV no longer records the old PVC, so accept it whichever operator has replaced it. Only
+      // the wait for a Ready pod remains, and a further replacement would need its own opt-in.
       return true;
     }
     return health
@@ -180,6 +186,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
   private ReplacementStep takeStep(PersistentVolume volume) {
     String namespace = volume.getSpec().getClaimRef().getNamespace();
     String name = volume.getSpec().getClaimRef().getName();
+    // The replacer calls this before each step, and skips the step if it returns false.
     Predicate<ReplacementStep> announceAndPermit =
         next -> {
           if (concernsAnotherVolume(next, volume)) {
