@@ -109,7 +109,7 @@ final class ClaimIndex {
     Long observed = status.getObservedGeneration();
     boolean isStatusStale = observed != null && observed < set.getMetadata().getGeneration();
     boolean isRollingOut = !Objects.equals(status.getCurrentRevision(), status.getUpdateRevision());
-    // After a rollback, the revisions are equal, although a pod may still run another one.
+    // After a rollback, the revisions are equal, although a pod may still run another revision.
     boolean hasOutdatedPod =
         Objects.requireNonNullElse(status.getUpdatedReplicas(), 0)
             < Objects.requireNonNullElse(status.getReplicas(), 0);

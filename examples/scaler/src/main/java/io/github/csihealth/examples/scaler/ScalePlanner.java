@@ -58,6 +58,8 @@ record ScalePlanner(StatefulSet set, ClaimIndex allClaims) {
     }
     var claims = SetClaims.of(set, replicas, allClaims);
     boolean wasStartedDuringFailure = wasAtZero && !claims.areAccessible();
+    // The scaler removes its StoppedState when it scales up. If that state is still there beside
+    // replicas, a user has started the StatefulSet.
     if (wasStoppedByScaler || wasStartedDuringFailure) {
       return planOverride();
     }
@@ -114,7 +116,7 @@ record ScalePlanner(StatefulSet set, ClaimIndex allClaims) {
         "ScaledDown",
         "%s: scale from %s to 0".formatted(cause, replicas(set)),
         /* replicas= */ 0,
-        StoppedState.forStopOf(set, replicas(set), claims).toAnnotations());
+        StoppedState.annotationsForStop(set, replicas(set), claims));
   }
 
   /** Returns why scaling to zero would delete a PVC; empty if all PVCs would remain. */
@@ -147,8 +149,7 @@ record ScalePlanner(StatefulSet set, ClaimIndex allClaims) {
           "NotScalingUp", "The annotation " + StoppedState.REPLICAS + " must be a positive number");
     }
     StoppedState stopped = stored.get();
-    long generation = set.getMetadata().getGeneration();
-    long specChanges = generation - stopped.generation();
+    long specChanges = set.getMetadata().getGeneration() - stopped.generation();
     if (specChanges == 0) {
       return planRestartIfRecovered(stopped);
     }
@@ -158,7 +159,7 @@ record ScalePlanner(StatefulSet set, ClaimIndex allClaims) {
           "SpecChanged",
           "The spec changed, but not its replicas; the StatefulSet is still restarted on recovery",
           /* replicas= */ 0,
-          stopped.withGeneration(generation).toAnnotations());
+          StoppedState.annotationsAfterSpecChange(set, stopped.replicas()));
     }
     return update(
         "ScalingOverridden",

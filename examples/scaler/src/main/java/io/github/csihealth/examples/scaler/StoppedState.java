@@ -18,40 +18,54 @@ import java.util.Set;
  *
  * @param replicas the replica count before the stop
  * @param generation the last generation at which no user had scaled the StatefulSet
- * @param unboundClaims the comma-separated names of the PVCs that were unbound at the stop, and so
- *     had no data to lose
- * @param existingClaims the comma-separated names of the PVCs that existed at the stop, or {@link
- *     #ALL_EXISTED}
+ * @param unboundClaims the names of the PVCs that were unbound at the stop, and so had no data to
+ *     lose
+ * @param existingClaims the names of the PVCs that existed at the stop; absent if no PVC was
+ *     missing
  */
-record StoppedState(int replicas, long generation, String unboundClaims, String existingClaims) {
+record StoppedState(
+    int replicas,
+    long generation,
+    Set<String> unboundClaims,
+    Optional<Set<String>> existingClaims) {
 
   static final String REPLICAS = "scaler.example.com/replicas";
   private static final String GENERATION = "scaler.example.com/generation";
+
+  // These two annotations hold comma-separated PVC names.
   private static final String UNBOUND = "scaler.example.com/unbound-claims";
   private static final String EXISTING = "scaler.example.com/existing-claims";
 
   static final List<String> ANNOTATIONS = List.of(REPLICAS, GENERATION, UNBOUND, EXISTING);
 
-  /**
-   * No PVC was missing at the stop. The PVCs are then not listed, and the annotation is omitted.
-   */
-  private static final String ALL_EXISTED = "";
-
-  private static final Splitter NAMES = Splitter.on(',').omitEmptyStrings();
-
-  /** Returns the state to store in the update that scales this StatefulSet to zero. */
-  static StoppedState forStopOf(StatefulSet set, int replicas, SetClaims claims) {
+  /** Returns the annotations for the update that scales this StatefulSet to zero. */
+  static Map<String, String> annotationsForStop(StatefulSet set, int replicas, SetClaims claims) {
     long generationAfterUpdate = set.getMetadata().getGeneration() + 1;
-    return new StoppedState(
-        replicas,
-        generationAfterUpdate,
-        String.join(",", claims.unboundNames()),
-        claims.missingCount() > 0 ? String.join(",", claims.names()) : ALL_EXISTED);
+    var annotations = new HashMap<String, String>();
+    annotations.put(REPLICAS, Integer.toString(replicas));
+    annotations.put(GENERATION, Long.toString(generationAfterUpdate));
+    annotations.put(UNBOUND, String.join(",", claims.unboundNames()));
+    if (claims.missingCount() > 0) {
+      annotations.put(EXISTING, String.join(",", claims.names()));
+    }
+    return annotations;
+  }
+
+  /** Returns annotations that record the current generation, and keep the stored PVC names. */
+  static Map<String, String> annotationsAfterSpecChange(StatefulSet set, int replicas) {
+    var annotations = new HashMap<String, String>();
+    annotations.put(REPLICAS, Integer.toString(replicas));
+    annotations.put(GENERATION, Long.toString(set.getMetadata().getGeneration()));
+    annotations.put(UNBOUND, annotation(set, UNBOUND));
+    if (!annotation(set, EXISTING).isEmpty()) {
+      annotations.put(EXISTING, annotation(set, EXISTING));
+    }
+    return annotations;
   }
 
   /** Whether the StatefulSet is annotated as stopped by the scaler, even with an invalid value. */
   static boolean isStoredIn(StatefulSet set) {
-    return !set.getMetadata().getAnnotations().getOrDefault(REPLICAS, "").isEmpty();
+    return !annotation(set, REPLICAS).isEmpty();
   }
 
   /**
@@ -59,56 +73,40 @@ record StoppedState(int replicas, long generation, String unboundClaims, String 
    * generation, the spec counts as unchanged since the stop.
    */
   static Optional<StoppedState> read(StatefulSet set) {
-    Map<String, String> annotations = set.getMetadata().getAnnotations();
-    Integer replicas = Ints.tryParse(annotations.getOrDefault(REPLICAS, ""));
+    Integer replicas = Ints.tryParse(annotation(set, REPLICAS));
     if (replicas == null || replicas <= 0) {
       return Optional.empty();
     }
-    Long generation = Longs.tryParse(annotations.getOrDefault(GENERATION, ""));
+    Long generation = Longs.tryParse(annotation(set, GENERATION));
+    Set<String> existing = splitNames(annotation(set, EXISTING));
     return Optional.of(
         new StoppedState(
             replicas,
             Objects.requireNonNullElse(generation, set.getMetadata().getGeneration()),
-            annotations.getOrDefault(UNBOUND, ""),
-            annotations.getOrDefault(EXISTING, ALL_EXISTED)));
-  }
-
-  Map<String, String> toAnnotations() {
-    var annotations =
-        new HashMap<>(
-            Map.of(
-                REPLICAS, Integer.toString(replicas),
-                GENERATION, Long.toString(generation),
-                UNBOUND, unboundClaims));
-    if (!existingClaims.equals(ALL_EXISTED)) {
-      annotations.put(EXISTING, existingClaims);
-    }
-    return annotations;
-  }
-
-  StoppedState withGeneration(long newGeneration) {
-    return new StoppedState(replicas, newGeneration, unboundClaims, existingClaims);
+            splitNames(annotation(set, UNBOUND)),
+            existing.isEmpty() ? Optional.empty() : Optional.of(existing)));
   }
 
   /** Returns how many of the PVCs that existed at the stop no longer exist. */
   long countLost(SetClaims current) {
-    if (allExisted()) {
-      return current.missingCount();
+    if (existingClaims.isPresent()) {
+      return Sets.difference(existingClaims.get(), Set.copyOf(current.names())).size();
     }
-    return Sets.difference(Set.copyOf(existingNames()), Set.copyOf(current.names())).size();
+    return current.missingCount();
   }
 
   /** Whether the PVC existed and was Bound at the stop, so that it may have held data. */
   boolean wasBound(String claimName) {
-    boolean existed = allExisted() || existingNames().contains(claimName);
-    return existed && !NAMES.splitToList(unboundClaims).contains(claimName);
+    boolean wasMissing = existingClaims.isPresent() && !existingClaims.get().contains(claimName);
+    return !wasMissing && !unboundClaims.contains(claimName);
   }
 
-  private boolean allExisted() {
-    return existingNames().isEmpty();
+  /** Returns the value of an annotation, or an empty string if the StatefulSet lacks it. */
+  private static String annotation(StatefulSet set, String key) {
+    return set.getMetadata().getAnnotations().getOrDefault(key, "");
   }
 
-  private List<String> existingNames() {
-    return NAMES.splitToList(existingClaims);
+  private static Set<String> splitNames(String commaSeparated) {
+    return Set.copyOf(Splitter.on(',').omitEmptyStrings().splitToList(commaSeparated));
   }
 }
