@@ -18,6 +18,8 @@ import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Runs each database in one pod, and gives it a new volume when its disk has failed. */
 @GradualRetry(maxAttempts = -1, maxInterval = 30_000) // Retry forever. The default is five retries.
@@ -59,7 +61,8 @@ public class DatabaseReconciler implements Reconciler<Database> {
     if (watchesOneNamespace) {
       watcher.inNamespaces(namespace);
     }
-    configureTrust(watcher, args);
+    Optional<String> monitorNamespace = Stream.of(args).findFirst();
+    configureTrust(watcher, monitorNamespace);
     operator.register(
         new DatabaseReconciler(client, new StorageHealth(watcher.start()), Duration.ofMinutes(1)),
         options -> {
@@ -73,20 +76,18 @@ public class DatabaseReconciler implements Reconciler<Database> {
   }
 
   /**
-   * Sets which health the watcher trusts. By default, health needs a heartbeat from the health
-   * monitor. With TRUSTED_DRIVER, heartbeats are trusted only if the monitor's namespace is given.
+   * Sets which health the watcher trusts: health that a heartbeat in the health monitor's namespace
+   * covers, and all health of the driver that TRUSTED_DRIVER names.
    */
-  private static void configureTrust(HealthWatcher.Builder watcher, String[] args) {
+  private static void configureTrust(
+      HealthWatcher.Builder watcher, Optional<String> monitorNamespace) {
     String trustedDriver = System.getenv().getOrDefault("TRUSTED_DRIVER", "");
-    boolean hasTrustedDriver = !trustedDriver.isBlank();
-    if (hasTrustedDriver) {
+    if (trustedDriver.isBlank()) {
+      watcher.trustHeartbeatsIn(monitorNamespace.orElse(DEFAULT_MONITOR_NAMESPACE));
+    } else {
       watcher.trustWithoutHeartbeat(trustedDriver);
-    }
-    if (args.length > 0) {
-      String monitorNamespace = args[0];
-      watcher.trustHeartbeatsIn(monitorNamespace);
-    } else if (!hasTrustedDriver) {
-      watcher.trustHeartbeatsIn(DEFAULT_MONITOR_NAMESPACE);
+      // The cluster may have no health monitor, so the default namespace does not apply.
+      monitorNamespace.ifPresent(watcher::trustHeartbeatsIn);
     }
   }
 
@@ -100,6 +101,8 @@ public class DatabaseReconciler implements Reconciler<Database> {
     ReplacementStep step = health.replaceFailedVolume(database);
     report(database, step);
     try {
+      // These calls also complete a replacement: the replacer removes the old PVC and pod, and then
+      // waits for this operator to create them again.
       createIfMissing(Manifests.claim(database));
       createIfMissing(Manifests.pod(database));
     } catch (KubernetesClientException e) {
