@@ -11,12 +11,13 @@ import java.nio.file.Path;
 /**
  * Publishes a volume at a target path. It uses a bind mount, which is what real drivers use and
  * what the node agent can check. That requires root and mount propagation; without them, it falls
- * back to a symbolic link.
+ * back to a symbolic link, which is writable even if the request is read-only.
  *
  * @param mayMount false with {@code --links}, which always publishes symbolic links
  */
 record Publisher(boolean mayMount) {
 
+  /** Publishes the data folder, unless the target path is already a link or a mount. */
   void publish(Path data, Path target, boolean isReadOnly) throws IOException {
     if (Files.isSymbolicLink(target) || isMounted(target)) {
       return;

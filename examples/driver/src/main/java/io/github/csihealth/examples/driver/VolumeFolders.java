@@ -64,7 +64,8 @@ final class VolumeFolders {
   }
 
   /**
-   * Returns the folder of a volume; empty if there is none, or if the ID resolves to another path.
+   * Returns the folder of a volume; empty if there is none, or if the ID, such as {@code ../x}, is
+   * not directly below the root.
    */
   Optional<Path> find(String volumeId) {
     Path folder = root.resolve(volumeId).normalize();
