@@ -21,15 +21,21 @@ import net.jqwik.api.Tuple;
  *
  * @param field the field that a {@link Kind#FIELD} edit changes
  * @param position selects the condition to change, modulo the size of the list
- * @param choice selects one of the possible new values of a field or message
+ * @param variant selects the new value of a field or message
  * @param other the condition to add, or the source of a new message
  * @param unknown the conditions of a wholly unknown report
  */
 record ConditionEdit<C extends HealthCondition<C>>(
-    Kind kind, ConditionField<C> field, int position, int choice, C other, List<C> unknown) {
+    Kind kind, ConditionField<C> field, int position, Variant variant, C other, List<C> unknown) {
 
-  /** The {@code choice} for which a new message differs from the old message only in case. */
-  private static final int CHOICE_OF_OTHER_CASE = 3;
+  /**
+   * Selects a new value.
+   *
+   * @param index selects among the possible values of a field, modulo their number
+   * @param changesOnlyCase whether a new message is the old message in another case, instead of the
+   *     message of {@code other}
+   */
+  record Variant(int index, boolean changesOnlyCase) {}
 
   /** What an edit does, with its relative frequency. An edit shrinks toward the first kind. */
   enum Kind {
@@ -67,7 +73,11 @@ record ConditionEdit<C extends HealthCondition<C>>(
             Arbitraries.frequency(kinds),
             Arbitraries.of(fields),
             Arbitraries.integers().between(0, MAX_SIZE - 1),
-            Arbitraries.of(0, 1, 2, CHOICE_OF_OTHER_CASE),
+            Arbitraries.of(
+                new Variant(0, /* changesOnlyCase= */ false),
+                new Variant(1, /* changesOnlyCase= */ false),
+                new Variant(2, /* changesOnlyCase= */ false),
+                new Variant(3, /* changesOnlyCase= */ true)),
             conditions.valid(),
             conditions.unknownLists())
         .as(ConditionEdit<C>::new)
@@ -128,8 +138,11 @@ record ConditionEdit<C extends HealthCondition<C>>(
     return switch (kind) {
       case EQUAL, REORDER -> stored;
       case HEALTHY, REMOVE -> List.of();
-      case UNKNOWN, ADD_UNKNOWN, MESSAGE -> unknown;
-      default -> List.of(other);
+      case UNKNOWN, ADD_UNKNOWN -> unknown;
+      // Only unknown conditions can be stored here, so only an unknown report can change a message.
+      case MESSAGE -> unknown;
+      case FIELD, CASE_OF_REASON, END_OF_REASON -> List.of(other);
+      case ADD, ADD_AND_MESSAGE, REPLACE_ALL, ADD_BEYOND_THE_LIMIT -> List.of(other);
     };
   }
 
@@ -138,13 +151,13 @@ record ConditionEdit<C extends HealthCondition<C>>(
   }
 
   /**
-   * Replaces a condition with a candidate whose key is unused. Keeps it if there is no such
-   * candidate.
+   * Replaces a condition with a candidate whose key is unused. Keeps the condition if there is no
+   * such candidate.
    */
   private void replace(List<C> conditions, int index, List<C> candidates) {
     C old = conditions.remove(index);
     List<C> free = candidates.stream().filter(each -> hasUnusedKey(each, conditions)).toList();
-    conditions.add(index, free.isEmpty() ? old : free.get(choice % free.size()));
+    conditions.add(index, free.isEmpty() ? old : free.get(variant.index() % free.size()));
   }
 
   /** Inserts {@code other}, under a new reason if its key is taken. */
@@ -157,8 +170,8 @@ record ConditionEdit<C extends HealthCondition<C>>(
   }
 
   private C withOtherMessage(C condition) {
-    String message =
-        choice == CHOICE_OF_OTHER_CASE ? inOtherCase(condition.message()) : other.message();
+    String message = variant.changesOnlyCase() ? inOtherCase(condition.message()) : other.message();
+    // Fall back to a fixed text, so that the edit still changes the message.
     boolean isUnchanged = message.equals(condition.message());
     return condition.with(condition.reason(), isUnchanged ? "rebuilding" : message);
   }

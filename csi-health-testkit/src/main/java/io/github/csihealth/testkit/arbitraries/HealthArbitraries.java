@@ -104,9 +104,9 @@ import net.jqwik.api.Tuple;
 public final class HealthArbitraries {
 
   private static final ConditionArbitraries<VolumeHealthCondition> VOLUME =
-      ConditionArbitraries.volume(TextLimit.KUBERNETES);
+      ConditionArbitraries.volume(ApiRules.KUBERNETES);
   private static final ConditionArbitraries<StorageHealthCondition> STORAGE =
-      ConditionArbitraries.storage(TextLimit.KUBERNETES);
+      ConditionArbitraries.storage(ApiRules.KUBERNETES);
 
   // These arbitraries are created once, so that jqwik can reuse its cached generators for them. A
   // flatMap over conditionsNear would otherwise build new generators for each value.
@@ -614,7 +614,7 @@ public final class HealthArbitraries {
 
   /** Generates NodeGetStorageHealth responses within the limits of both CSI and Kubernetes. */
   public static Arbitrary<NodeGetStorageHealthResponse> nodeStorageResponses() {
-    return nodeStorageResponses(ConditionArbitraries.storage(TextLimit.CSI).lists());
+    return nodeStorageResponses(ConditionArbitraries.storage(ApiRules.CSI).lists());
   }
 
   /**

@@ -50,10 +50,12 @@ record JsonLayout(boolean isReversed, boolean hasEmptyEntries, boolean isRedunda
   JsonNode apply(String json) {
     JsonNode status = parse(json);
     if (status.findPath("healthConditions") instanceof ArrayNode conditions) {
-      List<JsonNode> sorted = Lists.newArrayList(conditions);
-      conditions.removeAll().addAll(isReversed ? Lists.reverse(sorted) : sorted);
+      List<JsonNode> modelOrder = Lists.newArrayList(conditions);
+      conditions.removeAll().addAll(isReversed ? Lists.reverse(modelOrder) : modelOrder);
       if (isRedundant) {
-        addRedundancy(conditions, sorted.get(sorted.size() - 1));
+        // The model omits an empty list, so there is a last condition.
+        var mildest = (ObjectNode) modelOrder.get(modelOrder.size() - 1);
+        addRedundancy(conditions, mildest);
       }
     }
     return status;
@@ -61,21 +63,24 @@ record JsonLayout(boolean isReversed, boolean hasEmptyEntries, boolean isRedunda
 
   /**
    * Adds parts that do not change the meaning of the conditions, as far as the API accepts them.
+   *
+   * @param mildest the element of {@code conditions} with the mildest status; it is edited in place
    */
-  private static void addRedundancy(ArrayNode conditions, JsonNode mildest) {
+  private static void addRedundancy(ArrayNode conditions, ObjectNode mildest) {
     String status = mildest.path("status").asText();
     boolean isExplicitlyHealthy = HEALTHY_BY_UNKNOWN.containsValue(status);
     boolean isUnknown = HEALTHY_BY_UNKNOWN.containsKey(status);
     boolean isStorageCondition = status.startsWith("Storage");
     if (isExplicitlyHealthy) {
       // A reader ignores the texts of a healthy condition.
-      ((ObjectNode) mildest).put("reason", "AllPathsUp").put("message", "the last check passed");
+      mildest.put("reason", "AllPathsUp").put("message", "the last check passed");
     }
     if (conditions.size() >= ConditionLists.MAX_SIZE) {
       return;
     }
     if (isUnknown) {
-      // Add a healthy condition. Only v1.38 accepts it, which the unknown condition needs too.
+      // Add a healthy condition. An unknown condition implies v1.38, which also accepts a healthy
+      // condition.
       conditions
           .insertObject(0)
           .put("status", HEALTHY_BY_UNKNOWN.get(status))

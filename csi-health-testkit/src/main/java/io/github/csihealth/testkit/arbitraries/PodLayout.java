@@ -84,7 +84,7 @@ record PodLayout(
   }
 
   private void setSource(ObjectNode volume, int index, String podName) {
-    String otherVolume = names.get(index == 0 ? 1 : 0);
+    String otherVolume = names.get(index == 0 ? 1 : 0); // The first name that is not this volume's.
     switch (sources.get(index)) {
       case PVC_OF_A_STATEFUL_SET -> PodManifests.setClaim(volume, names.get(index) + "-" + podName);
       case PVC_OF_THE_SAME_NAME -> PodManifests.setClaim(volume, names.get(index));

@@ -34,7 +34,10 @@ final class ResponseArbitraries {
   /** The longest volume ID that CSI allows. */
   private static final String LONGEST_VOLUME_ID = "v".repeat(128);
 
-  /** The forms of a CSI volume capability that Kubernetes maps to the same modes. */
+  /**
+   * The forms of a CSI volume capability that Kubernetes maps to the same modes. Except in the
+   * canonical form, ReadWriteMany is MULTI_NODE_SINGLE_WRITER.
+   */
   private enum CapabilityForm {
     /** The form that {@link HealthMapping} sends. */
     CANONICAL,
@@ -59,7 +62,7 @@ final class ResponseArbitraries {
   }
 
   static Arbitrary<VolumeHealth> validVolumes() {
-    return volumes(ConditionArbitraries.volume(TextLimit.CSI).lists());
+    return volumes(ConditionArbitraries.volume(ApiRules.CSI).lists());
   }
 
   static Arbitrary<VolumeHealth> invalidVolumes() {
@@ -73,11 +76,11 @@ final class ResponseArbitraries {
    * Kubernetes too.
    */
   static <C extends HealthCondition<C>> Arbitrary<List<C>> invalidLists(
-      Function<TextLimit, ConditionArbitraries<C>> conditions) {
+      Function<ApiRules, ConditionArbitraries<C>> conditions) {
     return Arbitraries.oneOf(
         List.of(
-            conditions.apply(TextLimit.CSI).invalidLists(),
-            conditions.apply(TextLimit.KUBERNETES).invalidLists()));
+            conditions.apply(ApiRules.CSI).invalidLists(),
+            conditions.apply(ApiRules.KUBERNETES).invalidLists()));
   }
 
   static <R> Arbitrary<R> orEmpty(Arbitrary<R> responses, R empty) {

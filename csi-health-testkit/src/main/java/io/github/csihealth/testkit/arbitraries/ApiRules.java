@@ -11,8 +11,11 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.Tuple;
 
-/** Generates reasons and messages up to, and just beyond, a size limit in bytes. */
-enum TextLimit {
+/**
+ * What an API accepts in a condition. Generates reasons and messages up to, and just beyond, that
+ * API's size limits.
+ */
+enum ApiRules {
   KUBERNETES(/* reasonBytes= */ 256, /* messageBytes= */ 1024),
   CSI(/* reasonBytes= */ 128, /* messageBytes= */ 128);
 
@@ -27,15 +30,20 @@ enum TextLimit {
   private final int reasonBytes;
   private final int messageBytes;
 
-  TextLimit(int reasonBytes, int messageBytes) {
+  ApiRules(int reasonBytes, int messageBytes) {
     this.reasonBytes = reasonBytes;
     this.messageBytes = messageBytes;
   }
 
+  /** Whether a storage condition may have only an access mode, or only a volume mode. */
+  boolean allowsSingleMode() {
+    return this == KUBERNETES;
+  }
+
   /**
-   * Generates valid reasons. Most are among a few, so that independent conditions often share a
-   * reason. A property can then assume equal reasons: jqwik fails a property whose assumption holds
-   * in fewer than one of seven tries.
+   * Generates valid reasons. Most come from a short list, so that independent conditions often
+   * share a reason. A property can then assume equal reasons: jqwik fails a property whose
+   * assumption holds in fewer than one of seven tries.
    */
   Arbitrary<String> reasons() {
     return mix(commonReasons(), anyReasons(), boundaryReasons());
@@ -144,7 +152,7 @@ enum TextLimit {
         Arbitraries.frequencyOf(
             Tuple.of(2, uniform(0, MAX_SHORT_TEXT_BYTES)), Tuple.of(1, uniform(0, maxBytes)));
     return Combinators.combine(characters.list().ofMinSize(1).ofMaxSize(MAX_PATTERN_LENGTH), sizes)
-        .as(TextLimit::fill);
+        .as(ApiRules::fill);
   }
 
   /** Repeats the pattern until the next character would exceed the size. */
