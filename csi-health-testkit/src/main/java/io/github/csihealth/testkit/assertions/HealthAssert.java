@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.assertj.core.api.AbstractObjectAssert;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assertions on the health of one volume or storage backend. Create them with {@link
@@ -60,14 +61,14 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
    * {@code HealthReport.isUnknown()}, it is not satisfied by a partly unknown report.
    */
   public HealthAssert<A, S, C> isUnknown() {
-    // The advice is shown only if the state is not UNKNOWN. A report with unknown parts
-    // is then only partly unknown.
-    boolean hasUnknownParts = actual instanceof HealthReport<?> report && report.isUnknown();
+    boolean isWhollyUnknown = health().state() == HealthState.UNKNOWN;
+    boolean isPartlyUnknown =
+        !isWhollyUnknown && actual instanceof HealthReport<?> report && report.isUnknown();
     String advice =
-        hasUnknownParts
+        isPartlyUnknown
             ? "\nThe report is only partly unknown. To accept that, use assertThat(report.isUnknown()).isTrue()"
             : "";
-    return check(health().state() == HealthState.UNKNOWN, "to be UNKNOWN", advice);
+    return check(isWhollyUnknown, "to be UNKNOWN", advice);
   }
 
   /**
@@ -145,22 +146,29 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
    */
   public HealthAssert<A, S, C> since(Instant expected) {
     Instant time = expected.truncatedTo(ChronoUnit.SECONDS);
-    boolean statusMatches = time.equals(health().time());
     if (selected.isEmpty()) {
-      boolean hasOwnTimes =
-          health().conditions().stream().anyMatch(StorageHealthCondition.class::isInstance);
-      String advice =
-          hasOwnTimes
-              ? "\nEach storage condition has its own time. Call hasCondition(status, reason).since(time)"
-              : "";
-      return check(statusMatches, "to have lastTransitionTime " + time, advice);
+      return checkTimeOfStatus(time);
     }
-    return narrowSelection(
-        c ->
-            c instanceof StorageHealthCondition storage
-                ? time.equals(storage.lastTransitionTime())
-                : statusMatches,
-        "since " + time);
+    return narrowSelection(c -> time.equals(transitionTimeOf(c)), "since " + time);
+  }
+
+  private HealthAssert<A, S, C> checkTimeOfStatus(Instant expected) {
+    boolean hasOwnTimes =
+        health().conditions().stream().anyMatch(StorageHealthCondition.class::isInstance);
+    String advice =
+        hasOwnTimes
+            ? "\nEach storage condition has its own time. Call hasCondition(status, reason).since(time)"
+            : "";
+    return check(
+        expected.equals(health().time()), "to have lastTransitionTime " + expected, advice);
+  }
+
+  /** Returns a storage condition's own time. A volume condition has the time of its status. */
+  private @Nullable Instant transitionTimeOf(C condition) {
+    if (condition instanceof StorageHealthCondition storage) {
+      return storage.lastTransitionTime();
+    }
+    return health().time();
   }
 
   private boolean equalsIgnoringTime(C found, C wanted) {
