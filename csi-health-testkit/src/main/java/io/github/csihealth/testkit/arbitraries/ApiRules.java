@@ -57,8 +57,9 @@ enum ApiRules {
 
   /**
    * Returns the texts of the edge cases. Each pairs a boundary reason with a common message, or the
-   * reverse. jqwik spends about a quarter of its tries on edge cases, so those conditions should
-   * often share a text too.
+   * reverse. Only one text of each pair is a boundary, so that an edge case still often shares its
+   * reason or its message with other conditions. This matters because jqwik spends about a quarter
+   * of its tries on edge cases.
    */
   List<Texts> boundaryTexts() {
     return Stream.concat(

@@ -29,7 +29,9 @@ record ConditionEdit<C extends HealthCondition<C>>(
     Kind kind, ConditionField<C> field, int position, Variant variant, C other, List<C> unknown) {
 
   /**
-   * Selects a new value.
+   * Selects a new value. The two components are unrelated: an edit of a field depends only on
+   * {@code index}, and an edit of a message only on {@code changesOnlyCase}. So one random draw
+   * serves both.
    *
    * @param index selects among the possible values of a field, modulo their number
    * @param changesOnlyCase whether a new message is the old message in another case, instead of the
@@ -73,15 +75,23 @@ record ConditionEdit<C extends HealthCondition<C>>(
             Arbitraries.frequency(kinds),
             Arbitraries.of(fields),
             Arbitraries.integers().between(0, MAX_SIZE - 1),
-            Arbitraries.of(
-                new Variant(0, /* changesOnlyCase= */ false),
-                new Variant(1, /* changesOnlyCase= */ false),
-                new Variant(2, /* changesOnlyCase= */ false),
-                new Variant(3, /* changesOnlyCase= */ true)),
+            variants(),
             conditions.valid(),
             conditions.unknownLists())
         .as(ConditionEdit<C>::new)
         .withoutEdgeCases();
+  }
+
+  /**
+   * Generates four indexes, because a field has at most four other values to choose from. One in
+   * four variants changes only the case of a message.
+   */
+  private static Arbitrary<Variant> variants() {
+    return Arbitraries.of(
+        new Variant(0, /* changesOnlyCase= */ false),
+        new Variant(1, /* changesOnlyCase= */ false),
+        new Variant(2, /* changesOnlyCase= */ false),
+        new Variant(3, /* changesOnlyCase= */ true));
   }
 
   /** Returns the conditions that a driver reports next, after the given ones were stored. */
@@ -139,7 +149,7 @@ record ConditionEdit<C extends HealthCondition<C>>(
       case EQUAL, REORDER -> stored;
       case HEALTHY, REMOVE -> List.of();
       case UNKNOWN, ADD_UNKNOWN -> unknown;
-      // Only unknown conditions can be stored here, so only an unknown report can change a message.
+      // Without a known condition, the nearest thing to a new message is a new unknown report.
       case MESSAGE -> unknown;
       case FIELD, CASE_OF_REASON, END_OF_REASON -> List.of(other);
       case ADD, ADD_AND_MESSAGE, REPLACE_ALL, ADD_BEYOND_THE_LIMIT -> List.of(other);

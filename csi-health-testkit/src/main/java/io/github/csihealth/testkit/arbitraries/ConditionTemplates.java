@@ -22,14 +22,27 @@ import org.jspecify.annotations.Nullable;
  * message are still to be set.
  *
  * @param known generates the templates with a recognized status and recognized modes
- * @param unknown the templates that a newer driver may send, whose status or a mode is unrecognized
+ * @param fromNewerDriver the templates whose status or a mode is unrecognized
  * @param withStatusText creates a condition with the given unrecognized status
  */
 record ConditionTemplates<C extends HealthCondition<C>>(
-    Class<C> type, Arbitrary<C> known, List<C> unknown, Function<String, C> withStatusText) {
+    Class<C> type,
+    Arbitrary<C> known,
+    List<C> fromNewerDriver,
+    Function<String, C> withStatusText) {
 
-  /** {@link ResponseArbitraries} sends a numeric status as that enum number. */
+  /**
+   * Statuses that the SDK does not recognize: a name, and the enum numbers for unspecified, too
+   * high and negative. {@link ResponseArbitraries} sends a numeric status as that enum number.
+   */
   private static final List<String> UNRECOGNIZED_STATUSES = List.of("Melted", "0", "99", "-1");
+
+  /**
+   * The reason of each condition that {@code withStatusText} creates. Other templates have an empty
+   * reason, but {@link #invalidStatusConditions} returns these as finished conditions, in which
+   * only the status is invalid.
+   */
+  private static final String PRESET_REASON = "Unplugged";
 
   static ConditionTemplates<VolumeHealthCondition> volume() {
     List<VolumeHealthCondition> known =
@@ -39,11 +52,11 @@ record ConditionTemplates<C extends HealthCondition<C>>(
     Function<String, VolumeHealthCondition> withStatusText =
         text ->
             new VolumeHealthCondition(
-                VolumeHealthStatusType.UNKNOWN, "Unplugged", /* message= */ "", text);
-    List<VolumeHealthCondition> unknown =
+                VolumeHealthStatusType.UNKNOWN, PRESET_REASON, /* message= */ "", text);
+    List<VolumeHealthCondition> fromNewerDriver =
         UNRECOGNIZED_STATUSES.stream().map(withStatusText).toList();
     return new ConditionTemplates<>(
-        VolumeHealthCondition.class, Arbitraries.of(known), unknown, withStatusText);
+        VolumeHealthCondition.class, Arbitraries.of(known), fromNewerDriver, withStatusText);
   }
 
   /**
@@ -62,7 +75,7 @@ record ConditionTemplates<C extends HealthCondition<C>>(
         known.add(withModes);
       }
     }
-    List<StorageHealthCondition> unknown =
+    List<StorageHealthCondition> fromNewerDriver =
         List.of(
             storageWithStatusText("Melted"),
             storageWithStatusText("0"),
@@ -77,17 +90,17 @@ record ConditionTemplates<C extends HealthCondition<C>>(
     return new ConditionTemplates<>(
         StorageHealthCondition.class,
         Arbitraries.of(known),
-        unknown,
+        fromNewerDriver,
         ConditionTemplates::storageWithStatusText);
   }
 
-  /** Generates conditions with a status that is unrecognized. */
-  Arbitrary<C> withUnrecognizedStatus() {
+  /** Generates finished conditions that are invalid because their status is unrecognized. */
+  Arbitrary<C> invalidStatusConditions() {
     return Arbitraries.of(UNRECOGNIZED_STATUSES).map(withStatusText);
   }
 
-  /** Returns a template with the API's own status {@code Unknown}. */
-  C withUnknownStatus() {
+  /** Returns the template of a failed check, which has the API's own status {@code Unknown}. */
+  C failedCheckTemplate() {
     // An empty status text defaults to the name of the status.
     return withStatusText.apply("");
   }
@@ -123,7 +136,7 @@ record ConditionTemplates<C extends HealthCondition<C>>(
   private static StorageHealthCondition storageWithStatusText(String statusText) {
     return new StorageHealthCondition(
         StorageHealthStatusType.UNKNOWN,
-        "Unplugged",
+        PRESET_REASON,
         /* message= */ "",
         /* accessMode= */ null,
         /* volumeMode= */ null,

@@ -69,8 +69,10 @@ import net.jqwik.api.Tuple;
  * except that one in six reports and {@code VolumeHealth} messages is built from invalid
  * conditions. Valid values stay valid while they shrink, and invalid ones stay invalid.
  *
- * <p>A report is partly unknown only if you add {@link WithFailedChecks}. Use it wherever your code
- * can get the reports of a poller or of {@link VolumeHealthReport#combine}.
+ * <p>Add {@link WithFailedChecks} to also get partly unknown reports. Use it wherever your code can
+ * get the reports of a poller or of {@link VolumeHealthReport#combine}. Without that annotation,
+ * only {@link #volumeReportSeries} generates such reports. An update may have an unrecognized
+ * condition beside known ones, but its report ignores that condition, and so is not partly unknown.
  *
  * <p>In jqwik's default run of 1,000 updates without that annotation, each of these occurs at least
  * about 20 times:
