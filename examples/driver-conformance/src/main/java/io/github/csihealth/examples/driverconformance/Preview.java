@@ -9,6 +9,7 @@ import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeMode;
@@ -78,18 +79,29 @@ final class Preview implements AutoCloseable {
           lines.add(volumeId);
           lines.addAll(section("pod", podConditions(claim), volumeProblems(volumeId, problems)));
           List<String> claimProblems = writeClaim(volumeId, claim);
-          VolumeHealthStatus claimHealth = server.claim(NAMESPACE, claim).health();
-          lines.addAll(section("PVC", claimHealth.conditions(), claimProblems));
+          lines.addAll(section("PVC", claimConditions(claim), claimProblems));
         });
     lines.add("storage");
     lines.addAll(section("CSINode", storageConditions(), storageProblems(problems)));
     return lines;
   }
 
-  private List<?> podConditions(String name) {
+  private List<String> podConditions(String name) {
     VolumeHealthStatus health =
         server.pod(NAMESPACE, name).volumeHealth().getOrDefault(name, VolumeHealthStatus.ABSENT);
-    return health.isReportedHealthy() ? List.of("Healthy") : health.conditions();
+    return health.isReportedHealthy() ? List.of("Healthy") : formatConditions(health);
+  }
+
+  /**
+   * Returns the PVC's conditions as text. Unlike a pod, the PVC never shows "Healthy", because the
+   * writer stores that only with {@link ClaimHealthWriter#withExplicitHealth}.
+   */
+  private List<String> claimConditions(String name) {
+    return formatConditions(server.claim(NAMESPACE, name).health());
+  }
+
+  private static List<String> formatConditions(VolumeHealthStatus health) {
+    return health.conditions().stream().map(VolumeHealthCondition::toString).toList();
   }
 
   private List<String> storageConditions() {
@@ -167,9 +179,8 @@ final class Preview implements AutoCloseable {
   }
 
   /** Returns the lines for one object: its kind, beside its conditions and then its problems. */
-  private List<String> section(String kind, List<?> conditions, List<String> problems) {
-    var texts = new ArrayList<String>();
-    conditions.forEach(condition -> texts.add(condition.toString()));
+  private List<String> section(String kind, List<String> conditions, List<String> problems) {
+    var texts = new ArrayList<>(conditions);
     if (conditions.isEmpty()) {
       // Kubernetes v1.37 cannot store "Healthy", so it does not show whether health was reported.
       texts.add(server.version() == V1_37 ? "nothing is stored" : "nothing: not reported");
