@@ -19,7 +19,12 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes the Events on PVCs. */
+/**
+ * Publishes the Events on PVCs.
+ *
+ * @param isDryRun whether this is a dry run, in which the {@link Remediator} skips each step and
+ *     the Event says so
+ */
 record Events(KubernetesClient client, boolean isDryRun) {
 
   private static final Logger LOG = LoggerFactory.getLogger(Events.class);

@@ -73,9 +73,13 @@ final class Remediator implements Reconciler<PersistentVolume> {
   private final VolumeReplacer replacer;
   private final Duration resync;
 
+  /** Whether each step is only announced in an Event, and never taken. */
+  private final boolean isDryRun;
+
   /**
    * Creates a reconciler that acts on the decisions of a {@link Preflight}.
    *
+   * @param events publishes the Events. If it is set to a dry run, the reconciler takes no steps
    * @param resync the longest interval between two reconciliations of a volume
    */
   Remediator(
@@ -84,6 +88,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
     this.preflight = preflight;
     this.events = events;
     this.resync = resync;
+    isDryRun = events.isDryRun();
     replacer = VolumeReplacer.on(health).recreatingClaims().oneAtATime();
   }
 
@@ -104,6 +109,8 @@ final class Remediator implements Reconciler<PersistentVolume> {
     // With HTTP/2, the JDK's client would keep using a dead connection.
     var config = new ConfigBuilder().withHttp2Disable(true).build();
     var client = new KubernetesClientBuilder().withConfig(config).build();
+    // Reconcile one PV at a time. The replacer does not need this limit: it is immutable, and it
+    // orders concurrent replacements by the records that it stores on their PVs.
     var operator =
         new Operator(
             options -> options.withKubernetesClient(client).withConcurrentReconciliationThreads(1));
@@ -193,7 +200,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
             return false;
           }
           events.announce(namespace, name, next);
-          return !events.isDryRun();
+          return !isDryRun;
         };
     var noClaim = new Decision(Decision.Reason.NO_CLAIM, "The PVC is gone", Optional.empty());
     ReplacementStep step =
