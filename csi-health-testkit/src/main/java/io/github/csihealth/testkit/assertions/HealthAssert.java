@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.assertj.core.api.AbstractObjectAssert;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assertions on the health of one volume or storage backend. Create them with {@link
@@ -28,6 +29,10 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
 
   private final Function<A, Observed<C>> reader;
   private final Function<C, S> statusOf;
+
+  /**
+   * The conditions that the last {@link #hasCondition} and the assertions after it have matched.
+   */
   private List<C> selected = List.of();
 
   HealthAssert(A actual, Function<A, Observed<C>> reader, Function<C, S> statusOf) {
@@ -56,12 +61,14 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
    * {@code HealthReport.isUnknown()}, it is not satisfied by a partly unknown report.
    */
   public HealthAssert<A, S, C> isUnknown() {
-    boolean isPartlyUnknown = actual instanceof HealthReport<?> report && report.isUnknown();
+    boolean isWhollyUnknown = health().state() == HealthState.UNKNOWN;
+    boolean isPartlyUnknown =
+        !isWhollyUnknown && actual instanceof HealthReport<?> report && report.isUnknown();
     String advice =
         isPartlyUnknown
             ? "\nThe report is only partly unknown. To accept that, use assertThat(report.isUnknown()).isTrue()"
             : "";
-    return check(health().state() == HealthState.UNKNOWN, "to be UNKNOWN", advice);
+    return check(isWhollyUnknown, "to be UNKNOWN", advice);
   }
 
   /**
@@ -108,9 +115,7 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
     var unexpected = new ArrayList<>(health().conditions());
     var missing = new ArrayList<C>();
     for (C wanted : expected) {
-      int index =
-          Iterables.indexOf(
-              unexpected, c -> c.compareTo(wanted) == 0 && c.message().equals(wanted.message()));
+      int index = Iterables.indexOf(unexpected, found -> equalsIgnoringTime(found, wanted));
       if (index < 0) {
         missing.add(wanted);
       } else {
@@ -131,7 +136,7 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
    */
   public HealthAssert<A, S, C> withMessage(String expected) {
     Preconditions.checkState(!selected.isEmpty(), "call hasCondition before withMessage");
-    return narrow(c -> c.message().equals(expected), "with message \"" + expected + "\"");
+    return narrowSelection(c -> c.message().equals(expected), "with message \"" + expected + "\"");
   }
 
   /**
@@ -141,25 +146,38 @@ public final class HealthAssert<A, S, C extends HealthCondition<C>>
    */
   public HealthAssert<A, S, C> since(Instant expected) {
     Instant time = expected.truncatedTo(ChronoUnit.SECONDS);
-    boolean statusMatches = time.equals(health().time());
     if (selected.isEmpty()) {
-      boolean hasOwnTimes =
-          health().conditions().stream().anyMatch(StorageHealthCondition.class::isInstance);
-      String advice =
-          hasOwnTimes
-              ? "\nEach storage condition has its own time. Call hasCondition(status, reason).since(time)"
-              : "";
-      return check(statusMatches, "to have lastTransitionTime " + time, advice);
+      return checkTimeOfStatus(time);
     }
-    return narrow(
-        c ->
-            c instanceof StorageHealthCondition storage
-                ? time.equals(storage.lastTransitionTime())
-                : statusMatches,
-        "since " + time);
+    return narrowSelection(c -> time.equals(transitionTimeOf(c)), "since " + time);
   }
 
-  private HealthAssert<A, S, C> narrow(Predicate<C> matches, String detail) {
+  private HealthAssert<A, S, C> checkTimeOfStatus(Instant expected) {
+    boolean hasOwnTimes =
+        health().conditions().stream().anyMatch(StorageHealthCondition.class::isInstance);
+    String advice =
+        hasOwnTimes
+            ? "\nEach storage condition has its own time. Call hasCondition(status, reason).since(time)"
+            : "";
+    return check(
+        expected.equals(health().time()), "to have lastTransitionTime " + expected, advice);
+  }
+
+  /** Returns a storage condition's own time. A volume condition has the time of its status. */
+  private @Nullable Instant transitionTimeOf(C condition) {
+    if (condition instanceof StorageHealthCondition storage) {
+      return storage.lastTransitionTime();
+    }
+    return health().time();
+  }
+
+  private boolean equalsIgnoringTime(C found, C wanted) {
+    boolean hasSameStatusReasonAndModes = found.compareTo(wanted) == 0;
+    return hasSameStatusReasonAndModes && found.message().equals(wanted.message());
+  }
+
+  /** Keeps only the selected conditions that match, and fails if none is left. */
+  private HealthAssert<A, S, C> narrowSelection(Predicate<C> matches, String detail) {
     C first = selected.get(0);
     selected = selected.stream().filter(matches).toList();
     return check(

@@ -11,17 +11,21 @@ import java.nio.file.Path;
 /**
  * Publishes a volume at a target path. It uses a bind mount, which is what real drivers use and
  * what the node agent can check. That requires root and mount propagation; without them, it falls
- * back to a symbolic link.
+ * back to a symbolic link, which is writable even if the request is read-only.
+ *
+ * @param mayMount false with {@code --links}, which always publishes symbolic links
  */
 record Publisher(boolean mayMount) {
 
+  /** Publishes the data folder, unless the target path is already a link or a mount. */
   void publish(Path data, Path target, boolean isReadOnly) throws IOException {
     if (Files.isSymbolicLink(target) || isMounted(target)) {
       return;
     }
     if (canMountIn(target.toAbsolutePath().getParent())) {
       Files.createDirectories(target);
-      require("mount", "-o", isReadOnly ? "bind,ro" : "bind", data.toString(), target.toString());
+      runOrThrow(
+          "mount", "-o", isReadOnly ? "bind,ro" : "bind", data.toString(), target.toString());
     } else {
       Files.createSymbolicLink(target, data);
     }
@@ -29,7 +33,7 @@ record Publisher(boolean mayMount) {
 
   void unpublish(Path target) throws IOException {
     if (isMounted(target)) {
-      require("umount", target.toString());
+      runOrThrow("umount", target.toString());
     }
     Files.deleteIfExists(target);
   }
@@ -47,7 +51,7 @@ record Publisher(boolean mayMount) {
         && start("mountpoint", "-q", target.toString()).onExit().join().exitValue() == 0;
   }
 
-  private static void require(String... command) throws IOException {
+  private static void runOrThrow(String... command) throws IOException {
     Process process = start(command);
     String output = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
     if (process.onExit().join().exitValue() != 0) {

@@ -29,17 +29,17 @@ final class VolumeFolders {
     return root;
   }
 
-  /** Creates a volume, or finds the one that was created with this name before. */
+  /** Creates a volume, unless a volume with this name exists. Returns the volume ID. */
   synchronized String create(String name, long capacity) throws IOException {
     requireReachable();
     String id = UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).toString();
     Path folder = Files.createDirectories(root.resolve(id));
     Files.createDirectories(folder.resolve("data"));
-    Path size = folder.resolve("capacity");
-    if (Files.notExists(size)) {
-      Files.writeString(size, Long.toString(capacity));
+    Path capacityFile = folder.resolve("capacity");
+    if (Files.notExists(capacityFile)) {
+      Files.writeString(capacityFile, Long.toString(capacity));
     }
-    if (!Files.readString(size).equals(Long.toString(capacity))) {
+    if (!Files.readString(capacityFile).equals(Long.toString(capacity))) {
       throw Status.ALREADY_EXISTS
           .withDescription("volume " + name + " exists with another capacity")
           .asRuntimeException();
@@ -50,7 +50,8 @@ final class VolumeFolders {
   synchronized void delete(String volumeId) throws IOException {
     Optional<Path> folder = find(volumeId);
     if (folder.isPresent()) {
-      // Only Windows and macOS need the option. On Linux, Guava still guards against link races.
+      // Only Windows and macOS need ALLOW_INSECURE. On Linux, Guava still guards against a folder
+      // that is replaced with a symbolic link during the deletion.
       MoreFiles.deleteRecursively(folder.get(), RecursiveDeleteOption.ALLOW_INSECURE);
     }
   }
@@ -63,7 +64,8 @@ final class VolumeFolders {
   }
 
   /**
-   * Returns the folder of a volume; empty if there is none, or if the ID resolves to another path.
+   * Returns the folder of a volume; empty if there is none, or if the ID, such as {@code ../x}, is
+   * not directly below the root.
    */
   Optional<Path> find(String volumeId) {
     Path folder = root.resolve(volumeId).normalize();
@@ -86,8 +88,8 @@ final class VolumeFolders {
     }
   }
 
-  /** The folder of a volume that must exist. */
-  Path get(String volumeId) {
+  /** Fails the RPC with NOT_FOUND if there is no such volume. Otherwise, returns its folder. */
+  Path requireExists(String volumeId) {
     return find(volumeId)
         .orElseThrow(
             () ->
@@ -98,7 +100,7 @@ final class VolumeFolders {
 
   /** Returns the folder that is published to the pods that use a volume. */
   Path data(String volumeId) {
-    Path data = get(volumeId).resolve("data");
+    Path data = requireExists(volumeId).resolve("data");
     if (!Files.isDirectory(data)) {
       throw Status.FAILED_PRECONDITION
           .withDescription("volume " + volumeId + " has lost its data")

@@ -1,5 +1,8 @@
 package io.github.csihealth.examples.remediator;
 
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -7,6 +10,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
@@ -15,11 +19,17 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes the Events on PVCs. */
+/**
+ * Publishes the Events on PVCs.
+ *
+ * @param isDryRun whether this is a dry run, in which the {@link Remediator} skips each step and
+ *     the Event says so
+ */
 record Events(KubernetesClient client, boolean isDryRun) {
 
   private static final Logger LOG = LoggerFactory.getLogger(Events.class);
 
+  /** The reason of the Event for each kind of step that is announced. */
   private static final Map<Kind, String> REASONS =
       Map.of(
           Kind.RETAINING_VOLUME, "ReplacingVolume",
@@ -29,50 +39,82 @@ record Events(KubernetesClient client, boolean isDryRun) {
           Kind.REPLACED, "VolumeReplaced",
           Kind.ABANDONED, "KeepingVolume");
 
+  /** The reasons for a wait in which no replacement is due. Such a wait gets no Event. */
   private static final Set<Reason> NOTHING_TO_DO =
       Set.of(Reason.NOT_FAILED, Reason.TOO_EARLY, Reason.NO_CLAIM);
 
-  /** Emits the Event for a step before it is taken. Returns whether to take the step. */
-  boolean announce(String namespace, String claim, ReplacementStep step) {
+  /**
+   * An ordinary wait gets no Event if it is shorter than this. An example is the one-second wait
+   * after a PVC has changed during a check.
+   */
+  private static final Duration NOTICEABLE_WAIT = Duration.ofSeconds(2);
+
+  /**
+   * Emits the Event for a step before it is taken. In a dry run, the Event says what is skipped.
+   */
+  void announce(String namespace, String claim, ReplacementStep step) {
     String reason = REASONS.get(step.kind());
-    if (reason != null && isDryRun) {
+    if (reason == null) {
+      return;
+    }
+    if (isDryRun) {
       publish(
           namespace, claim, step.claimUid(), "DryRun", "Not done in a dry run: " + step.message());
-    } else if (reason != null) {
+    } else {
       publish(namespace, claim, step.claimUid(), reason, step.message());
     }
-    return !isDryRun;
   }
 
-  /** Reports why no step was taken. */
+  /** Reports why no step was taken, in an Event or in the log. */
   void explain(String namespace, String claim, ReplacementStep step) {
     if (step.kind() == Kind.BLOCKED) {
       String reason = step.reason() == Reason.STALLED ? "ReplacementBlocked" : "EvictionBlocked";
       publish(namespace, claim, step.claimUid(), reason, step.message());
-    } else if (step.kind() == Kind.FAILED || (step.needsAttention() && step.claimUid().isEmpty())) {
-      LOG.warn("{}/{}: {}", namespace, claim, step.message()); // An Event needs the PVC's UID.
-    } else if (step.needsAttention() || isWaitWorthAnEvent(step)) {
+      return;
+    }
+    if (step.kind() == Kind.FAILED) {
+      logWarning(namespace, claim, step);
+      return;
+    }
+    if (step.claimUid().isEmpty()) { // An Event needs the PVC's UID, so log instead.
+      if (step.needsAttention()) {
+        logWarning(namespace, claim, step);
+      }
+      return;
+    }
+    if (step.needsAttention() || delaysReplacement(step)) {
       publish(namespace, claim, step.claimUid(), "NotReplacingVolume", step.message() + hint(step));
     }
   }
 
-  /** Whether it is a wait that ends by itself, but delays the replacement of a failed volume. */
-  private static boolean isWaitWorthAnEvent(ReplacementStep step) {
-    boolean endsAtOnce = step.checkAgain().filter(delay -> delay.toSeconds() <= 1).isPresent();
-    return step.kind() == Kind.WAITING
-        && !NOTHING_TO_DO.contains(step.reason())
-        && !step.claimUid().isEmpty()
-        && !endsAtOnce;
+  private static void logWarning(String namespace, String claim, ReplacementStep step) {
+    LOG.warn("{}/{}: {}", namespace, claim, step.message());
   }
 
+  /** Whether the step is a wait that delays the replacement of a failed volume noticeably. */
+  private static boolean delaysReplacement(ReplacementStep step) {
+    boolean isBrief =
+        step.checkAgain().filter(delay -> delay.compareTo(NOTICEABLE_WAIT) < 0).isPresent();
+    return step.kind() == Kind.WAITING && !NOTHING_TO_DO.contains(step.reason()) && !isBrief;
+  }
+
+  /**
+   * Returns a suffix for the message that names the flag or file behind the wait, if there is one.
+   */
   private static String hint(ReplacementStep step) {
     if (step.reason() == Reason.NO_HEARTBEAT) {
       return "; --require-heartbeat is set";
     }
-    return step.message().contains("returned 403") ? "; see rbac.yaml" : "";
+    // A step has no status code. VolumeReplacer quotes the code of a failed request in the message,
+    // as in "the API server returned 403".
+    boolean isForbidden = step.message().contains("returned 403");
+    return isForbidden ? "; see rbac.yaml" : "";
   }
 
-  /** Publishes an Event, unless the PVC has one with this reason and message already. */
+  /**
+   * Publishes an Event, unless the PVC already has an Event with this reason and message. The
+   * Event's name is derived from both, so the API server rejects a repeat as a conflict.
+   */
   void publish(String namespace, String claim, String uid, String reason, String message) {
     String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     Event event =
@@ -104,17 +146,21 @@ record Events(KubernetesClient client, boolean isDryRun) {
       if (isNamespaceDeleted(e)) {
         LOG.info(
             "{}/{} {}, in a deleted namespace: {}", namespace, claim, reason, oneLine(message));
-      } else if (e.getCode() != 409) { // It exists.
+      } else if (e.getCode() != HTTP_CONFLICT) { // A conflict means that the Event already exists.
         throw e;
       }
     }
   }
 
+  /** Whether the Event was rejected because its namespace is gone, or is still Terminating. */
   private static boolean isNamespaceDeleted(KubernetesClientException e) {
-    return e.getCode() == 404 || String.valueOf(e.getMessage()).contains("is being terminated");
+    return e.getCode() == HTTP_NOT_FOUND
+        || String.valueOf(e.getMessage()).contains("is being terminated");
   }
 
-  /** A message can quote an annotation, which must not start a log line of its own. */
+  /**
+   * Replaces control characters and line breaks, so a quoted annotation cannot forge a log line.
+   */
   private static String oneLine(String message) {
     return message.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]+", " ");
   }

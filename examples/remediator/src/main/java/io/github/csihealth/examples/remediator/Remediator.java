@@ -38,9 +38,11 @@ import org.slf4j.LoggerFactory;
  * {@link VolumeReplacer} takes the steps, and keeps the old volume.
  */
 @ControllerConfiguration(
-    generationAwareEventProcessing = false, // Health is in the status.
-    triggerReconcilerOnAllEvents = true) // The loss of an old PV is reported.
-@GradualRetry(maxAttempts = -1, maxInterval = 30_000) // By default, it gives up after five retries.
+    // Reconcile when the status changes too, because the health is stored there.
+    generationAwareEventProcessing = false,
+    // Reconcile a deleted PV too, so that the loss of an old PV is reported.
+    triggerReconcilerOnAllEvents = true)
+@GradualRetry(maxAttempts = -1, maxInterval = 30_000) // Retry forever. The default is five retries.
 final class Remediator implements Reconciler<PersistentVolume> {
 
   /**
@@ -54,10 +56,13 @@ final class Remediator implements Reconciler<PersistentVolume> {
    */
   static final String REPLACE_ON = "csihealth.github.io/replace-on";
 
-  /** Annotation on a PV that is being replaced: the PVC to recreate. */
+  /** PV annotation that {@link VolumeReplacer} writes during a replacement: the old PVC as JSON. */
   static final String CLAIM = "csihealth.github.io/claim";
 
-  /** Annotation on a replaced PV, until a pod is Ready on the new volume. */
+  /**
+   * PV annotation with which {@link VolumeReplacer} replaces {@link #CLAIM} once the new PVC
+   * exists. It stays until a pod is Ready on the new volume.
+   */
   private static final String AWAITING_READY = "csihealth.github.io/awaiting-ready";
 
   private static final Logger LOG = LoggerFactory.getLogger(Remediator.class);
@@ -66,26 +71,32 @@ final class Remediator implements Reconciler<PersistentVolume> {
   private final Function<Claim, Decision> preflight;
   private final Events events;
   private final VolumeReplacer replacer;
-  private final Duration pause;
+  private final Duration resync;
+
+  /** Whether each step is only announced in an Event, and never taken. */
+  private final boolean isDryRun;
 
   /**
    * Creates a reconciler that acts on the decisions of a {@link Preflight}.
    *
-   * @param pause the longest interval between two reconciliations of a volume
+   * @param events publishes the Events. If it is set to a dry run, the reconciler takes no steps
+   * @param resync the longest interval between two reconciliations of a volume
    */
   Remediator(
-      HealthWatcher health, Function<Claim, Decision> preflight, Events events, Duration pause) {
+      HealthWatcher health, Function<Claim, Decision> preflight, Events events, Duration resync) {
     this.health = health;
     this.preflight = preflight;
     this.events = events;
-    this.pause = pause;
+    this.resync = resync;
+    isDryRun = events.isDryRun();
     replacer = VolumeReplacer.on(health).recreatingClaims().oneAtATime();
   }
 
-  static Remediator of(KubernetesClient client, HealthWatcher health, Flags flags, Duration pause) {
+  static Remediator of(
+      KubernetesClient client, HealthWatcher health, Flags flags, Duration resync) {
     var events = new Events(client, flags.isDryRun());
     var preflight = new Preflight(health, events, flags.heartbeats().isRequired());
-    return new Remediator(health, preflight::check, events, pause);
+    return new Remediator(health, preflight::check, events, resync);
   }
 
   /** Starts the operator. It does a dry run unless you pass {@code --act}. */
@@ -98,6 +109,8 @@ final class Remediator implements Reconciler<PersistentVolume> {
     // With HTTP/2, the JDK's client would keep using a dead connection.
     var config = new ConfigBuilder().withHttp2Disable(true).build();
     var client = new KubernetesClientBuilder().withConfig(config).build();
+    // Reconcile one PV at a time. The replacer does not need this limit: it is immutable, and it
+    // orders concurrent replacements by the records that it stores on their PVs.
     var operator =
         new Operator(
             options -> options.withKubernetesClient(client).withConcurrentReconciliationThreads(1));
@@ -122,11 +135,12 @@ final class Remediator implements Reconciler<PersistentVolume> {
     return context.isPrimaryResourceDeleted() ? control : control.rescheduleAfter(delay);
   }
 
-  /** Takes the next step for this PV, and returns the delay until the one after it. */
+  /** Takes the next step for this PV, and returns the delay until the next reconciliation. */
   Duration reconcile(PersistentVolume volume) {
     try {
-      if (hasOptedIn(volume)) {
-        return Comparators.min(takeStep(volume).checkAgain().orElse(pause), pause);
+      if (isResponsibleFor(volume)) {
+        ReplacementStep step = takeStep(volume);
+        return Comparators.min(step.checkAgain().orElse(resync), resync);
       }
     } catch (KubernetesClientException e) {
       LOG.warn(
@@ -134,33 +148,36 @@ final class Remediator implements Reconciler<PersistentVolume> {
           volume.getMetadata().getName(),
           rootCause(e).toString());
     }
-    return pause;
+    return resync;
   }
 
   /**
-   * Whether this operator is responsible for the PV. Other operators record their replacements in
-   * the same annotations, and those PVs are left to them.
+   * Whether this operator is responsible for the PV, which it is if the PV's PVC has opted in.
+   * Other operators record their replacements in the same annotations, and this check leaves those
+   * PVs to them until the new PVC exists.
    */
-  private boolean hasOptedIn(PersistentVolume volume) {
-    ObjectReference bound = volume.getSpec().getClaimRef();
+  private boolean isResponsibleFor(PersistentVolume volume) {
+    ObjectReference claimRef = volume.getSpec().getClaimRef();
     Map<String, String> annotations = volume.getMetadata().getAnnotations();
-    if (bound == null) {
+    if (claimRef == null) {
       return false;
     }
-    if (annotations.containsKey(CLAIM)) {
+    if (annotations.containsKey(CLAIM)) { // A replacement is running, so the PVC may be gone.
       return hadOptedIn(annotations.get(CLAIM));
     }
-    return annotations.containsKey(AWAITING_READY)
-        || health
-            .claim(bound.getNamespace(), bound.getName())
-            .filter(claim -> claim.uid().equals(bound.getUid()))
-            .filter(claim -> claim.annotations().containsKey(REPLACE_AFTER))
-            .isPresent();
+    if (annotations.containsKey(AWAITING_READY)) {
+      // The PV no longer records the old PVC, so accept it whichever operator has replaced it. Only
+      // the wait for a Ready pod remains, and a further replacement would need its own opt-in.
+      return true;
+    }
+    return health
+        .claim(claimRef.getNamespace(), claimRef.getName())
+        .filter(claim -> claim.uid().equals(claimRef.getUid()))
+        .filter(claim -> claim.annotations().containsKey(REPLACE_AFTER))
+        .isPresent();
   }
 
-  /**
-   * Whether the PVC that a replacement recorded had opted in. A record that is not JSON has not.
-   */
+  /** Whether the PVC in a {@link #CLAIM} annotation had opted in; false if the JSON is invalid. */
   private static boolean hadOptedIn(String claimJson) {
     try {
       return Claim.parse(claimJson).annotations().containsKey(REPLACE_AFTER);
@@ -169,24 +186,39 @@ final class Remediator implements Reconciler<PersistentVolume> {
     }
   }
 
-  /** A PVC can have several old PVs. The steps for the others depend on their own opt-in. */
+  /**
+   * Takes the next step for the PV's PVC, unless that step concerns another PV. A PVC can have
+   * several old PVs, and each is reconciled according to its own opt-in.
+   */
   private ReplacementStep takeStep(PersistentVolume volume) {
     String namespace = volume.getSpec().getClaimRef().getNamespace();
     String name = volume.getSpec().getClaimRef().getName();
-    Predicate<ReplacementStep> isOwn =
-        step -> List.of("", volume.getMetadata().getName()).contains(step.volumeName());
+    // The replacer calls this before each step, and skips the step if it returns false.
+    Predicate<ReplacementStep> announceAndPermit =
+        next -> {
+          if (concernsAnotherVolume(next, volume)) {
+            return false;
+          }
+          events.announce(namespace, name, next);
+          return !isDryRun;
+        };
     var noClaim = new Decision(Decision.Reason.NO_CLAIM, "The PVC is gone", Optional.empty());
     ReplacementStep step =
         replacer
-            .beforeEachStep(next -> isOwn.test(next) && events.announce(namespace, name, next))
+            .beforeEachStep(announceAndPermit)
             .reconcile(
                 namespace,
                 name,
                 () -> health.claim(namespace, name).map(preflight).orElse(noClaim));
-    if (isOwn.test(step)) {
+    if (!concernsAnotherVolume(step, volume)) {
       events.explain(namespace, name, step);
     }
     return step;
+  }
+
+  private static boolean concernsAnotherVolume(ReplacementStep step, PersistentVolume volume) {
+    boolean namesVolume = !step.volumeName().isEmpty();
+    return namesVolume && !step.volumeName().equals(volume.getMetadata().getName());
   }
 
   /** Returns the innermost cause. Unlike Guava's method, it accepts causes that form a loop. */
