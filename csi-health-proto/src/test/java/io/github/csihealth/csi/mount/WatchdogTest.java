@@ -77,6 +77,38 @@ class WatchdogTest {
         .isEqualTo(MountFault.WRITE_FAILED.report("no response to a write for more than a minute"));
   }
 
+  @Test
+  void aCallBehindAHungCallTimesOutWithoutStarting() {
+    run(Kind.READ, VolumeHealthReport.HEALTHY);
+    var other = new Watchdog.Step(Kind.READ, "mount", "other directory", null);
+    Finding found = watchdog.run(other, table, () -> completedFuture(Finding.NOTHING)).join();
+    assertThat(found.report()).matches(MountFault.UNRESPONSIVE::isIn);
+    assertThat(found.isStuck()).isTrue();
+  }
+
+  @Test
+  void aCallBehindAnotherSubjectRunsAfterItAndHasItsOwnResult() {
+    var patient = new Watchdog(Duration.ofDays(1), Ticker.systemTicker());
+    Finding failure = Finding.of(MountFault.STALE.report(""));
+    var first =
+        patient.run(
+            new Watchdog.Step(Kind.READ, "mount", "first", null),
+            table,
+            () -> {
+              returns.acquireUninterruptibly();
+              return completedFuture(failure);
+            });
+    var second =
+        patient.run(
+            new Watchdog.Step(Kind.READ, "mount", "second", null),
+            table,
+            () -> completedFuture(Finding.NOTHING));
+    assertThat(second).isNotDone();
+    returns.release();
+    assertThat(first.join()).isEqualTo(failure);
+    assertThat(second.join()).isEqualTo(Finding.NOTHING);
+  }
+
   private Finding afterLateReturn(VolumeHealthReport result) {
     returns.release();
     while (calls.get() < 2) {
