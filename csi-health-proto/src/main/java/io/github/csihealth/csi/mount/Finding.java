@@ -79,7 +79,7 @@ record Finding(
 
   MountInspection toInspection(Path path) {
     List<StorageLayer> devices = device == null ? List.of() : List.of(device.toLayer());
-    if (mount == null || !(mount.isOnDisk() || mount.isServed())) {
+    if (mount == null || !(mount.isOnDisk() || mount.hasServerOrDaemon())) {
       return new MountInspection(report(), devices, isStuck);
     }
     String name = mount.isOnNetwork() ? mount.share() : path.toString();

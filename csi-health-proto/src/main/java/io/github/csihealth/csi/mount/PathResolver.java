@@ -86,7 +86,7 @@ record PathResolver(PathCheck checks, Round round, VolumeAccess access) {
   private CompletableFuture<Finding> lookUp(Route route, Optional<Mount> mount) {
     // Stat the mount point first. Below it, a lost server looks the same as a missing file or
     // permission.
-    Finding top = mount.filter(Mount::isServed).map(checks::stat).orElse(Finding.NOTHING);
+    Finding top = mount.filter(Mount::hasServerOrDaemon).map(checks::stat).orElse(Finding.NOTHING);
     if (top.isUnreadable()) {
       return completedFuture(top);
     }

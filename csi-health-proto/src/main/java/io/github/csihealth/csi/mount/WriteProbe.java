@@ -96,7 +96,7 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
    * root squash.
    */
   private VolumeHealthReport denied(String message) {
-    if (!mount.isServed()) {
+    if (!mount.hasServerOrDaemon()) {
       return MountFault.CHECK_FAILED.report(message);
     }
     return !mount.isNfs() && history.permissions.equals(history.writtenWith)

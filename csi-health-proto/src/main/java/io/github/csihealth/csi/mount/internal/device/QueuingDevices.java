@@ -86,7 +86,7 @@ public final class QueuingDevices {
     } catch (InvalidPathException e) {
       return true;
     }
-    if (table.isBelowServedMount(file)) {
+    if (table.isBelowServerOrDaemon(file)) {
       return true;
     }
     Optional<Mount> mount = table.containing(file);

@@ -12,7 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The kinds of errno that matter here. Java exposes them only as the texts of glibc or musl. */
+/**
+ * The kinds of errno that the mount checks distinguish. Java exposes an errno only as the message
+ * of glibc or musl, so each constant has a regular expression for its messages.
+ */
 public enum SystemError {
   STALE("Stale file handle|Stale NFS file handle"),
   DISCONNECTED(
@@ -40,7 +43,7 @@ public enum SystemError {
   /** Any other error, including all whose message is translated. */
   OTHER("(?s).*");
 
-  /** The message with which {@code java.io} fails to open a file, whatever the reason is. */
+  /** Matches the message of a failed open in {@code java.io}: {@code /a/b (Permission denied)}. */
   private static final Pattern PATH_AND_REASON = Pattern.compile("(?s).* \\((.+)\\)");
 
   private final Pattern texts;
@@ -49,6 +52,7 @@ public enum SystemError {
     this.texts = Pattern.compile(texts);
   }
 
+  /** Returns the first kind that matches the error, in the order of declaration. */
   public static SystemError of(IOException error) {
     return Stream.of(values())
         .filter(kind -> kind.texts.matcher(text(error)).matches())
@@ -85,21 +89,24 @@ public enum SystemError {
    * Reports a failed read-only call on a file system that is not known to have allowed it before.
    */
   public static VolumeHealthReport report(String call, IOException error) {
-    return report(call, error, false);
+    return report(call, error, /* workedBefore= */ false);
   }
 
   /**
-   * Reports a failed read-only call on a file system, given whether the server or daemon allowed it
-   * before.
+   * Reports a failed read-only call on a file system.
+   *
+   * @param call the name of the call, for the message
+   * @param workedBefore whether the server or daemon allowed the call before. If so, an error such
+   *     as a denial is lost access, and otherwise only a failed check
    */
-  public static VolumeHealthReport report(String call, IOException error, boolean hasWorked) {
+  public static VolumeHealthReport report(String call, IOException error, boolean workedBefore) {
     MountFault fault =
         switch (of(error)) {
           case STALE -> MountFault.STALE;
           case DISCONNECTED -> MountFault.DISCONNECTED;
           case IO, NO_DEVICE, RESERVED -> MountFault.UNREADABLE;
           case OF_THIS_PROCESS -> MountFault.CHECK_FAILED;
-          default -> hasWorked ? MountFault.ACCESS_LOST : MountFault.CHECK_FAILED;
+          default -> workedBefore ? MountFault.ACCESS_LOST : MountFault.CHECK_FAILED;
         };
     return fault.report(call + " failed: " + text(error));
   }

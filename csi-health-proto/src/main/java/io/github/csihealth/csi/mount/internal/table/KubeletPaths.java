@@ -1,5 +1,7 @@
 package io.github.csihealth.csi.mount.internal.table;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -14,24 +16,34 @@ import java.util.stream.Stream;
 /** Where the kubelet keeps volumes. */
 public final class KubeletPaths {
 
+  /** Found in {@code KUBELET/pods/UID/volumes/...} and {@code .../volume-subpaths/...}. */
   private static final Pattern OF_A_POD = Pattern.compile("/pods/[^/]+/volume(s|-subpaths)/");
 
   /**
-   * Matches the staging path of a raw block volume. Kubelet v1.37 sends the first form in health
-   * requests, and the second in NodeStageVolume.
+   * Matches the staging path of a raw block volume. Kubelet v1.37 sends {@code
+   * .../volumeDevices/PV/dev} in health requests, and {@code .../volumeDevices/staging/PV} in
+   * NodeStageVolume.
    */
   private static final Pattern BLOCK_STAGING =
-      Pattern.compile("(.*/volumeDevices)/(?:([^/]+)/dev|staging/([^/]+))");
+      Pattern.compile(
+          "(?<devices>.*/volumeDevices)/(?:(?<pvOfHealth>[^/]+)/dev|staging/(?<pvOfStage>[^/]+))");
 
+  /**
+   * Matches {@code KUBELET/plugins/kubernetes.io/csi/DRIVER/HASH/globalmount}, or a directory
+   * directly in it.
+   */
   private static final Pattern STAGED =
-      Pattern.compile(".*/plugins/kubernetes\\.io/csi/([^/]+)/[^/]+/globalmount(/[^/]+)?");
+      Pattern.compile(".*/plugins/kubernetes\\.io/csi/(?<driver>[^/]+)/[^/]+/globalmount(/[^/]+)?");
 
+  /** Matches {@code KUBELET/pods/UID/volumes/kubernetes.io~csi/PV/mount}. */
   private static final Pattern PUBLISHED =
-      Pattern.compile("(.*/pods/[^/]+/volumes/kubernetes\\.io~csi/[^/]+)/mount");
+      Pattern.compile("(?<volumeDir>.*/pods/[^/]+/volumes/kubernetes\\.io~csi/[^/]+)/mount");
 
+  /** Matches {@code .../volumeDevices/publish/PV/UID}, where a pod gets a raw block volume. */
   private static final Pattern PUBLISHED_DEVICE =
-      Pattern.compile("(.*/volumeDevices)/publish/([^/]+)/[^/]+");
+      Pattern.compile("(?<devices>.*/volumeDevices)/publish/(?<pv>[^/]+)/[^/]+");
 
+  /** Matches the staging directory of a file system or raw block volume, and any path in it. */
   private static final Pattern IN_STAGING =
       Pattern.compile(
           ".*/kubernetes\\.io/csi/([^/]+/[^/]+/globalmount|volumeDevices/staging/[^/]+)(/.*)?");
@@ -40,26 +52,31 @@ public final class KubeletPaths {
 
   /**
    * Whether a mount shows the staging directory itself, which is on the node's disk, instead of a
-   * volume that is mounted there. A driver may bind that directory onto itself, and mount below it.
+   * volume that is mounted there. A mount within the staging directory does not count, because a
+   * driver may bind that directory onto itself, and mount below it.
    */
   public static boolean showsStagingDirectory(Mount mount) {
-    return mount.root().contains("/kubernetes.io/csi/")
+    return mount.root().contains("/kubernetes.io/csi/") // Only avoids the regular expression.
         && IN_STAGING.matcher(mount.root()).matches()
         && !IN_STAGING.matcher(mount.point()).matches();
   }
 
-  /** The name of the driver that has staged or published a mount; empty for other mounts. */
-  public static String driverOf(Mount mount) throws IOException {
+  /** Whether the CSI driver with this name has staged or published the mount. */
+  public static boolean belongsToDriver(Mount mount, String driverName) throws IOException {
     Matcher staged = STAGED.matcher(mount.point());
     if (staged.matches()) {
-      return staged.group(1);
+      return staged.group("driver").equals(driverName);
     }
     Matcher published = PUBLISHED.matcher(mount.point());
     if (published.matches()) {
-      return driverIn(Path.of(published.group(1)));
+      return hasVolumeDataOfDriver(Path.of(published.group("volumeDir")), driverName);
     }
     Matcher device = PUBLISHED_DEVICE.matcher(mount.point());
-    return device.matches() ? driverIn(Path.of(device.group(1), device.group(2), "data")) : "";
+    if (device.matches()) {
+      Path directory = Path.of(device.group("devices"), device.group("pv"), "data");
+      return hasVolumeDataOfDriver(directory, driverName);
+    }
+    return false;
   }
 
   /** Loads Jackson only for callers that need it. */
@@ -67,37 +84,42 @@ public final class KubeletPaths {
     static final JsonMapper MAPPER = new JsonMapper();
   }
 
-  private static String driverIn(Path directory) throws IOException {
+  /** Whether the kubelet's {@code vol_data.json} in the directory names this driver. */
+  private static boolean hasVolumeDataOfDriver(Path directory, String driverName)
+      throws IOException {
     try {
       return Json.MAPPER
           .readTree(Files.readAllBytes(directory.resolve("vol_data.json")))
           .path("driverName")
-          .asText();
+          .asText()
+          .equals(driverName);
     } catch (NoSuchFileException | JsonProcessingException e) {
-      return ""; // The kubelet is writing or removing the file.
+      return false; // The kubelet is writing or removing the file.
     }
   }
 
-  /** Whether a mount publishes a volume to a pod, which chooses {@code ro} for itself alone. */
+  /** Whether a mount publishes a volume, or a subpath of a volume, to a pod. */
   static boolean isOfAPod(Mount mount) {
     return OF_A_POD.matcher(mount.point()).find();
   }
 
   /**
-   * Returns the publish paths of a raw block volume, which the kubelet does not send. The kubelet
-   * keeps a file for each pod from after NodePublishVolume until before NodeUnpublishVolume, so all
-   * of these paths must be mounted.
+   * Returns the publish paths of the raw block volume with this staging path, because the kubelet
+   * does not send them. They are derived from a file that the kubelet keeps for each pod, from
+   * after NodePublishVolume until before NodeUnpublishVolume, so all of these paths must be
+   * mounted.
    */
   public static List<Path> publishedDevices(Path stagingPath) {
     Matcher staging = BLOCK_STAGING.matcher(stagingPath.toString());
     if (!staging.matches()) {
       return List.of();
     }
-    String devices = staging.group(1);
-    String volume = staging.group(staging.group(2) == null ? 3 : 2);
-    String[] pods = Path.of(devices, volume, "dev").toFile().list();
-    return pods == null
-        ? List.of()
-        : Stream.of(pods).map(pod -> Path.of(devices, "publish", volume, pod)).toList();
+    String devices = staging.group("devices");
+    String pv = requireNonNullElse(staging.group("pvOfHealth"), staging.group("pvOfStage"));
+    String[] pods = Path.of(devices, pv, "dev").toFile().list();
+    if (pods == null) { // The directory does not exist, or cannot be listed.
+      return List.of();
+    }
+    return Stream.of(pods).map(pod -> Path.of(devices, "publish", pv, pod)).toList();
   }
 }

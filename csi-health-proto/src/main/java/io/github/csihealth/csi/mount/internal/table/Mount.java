@@ -13,8 +13,13 @@ import java.util.stream.Collectors;
 /**
  * A line of {@code mountinfo}; see proc_pid_mountinfo(5).
  *
+ * @param parent the ID of the mount on which this mount sits
  * @param device the major and minor number, which identify the file system
  * @param root the directory of the file system that is mounted
+ * @param point the mount point
+ * @param isReadOnly whether this mount has the option {@code ro}; see also {@link
+ *     #isSuperblockReadOnly}
+ * @param isPropagated whether this mount receives the mounts that other namespaces create in it
  * @param source the mount source. It may hold credentials, so show only the {@link #share}
  * @param flags the options of the superblock that have no value. The others may hold credentials
  */
@@ -30,6 +35,13 @@ public record Mount(
     String source,
     Set<String> flags) {
 
+  /** The number of fields with which every line begins. The optional fields follow them. */
+  private static final int LEADING_FIELDS = 6;
+
+  /** The number of fields after the separator: type, source and superblock options. */
+  private static final int TRAILING_FIELDS = 3;
+
+  /** Matches an octal escape, such as {@code \040} for a space. */
   private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
   /**
@@ -41,6 +53,7 @@ public record Mount(
           "ext2", "ext3", "ext4", "xfs", "btrfs", "f2fs", "jfs", "vfat", "exfat", "ntfs3",
           "fuseblk", "gfs2", "ocfs2");
 
+  /** The file systems besides {@link #ON_DISK} that need no server or daemon. */
   private static final Set<String> OTHERWISE_LOCAL =
       Set.of(
           "tmpfs",
@@ -71,48 +84,65 @@ public record Mount(
               + "|rclone|ossfs2?|cosfs|obsfs|bosfs)");
 
   /**
-   * A directory or device file, whichever mount shows it. The NFS mounts of one export differ only
-   * in their source.
+   * Identifies a directory or device file, whichever mount shows it. It includes the source,
+   * because the NFS mounts of one export differ only in their source.
+   *
+   * <p>The name of the write probe's file is a hash of {@code toString()}, so the names of this
+   * record and its components must not change.
+   *
+   * @param path the path within the file system
    */
   public record Place(String device, String type, String source, String path) {}
 
+  /** Parses a line such as {@code 36 35 8:1 /data /mnt rw shared:1 - ext4 /dev/sda1 rw}. */
   static Mount parse(String line) throws IOException {
     List<String> fields = Splitter.on(' ').splitToList(line);
     int separator = fields.indexOf("-");
-    if (separator < 6 || separator + 3 >= fields.size()) {
+    if (separator < LEADING_FIELDS || separator + TRAILING_FIELDS >= fields.size()) {
       throw new IOException("a line is not in the format of mountinfo");
     }
     return new Mount(
-        fields.get(0),
-        fields.get(1),
-        fields.get(2),
-        unescape(fields.get(3)),
-        unescape(fields.get(4)),
-        fields.get(5).startsWith("ro"),
-        fields.subList(6, separator).stream()
-            .anyMatch(tag -> tag.startsWith("shared:") || tag.startsWith("master:")),
-        fields.get(separator + 1),
-        unescape(fields.get(separator + 2)),
-        Splitter.on(',').splitToList(fields.get(separator + 3)).stream()
-            .filter(option -> !option.contains("="))
-            .collect(Collectors.toUnmodifiableSet()));
+        /* id= */ fields.get(0),
+        /* parent= */ fields.get(1),
+        /* device= */ fields.get(2),
+        /* root= */ unescape(fields.get(3)),
+        /* point= */ unescape(fields.get(4)),
+        /* isReadOnly= */ fields.get(5).startsWith("ro"),
+        /* isPropagated= */ hasPropagationTag(fields.subList(LEADING_FIELDS, separator)),
+        /* type= */ fields.get(separator + 1),
+        /* source= */ unescape(fields.get(separator + 2)),
+        /* flags= */ optionsWithoutValue(fields.get(separator + 3)));
+  }
+
+  private static boolean hasPropagationTag(List<String> optionalFields) {
+    return optionalFields.stream()
+        .anyMatch(tag -> tag.startsWith("shared:") || tag.startsWith("master:"));
+  }
+
+  private static Set<String> optionsWithoutValue(String options) {
+    return Splitter.on(',').splitToList(options).stream()
+        .filter(option -> !option.contains("="))
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   private static String unescape(String field) {
-    return field.indexOf('\\') < 0
-        ? field
-        : ESCAPE
-            .matcher(field)
-            .replaceAll(
-                octal ->
-                    Matcher.quoteReplacement(
-                        Character.toString(Integer.parseInt(octal.group(1), 8))));
+    if (field.indexOf('\\') < 0) {
+      return field;
+    }
+    return ESCAPE
+        .matcher(field)
+        .replaceAll(
+            escape -> {
+              int character = Integer.parseInt(escape.group(1), /* radix= */ 8);
+              return Matcher.quoteReplacement(Character.toString(character));
+            });
   }
 
   public boolean isAt(Path path) {
     return point.equals(path.toString());
   }
 
+  /** Returns the place of the directory or device file that is mounted. */
   public Place place() {
     return new Place(device, type, source, root);
   }
@@ -132,11 +162,12 @@ public record Mount(
     return CharMatcher.is('/').trimTrailingFrom(directory);
   }
 
+  /** Whether the kernel marks the file or directory that this bind mount shows as deleted. */
   public boolean isSourceUnlinked() {
     return root.endsWith("//deleted");
   }
 
-  /** Whether the file system is read-only, whatever this mount of it says. */
+  /** Whether the file system is read-only, even if this mount has the option {@code rw}. */
   public boolean isSuperblockReadOnly() {
     return flags.contains("ro") || flags.contains("emergency_ro");
   }
@@ -150,7 +181,7 @@ public record Mount(
   }
 
   /** Whether a file server or a FUSE daemon decides what is allowed, and not only this kernel. */
-  public boolean isServed() {
+  public boolean hasServerOrDaemon() {
     return !isOnDisk() && !OTHERWISE_LOCAL.contains(type);
   }
 
@@ -173,6 +204,7 @@ public record Mount(
     if (isNfs() || type.equals("lustre")) {
       return source; // These have no credentials, but can have "@", as in 10.0.0.1@tcp:/fs.
     }
+    // For example, //user:password@server/share becomes //server/share.
     return source.replaceFirst("^(/*).*@", "$1");
   }
 
