@@ -40,7 +40,7 @@ final class DeviceCheck {
 
   /** Checks the devices under a file system, which does not notice their loss while it is idle. */
   CompletableFuture<Finding> checkUnder(Mount mount, History history, Round round) {
-    Run run = runOf(mount.device(), history, round, stack -> stack.under(mount, Map.of()));
+    Run run = runOf(mount.device(), history, round, stack -> stack.readUnder(mount));
     return round.once(
         mount.device(), () -> watchAndRead(run, device -> probeUnder(mount, device, run)));
   }
@@ -51,12 +51,12 @@ final class DeviceCheck {
     Content content;
     try {
       number = DeviceFiles.numberOf(file);
-      boolean isReadOnly = Sysfs.text(round.devices.linkTo(number), "ro").equals("1");
+      boolean isReadOnly = Sysfs.readOptional(round.devices.findLink(number), "ro").equals("1");
       content = isReadOnly ? Content.READ_ONLY_BLOCK_DEVICE : Content.BLOCK_DEVICE;
     } catch (IOException e) {
       return completedFuture(Finding.of(SystemError.report("finding the device", e)));
     }
-    Run run = runOf(number, history, round, stack -> Optional.of(stack.numbered(number)));
+    Run run = runOf(number, history, round, stack -> Optional.of(stack.readByNumber(number)));
     return watchAndRead(run, device -> withTimeout(run, device, () -> readRaw(device, file, round)))
         .thenApply(found -> found.withContent(content));
   }
@@ -79,7 +79,7 @@ final class DeviceCheck {
     }
     // The kernel also counts failed requests as completed, so only a read can end a failure.
     if (run.watch.isLoaded() && !run.history.hasFailedRead) {
-      device.members().forEach(member -> run.round.loadedDevices.add(member.node()));
+      device.members().forEach(member -> run.round.loadedDevices.add(member.kernelName()));
     }
     return read.apply(device)
         .thenApply(
@@ -111,7 +111,7 @@ final class DeviceCheck {
     var files = new LinkedHashMap<Device, Path>();
     for (Device member : device.members()) {
       if (member.isUp()) {
-        DeviceFiles.of(member, options.root()).ifPresent(file -> files.put(member, file));
+        DeviceFiles.find(member, options.root()).ifPresent(file -> files.put(member, file));
       }
     }
     return files;
@@ -123,13 +123,13 @@ final class DeviceCheck {
       for (Map.Entry<Device, Path> file : files.entrySet()) {
         Device member = file.getKey();
         if (options.mayRead(member, round)) {
-          probed.put(member.node(), DirectRead.probeUnder(mount, member, file.getValue()));
+          probed.put(member.kernelName(), DirectRead.probeUnder(mount, member, file.getValue()));
         }
       }
       if (device.isPool()) {
-        return findingOf(round.devices.under(mount, probed).orElse(device));
+        return findingOf(round.devices.readUnder(mount, probed).orElse(device));
       }
-      return findingOf(probed.getOrDefault(device.node(), device));
+      return findingOf(probed.getOrDefault(device.kernelName(), device));
     } catch (IOException e) {
       return failedUnlessDenied(device, e);
     }
@@ -141,7 +141,7 @@ final class DeviceCheck {
         return findingOf(device);
       }
       // The file in /dev is preferred, because an open publish path cannot be unmounted.
-      Path file = DeviceFiles.of(device, options.root()).orElse(publishPath);
+      Path file = DeviceFiles.find(device, options.root()).orElse(publishPath);
       return findingOf(DirectRead.probeRaw(device, file));
     } catch (IOException e) {
       return options.isPrivileged() ? failed(device, e) : failedUnlessDenied(device, e);

@@ -118,7 +118,7 @@ final class DeviceWatch {
     try {
       Device device = lookup.in(stack).orElse(null);
       if (device != null) {
-        activity = Activity.of(device);
+        activity = Activity.read(device);
         seen = Finding.of(activity.report()).withDevice(device, HEALTHY);
       }
     } catch (IOException e) {
@@ -126,7 +126,7 @@ final class DeviceWatch {
       seen = Finding.NOTHING.withDevice(null, MountFault.CHECK_FAILED.report(problem));
     }
     history.activity = activity;
-    history.stall = activity == null ? null : Stall.after(history.stall, activity, now());
+    history.stall = activity == null ? null : Stall.afterSample(history.stall, activity, now());
     history.lastLook = seen;
     return seen;
   }
@@ -138,7 +138,7 @@ final class DeviceWatch {
     }
     Stall stall = history.stall;
     // A stall that began after the first sample implies progress, which ends the check.
-    boolean hasProgressed = stall != null && stall.since() - firstLook > 0;
+    boolean hasProgressed = stall != null && stall.startNanos() - firstLook > 0;
     boolean isNewFault =
         isFaulty(seen) && !seen.equals(before) && !hasPassed(options.timeout(), firstLook);
     if (!isNewFault && (hasProgressed || !awaitsProgress(seen.device(), stall))) {
@@ -165,7 +165,7 @@ final class DeviceWatch {
     if (device == null || device.isDown() || stall == null) {
       return false;
     }
-    if (stall.last().blocksReads()) {
+    if (stall.lastSample().blocksReads()) {
       return !stall.hasBlockedReadsFor(options.timeout());
     }
     return !stall.hasLasted(longestPause()); // Enough to detect a busy disk.
@@ -209,7 +209,7 @@ final class DeviceWatch {
   }
 
   private static Device stuck(Device device, Stall stall) {
-    String what = stall.last().isOnlyWriting() ? "writes" : "requests";
+    String what = stall.lastSample().isOnlyWriting() ? "writes" : "requests";
     return device.withState(
         State.WAITING, what + " to " + device.name() + " are in flight, but none completes");
   }
@@ -217,10 +217,10 @@ final class DeviceWatch {
   private void followIfQueuing() {
     Activity activity = history.activity;
     if (activity != null
-        && activity.queues()
+        && activity.isQueuing()
         && !hasPassed(LONGEST_FOLLOWING, history.lastCheck)
         && history.isFollowed.compareAndSet(false, true)) {
-      options.time().schedule(Stall.LOOK_INTERVAL, this::follow);
+      options.time().schedule(Stall.SAMPLE_INTERVAL, this::follow);
     }
   }
 

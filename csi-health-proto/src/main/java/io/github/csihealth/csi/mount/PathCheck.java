@@ -44,7 +44,7 @@ final class PathCheck {
       if (modes.contains(Mode.READ_ALL_DEVICES)) {
         return true;
       }
-      return !round.loadedDevices.contains(device.node())
+      return !round.loadedDevices.contains(device.kernelName())
           && !new QueuingDevices(round.table, round.devices).mayQueue(device);
     }
   }

@@ -55,7 +55,7 @@ final class StoragePaths {
                       ? StorageHealthStatusType.STORAGE_UNREACHABLE
                       : StorageHealthStatusType.STORAGE_DEGRADED,
                   isUnreachable ? ALL_DOWN : MountFault.PATH_DOWN.reason(),
-                  Device.count(down.size(), paths.size(), "path", down))));
+                  Device.describeDown(down.size(), paths.size(), "path", down))));
     }
     return StorageHealthReport.combine(checks);
   }
@@ -64,10 +64,10 @@ final class StoragePaths {
     Mount mount = volume.mount();
     if (mount != null && mount.isOnNetwork()) {
       boolean isUp = NO_SERVER.stream().noneMatch(fault -> fault.isIn(volume.report()));
-      return Stream.of(Device.server(mount.share(), mount.type()).asLink(isUp));
+      return Stream.of(Device.server(mount.share(), mount.type()).withLink(isUp));
     }
     return Optional.ofNullable(volume.device()).stream()
-        .flatMap(Device::all)
+        .flatMap(Device::selfAndDescendants)
         .filter(part -> part.link() != Link.NONE);
   }
 
@@ -78,13 +78,13 @@ final class StoragePaths {
   private static boolean hidesItsPaths(Finding volume, List<Device> paths) {
     Device device = volume.device();
     Mount mount = volume.mount();
-    if (device != null && device.all().anyMatch(Device::isUnknown)) {
+    if (device != null && device.selfAndDescendants().anyMatch(Device::isUnknown)) {
       return true;
     }
     if (device != null) {
       return paths.isEmpty()
           && !device.isUp()
-          && device.all().anyMatch(part -> part.state() == Device.State.DETACHED);
+          && device.selfAndDescendants().anyMatch(part -> part.state() == Device.State.DETACHED);
     }
     if (mount == null || mount.isOnDisk() || mount.isOnNetwork()) {
       // A volume that was just unpublished has another reason, and does not count.

@@ -3,7 +3,6 @@ package io.github.csihealth.csi.mount.internal.device;
 import static java.util.Objects.requireNonNullElseGet;
 
 import io.github.csihealth.csi.mount.MountFault;
-import io.github.csihealth.csi.mount.internal.device.Device.State;
 import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
@@ -14,62 +13,74 @@ import java.util.function.BiPredicate;
 
 /**
  * The {@link Counters} of a volume's devices at one moment. Reading them needs no privilege and
- * does no I/O.
+ * does no I/O. An instance does not change once {@link #read} has returned it.
  */
 public final class Activity {
 
-  private final boolean queues;
+  /** The initial capacity of the maps, which usually hold one device. */
+  private static final int INITIAL_CAPACITY = 2;
 
-  /** The counters that represent the volume's own requests, by device name. */
-  private final Map<String, Counters> own = new HashMap<>(2);
+  private final boolean isQueuing;
+
+  /** The counters that represent the volume's own requests, by kernel name. */
+  private final Map<String, Counters> ownCounters = new HashMap<>(INITIAL_CAPACITY);
 
   /**
    * The counters of the disks at the bottom, which other volumes may share. They are read only if
    * requests are pending.
    */
-  private final Map<String, Counters> disks = new HashMap<>(2);
+  private final Map<String, Counters> diskCounters = new HashMap<>(INITIAL_CAPACITY);
 
   private boolean hasRequestsAtTop;
   private VolumeHealthReport report = VolumeHealthReport.HEALTHY;
 
-  private Activity(boolean queues) {
-    this.queues = queues;
+  private Activity(boolean isQueuing) {
+    this.isQueuing = isQueuing;
   }
 
-  public static Activity of(Device device) {
-    var activity = new Activity(device.queues());
-    if (device.state() == State.WAITING) {
-      // A device without a connection may fail each request at once, and counts that as completed.
-      activity.readOwn(device.all().filter(Device::isBottom).toList());
-    } else if (device.state() == State.SUSPENDED) {
-      activity.readOwn(device.members());
-    } else {
-      for (Device member : device.members()) {
-        activity.hasRequestsAtTop |= activity.readUntilCounted(member).hasRequests();
-      }
-      if (activity.isPending()) {
-        activity.readDisks(device);
-      }
+  /** Reads the counters of a volume's device, and of the devices below it where they are needed. */
+  public static Activity read(Device device) {
+    var activity = new Activity(device.isQueuing());
+    switch (device.state()) {
+      // Only the disks at the bottom show progress, because a device without a connection may fail
+      // each request at once, and counts that as completed.
+      case WAITING ->
+          activity.readOwn(device.selfAndDescendants().filter(Device::isBottom).toList());
+      case SUSPENDED -> activity.readOwn(device.members());
+      case UP, FAILED, DETACHED -> activity.readMembersAndDisks(device);
     }
     return activity;
   }
 
-  /** Reads a device, and its parts if it keeps no statistics, as an NVMe head device may not. */
-  private Counters readUntilCounted(Device device) {
-    Counters counters = read(device);
-    own.put(device.node(), counters);
+  private void readMembersAndDisks(Device device) {
+    for (Device member : device.members()) {
+      Counters counters = readOwnOrParts(member);
+      hasRequestsAtTop |= counters.hasRequestsInFlight();
+    }
+    if (isPending()) {
+      readDisks(device);
+    }
+  }
+
+  /**
+   * Reads and returns the counters of a device. If the device keeps no statistics, as an NVMe
+   * multipath device may not, the counters of its parts are recorded as the volume's own too.
+   */
+  private Counters readOwnOrParts(Device device) {
+    Counters counters = readCounters(device);
+    ownCounters.put(device.kernelName(), counters);
     try {
-      if (!device.isBottom() && !counters.areKeptBy(device)) {
-        device.parts().forEach(this::readUntilCounted);
+      if (!device.isBottom() && !counters.areUpdatedFor(device)) {
+        device.parts().forEach(this::readOwnOrParts);
       }
     } catch (IOException e) {
-      noteFailure(device, e);
+      recordFailure(device, e);
     }
     return counters;
   }
 
   private void readOwn(List<Device> devices) {
-    devices.forEach(device -> own.put(device.node(), read(device)));
+    devices.forEach(device -> ownCounters.put(device.kernelName(), readCounters(device)));
   }
 
   /**
@@ -78,22 +89,23 @@ public final class Activity {
    */
   private void readDisks(Device device) {
     if (device.isBottom() || device.isMultipath()) {
-      disks.computeIfAbsent(
-          device.node(), name -> requireNonNullElseGet(own.get(name), () -> read(device)));
+      diskCounters.computeIfAbsent(
+          device.kernelName(),
+          name -> requireNonNullElseGet(ownCounters.get(name), () -> readCounters(device)));
     }
     device.parts().forEach(this::readDisks);
   }
 
-  private Counters read(Device device) {
+  private Counters readCounters(Device device) {
     try {
-      return Counters.of(device);
+      return Counters.read(device);
     } catch (IOException e) {
-      noteFailure(device, e);
+      recordFailure(device, e);
       return Counters.NONE;
     }
   }
 
-  private void noteFailure(Device device, IOException error) {
+  private void recordFailure(Device device, IOException error) {
     report =
         MountFault.CHECK_FAILED.report(
             "cannot read the counters of %s in /sys: %s"
@@ -109,8 +121,8 @@ public final class Activity {
   }
 
   /** Whether the device is suspended or disconnected, so that it would queue a new request. */
-  public boolean queues() {
-    return queues;
+  public boolean isQueuing() {
+    return isQueuing;
   }
 
   /** Whether the volume's device itself counts requests in flight. */
@@ -118,12 +130,13 @@ public final class Activity {
     return hasRequestsAtTop;
   }
 
+  /** Whether the volume has requests in flight, or would queue a new request. */
   boolean isPending() {
-    return queues || own.values().stream().anyMatch(Counters::hasRequests);
+    return isQueuing || ownCounters.values().stream().anyMatch(Counters::hasRequestsInFlight);
   }
 
   public boolean isOnlyWriting() {
-    return !queues && own.values().stream().allMatch(Counters::isOnlyWriting);
+    return !isQueuing && ownCounters.values().stream().allMatch(Counters::isOnlyWriting);
   }
 
   /**
@@ -132,7 +145,11 @@ public final class Activity {
    * a disk yet.
    */
   public boolean blocksReads() {
-    return queues || (!isOnlyWriting() && disks.values().stream().anyMatch(Counters::hasRequests));
+    if (isQueuing) {
+      return true;
+    }
+    return !isOnlyWriting()
+        && diskCounters.values().stream().anyMatch(Counters::hasRequestsInFlight);
   }
 
   /**
@@ -141,21 +158,27 @@ public final class Activity {
    * of them is stuck.
    */
   public boolean hasProgressedSince(Activity earlier) {
-    return any(own, Counters::hasCompletedSince, earlier)
-        || (any(disks, Counters::hasCompletedSince, earlier)
-            && !any(disks, Counters::isStuckSince, earlier));
+    if (anyDevice(ownCounters, Counters::hasCompletedSince, earlier)) {
+      return true;
+    }
+    return anyDevice(diskCounters, Counters::hasCompletedSince, earlier)
+        && !anyDevice(diskCounters, Counters::isStuckSince, earlier);
   }
 
   /** Whether a request has been in flight ever since the earlier sample. */
   boolean hasWaitedSince(Activity earlier) {
-    return any(own, Counters::isStuckSince, earlier);
+    return anyDevice(ownCounters, Counters::isStuckSince, earlier);
   }
 
-  private static boolean any(
+  /**
+   * Whether the test holds for any of the devices, given its current counters and its counters in
+   * the earlier sample. Devices that the earlier sample lacks are skipped.
+   */
+  private static boolean anyDevice(
       Map<String, Counters> devices, BiPredicate<Counters, Counters> test, Activity earlier) {
     for (Map.Entry<String, Counters> device : devices.entrySet()) {
       String name = device.getKey();
-      Counters before = earlier.own.getOrDefault(name, earlier.disks.get(name));
+      Counters before = earlier.ownCounters.getOrDefault(name, earlier.diskCounters.get(name));
       if (before != null && test.test(device.getValue(), before)) {
         return true;
       }

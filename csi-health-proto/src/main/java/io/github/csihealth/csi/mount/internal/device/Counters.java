@@ -12,46 +12,60 @@ import java.util.List;
  *
  * @param requests the number of requests that the kernel has counted
  * @param millis the time that the completed requests took
+ * @param inFlight the number of requests that have started but not completed
  * @param isOnlyWriting whether no request in flight is a read. A discard counts as a write
  */
 record Counters(long requests, long millis, long inFlight, boolean isOnlyWriting) {
 
-  static final Counters NONE = new Counters(0, 0, 0, true);
+  /** The counters of a device that has no statistics. */
+  static final Counters NONE = idle(/* requests= */ 0, /* millis= */ 0);
 
-  /** The positions for reads, writes, discards and flushes in {@code stat}. */
-  private static final List<Integer> REQUESTS = List.of(0, 4, 11, 15);
+  /** The columns of {@code stat} that count reads, writes, discards and flushes. */
+  private static final List<Integer> REQUEST_COLUMNS = List.of(0, 4, 11, 15);
 
-  private static final List<Integer> MILLIS = List.of(3, 7, 14, 16);
-  private static final int IN_FLIGHT = 8;
+  /** The columns of {@code stat} with the time spent on reads, writes, discards and flushes. */
+  private static final List<Integer> MILLIS_COLUMNS = List.of(3, 7, 14, 16);
+
+  /** The column of {@code stat} with the requests in flight. */
+  private static final int IN_FLIGHT_COLUMN = 8;
 
   private static final Splitter WORDS = Splitter.on(' ').omitEmptyStrings();
 
-  static Counters of(Device device) throws IOException {
-    if (device.home().isEmpty()) {
+  private static Counters idle(long requests, long millis) {
+    return new Counters(requests, millis, /* inFlight= */ 0, /* isOnlyWriting= */ true);
+  }
+
+  static Counters read(Device device) throws IOException {
+    if (device.sysfsDir().isEmpty()) {
       return NONE;
     }
-    Path home = device.home().get();
-    List<Long> stat = numbers(home, "stat");
-    long requests = sum(stat, REQUESTS);
-    long millis = sum(stat, MILLIS);
-    long inFlight = at(stat, IN_FLIGHT);
+    Path sysfsDir = device.sysfsDir().get();
+    List<Long> stat = readNumbers(sysfsDir, "stat");
+    long requests = sum(stat, REQUEST_COLUMNS);
+    long millis = sum(stat, MILLIS_COLUMNS);
+    long inFlight = at(stat, IN_FLIGHT_COLUMN);
     if (inFlight == 0 || hidesCompletions(device)) {
-      return new Counters(requests, millis, 0, true);
+      return idle(requests, millis);
     }
-    List<Long> readsAndWrites = numbers(home, "inflight");
-    boolean isOnlyWriting = at(readsAndWrites, 0) == 0 && at(readsAndWrites, 1) > 0;
+    List<Long> readsAndWrites = readNumbers(sysfsDir, "inflight");
+    long readsInFlight = at(readsAndWrites, 0);
+    long writesInFlight = at(readsAndWrites, 1);
+    boolean isOnlyWriting = readsInFlight == 0 && writesInFlight > 0;
     return new Counters(requests, millis, inFlight, isOnlyWriting);
   }
 
   /**
-   * Whether these counters reflect the requests of the device. If not, it may be busy although they
-   * do not change.
+   * Whether the kernel updates these counters for the device. If not, the device may be busy
+   * although its counters do not change.
    */
-  boolean areKeptBy(Device device) throws IOException {
-    return hasRequests() || (requests != 0 && !hasStatisticsOff(device));
+  boolean areUpdatedFor(Device device) throws IOException {
+    if (hasRequestsInFlight()) {
+      return true;
+    }
+    return requests != 0 && !hasStatisticsOff(device);
   }
 
-  boolean hasRequests() {
+  boolean hasRequestsInFlight() {
     return inFlight != 0;
   }
 
@@ -61,48 +75,53 @@ record Counters(long requests, long millis, long inFlight, boolean isOnlyWriting
    * flight shows no completion.
    */
   boolean hasCompletedSince(Counters earlier) {
-    long counted = requests - earlier.requests;
-    return millis != earlier.millis || (counted != 0 && counted != inFlight - earlier.inFlight);
+    if (millis != earlier.millis) {
+      return true;
+    }
+    long newlyCounted = requests - earlier.requests;
+    long newlyInFlight = inFlight - earlier.inFlight;
+    return newlyCounted != 0 && newlyCounted != newlyInFlight;
   }
 
   /** Whether a request that was in flight in the earlier sample has been waiting ever since. */
   boolean isStuckSince(Counters earlier) {
-    return earlier.hasRequests() && hasRequests() && !hasCompletedSince(earlier);
+    return earlier.hasRequestsInFlight() && hasRequestsInFlight() && !hasCompletedSince(earlier);
   }
 
   /**
    * Whether the device may show requests in flight without counting their completion. With
-   * statistics off, older kernels still show the requests in a hardware queue.
+   * statistics off, older kernels still show the requests in a hardware queue, which a device has
+   * if it has the directory {@code mq}.
    */
   private static boolean hidesCompletions(Device device) throws IOException {
     return hasStatisticsOff(device) && wholeDisk(device).resolve("mq").toFile().exists();
   }
 
   private static boolean hasStatisticsOff(Device device) throws IOException {
-    return Sysfs.common(wholeDisk(device), "queue/iostats").equals("0");
+    return Sysfs.readExpected(wholeDisk(device), "queue/iostats").equals("0");
   }
 
   private static Path wholeDisk(Device device) {
-    Path home = device.home().orElseThrow();
-    return device.isPartition() ? home.resolve("..").normalize() : home;
+    Path sysfsDir = device.sysfsDir().orElseThrow();
+    return device.isPartition() ? sysfsDir.resolve("..").normalize() : sysfsDir;
   }
 
-  private static long sum(List<Long> numbers, List<Integer> positions) {
+  private static long sum(List<Long> numbers, List<Integer> columns) {
     long sum = 0;
-    for (int position : positions) {
-      sum += at(numbers, position);
+    for (int column : columns) {
+      sum += at(numbers, column);
     }
     return sum;
   }
 
-  /** Returns the counter at a position, or 0 if it is absent: older kernels have fewer counters. */
-  private static long at(List<Long> numbers, int position) {
-    return position < numbers.size() ? numbers.get(position) : 0;
+  /** Returns the counter in a column, or 0 if it is absent: older kernels have fewer counters. */
+  private static long at(List<Long> numbers, int column) {
+    return column < numbers.size() ? numbers.get(column) : 0;
   }
 
-  private static List<Long> numbers(Path home, String name) throws IOException {
+  private static List<Long> readNumbers(Path sysfsDir, String name) throws IOException {
     var numbers = new ArrayList<Long>();
-    for (String word : WORDS.split(Sysfs.common(home, name))) {
+    for (String word : WORDS.split(Sysfs.readExpected(sysfsDir, name))) {
       try {
         numbers.add(Long.parseUnsignedLong(word));
       } catch (NumberFormatException e) {

@@ -12,17 +12,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A block device or a path to one, and the rules by which its state follows from its parts.
+ * A node in the tree of storage under a volume, with the rules by which its state follows from its
+ * parts. It is a block device, a btrfs pool, an NVMe controller or a file server.
  *
- * @param node its name in {@code /dev}; empty for a btrfs pool, which is no device itself
- * @param home its directory in sysfs; empty if it is gone, or no block device
+ * @param kernelName its name in {@code /dev}; empty for a btrfs pool, which is no device itself
+ * @param sysfsDir its directory in sysfs; empty if it is gone, or no block device
  * @param name what users call it
+ * @param type the kind of device, for display, such as {@code LVM} or {@code iSCSI}
  * @param problem why it is not up, or what it has lost; otherwise empty
- * @param loss the fault of a device that works although it has lost a part
+ * @param loss the fault of a device that works although it has lost a part, or {@code CHECK_FAILED}
+ *     if its state {@linkplain #isUnknown could not be read}; otherwise null
+ * @param parts the devices directly below it: its members, its paths, or the disk of a partition
  */
 public record Device(
-    String node,
-    Optional<Path> home,
+    String kernelName,
+    Optional<Path> sysfsDir,
     String name,
     String type,
     State state,
@@ -42,8 +46,9 @@ public record Device(
     DETACHED
   }
 
-  /** The state of the connection to the storage system, if this device is one. */
+  /** The state of a device's connection to the storage system. */
   public enum Link {
+    /** The device is not a storage path, such as a local disk or a logical volume. */
     NONE,
     UP,
     DOWN
@@ -55,56 +60,71 @@ public record Device(
 
   private static final int NAMES_IN_A_MESSAGE = 4;
 
-  static Device of(Path home, String name, String type, List<Device> parts) {
-    return up(Sysfs.name(home), Optional.of(home), name, type, parts);
+  static Device of(Path sysfsDir, String name, String type, List<Device> parts) {
+    return newWorkingDevice(Sysfs.nameOf(sysfsDir), Optional.of(sysfsDir), name, type, parts);
   }
 
-  static Device of(Path home, String type, List<Device> parts) {
-    return of(home, Sysfs.name(home), type, parts);
+  static Device of(Path sysfsDir, String type, List<Device> parts) {
+    return of(sysfsDir, Sysfs.nameOf(sysfsDir), type, parts);
   }
 
   static Device pool(String name, List<Device> members) {
-    return up("", Optional.empty(), name, POOL, members);
+    return newWorkingDevice(/* kernelName= */ "", Optional.empty(), name, POOL, members);
   }
 
   public static Device server(String share, String type) {
-    return up(share, Optional.empty(), share, type, List.of());
+    return newWorkingDevice(share, Optional.empty(), share, type, List.of());
   }
 
   static Device detached(String name) {
-    return up(name, Optional.empty(), name, "disk", List.of())
+    return newWorkingDevice(name, Optional.empty(), name, "disk", List.of())
         .withState(State.DETACHED, "device " + name + " is detached");
   }
 
-  private static Device up(
-      String node, Optional<Path> home, String name, String type, List<Device> parts) {
-    return new Device(node, home, name, type, State.UP, "", null, Link.NONE, parts);
+  private static Device newWorkingDevice(
+      String kernelName, Optional<Path> sysfsDir, String name, String type, List<Device> parts) {
+    return new Device(
+        kernelName,
+        sysfsDir,
+        name,
+        type,
+        State.UP,
+        /* problem= */ "",
+        /* loss= */ null,
+        Link.NONE,
+        parts);
   }
 
   /** Sets the state and the problem, and clears any loss. */
   public Device withState(State state, String problem) {
-    return new Device(node, home, name, type, state, problem, null, link, parts);
-  }
-
-  public Device ifResumed() {
-    return state == State.SUSPENDED ? withState(State.UP, "") : this;
-  }
-
-  public Device asLink(boolean isUp) {
     return new Device(
-        node, home, name, type, state, problem, loss, isUp ? Link.UP : Link.DOWN, parts);
+        kernelName, sysfsDir, name, type, state, problem, /* loss= */ null, link, parts);
+  }
+
+  /** Returns this device as it would be if it were not suspended. */
+  public Device ifResumed() {
+    return state == State.SUSPENDED ? withState(State.UP, /* problem= */ "") : this;
+  }
+
+  /** Marks this device as a storage path, whose connection is up or down. */
+  public Device withLink(boolean isUp) {
+    return new Device(
+        kernelName, sysfsDir, name, type, state, problem, loss, isUp ? Link.UP : Link.DOWN, parts);
   }
 
   /**
-   * Derives the state of a device that needs any one of its paths. Without a working path, it
-   * counts as queuing I/O, because it may do so.
+   * Derives the state of a device that needs any one of its paths. Without a working path, the
+   * device is {@code WAITING} instead of {@code FAILED}, because it may queue I/O.
    */
-  Device onAnyPath() {
-    List<Device> down = down(parts);
-    if (down.isEmpty()) {
-      return parts.isEmpty() ? withState(State.WAITING, name + " has no paths left") : this;
+  Device withStateFromPaths() {
+    if (parts.isEmpty()) {
+      return withState(State.WAITING, name + " has no paths left");
     }
-    String text = count(down.size(), parts.size(), "path", down);
+    List<Device> down = filterDown(parts);
+    if (down.isEmpty()) {
+      return this;
+    }
+    String text = describeDown(down.size(), parts.size(), "path", down);
     return down.size() == parts.size()
         ? withState(State.WAITING, text)
         : withLoss(MountFault.PATH_DOWN, text);
@@ -114,18 +134,20 @@ public record Device(
    * Derives the state of a device whose parts each hold some of its data. If only some parts are
    * down, the rest can still be read.
    */
-  Device onAllParts() {
+  Device withStateFromParts() {
     if (!parts.isEmpty() && parts.stream().allMatch(part -> part.state == State.SUSPENDED)) {
       return withState(State.SUSPENDED, parts.get(0).problem);
     }
-    List<Device> down = down(parts);
+    List<Device> down = filterDown(parts);
     if (down.isEmpty()) {
       return this;
     }
     String text =
-        parts.size() == 1 ? down.get(0).problem : count(down.size(), parts.size(), "device", down);
+        parts.size() == 1
+            ? down.get(0).problem
+            : describeDown(down.size(), parts.size(), "device", down);
     return down.size() == parts.size()
-        ? withState(best(down), text)
+        ? withState(bestStateOf(down), text)
         : withLoss(MountFault.MEMBER_FAILED, text);
   }
 
@@ -134,22 +156,28 @@ public record Device(
    *
    * @param down the members that are down
    * @param absent how many further members are missing
+   * @param size how many members the complete array has
    * @param tolerance how many members the array can lose and still work
    */
-  Device asArray(List<Device> down, int absent, int size, int tolerance) {
+  Device withRaidState(List<Device> down, int absent, int size, int tolerance) {
     int lost = down.size() + absent;
     if (lost == 0) {
       return this;
     }
-    String text = count(lost, size, "RAID member", down);
+    String text = describeDown(lost, size, "RAID member", down);
     return lost <= tolerance
         ? withLoss(MountFault.RAID_DEGRADED, text)
-        : withState(best(down), text);
+        : withState(bestStateOf(down), text);
+  }
+
+  /** Marks a device whose state could not be read. It counts as up, and reports unknown health. */
+  Device withUnknownState(String problem) {
+    return withLoss(MountFault.CHECK_FAILED, problem);
   }
 
   /** Marks a device that works although it has lost a part. */
   Device withLoss(MountFault fault, String text) {
-    return new Device(node, home, name, type, state, text, fault, link, parts);
+    return new Device(kernelName, sysfsDir, name, type, state, text, fault, link, parts);
   }
 
   /**
@@ -189,22 +217,25 @@ public record Device(
     return type.equals(PARTITION);
   }
 
+  /** Whether this device is at the bottom of the stack. */
   boolean isBottom() {
     return parts.isEmpty();
   }
 
-  /** The block devices that a file system on this one uses. */
+  /**
+   * Returns the block devices that a file system opens: the parts of a pool, or else this device.
+   */
   public List<Device> members() {
     return isPool() ? parts : List.of(this);
   }
 
-  boolean queues() {
+  /** Whether the device is suspended or disconnected, so that it would queue a new request. */
+  boolean isQueuing() {
     return state == State.SUSPENDED || state == State.WAITING;
   }
 
-  /** This device and all below it. */
-  public Stream<Device> all() {
-    return Stream.concat(Stream.of(this), parts.stream().flatMap(Device::all));
+  public Stream<Device> selfAndDescendants() {
+    return Stream.concat(Stream.of(this), parts.stream().flatMap(Device::selfAndDescendants));
   }
 
   /** Reports the state of this device. If it queues I/O, it is unresponsive, like a hung call. */
@@ -213,7 +244,7 @@ public record Device(
       case DETACHED -> MountFault.DEVICE_MISSING.report(problem);
       case FAILED -> MountFault.DEVICE_UNREADABLE.report(problem);
       case SUSPENDED, WAITING -> MountFault.UNRESPONSIVE.report(problem);
-      case UP -> losses();
+      case UP -> reportLosses();
     };
   }
 
@@ -221,36 +252,50 @@ public record Device(
    * Reports the state of this device after a minute of blocked reads. If it queues I/O, it is hung.
    */
   public VolumeHealthReport reportAfterLongStall() {
-    if (queues()) {
+    if (isQueuing()) {
       return MountFault.HUNG.report(problem + "; no I/O for more than a minute");
     }
     return report();
   }
 
-  private VolumeHealthReport losses() {
+  /**
+   * Reports the loss of this device and the losses below it. Parts that are down are skipped,
+   * because the device's own state or loss already accounts for them.
+   */
+  private VolumeHealthReport reportLosses() {
     VolumeHealthReport all = loss == null ? VolumeHealthReport.HEALTHY : loss.report(problem);
     for (Device part : parts) {
-      VolumeHealthReport below = part.isDown() ? VolumeHealthReport.HEALTHY : part.losses();
-      all = below.isHealthy() ? all : VolumeHealthReport.combine(List.of(all, below));
+      if (part.isDown()) {
+        continue;
+      }
+      VolumeHealthReport below = part.reportLosses();
+      if (!below.isHealthy()) {
+        all = VolumeHealthReport.combine(List.of(all, below));
+      }
     }
     return all;
   }
 
+  /** Converts this tree for display. A problem appears only on the layer where it originates. */
   public StorageLayer toLayer() {
     boolean isInherited = parts.stream().anyMatch(part -> part.problem.equals(problem));
     return new StorageLayer(
         name, type, isInherited ? "" : problem, parts.stream().map(Device::toLayer).toList());
   }
 
-  static List<Device> down(List<Device> devices) {
+  static List<Device> filterDown(List<Device> devices) {
     return devices.stream().filter(Device::isDown).toList();
   }
 
-  /** Formats a message such as "1 of 2 paths is down (sdb)". */
-  public static String count(int lost, int size, String noun, List<Device> down) {
-    String text =
-        "%s of %s %s %s down"
-            .formatted(lost, size, size == 1 ? noun : noun + "s", lost == 1 ? "is" : "are");
+  /**
+   * Formats a message such as "1 of 2 paths is down (sdb)".
+   *
+   * @param down the lost devices that can be named, which may be fewer than {@code lost}
+   */
+  public static String describeDown(int lost, int size, String noun, List<Device> down) {
+    String subject = size == 1 ? noun : noun + "s";
+    String verb = lost == 1 ? "is" : "are";
+    String text = "%s of %s %s %s down".formatted(lost, size, subject, verb);
     if (down.isEmpty()) {
       return text;
     }
@@ -262,9 +307,9 @@ public record Device(
 
   /**
    * Returns the best state among parts that are down, because I/O waits as long as one of them may
-   * recover.
+   * recover. If the list is empty, all lost parts are absent, and the state is {@code FAILED}.
    */
-  private static State best(List<Device> down) {
+  private static State bestStateOf(List<Device> down) {
     return down.stream().map(Device::state).min(Comparator.naturalOrder()).orElse(State.FAILED);
   }
 }

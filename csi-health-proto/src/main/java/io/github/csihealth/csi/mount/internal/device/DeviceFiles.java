@@ -13,13 +13,16 @@ public final class DeviceFiles {
 
   private DeviceFiles() {}
 
-  /** Returns the file of a device, if this process can see it. */
-  public static Optional<Path> of(Device device, Path root) throws IOException {
-    Path file = root.resolve("dev/" + device.node().replace('!', '/'));
-    Optional<String> number = numberIfVisible(file);
-    boolean isOwn =
-        number.isPresent() && number.get().equals(Sysfs.common(device.home().orElseThrow(), "dev"));
-    return isOwn ? Optional.of(file) : Optional.empty();
+  /** Returns the file of a device, if this process can see it and it has the device's number. */
+  public static Optional<Path> find(Device device, Path root) throws IOException {
+    // Sysfs writes a "/" in the name of a device as "!".
+    Path file = root.resolve("dev/" + device.kernelName().replace('!', '/'));
+    Optional<String> numberOfFile = numberIfVisible(file);
+    if (numberOfFile.isEmpty()) {
+      return Optional.empty();
+    }
+    String numberOfDevice = Sysfs.readExpected(device.sysfsDir().orElseThrow(), "dev");
+    return numberOfFile.get().equals(numberOfDevice) ? Optional.of(file) : Optional.empty();
   }
 
   static Optional<String> numberIfVisible(Path file) throws IOException {
@@ -29,6 +32,9 @@ public final class DeviceFiles {
   /** The {@code major:minor} of a device file. */
   public static String numberOf(Path file) throws IOException {
     long number = (long) Files.getAttribute(file, "unix:rdev");
-    return ((number >> 8) & 0xfff) + ":" + ((number & 0xff) | ((number >> 12) & 0xfff00));
+    // In hexadecimal digits, a Linux dev_t is mmmMMMmm: M for major, m for minor. See makedev(3).
+    long major = (number >> 8) & 0xfff;
+    long minor = (number & 0xff) | ((number >> 12) & 0xfff00);
+    return major + ":" + minor;
   }
 }

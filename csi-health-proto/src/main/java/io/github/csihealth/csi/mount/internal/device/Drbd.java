@@ -13,52 +13,58 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the state of DRBD devices. Use one instance for one round. */
+/**
+ * Reads the state of DRBD devices. An instance reads {@code /proc/drbd} only once, so create a new
+ * instance to see changes. Concurrent checks may share an instance.
+ */
 final class Drbd {
 
-  /** A line such as {@code 0: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C s-----}. */
-  private static final Pattern SUSPENDED =
+  /**
+   * Matches the line of a suspended device, whose I/O flags begin with {@code s}, and captures its
+   * minor number: {@code 0: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C s-----}.
+   */
+  private static final Pattern SUSPENDED_LINE =
       Pattern.compile("^ *([0-9]+): cs:\\S+ ro:\\S+ ds:\\S+ . s", Pattern.MULTILINE);
 
   private final Path root;
 
   @GuardedBy("this")
-  private @Nullable Set<String> suspended;
+  private @Nullable Set<String> suspendedNames;
 
   Drbd(Path root) {
     this.root = root;
   }
 
-  /** Reads a DRBD device. One that has lost its local disk keeps working through its peer. */
-  Device read(Path home, List<Device> disks) throws IOException {
-    Device device = Device.of(home, "drbd", disks);
-    if (suspended().contains(device.node())) {
+  /** Reads a DRBD device. A device that has lost its local disk keeps working through its peer. */
+  Device read(Path sysfsDir, List<Device> disks) throws IOException {
+    Device device = Device.of(sysfsDir, "drbd", disks);
+    if (suspendedNames().contains(device.kernelName())) {
       return device.withState(State.SUSPENDED, device.name() + " is suspended");
     }
-    List<Device> down = Device.down(disks);
+    List<Device> down = Device.filterDown(disks);
     if (!down.isEmpty()) {
       return device.withLoss(MountFault.RAID_DEGRADED, down.get(0).problem());
     }
-    return device.onAllParts();
+    return device.withStateFromParts();
   }
 
   /**
    * Returns the names of the suspended devices, whose queued requests the kernel does not count.
    * Only DRBD 8 lists its devices in {@code /proc/drbd}.
    */
-  private synchronized Set<String> suspended() throws IOException {
-    if (suspended == null) {
+  private synchronized Set<String> suspendedNames() throws IOException {
+    if (suspendedNames == null) {
       try {
-        suspended =
-            SUSPENDED
+        suspendedNames =
+            SUSPENDED_LINE
                 .matcher(Files.readString(root.resolve("proc/drbd")))
                 .results()
                 .map(line -> "drbd" + line.group(1))
                 .collect(Collectors.toSet());
       } catch (NoSuchFileException e) {
-        suspended = Set.of();
+        suspendedNames = Set.of();
       }
     }
-    return suspended;
+    return suspendedNames;
   }
 }

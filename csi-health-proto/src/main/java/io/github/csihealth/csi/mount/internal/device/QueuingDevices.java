@@ -1,6 +1,6 @@
 package io.github.csihealth.csi.mount.internal.device;
 
-import static io.github.csihealth.csi.mount.internal.device.Sysfs.common;
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.readExpected;
 
 import com.google.common.collect.Sets;
 import io.github.csihealth.csi.mount.internal.table.Mount;
@@ -10,21 +10,20 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the devices that may queue a request for long. A read that waits there cannot be cancelled,
- * and blocks the detach. So every device counts as one, unless all disks below it have short {@link
- * Timeouts}.
+ * Decides whether a device may queue a read for a long time. Such a read cannot be canceled, and
+ * blocks the detach of the device. So every device counts as queuing, unless all disks below it
+ * have short {@link Timeouts}.
  */
 public final class QueuingDevices {
 
   private final MountTable table;
   private final DeviceStack stack;
 
-  /** The loop devices whose backing files have led to the devices that this instance judges. */
+  /** The loop devices whose backing files the recursion has followed so far. It detects cycles. */
   private final Set<String> loopsAbove;
 
   public QueuingDevices(MountTable table, DeviceStack stack) {
@@ -38,23 +37,26 @@ public final class QueuingDevices {
   }
 
   public boolean mayQueue(Device device) throws IOException {
-    if (device.queues() || device.isMultipath() || device.isUnknown()) {
+    if (device.isQueuing() || device.isMultipath() || device.isUnknown()) {
       return true;
     }
-    if (!device.isUp()) {
+    if (!device.isUp()) { // A failed or detached device rejects requests at once.
       return false;
     }
-    String node = device.node();
-    if (node.startsWith("dm-") || node.startsWith("md") || device.isPartition()) {
+    String kernelName = device.kernelName();
+    if (kernelName.startsWith("dm-") || kernelName.startsWith("md") || device.isPartition()) {
       return mayAnyQueue(device.parts());
     }
-    if (node.startsWith("loop")) {
+    if (kernelName.startsWith("loop")) {
       return mayLoopQueue(device);
     }
-    // An NVMe device with several controllers queues requests during a failover.
-    boolean hasOneController = node.startsWith("nvme") && device.parts().size() == 1;
+    boolean hasOneController = kernelName.startsWith("nvme") && device.parts().size() == 1;
     Device disk = hasOneController ? device.parts().get(0) : device;
-    return !disk.isBottom() || !Timeouts.areShort(disk);
+    if (!disk.isBottom()) {
+      // For example, an NVMe device with several controllers queues requests during a failover.
+      return true;
+    }
+    return !Timeouts.areShort(disk);
   }
 
   private boolean mayAnyQueue(List<Device> devices) throws IOException {
@@ -67,17 +69,19 @@ public final class QueuingDevices {
   }
 
   private boolean mayLoopQueue(Device loop) throws IOException {
-    if (loopsAbove.contains(loop.node())) {
-      return true; // The name of its file leads back to it, so a mount hides the real file.
+    if (loopsAbove.contains(loop.kernelName())) {
+      // The path of the backing file leads back to this loop device, so a mount hides the real
+      // file.
+      return true;
     }
-    var below = new QueuingDevices(table, stack, Sets.union(loopsAbove, Set.of(loop.node())));
-    return below.mayFileQueue(common(loop.home().orElseThrow(), "loop/backing_file"));
+    var below = new QueuingDevices(table, stack, Sets.union(loopsAbove, Set.of(loop.kernelName())));
+    return below.mayFileQueue(readExpected(loop.sysfsDir().orElseThrow(), "loop/backing_file"));
   }
 
   /**
-   * Whether the storage under a loop device's backing file may queue a request. The name dates from
-   * the time and the mount namespace in which the device was set up, so it may refer to another
-   * file here.
+   * Whether the storage under a loop device's backing file may queue a request. That is assumed if
+   * the file cannot be found. Its name dates from the time and the mount namespace in which the
+   * device was set up, so the name may refer to another file here.
    */
   private boolean mayFileQueue(String name) throws IOException {
     Path file;
@@ -90,10 +94,20 @@ public final class QueuingDevices {
       return true;
     }
     Optional<Mount> mount = table.containing(file);
-    if (mount.isPresent() && mount.get().isOnDisk()) {
-      Optional<Device> disk = stack.under(mount.get(), Map.of());
-      return disk.isEmpty() || mayAnyQueue(disk.get().members()) || Files.notExists(file);
+    if (mount.isEmpty() || mayMountQueue(mount.get())) {
+      return true;
     }
-    return mount.filter(each -> each.type().equals("tmpfs")).isEmpty() || Files.notExists(file);
+    return Files.notExists(file);
+  }
+
+  private boolean mayMountQueue(Mount mount) throws IOException {
+    if (!mount.isOnDisk()) {
+      return !mount.type().equals("tmpfs");
+    }
+    Optional<Device> device = stack.readUnder(mount);
+    if (device.isEmpty()) { // The device could be any of several btrfs pools.
+      return true;
+    }
+    return mayAnyQueue(device.get().members());
   }
 }

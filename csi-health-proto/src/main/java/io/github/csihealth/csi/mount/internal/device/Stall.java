@@ -4,45 +4,61 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A time throughout which a device had I/O pending and made no progress. Times are ticker values.
+ * A period throughout which a device had I/O pending and made no progress. Times are ticker values.
  *
  * <p>Unchanged counters prove nothing, because the device may have been idle. A stall continues
  * only if a request stayed in flight, or if the samples were close together.
  *
- * @param readsSince since when the stall has {@linkplain Activity#blocksReads blocked reads}
+ * @param firstSample the sample with which the stall began
+ * @param startNanos the time of the first sample
+ * @param readsBlockedSinceNanos since when every sample has {@linkplain Activity#blocksReads
+ *     blocked reads}; the time of the last sample if that sample blocks none
+ * @param lastSample the latest sample
+ * @param lastSampleNanos the time of the latest sample
  */
-public record Stall(Activity first, long since, long readsSince, Activity last, long lastLook) {
+public record Stall(
+    Activity firstSample,
+    long startNanos,
+    long readsBlockedSinceNanos,
+    Activity lastSample,
+    long lastSampleNanos) {
 
   /** How often to sample a device that queues I/O. */
-  public static final Duration LOOK_INTERVAL = Duration.ofSeconds(5);
+  public static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(5);
 
-  private static final Duration LONGEST_GAP = LOOK_INTERVAL.multipliedBy(3);
+  /** The longest time between two samples that count as close together. */
+  private static final Duration LONGEST_GAP = SAMPLE_INTERVAL.multipliedBy(3);
 
-  /** Returns the stall after another sample of the device, or null if no I/O is pending. */
-  public static @Nullable Stall after(@Nullable Stall earlier, Activity activity, long now) {
-    if (!activity.isPending()) {
+  /**
+   * Returns the stall after another sample of the device, or null if no I/O is pending.
+   *
+   * @param earlier the stall after the previous sample, or null if there was none
+   */
+  public static @Nullable Stall afterSample(@Nullable Stall earlier, Activity sample, long now) {
+    if (!sample.isPending()) {
       return null;
     }
-    if (earlier == null || !earlier.goesOnWith(activity, now)) {
-      return new Stall(activity, now, now, activity, now);
+    if (earlier == null || !earlier.continuesWith(sample, now)) {
+      return new Stall(sample, now, now, sample, now);
     }
-    boolean haveReadsWaited = earlier.last.blocksReads() && activity.blocksReads();
-    long readsSince = haveReadsWaited ? earlier.readsSince : now;
-    return new Stall(earlier.first, earlier.since, readsSince, activity, now);
+    boolean readsStayedBlocked = earlier.lastSample.blocksReads() && sample.blocksReads();
+    long readsBlockedSince = readsStayedBlocked ? earlier.readsBlockedSinceNanos : now;
+    return new Stall(earlier.firstSample, earlier.startNanos, readsBlockedSince, sample, now);
   }
 
-  private boolean goesOnWith(Activity activity, long now) {
-    boolean wasWatched = now - lastLook <= LONGEST_GAP.toNanos();
-    return (wasWatched || activity.hasWaitedSince(last))
-        && !activity.hasProgressedSince(first)
-        && !activity.hasProgressedSince(last);
+  private boolean continuesWith(Activity sample, long now) {
+    boolean areSamplesClose = now - lastSampleNanos <= LONGEST_GAP.toNanos();
+    boolean stayedPending = areSamplesClose || sample.hasWaitedSince(lastSample);
+    return stayedPending
+        && !sample.hasProgressedSince(firstSample)
+        && !sample.hasProgressedSince(lastSample);
   }
 
   public boolean hasLasted(Duration time) {
-    return Duration.ofNanos(lastLook - since).compareTo(time) >= 0;
+    return Duration.ofNanos(lastSampleNanos - startNanos).compareTo(time) >= 0;
   }
 
   public boolean hasBlockedReadsFor(Duration time) {
-    return Duration.ofNanos(lastLook - readsSince).compareTo(time) >= 0;
+    return Duration.ofNanos(lastSampleNanos - readsBlockedSinceNanos).compareTo(time) >= 0;
   }
 }

@@ -27,32 +27,34 @@ public final class Sysfs {
 
   private Sysfs() {}
 
-  /** Reads a file. The text is empty if there is no such file. */
-  public static String text(Path directory, String name) throws IOException {
+  /** Reads a file that may well be missing. Returns its stripped text, or "" if it is missing. */
+  public static String readOptional(Path directory, String name) throws IOException {
     File file = directory.resolve(name).toFile();
-    return file.exists() ? textIfPresent(file) : "";
+    return file.exists() ? readIfPresent(file) : "";
   }
 
   /**
-   * Reads a file like {@link #text}, but is faster if the file exists. Use it for files that exist
-   * until their device is removed.
+   * Reads a file like {@link #readOptional}, but is faster if the file exists. Use it for files
+   * that exist until their device is removed.
    */
-  static String common(Path directory, String name) throws IOException {
-    return textIfPresent(directory.resolve(name).toFile());
+  static String readExpected(Path directory, String name) throws IOException {
+    return readIfPresent(directory.resolve(name).toFile());
   }
 
-  public static String required(Path directory, String name) throws IOException {
-    String text = common(directory, name);
+  /** Reads a file, and throws if it is missing or empty. */
+  public static String readRequired(Path directory, String name) throws IOException {
+    String text = readExpected(directory, name);
     if (text.isEmpty()) {
       throw new NoSuchFileException(name);
     }
     return text;
   }
 
-  private static String textIfPresent(File file) throws IOException {
+  private static String readIfPresent(File file) throws IOException {
     try (var in = new FileInputStream(file)) {
       byte[] bytes = new byte[MAX_BYTES];
-      return new String(bytes, 0, Math.max(0, in.read(bytes)), StandardCharsets.UTF_8).strip();
+      int length = Math.max(0, in.read(bytes)); // An empty file gives -1.
+      return new String(bytes, 0, length, StandardCharsets.UTF_8).strip();
     } catch (IOException e) {
       if (file.exists()) {
         throw e;
@@ -62,18 +64,19 @@ public final class Sysfs {
   }
 
   /**
-   * Returns the first number in a file, or 0. During a reshape, MD shows the old value after the
-   * new one.
+   * Returns the number with which a file begins, or 0 if there is none. The text after a space is
+   * ignored, because an MD array shows its old value there during a reshape.
    */
-  static int number(Path directory, String name) throws IOException {
-    return requireNonNullElse(Ints.tryParse(text(directory, name).replaceAll(" .*", "")), 0);
+  static int readNumber(Path directory, String name) throws IOException {
+    String firstWord = readOptional(directory, name).replaceAll(" .*", "");
+    return requireNonNullElse(Ints.tryParse(firstWord), 0);
   }
 
   /**
-   * Resolves a link whose directory is a real path, without a system call for each component of the
-   * path.
+   * Returns the target of a symbolic link, or the path itself if it is no link. The link's
+   * directory must be a real path, which saves a system call for each component of the path.
    */
-  static Path target(Path link) throws IOException {
+  static Path resolveLink(Path link) throws IOException {
     try {
       return link.resolveSibling(Files.readSymbolicLink(link)).normalize();
     } catch (NoSuchFileException | NotLinkException e) {
@@ -81,7 +84,7 @@ public final class Sysfs {
     }
   }
 
-  /** The entries of a directory, by name; none if there is no such directory. */
+  /** Lists a directory, sorted by name. The list is empty if there is no such directory. */
   static List<Path> list(Path directory, String name) throws IOException {
     Path parent = directory.resolve(name);
     String[] names = parent.toFile().list();
@@ -91,7 +94,12 @@ public final class Sysfs {
     return names == null ? List.of() : Stream.of(names).sorted().map(parent::resolve).toList();
   }
 
-  static String name(Path entry) {
+  /** Lists the directory itself, like {@link #list(Path, String)}. */
+  static List<Path> list(Path directory) throws IOException {
+    return list(directory, /* name= */ "");
+  }
+
+  static String nameOf(Path entry) {
     return String.valueOf(entry.getFileName());
   }
 }

@@ -1,8 +1,8 @@
 package io.github.csihealth.csi.mount.internal.device;
 
-import static io.github.csihealth.csi.mount.internal.device.Sysfs.common;
 import static io.github.csihealth.csi.mount.internal.device.Sysfs.list;
-import static io.github.csihealth.csi.mount.internal.device.Sysfs.text;
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.readExpected;
+import static io.github.csihealth.csi.mount.internal.device.Sysfs.readOptional;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
@@ -24,8 +24,8 @@ final class Timeouts {
   private static final long LONGEST_SECONDS = 120;
 
   /**
-   * The disks whose drivers enforce the timeout that they show: SCSI and NVMe. NBD and ublk show
-   * one too, but can restart it without end.
+   * The disks whose drivers enforce the timeout that they show: SCSI and NVMe. NBD and ublk show a
+   * timeout too, but can restart it indefinitely.
    */
   private static final Pattern ENFORCING = Pattern.compile("sd|nvme");
 
@@ -36,32 +36,38 @@ final class Timeouts {
   private static final Pattern OF_A_HYPERVISOR =
       Pattern.compile("(/virtio[0-9]|VMBUS|MSFT1000|/vscsi-[0-9]).*/host[0-9]");
 
-  private static final Pattern REMOTE_PORT = Pattern.compile("(.*/(rport-[^/]+))/target.*");
+  /**
+   * Matches the sysfs directory of a Fibre Channel disk: {@code .../rport-2:0-1/target2:0:0/...}.
+   */
+  private static final Pattern REMOTE_PORT =
+      Pattern.compile("(?<portDir>.*/(?<port>rport-[^/]+))/target.*");
 
-  private static final Pattern HOST = Pattern.compile("(.*/host([0-9]+))/target.*");
+  /** Matches the sysfs directory of a disk directly below its SCSI host, as for SRP. */
+  private static final Pattern HOST =
+      Pattern.compile("(?<hostDir>.*/host(?<number>[0-9]+))/target.*");
 
   private Timeouts() {}
 
   /**
    * Whether the timeouts of this disk or NVMe controller, and those of its connection, are all
-   * short. One that is missing, off or not a number is not.
+   * short. A timeout that is missing, off or not a number does not count as short.
    */
   static boolean areShort(Device disk) throws IOException {
-    Path home = disk.home().orElseThrow();
-    return ENFORCING.matcher(disk.node()).lookingAt()
-        && !OF_A_HYPERVISOR.matcher(home.toString()).find()
-        && isShort(common(home, "queue/io_timeout"), MILLISECONDS)
-        && limitsRetries(home)
-        && isShortWhileDisconnected(disk, home);
+    Path sysfsDir = disk.sysfsDir().orElseThrow();
+    return ENFORCING.matcher(disk.kernelName()).lookingAt()
+        && !OF_A_HYPERVISOR.matcher(sysfsDir.toString()).find()
+        && isShort(readExpected(sysfsDir, "queue/io_timeout"), MILLISECONDS)
+        && limitsRetries(sysfsDir)
+        && isShortWhileDisconnected(disk, sysfsDir);
   }
 
   /**
    * Whether the disk retries a request only a limited number of times. Since Linux 5.10, a SCSI
    * disk can be set to retry indefinitely.
    */
-  private static boolean limitsRetries(Path home) throws IOException {
-    for (Path scsiDisk : list(home, "device/scsi_disk")) {
-      if (text(scsiDisk, "max_retries").equals("-1")) {
+  private static boolean limitsRetries(Path sysfsDir) throws IOException {
+    for (Path scsiDisk : list(sysfsDir, "device/scsi_disk")) {
+      if (readOptional(scsiDisk, "max_retries").equals("-1")) {
         return false;
       }
     }
@@ -72,35 +78,35 @@ final class Timeouts {
    * Whether requests fail soon after the disk loses its connection. Transports other than iSCSI,
    * Fibre Channel and SRP, such as NVMe over Fabrics, queue requests while they reconnect.
    */
-  private static boolean isShortWhileDisconnected(Device disk, Path home) throws IOException {
-    Optional<Path> port = fibreChannelPort(home).or(() -> srpPort(home));
+  private static boolean isShortWhileDisconnected(Device disk, Path sysfsDir) throws IOException {
+    Optional<Path> port = fibreChannelPort(sysfsDir).or(() -> srpPort(sysfsDir));
     if (port.isPresent()) {
-      return isShort(text(port.get(), "fast_io_fail_tmo"), SECONDS)
-          || isShort(text(port.get(), "dev_loss_tmo"), SECONDS);
+      return isShort(readOptional(port.get(), "fast_io_fail_tmo"), SECONDS)
+          || isShort(readOptional(port.get(), "dev_loss_tmo"), SECONDS);
     }
-    return disk.link() == Device.Link.NONE
-        || isShort(Disks.ofSession(home, "recovery_tmo"), SECONDS);
+    boolean isLocal = disk.link() == Device.Link.NONE;
+    return isLocal || isShort(ScsiDisks.readSessionAttribute(sysfsDir, "recovery_tmo"), SECONDS);
   }
 
-  private static Optional<Path> fibreChannelPort(Path home) {
-    Matcher port = REMOTE_PORT.matcher(home.toString());
+  private static Optional<Path> fibreChannelPort(Path sysfsDir) {
+    Matcher port = REMOTE_PORT.matcher(sysfsDir.toString());
     if (!port.matches()) {
       return Optional.empty();
     }
-    return Optional.of(Path.of(port.group(1), "fc_remote_ports", port.group(2)));
+    return Optional.of(Path.of(port.group("portDir"), "fc_remote_ports", port.group("port")));
   }
 
   /**
    * Returns the remote port of an SRP disk. An SRP host has one such port, next to its target in
    * sysfs.
    */
-  private static Optional<Path> srpPort(Path home) {
-    Matcher host = HOST.matcher(home.toString());
+  private static Optional<Path> srpPort(Path sysfsDir) {
+    Matcher host = HOST.matcher(sysfsDir.toString());
     if (!host.matches()) {
       return Optional.empty();
     }
-    String name = "port-" + host.group(2) + ":1";
-    return Optional.of(Path.of(host.group(1), name, "srp_remote_ports", name))
+    String name = "port-" + host.group("number") + ":1";
+    return Optional.of(Path.of(host.group("hostDir"), name, "srp_remote_ports", name))
         .filter(port -> port.toFile().exists());
   }
 

@@ -32,7 +32,7 @@ class SystemErrorTest {
   @EnabledOnOs(OS.LINUX)
   void theTextOfAnErrorInSysfsHasNoPath(@TempDir Path device) throws IOException {
     Files.createDirectory(device.resolve("ro"));
-    IOException error = assertThrows(IOException.class, () -> Sysfs.text(device, "ro"));
+    IOException error = assertThrows(IOException.class, () -> Sysfs.readOptional(device, "ro"));
     assertThat(SystemError.text(error)).isNotEmpty().doesNotContain(device.toString());
   }
 }
