@@ -63,8 +63,8 @@ public final class Activity {
   }
 
   /**
-   * Reads and returns the counters of a device. If the device keeps no statistics, as an NVMe
-   * multipath device may not, the counters of its parts are recorded as the volume's own too.
+   * Reads and returns the counters of a device. If the device keeps no statistics, which can happen
+   * with NVMe multipath, the counters of its parts are recorded as the volume's own too.
    */
   private Counters readOwnOrParts(Device device) {
     Counters counters = readCounters(device);
@@ -79,6 +79,7 @@ public final class Activity {
     return counters;
   }
 
+  /** Reads the counters of these devices, and records them as those of the volume. */
   private void readOwn(List<Device> devices) {
     devices.forEach(device -> ownCounters.put(device.kernelName(), readCounters(device)));
   }

@@ -51,8 +51,7 @@ public final class DirectRead {
   public static Device probeUnder(Mount mount, Device device, Path file) throws IOException {
     // Read where no page is dirty, because a direct read first writes back the dirty pages in its
     // range. Most file systems keep their superblock in the device's page cache, so the start of
-    // the
-    // device is safe only for XFS and btrfs, which have caches of their own.
+    // the device is safe only for XFS and btrfs, which have caches of their own.
     boolean hasOwnCache = mount.type().equals("xfs") || mount.type().equals("btrfs");
     long offset = hasOwnCache ? 0 : QUIET_OFFSET;
     try {

@@ -44,7 +44,9 @@ public final class QueuingDevices {
       return false;
     }
     String kernelName = device.kernelName();
-    if (kernelName.startsWith("dm-") || kernelName.startsWith("md") || device.isPartition()) {
+    boolean onlyForwardsRequests =
+        kernelName.startsWith("dm-") || kernelName.startsWith("md") || device.isPartition();
+    if (onlyForwardsRequests) {
       return mayAnyQueue(device.parts());
     }
     if (kernelName.startsWith("loop")) {
@@ -70,8 +72,7 @@ public final class QueuingDevices {
 
   private boolean mayLoopQueue(Device loop) throws IOException {
     if (loopsAbove.contains(loop.kernelName())) {
-      // The path of the backing file leads back to this loop device, so a mount hides the real
-      // file.
+      // The backing file's path leads back to this device, so a mount hides the real file.
       return true;
     }
     var below = new QueuingDevices(table, stack, Sets.union(loopsAbove, Set.of(loop.kernelName())));
