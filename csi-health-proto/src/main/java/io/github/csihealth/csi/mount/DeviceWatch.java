@@ -1,31 +1,24 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Comparators;
-import io.github.csihealth.csi.mount.Watchdog.Kind;
-import io.github.csihealth.csi.mount.Watchdog.Step;
 import io.github.csihealth.csi.mount.internal.device.Activity;
 import io.github.csihealth.csi.mount.internal.device.Device;
 import io.github.csihealth.csi.mount.internal.device.Device.State;
 import io.github.csihealth.csi.mount.internal.device.DeviceStack;
 import io.github.csihealth.csi.mount.internal.device.Stall;
-import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import io.github.csihealth.model.VolumeHealthReport;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One check of a device in sysfs. It samples the device again while its state changes, and while
- * I/O is pending but has neither progressed nor timed out. It holds no thread between samples.
+ * One check of a device in sysfs. It samples the device again to confirm a new fault, and while I/O
+ * is pending but has neither progressed nor timed out.
  *
- * <p>A device that is suspended or disconnected is also sampled between checks, because nothing
- * else could show that it stayed in that state.
+ * <p>It holds no thread between samples, so its steps run one after another on different threads.
  */
 final class DeviceWatch {
 
@@ -41,155 +34,134 @@ final class DeviceWatch {
    */
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
 
-  /** How long after its last check a device that queues I/O is still sampled. */
-  private static final Duration LONGEST_FOLLOWING = Duration.ofHours(1);
+  private final CheckOptions options;
+  private final DeviceHistory history;
+  private final DeviceSampler sampler;
 
-  interface Lookup {
-    /** Finds the device. Returns empty if it could be any of several devices, all of which work. */
-    Optional<Device> in(DeviceStack stack) throws IOException;
-  }
-
-  private final PathCheck.Options options;
-  private final Watchdog watchdog;
-  private final Round round;
-  private final History history;
-  private final Step step;
-  private final Lookup lookup;
-
+  /** Whether the device completed a request during the watch. Set when the watch finishes. */
   private volatile boolean hasSeenProgress;
-  private volatile @Nullable Activity lastActivity;
 
-  DeviceWatch(
-      PathCheck.Options options,
-      Watchdog watchdog,
-      Round round,
-      History history,
-      String number,
-      Lookup lookup) {
+  /** The counters when the watch finished; null before that, or if it found no device. */
+  private volatile @Nullable Activity finalActivity;
+
+  DeviceWatch(CheckOptions options, DeviceHistory history, DeviceSampler sampler) {
     this.options = options;
-    this.watchdog = watchdog;
-    this.round = round;
     this.history = history;
-    this.lookup = lookup;
-    step = new Step(Kind.SYSFS, number, history, null);
+    this.sampler = sampler;
   }
 
-  CompletableFuture<Finding> start() {
-    Finding before = history.lastLook;
-    history.lastCheck = now();
-    return look(round.devices).thenCompose(seen -> settle(before, seen, now(), FIRST_PAUSE));
+  /** Starts the watch. Its first sample uses the stack that the checks of a round share. */
+  CompletableFuture<Finding> start(DeviceStack sharedStack) {
+    Finding previous = history.lastSample();
+    history.recordCheck(options.time().read());
+    return sampler
+        .sample(sharedStack)
+        .thenCompose(
+            first -> sampleUntilSettled(previous, first, options.time().read(), FIRST_PAUSE));
   }
 
-  /** Whether the check saw the device complete requests, and more of them in flight. */
-  boolean isLoaded() {
-    Activity last = lastActivity;
+  /** Whether the finished watch saw the device complete requests, with more of them in flight. */
+  boolean isBusy() {
+    Activity last = finalActivity;
     return hasSeenProgress && last != null && last.hasRequestsAtTop();
   }
 
-  /** Whether the device has completed a request during the check, or since. */
-  CompletableFuture<Boolean> isCompletingRequests() {
-    Activity before = lastActivity;
+  /**
+   * Finds out whether the device has completed a request during the watch, or since. It takes
+   * another sample if the watch saw none complete.
+   */
+  CompletableFuture<Boolean> checkForProgress() {
+    Activity before = finalActivity;
     if (hasSeenProgress || before == null) {
       return completedFuture(hasSeenProgress);
     }
-    return lookAgain()
+    return sampler
+        .sampleAgain()
         .thenApply(
             unused -> {
-              Activity after = history.activity;
+              Activity after = history.activity();
               return after != null && after.hasProgressedSince(before);
             });
   }
 
-  private CompletableFuture<Finding> lookAgain() {
-    return look(new DeviceStack(options.root(), round.table));
-  }
-
-  private CompletableFuture<Finding> look(DeviceStack stack) {
-    return watchdog.run(step, round.table, () -> completedFuture(observe(stack)));
-  }
-
   /**
-   * Samples the device in sysfs, and updates its history. The watchdog never runs this concurrently
-   * for one device.
+   * Finishes the watch with the latest sample, or takes further samples.
+   *
+   * @param startNanos the time of this watch's first sample
+   * @param pause how long to wait for progress before the next sample
    */
-  private Finding observe(DeviceStack stack) {
-    Finding seen = Finding.NOTHING;
-    Activity activity = null;
-    try {
-      Device device = lookup.in(stack).orElse(null);
-      if (device != null) {
-        activity = Activity.read(device);
-        seen = Finding.of(activity.report()).withDevice(device, HEALTHY);
-      }
-    } catch (IOException e) {
-      String problem = "cannot follow the device in /sys: " + SystemError.text(e);
-      seen = Finding.NOTHING.withDevice(null, MountFault.CHECK_FAILED.report(problem));
+  private CompletableFuture<Finding> sampleUntilSettled(
+      Finding previous, Finding latest, long startNanos, Duration pause) {
+    if (latest.isStuck()) { // Reading sysfs has timed out.
+      return completedFuture(latest);
     }
-    history.activity = activity;
-    history.stall = activity == null ? null : Stall.afterSample(history.stall, activity, now());
-    history.lastLook = seen;
-    return seen;
+    Stall stall = history.stall();
+    boolean isNewFault = isFaulty(latest) && !latest.equals(previous);
+    if (isNewFault && !options.time().hasPassed(options.timeout(), startNanos)) {
+      return sampleAgainAfter(longestPause(), latest, startNanos);
+    }
+    // A stall that began after the first sample implies that an earlier request has completed.
+    boolean hasProgressed = stall != null && stall.startNanos() - startNanos > 0;
+    if (!hasProgressed && shouldAwaitProgress(latest.device(), stall)) {
+      return sampleAgainAfter(Comparators.min(pause, longestPause()), latest, startNanos);
+    }
+    hasSeenProgress = hasProgressed;
+    finalActivity = history.activity();
+    sampler.sampleInBackgroundWhileQueuing();
+    return completedFuture(withDeviceReport(latest, stall));
   }
 
-  private CompletableFuture<Finding> settle(
-      Finding before, Finding seen, long firstLook, Duration pause) {
-    if (seen.isStuck()) {
-      return completedFuture(seen);
-    }
-    Stall stall = history.stall;
-    // A stall that began after the first sample implies progress, which ends the check.
-    boolean hasProgressed = stall != null && stall.startNanos() - firstLook > 0;
-    boolean isNewFault =
-        isFaulty(seen) && !seen.equals(before) && !hasPassed(options.timeout(), firstLook);
-    if (!isNewFault && (hasProgressed || !awaitsProgress(seen.device(), stall))) {
-      hasSeenProgress = hasProgressed;
-      lastActivity = history.activity;
-      followIfQueuing();
-      return completedFuture(judge(seen, stall));
-    }
-    Duration wait = isNewFault ? longestPause() : Comparators.min(pause, longestPause());
+  private CompletableFuture<Finding> sampleAgainAfter(
+      Duration pause, Finding latest, long startNanos) {
     return options
         .time()
-        .after(wait)
-        .thenCompose(unused -> lookAgain())
-        .thenCompose(next -> settle(seen, next, firstLook, wait.multipliedBy(2)));
+        .after(pause)
+        .thenCompose(unused -> sampler.sampleAgain())
+        .thenCompose(next -> sampleUntilSettled(latest, next, startNanos, pause.multipliedBy(2)));
   }
 
-  private static boolean isFaulty(Finding seen) {
-    Device device = seen.device();
-    return !seen.report().isHealthy()
-        || (device != null && !device.ifResumed().report().isHealthy());
+  /** Whether a sample shows a fault or a failed check. A suspension alone does not count. */
+  private static boolean isFaulty(Finding sample) {
+    if (!sample.report().isHealthy()) {
+      return true;
+    }
+    Device device = sample.device();
+    return device != null && !device.ifResumed().report().isHealthy();
   }
 
-  private boolean awaitsProgress(@Nullable Device device, @Nullable Stall stall) {
+  private boolean shouldAwaitProgress(@Nullable Device device, @Nullable Stall stall) {
     if (device == null || device.isDown() || stall == null) {
       return false;
     }
     if (stall.lastSample().blocksReads()) {
       return !stall.hasBlockedReadsFor(options.timeout());
     }
-    return !stall.hasLasted(longestPause()); // Enough to detect a busy disk.
+    // For I/O that blocks no read, wait only long enough to notice that the disk is busy.
+    return !stall.hasLasted(longestPause());
   }
 
+  /** Returns {@link #LONGEST_PAUSE}, but at most half of the timeout. */
   private Duration longestPause() {
     return Comparators.min(LONGEST_PAUSE, options.timeout().dividedBy(2));
   }
 
-  private Finding judge(Finding seen, @Nullable Stall stall) {
-    Device device = seen.device();
+  /** Adds the report on the device to the final sample, from the device's state and its stall. */
+  private Finding withDeviceReport(Finding sample, @Nullable Stall stall) {
+    Device device = sample.device();
     if (device == null) {
-      return seen;
+      return sample;
     }
     if (device.isDown()) {
-      return seen.withDevice(device, reportOn(device, stall));
+      return sample.withDevice(device, reportOn(device, stall));
     }
-    VolumeHealthReport losses = device.ifResumed().report();
+    // A suspension counts only once it has timed out. Lost paths and members count at once.
+    VolumeHealthReport lostParts = device.ifResumed().report();
     if (stall == null || !hasTimedOut(stall)) {
-      return seen.withDevice(device, losses);
+      return sample.withDevice(device, lostParts);
     }
-    Device stuck = device.state() == State.SUSPENDED ? device : stuck(device, stall);
-    return seen.withDevice(
-        stuck, VolumeHealthReport.combine(List.of(reportOn(stuck, stall), losses)));
+    Device stalled = asStalled(device, stall);
+    return sample.withDevice(
+        stalled, VolumeHealthReport.combine(List.of(reportOn(stalled, stall), lostParts)));
   }
 
   private static VolumeHealthReport reportOn(Device device, @Nullable Stall stall) {
@@ -208,36 +180,13 @@ final class DeviceWatch {
         || stall.hasLasted(Comparators.max(options.timeout(), Watchdog.HUNG_AFTER));
   }
 
-  private static Device stuck(Device device, Stall stall) {
+  /** Marks a device as waiting for its I/O. A suspended device keeps its state and its problem. */
+  private static Device asStalled(Device device, Stall stall) {
+    if (device.state() == State.SUSPENDED) {
+      return device;
+    }
     String what = stall.lastSample().isOnlyWriting() ? "writes" : "requests";
     return device.withState(
         State.WAITING, what + " to " + device.name() + " are in flight, but none completes");
-  }
-
-  private void followIfQueuing() {
-    Activity activity = history.activity;
-    if (activity != null
-        && activity.isQueuing()
-        && !hasPassed(LONGEST_FOLLOWING, history.lastCheck)
-        && history.isFollowed.compareAndSet(false, true)) {
-      options.time().schedule(Stall.SAMPLE_INTERVAL, this::follow);
-    }
-  }
-
-  private CompletableFuture<?> follow() {
-    return lookAgain()
-        .thenRun(
-            () -> {
-              history.isFollowed.set(false);
-              followIfQueuing();
-            });
-  }
-
-  private boolean hasPassed(Duration time, long since) {
-    return Duration.ofNanos(now() - since).compareTo(time) >= 0;
-  }
-
-  private long now() {
-    return options.time().read();
   }
 }

@@ -13,62 +13,74 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of some checks of a path.
+ * The result of some or all checks of a path. It keeps the report on the mount apart from the
+ * report on the device, so that an inspection can show which layer has failed.
  *
- * @param mount the mount through which the checks ran, which may be that of another pod
+ * @param mountReport what the calls on the path have found. It also holds the timeout or failure of
+ *     a check itself, even of a check of the device
+ * @param mount the mount through which the checks ran, which may be that of another pod; null if
+ *     they have reached none
+ * @param deviceReport what sysfs and direct reads have shown of the device
+ * @param device the device under the path; null if there is none, or it was not found
  * @param isStuck whether a system call of the checks has not returned
  */
 record Finding(
-    VolumeHealthReport ofMount,
+    VolumeHealthReport mountReport,
     Content content,
     @Nullable Mount mount,
-    VolumeHealthReport ofDevice,
+    VolumeHealthReport deviceReport,
     @Nullable Device device,
     boolean isStuck) {
 
-  /** What is at the path. Whether a full directory is a fault depends on who uses it. */
+  /** What is at the path. */
   enum Content {
+    /** The checks have not reached the path, or its stat has failed. */
     NOT_SEEN,
     DIRECTORY,
+    /** A directory without free space, which is a fault only if the volume should be writable. */
     FULL_DIRECTORY,
     BLOCK_DEVICE,
     READ_ONLY_BLOCK_DEVICE,
     FILE
   }
 
+  /** A finding with no fault, in which nothing was inspected. */
   static final Finding NOTHING = of(HEALTHY);
 
-  static Finding of(VolumeHealthReport report) {
-    return of(report, Content.NOT_SEEN);
+  static Finding of(VolumeHealthReport mountReport) {
+    return of(mountReport, Content.NOT_SEEN);
   }
 
-  static Finding of(VolumeHealthReport report, Content content) {
-    return new Finding(report, content, null, HEALTHY, null, false);
+  static Finding of(VolumeHealthReport mountReport, Content content) {
+    return new Finding(
+        mountReport, content, /* mount= */ null, HEALTHY, /* device= */ null, /* isStuck= */ false);
   }
 
-  Finding withContent(Content seen) {
-    return new Finding(ofMount, seen, mount, ofDevice, device, isStuck);
+  Finding withContent(Content newContent) {
+    return new Finding(mountReport, newContent, mount, deviceReport, device, isStuck);
   }
 
-  Finding through(Mount used) {
-    return new Finding(ofMount, content, used, ofDevice, device, isStuck);
+  Finding withMount(Mount newMount) {
+    return new Finding(mountReport, content, newMount, deviceReport, device, isStuck);
   }
 
-  /** Sets the device under the path, and replaces the report on it. */
-  Finding withDevice(@Nullable Device below, VolumeHealthReport report) {
-    return new Finding(ofMount, content, mount, report, below, isStuck);
+  /** Sets the device under the path, and replaces the device report. */
+  Finding withDevice(@Nullable Device newDevice, VolumeHealthReport newReport) {
+    return new Finding(mountReport, content, mount, newReport, newDevice, isStuck);
   }
 
-  Finding combinedWith(VolumeHealthReport more) {
-    return new Finding(sum(ofMount, more), content, mount, ofDevice, device, isStuck);
+  /** Adds the conditions of a report to the mount report. */
+  Finding plusMountReport(VolumeHealthReport more) {
+    return new Finding(combine(mountReport, more), content, mount, deviceReport, device, isStuck);
   }
 
-  Finding stuckIf(boolean hasTimedOut) {
-    return new Finding(ofMount, content, mount, ofDevice, device, isStuck || hasTimedOut);
+  Finding asStuck() {
+    return new Finding(mountReport, content, mount, deviceReport, device, /* isStuck= */ true);
   }
 
+  /** The health of the path: the mount report and the device report together. */
   VolumeHealthReport report() {
-    return sum(ofMount, ofDevice);
+    return combine(mountReport, deviceReport);
   }
 
   /** Whether the volume cannot be read now, so that more calls would only fail or hang too. */
@@ -78,24 +90,32 @@ record Finding(
   }
 
   MountInspection toInspection(Path path) {
-    List<StorageLayer> devices = device == null ? List.of() : List.of(device.toLayer());
-    if (mount == null || !(mount.isOnDisk() || mount.hasServerOrDaemon())) {
-      return new MountInspection(report(), devices, isStuck);
+    List<StorageLayer> deviceLayers = device == null ? List.of() : List.of(device.toLayer());
+    if (mount == null || !hasFileSystemLayer(mount)) {
+      return new MountInspection(report(), deviceLayers, isStuck);
     }
     String name = mount.isOnNetwork() ? mount.share() : path.toString();
     String fault =
-        ofMount.conditions().stream()
+        mountReport.conditions().stream()
             .map(VolumeHealthCondition::message)
             .collect(Collectors.joining("; "));
-    return new MountInspection(
-        report(), List.of(new StorageLayer(name, mount.type(), fault, devices)), isStuck);
+    var fileSystem = new StorageLayer(name, mount.type(), fault, deviceLayers);
+    return new MountInspection(report(), List.of(fileSystem), isStuck);
+  }
+
+  /** Whether an inspection shows the file system. It omits tmpfs and devtmpfs, for example. */
+  private static boolean hasFileSystemLayer(Mount mount) {
+    return mount.isOnDisk() || mount.hasServerOrDaemon();
   }
 
   /** Combines two reports. A failed check stays visible beside a fault that another check found. */
-  private static VolumeHealthReport sum(VolumeHealthReport one, VolumeHealthReport other) {
-    if (one.isHealthy() || other.isHealthy()) {
-      return one.isHealthy() ? other : one;
+  private static VolumeHealthReport combine(VolumeHealthReport first, VolumeHealthReport second) {
+    if (first.isHealthy()) {
+      return second;
     }
-    return VolumeHealthReport.combine(List.of(one, other));
+    if (second.isHealthy()) {
+      return first;
+    }
+    return VolumeHealthReport.combine(List.of(first, second));
   }
 }

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount;
 
+import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,15 +30,14 @@ public record MountEntry(
    */
   public static List<MountEntry> readAll(Path process) throws IOException {
     return MountTable.parse(process.resolve("mountinfo")).values().stream()
-        .map(
-            mount ->
-                new MountEntry(
-                    mount.point(),
-                    mount.device(),
-                    mount.type(),
-                    mount.isNfs() ? mount.share() : mount.root(),
-                    mount.isReadOnly() || mount.isSuperblockReadOnly()))
+        .map(MountEntry::of)
         .toList();
+  }
+
+  private static MountEntry of(Mount mount) {
+    String directory = mount.isNfs() ? mount.share() : mount.root();
+    boolean isReadOnly = mount.isReadOnly() || mount.isSuperblockReadOnly();
+    return new MountEntry(mount.point(), mount.device(), mount.type(), directory, isReadOnly);
   }
 
   /**

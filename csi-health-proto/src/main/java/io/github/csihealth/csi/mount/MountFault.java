@@ -93,8 +93,8 @@ public enum MountFault {
 
   /** Returns whether the report has a condition with this fault's reason. */
   public boolean isIn(VolumeHealthReport report) {
-    return (status == UNKNOWN ? report.unknownConditions() : report.conditions())
-        .stream().anyMatch(condition -> condition.reason().equals(reason));
+    var conditions = status == UNKNOWN ? report.unknownConditions() : report.conditions();
+    return conditions.stream().anyMatch(condition -> condition.reason().equals(reason));
   }
 
   /** Returns a report whose only condition is this fault, with the given message. */

@@ -1,214 +1,119 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.common.collect.Sets;
 import io.github.csihealth.csi.mount.Finding.Content;
 import io.github.csihealth.csi.mount.Watchdog.Kind;
-import io.github.csihealth.csi.mount.Watchdog.Step;
 import io.github.csihealth.csi.mount.internal.device.Device;
-import io.github.csihealth.csi.mount.internal.device.QueuingDevices;
 import io.github.csihealth.csi.mount.internal.table.Mount;
-import io.github.csihealth.model.VolumeHealthReport;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks a resolved path from the bottom up: its devices, then reads, then writes. Paths that show
- * the same directory share the results of the first two steps.
+ * the same directory share the results of the first two steps. Thread-safe.
  */
 final class PathCheck {
 
-  /**
-   * The options of the checks.
-   *
-   * @param root the directory that contains {@code proc}, {@code sys} and {@code dev}
-   */
-  record Options(Path root, Time time, Duration timeout, Set<Mode> modes) {
-
-    Options with(Mode mode) {
-      return new Options(root, time, timeout, Sets.union(modes, Set.of(mode)).immutableCopy());
-    }
-
-    boolean isPrivileged() {
-      return !modes.contains(Mode.UNPRIVILEGED);
-    }
-
-    /** Whether a check may cause I/O on this device. */
-    boolean mayRead(Device device, Round round) throws IOException {
-      if (modes.contains(Mode.READ_ALL_DEVICES)) {
-        return true;
-      }
-      return !round.loadedDevices.contains(device.kernelName())
-          && !new QueuingDevices(round.table, round.devices).mayQueue(device);
-    }
-  }
-
-  /** The ways in which checks can differ from the default. */
-  enum Mode {
-    WRITE_PROBE,
-    READ_ALL_DEVICES,
-    UNPRIVILEGED
-  }
-
-  private record Target(
-      Path path, Mount mount, boolean isDeviceFile, History history, Round round) {
-
-    Mount.Place place() {
-      return mount.placeOf(path);
-    }
-
-    /**
-     * Returns the watchdog step for this target. A device file has its own scope, because it can
-     * hang while the others in its directory work.
-     */
-    Step step(Kind kind) {
-      return new Step(kind, isDeviceFile ? place() : mount.place(), place(), path);
-    }
-  }
-
-  private record Probe(Mount.Place place, VolumeAccess access) {}
-
-  final Watchdog watchdog;
-  final History.Store histories = new History.Store();
-  private final Options options;
+  private final CheckOptions options;
+  private final Watchdog watchdog;
+  private final HistoryStore histories;
   private final DeviceCheck devices;
+  private final WritabilityCheck writability;
 
-  PathCheck(Options options) {
+  PathCheck(CheckOptions options, Watchdog watchdog, HistoryStore histories) {
     this.options = options;
-    watchdog = new Watchdog(options.timeout, options.time);
+    this.watchdog = watchdog;
+    this.histories = histories;
     devices = new DeviceCheck(options, watchdog);
+    writability = new WritabilityCheck(options, watchdog);
   }
 
+  /**
+   * Starts all checks of a path.
+   *
+   * @param isDeviceFile whether the path is a block device file within the mount
+   */
   CompletableFuture<Finding> start(
       Path path, Mount mount, boolean isDeviceFile, VolumeAccess access, Round round) {
-    var target = new Target(path, mount, isDeviceFile, histories.of(mount, path), round);
+    CheckTarget target = histories.getOrCreateTarget(path, mount, isDeviceFile);
     return round
-        .once(target.place(), () -> read(target))
-        .thenCompose(found -> isOfAnotherPath(found, mount) ? read(target) : completedFuture(found))
-        .thenCompose(found -> write(target, access, found));
+        .checkDirectoryOnce(target.place(), () -> checkReadability(target, round))
+        .thenCompose(
+            shared ->
+                needsOwnCheck(mount, shared)
+                    ? checkReadability(target, round)
+                    : completedFuture(shared))
+        .thenCompose(found -> writability.check(target, access, found, round));
   }
 
   /** Calls only stat, on the mount point. It blocks if the mount hangs. */
-  Finding stat(Mount mount) {
+  Finding statMountPoint(Mount mount) {
     Path point = Path.of(mount.point());
-    return new FilesystemCheck(point, mount, histories.of(mount, point), options)
-        .stat()
-        .through(mount);
+    DirectoryHistory history = histories.getOrCreateForDirectory(mount, point);
+    return new StatCheck(point, mount, history).run().withMount(mount);
   }
 
   /**
-   * Returns whether a shared finding is unknown and came through another mount, so that this path
+   * Returns whether a shared finding is unknown and came through another mount, so that this mount
    * needs its own check. This process may have access to one pod's directory but not to another's.
    */
-  private static boolean isOfAnotherPath(Finding found, Mount own) {
-    return found.content() == Content.NOT_SEEN
-        && found.ofMount().isUnknown()
-        && !own.equals(found.mount());
+  private static boolean needsOwnCheck(Mount mount, Finding shared) {
+    return shared.content() == Content.NOT_SEEN
+        && shared.mountReport().isUnknown()
+        && !mount.equals(shared.mount());
   }
 
-  private CompletableFuture<Finding> read(Target target) {
-    CompletableFuture<Finding> found =
-        target.mount.isOnDisk() && !target.isDeviceFile
-            ? devices
-                .checkUnder(target.mount, histories.ofDeviceUnder(target.mount), target.round)
-                .thenCompose(below -> readOn(below, target))
-            : readMount(target, null);
-    return found.thenApply(each -> each.mount() == null ? each.through(target.mount) : each);
+  private CompletableFuture<Finding> checkReadability(CheckTarget target, Round round) {
+    Mount mount = target.mount();
+    CompletableFuture<Finding> result;
+    if (mount.isOnDisk() && !target.isDeviceFile()) {
+      result =
+          devices
+              .checkUnder(mount, histories.getOrCreateForDeviceUnder(mount), round)
+              .thenCompose(ofDevice -> checkMountAbove(ofDevice, target, round));
+    } else {
+      result = checkMount(target, /* device= */ null, round);
+    }
+    return result.thenApply(found -> found.mount() == null ? found.withMount(mount) : found);
   }
 
-  private CompletableFuture<Finding> readOn(Finding below, Target target) {
-    return below.isUnreadable()
-        ? completedFuture(below)
-        : readMount(target, below.device())
-            .thenApply(
-                found ->
-                    found.device() == null
-                        ? found.withDevice(below.device(), below.report())
-                        : found);
+  /**
+   * Checks the file system on a device, unless the device's finding shows that it is unreadable.
+   */
+  private CompletableFuture<Finding> checkMountAbove(
+      Finding ofDevice, CheckTarget target, Round round) {
+    if (ofDevice.isUnreadable()) {
+      return completedFuture(ofDevice);
+    }
+    return checkMount(target, ofDevice.device(), round)
+        .thenApply(
+            found -> {
+              boolean hasOwnDevice = found.device() != null; // The path is a raw block volume.
+              return hasOwnDevice ? found : found.withDevice(ofDevice.device(), ofDevice.report());
+            });
   }
 
-  private CompletableFuture<Finding> readMount(Target target, @Nullable Device device) {
+  /**
+   * Runs the {@link FilesystemCheck} under the watchdog. If the path turns out to be a raw block
+   * volume, the check of its device follows.
+   *
+   * @param device the device under the file system, or null if none is known
+   */
+  private CompletableFuture<Finding> checkMount(
+      CheckTarget target, @Nullable Device device, Round round) {
     return watchdog.run(
         target.step(Kind.READ),
-        target.round.table,
+        round.table(),
         () -> {
-          Finding found =
-              new FilesystemCheck(target.path, target.mount, target.history, options)
-                  .run(device, target.round);
-          CompletableFuture<Finding> all =
-              found.content() == Content.BLOCK_DEVICE
-                  ? devices.checkRaw(target.path, target.history, target.round)
-                  : completedFuture(found);
-          return all.thenApply(each -> each.through(target.mount));
+          var check = new FilesystemCheck(target.path(), target.mount(), target.history(), options);
+          Finding ofFileSystem = check.run(device, round.readPolicy());
+          CompletableFuture<Finding> result =
+              ofFileSystem.content() == Content.BLOCK_DEVICE
+                  ? devices.checkRaw(target.path(), target.rawDeviceHistory(), round)
+                  : completedFuture(ofFileSystem);
+          return result.thenApply(found -> found.withMount(target.mount()));
         });
-  }
-
-  private CompletableFuture<Finding> write(Target target, VolumeAccess access, Finding found) {
-    if (found.isUnreadable() || !isMeantWritable(target, access)) {
-      return completedFuture(found);
-    }
-    VolumeHealthReport obstacle = obstacleToWrites(target.mount, access, found.content());
-    // Lost redundancy does not stop the probe, but any fault of the file system does.
-    if (!options.modes.contains(Mode.WRITE_PROBE)
-        || found.content() != Content.DIRECTORY
-        || target.mount.isObjectStore()
-        || !obstacle.isHealthy()
-        || !found.ofMount().conditions().isEmpty()) {
-      return completedFuture(found.combinedWith(obstacle));
-    }
-    var probe = new WriteProbe(target.path, target.mount, target.history, access);
-    return target
-        .round
-        .once(
-            new Probe(target.place(), access),
-            () ->
-                watchdog.run(
-                    target.step(Kind.WRITE),
-                    target.round.table,
-                    () -> completedFuture(Finding.of(probe.run()))))
-        .thenApply(written -> found.combinedWith(written.report()).stuckIf(written.isStuck()));
-  }
-
-  private static boolean isMeantWritable(Target target, VolumeAccess access) {
-    Mount mount = target.mount;
-    if (!mount.isReadOnly() && !mount.isSuperblockReadOnly()) {
-      target.history.wasMountedWritable = true;
-    }
-    return switch (access) {
-      case READ_WRITE -> true;
-      case READ_ONLY -> false;
-      case AS_MOUNTED ->
-          !mount.isReadOnly()
-              && (target.history.wasMountedWritable
-                  || !target.round.table.isSuperblockReadOnlyOnPurpose(mount));
-    };
-  }
-
-  private static VolumeHealthReport obstacleToWrites(
-      Mount mount, VolumeAccess access, Content content) {
-    if (content == Content.READ_ONLY_BLOCK_DEVICE && access == VolumeAccess.READ_WRITE) {
-      return MountFault.READ_ONLY.report(
-          "the volume is meant to be writable, but its device is read-only");
-    }
-    if (content != Content.DIRECTORY && content != Content.FULL_DIRECTORY) {
-      return HEALTHY;
-    }
-    if (mount.isReadOnly()) {
-      return MountFault.READ_ONLY.report(
-          "the volume is meant to be writable, but is mounted read-only");
-    }
-    if (mount.isSuperblockReadOnly()) {
-      return MountFault.READ_ONLY.report(
-          "the mount is read-write, but " + mount.type() + " is read-only; see the kernel log");
-    }
-    return content == Content.FULL_DIRECTORY
-        ? MountFault.FULL.report("no space left; delete data or expand the volume")
-        : HEALTHY;
   }
 }

@@ -1,39 +1,67 @@
 package io.github.csihealth.csi.mount;
 
 import io.github.csihealth.csi.mount.internal.device.DeviceStack;
+import io.github.csihealth.csi.mount.internal.device.QueuingDevices;
+import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * The state that the checks of several paths share, so that a volume is checked once for all of its
- * pods.
+ * One pass of checks over several paths. Its checks share a mount table, a view of sysfs and their
+ * results, so that a volume is checked once for all of its pods. Thread-safe.
  */
 final class Round {
 
-  final MountTable table;
-  final DeviceStack devices;
+  private record WriteProbeKey(Mount.Place directory, VolumeAccess access) {}
 
-  /** The names of the devices that are busy completing requests, and so need no read. */
-  final Set<String> loadedDevices = ConcurrentHashMap.newKeySet();
+  private final MountTable table;
+  private final DeviceStack devices;
+  private final ReadPolicy readPolicy;
 
+  /** The checks that have started, by directory, by device number or by {@link WriteProbeKey}. */
   private final Map<Object, CompletableFuture<Finding>> started = new ConcurrentHashMap<>();
 
-  Round(MountTable table, DeviceStack devices) {
+  Round(CheckOptions options, MountTable table) {
     this.table = table;
-    this.devices = devices;
+    this.devices = new DeviceStack(options.root(), table);
+    this.readPolicy = new ReadPolicy(options, new QueuingDevices(table, devices));
   }
 
-  /**
-   * Starts the check of a directory or a device, or returns the one that this round has already
-   * started.
-   */
-  CompletableFuture<Finding> once(Object subject, Supplier<CompletableFuture<Finding>> check) {
-    var own = new CompletableFuture<Finding>();
-    CompletableFuture<Finding> earlier = started.putIfAbsent(subject, own);
+  MountTable table() {
+    return table;
+  }
+
+  DeviceStack devices() {
+    return devices;
+  }
+
+  ReadPolicy readPolicy() {
+    return readPolicy;
+  }
+
+  CompletableFuture<Finding> checkDirectoryOnce(
+      Mount.Place directory, Supplier<CompletableFuture<Finding>> check) {
+    return startOnce(directory, check);
+  }
+
+  CompletableFuture<Finding> checkDeviceOnce(
+      String deviceNumber, Supplier<CompletableFuture<Finding>> check) {
+    return startOnce(deviceNumber, check);
+  }
+
+  CompletableFuture<Finding> probeWritesOnce(
+      Mount.Place directory, VolumeAccess access, Supplier<CompletableFuture<Finding>> probe) {
+    return startOnce(new WriteProbeKey(directory, access), probe);
+  }
+
+  /** Starts a check, or returns the check that this round has already started with the same key. */
+  private CompletableFuture<Finding> startOnce(
+      Object key, Supplier<CompletableFuture<Finding>> check) {
+    var result = new CompletableFuture<Finding>();
+    CompletableFuture<Finding> earlier = started.putIfAbsent(key, result);
     if (earlier != null) {
       return earlier;
     }
@@ -43,11 +71,11 @@ final class Round {
             .whenComplete(
                 (finding, error) -> {
                   if (error == null) {
-                    own.complete(finding);
+                    result.complete(finding);
                   } else {
-                    own.completeExceptionally(error);
+                    result.completeExceptionally(error);
                   }
                 });
-    return own;
+    return result;
   }
 }

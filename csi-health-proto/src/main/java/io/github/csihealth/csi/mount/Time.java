@@ -15,6 +15,12 @@ class Time extends Ticker {
     return System.nanoTime();
   }
 
+  /** Whether this much time has passed since an earlier value of {@link #read}. */
+  boolean hasPassed(Duration duration, long sinceNanos) {
+    return Duration.ofNanos(read() - sinceNanos).compareTo(duration) >= 0;
+  }
+
+  /** Returns a future that completes after the delay, without holding a thread. */
   CompletableFuture<Void> after(Duration delay) {
     return CompletableFuture.runAsync(
         () -> {},

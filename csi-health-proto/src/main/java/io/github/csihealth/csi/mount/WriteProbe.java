@@ -18,8 +18,9 @@ import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Writes and syncs a temporary file. It never leaves more than one behind. */
-record WriteProbe(Path directory, Mount mount, History history, VolumeAccess access) {
+record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeAccess access) {
 
+  /** The size of the probe file, 64 KiB. */
   private static final int BYTES = 64 << 10;
 
   /** Thrown if the probe file cannot be deleted, for a reason that is not a fault of the volume. */
@@ -37,7 +38,7 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
   }
 
   VolumeHealthReport run() {
-    return run(WriteProbe::name);
+    return run(WriteProbe::fileNameFor);
   }
 
   @VisibleForTesting
@@ -53,9 +54,9 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
   }
 
   /**
-   * Returns the place from which the file's name derives. Unlike in {@link Mount#placeOf}, its path
-   * may have a slash too many or too few. That spelling must not change, because a probe has to
-   * find the file that an earlier release has left.
+   * Returns the identity of the directory, whose hash is in the probe file's name. Unlike in {@link
+   * Mount#placeOf}, its path may have a slash too many or too few. That spelling must not change,
+   * because a probe has to find the file that an earlier release has left.
    */
   private Mount.Place placeInName() {
     String path = mount.root() + directory.toString().substring(mount.point().length());
@@ -65,58 +66,70 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
   private VolumeHealthReport probe(Path file) {
     try {
       write(file);
-      history.writtenWith = history.permissions;
+      history.recordWrite();
       return VolumeHealthReport.HEALTHY;
     } catch (LeftoverException e) {
       return MountFault.CHECK_FAILED.report("the write probe has stopped: " + e.getMessage());
     } catch (IOException e) {
-      return failed(e);
+      return reportFailure(e);
     }
   }
 
-  private VolumeHealthReport failed(IOException error) {
+  private VolumeHealthReport reportFailure(IOException error) {
     String message = "the write probe failed: " + SystemError.text(error);
-    boolean hasWorked = history.writtenWith != null;
     return switch (SystemError.of(error)) {
-      // If it never accepted writes and need not, the volume is a read-only snapshot or export.
-      case READ_ONLY ->
-          hasWorked || access == VolumeAccess.READ_WRITE
-              ? MountFault.READ_ONLY.report(message)
-              : VolumeHealthReport.HEALTHY;
-      case DENIED -> denied(message);
+      case READ_ONLY -> reportReadOnly(message);
+      case DENIED -> reportDenial(message);
       case OF_THIS_PROCESS -> MountFault.CHECK_FAILED.report(message);
       case AMBIGUOUS, RESERVED, UNSUPPORTED, OTHER ->
-          (hasWorked ? MountFault.WRITE_FAILED : MountFault.CHECK_FAILED).report(message);
+          history.hasWriteWorked()
+              ? MountFault.WRITE_FAILED.report(message)
+              : MountFault.CHECK_FAILED.report(message);
       default -> MountFault.WRITE_FAILED.report(message);
     };
   }
 
   /**
-   * Reports a denied write. On SMB, that is how a read-only share fails; on NFS, it indicates only
-   * root squash.
+   * Reports a read-only file system. A volume that never accepted writes and is not declared
+   * writable is healthy, because it is a read-only snapshot or export.
    */
-  private VolumeHealthReport denied(String message) {
-    if (!mount.hasServerOrDaemon()) {
+  private VolumeHealthReport reportReadOnly(String message) {
+    if (history.hasWriteWorked() || access == VolumeAccess.READ_WRITE) {
+      return MountFault.READ_ONLY.report(message);
+    }
+    return VolumeHealthReport.HEALTHY;
+  }
+
+  private VolumeHealthReport reportDenial(String message) {
+    if (!mount.hasServerOrDaemon()) { // This process lacks the permission.
       return MountFault.CHECK_FAILED.report(message);
     }
-    return !mount.isNfs() && history.permissions.equals(history.writtenWith)
-        ? MountFault.WRITE_FAILED.report(message)
-        : VolumeHealthReport.HEALTHY;
+    if (mount.isNfs()) { // On NFS, a denial indicates only root squash.
+      return VolumeHealthReport.HEALTHY;
+    }
+    // An SMB share that has become read-only denies writes. So a denial is a fault if a write has
+    // worked with the same owner and mode.
+    if (history.wasWrittenWithSamePermissions()) {
+      return MountFault.WRITE_FAILED.report(message);
+    }
+    return VolumeHealthReport.HEALTHY;
   }
 
   /**
    * Returns the name of the probe file. It is the same for all pods and after a process restart,
    * but differs for each client of a server.
    */
-  static String name(Mount.Place place) throws IOException {
+  static String fileNameFor(Mount.Place place) throws IOException {
     String boot = Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id")).get(0);
     return ".csi-health-probe-" + Hashing.murmur3_128().hashUnencodedChars(boot + place);
   }
 
   private static void write(Path file) throws IOException {
     ByteBuffer data = ByteBuffer.allocate(BYTES);
-    ThreadLocalRandom.current().nextBytes(data.array()); // Thin pools allocate nothing for zeros.
-    // The file is unlinked as soon as it is open. It remains only if a process exited in between.
+    // The data is random, because thin pools allocate nothing for zeros.
+    ThreadLocalRandom.current().nextBytes(data.array());
+    // Delete any file that an earlier probe left. DELETE_ON_CLOSE unlinks the file as soon as it is
+    // open, so it normally remains only if a process exited between those two calls.
     delete(file);
     FileChannel channel = FileChannel.open(file, CREATE_NEW, WRITE, DELETE_ON_CLOSE);
     try (channel) {
@@ -131,14 +144,20 @@ record WriteProbe(Path directory, Mount mount, History history, VolumeAccess acc
     delete(file); // Some file systems cannot unlink an open file.
   }
 
-  /** Deletes the probe file. While that fails, each probe only retries it, and writes nothing. */
+  /**
+   * Deletes the probe file. While the deletion fails, each probe only retries it, and writes
+   * nothing.
+   */
   private static void delete(Path file) throws IOException {
     try {
       Files.deleteIfExists(file);
     } catch (IOException e) {
       SystemError kind = SystemError.of(e);
-      boolean isRefused = kind == SystemError.DENIED || kind == SystemError.UNSUPPORTED;
-      throw isRefused && Files.exists(file, NOFOLLOW_LINKS) ? new LeftoverException(file, e) : e;
+      boolean isRejected = kind == SystemError.DENIED || kind == SystemError.UNSUPPORTED;
+      if (isRejected && Files.exists(file, NOFOLLOW_LINKS)) {
+        throw new LeftoverException(file, e);
+      }
+      throw e;
     }
   }
 }

@@ -57,8 +57,7 @@ class MountHealthTest {
             return Duration.ofSeconds(seconds.get()).toNanos();
           }
         };
-    mounts =
-        new MountHealth(new PathCheck.Options(root, time, Duration.ofDays(1_000_000), Set.of()));
+    mounts = new MountHealth(new CheckOptions(root, time, Duration.ofDays(1_000_000), Set.of()));
     write("sys/fs/ext4/dm-3/errors_count", "0");
     write("sys/dev/dm-3/size", "8");
     write("sys/dev/block/8:1/size", "8");
@@ -319,7 +318,8 @@ class MountHealthTest {
     table(MOUNTED);
     Path data = write("data", "kept");
     Files.createSymbolicLink(
-        volume.resolve(WriteProbe.name(new Mount.Place("8:1", "xfs", "/dev/sda1", "/"))), data);
+        volume.resolve(WriteProbe.fileNameFor(new Mount.Place("8:1", "xfs", "/dev/sda1", "/"))),
+        data);
     assertThat(mounts.withWriteProbe().check(volume)).isEqualTo(HEALTHY);
     assertThat(volume).isEmptyDirectory();
     assertThat(data).hasContent("kept");

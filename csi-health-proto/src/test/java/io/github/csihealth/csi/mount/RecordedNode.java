@@ -69,7 +69,7 @@ final class RecordedNode implements AutoCloseable {
             timers.add(new Timer(nanos.get() + delay.toNanos(), task));
           }
         };
-    return new MountHealth(new PathCheck.Options(root, time, timeout, Set.of()));
+    return new MountHealth(new CheckOptions(root, time, timeout, Set.of()));
   }
 
   private synchronized void runHook(ThrowingCallable hook) {

@@ -30,7 +30,7 @@ class WithoutLinuxTest {
   }
 
   private static MountHealth checksOf(Path root) {
-    return new MountHealth(new PathCheck.Options(root, new Time(), Duration.ofHours(1), Set.of()));
+    return new MountHealth(new CheckOptions(root, new Time(), Duration.ofHours(1), Set.of()));
   }
 
   @Test

@@ -24,7 +24,7 @@ class WriteProbeTest {
   private WriteProbe probeOf(Path directory, String type) {
     var mount =
         new Mount("2", "1", "0:9", "/", point.toString(), false, false, type, "a", Set.of());
-    History history = new History.Store().of(mount, directory);
+    DirectoryHistory history = new HistoryStore().getOrCreateForDirectory(mount, directory);
     return new WriteProbe(directory, mount, history, VolumeAccess.AS_MOUNTED);
   }
 

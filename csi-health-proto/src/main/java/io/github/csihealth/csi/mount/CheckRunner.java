@@ -1,0 +1,136 @@
+package io.github.csihealth.csi.mount;
+
+import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.collect.Maps;
+import io.github.csihealth.csi.mount.MountTableCache.TableAge;
+import io.github.csihealth.csi.mount.internal.table.Mount;
+import io.github.csihealth.csi.mount.internal.table.MountTable;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+
+/**
+ * Runs the checks of several paths concurrently, and waits for their findings. It remembers the
+ * last report of each path, so that it can confirm a change against a fresh mount table.
+ * Thread-safe.
+ */
+final class CheckRunner {
+
+  /** The number of concurrent checks. A check that outlasts {@link #SLOW_MILLIS} stops counting. */
+  private static final int CONCURRENT_CHECKS = 8;
+
+  private static final long SLOW_MILLIS = 10;
+
+  private final CheckOptions options;
+  private final MountTableCache tables;
+  private final Watchdog watchdog;
+  private final PathCheck checks;
+  private final Cache<Path, VolumeHealthReport> lastReports =
+      CacheBuilder.newBuilder().maximumSize(HistoryStore.REMEMBERED_PATHS).build();
+
+  CheckRunner(CheckOptions options, MountTableCache tables, HistoryStore histories) {
+    this.options = options;
+    this.tables = tables;
+    watchdog = new Watchdog(options.timeout(), options.time());
+    checks = new PathCheck(options, watchdog, histories);
+  }
+
+  /** Checks the paths like {@link #check}, and remembers their reports. */
+  Map<Path, Finding> checkAndRemember(
+      Collection<Path> paths, TableAge age, Function<Path, VolumeAccess> access) {
+    Map<Path, Finding> findings = check(paths, age, access);
+    findings.forEach((path, found) -> remember(path, found.report()));
+    return findings;
+  }
+
+  void remember(Path path, VolumeHealthReport report) {
+    lastReports.put(path, report);
+  }
+
+  void forget(Path path) {
+    lastReports.invalidate(path);
+  }
+
+  boolean remembers(Path path) {
+    return lastReports.getIfPresent(path) != null;
+  }
+
+  /**
+   * Checks the paths. A path whose health has changed is checked again, unless a fresh mount table
+   * shows its mount unchanged. The volume may have been mounted or unmounted after the first table
+   * was read.
+   *
+   * @return a mutable map with a finding for each path, in the given order
+   */
+  Map<Path, Finding> check(
+      Collection<Path> paths, TableAge age, Function<Path, VolumeAccess> access) {
+    try {
+      Map<Path, Finding> findings = runRound(paths, tables.getOrRead(age), access);
+      Map<Path, Finding> toConfirm =
+          new LinkedHashMap<>(Maps.filterEntries(findings, this::needsConfirmation));
+      if (!toConfirm.isEmpty()) {
+        MountTable fresh = tables.getOrRead(TableAge.FRESH);
+        toConfirm.values().removeIf(found -> hasUnchangedMount(found, fresh));
+        findings.putAll(runRound(toConfirm.keySet(), fresh, access));
+      }
+      return findings;
+    } catch (IOException e) {
+      return new LinkedHashMap<>(
+          Maps.toMap(paths, path -> Finding.of(MountTableCache.reportFailure(e))));
+    }
+  }
+
+  /** Whether the faults of a path differ from those in its last report. */
+  private boolean needsConfirmation(Map.Entry<Path, Finding> found) {
+    VolumeHealthReport report = found.getValue().report();
+    VolumeHealthReport last = requireNonNullElse(lastReports.getIfPresent(found.getKey()), HEALTHY);
+    if (MountFault.UNRESPONSIVE.isIn(report)) {
+      return false; // A second check would wait for the timeout again.
+    }
+    return !report.conditions().equals(last.conditions());
+  }
+
+  private static boolean hasUnchangedMount(Finding found, MountTable fresh) {
+    Mount mount = found.mount();
+    return mount != null && fresh.isUnchanged(mount);
+  }
+
+  private Map<Path, Finding> runRound(
+      Collection<Path> paths, MountTable table, Function<Path, VolumeAccess> access) {
+    var round = new Round(options, table);
+    var started = new LinkedHashMap<Path, CompletableFuture<Finding>>();
+    var permits = new Semaphore(CONCURRENT_CHECKS);
+    for (Path path : paths) {
+      VolumeAccess accessOfPath =
+          requireNonNull(access.apply(path), "the function passed to withAccess returned null");
+      permits.acquireUninterruptibly();
+      var resolver = new PathResolver(checks, watchdog, round, accessOfPath);
+      CompletableFuture<Finding> check = started.computeIfAbsent(path, resolver::start);
+      releaseWhenDoneOrSlow(check, permits);
+    }
+    return new LinkedHashMap<>(Maps.transformValues(started, CompletableFuture::join));
+  }
+
+  /**
+   * Releases a permit once the check is done or slow, so that hung mounts time out concurrently.
+   */
+  private static void releaseWhenDoneOrSlow(CompletableFuture<Finding> check, Semaphore permits) {
+    var unused =
+        check
+            .copy() // The timeout completes only the copy.
+            .completeOnTimeout(Finding.NOTHING, SLOW_MILLIS, MILLISECONDS)
+            .whenComplete((finding, error) -> permits.release());
+  }
+}

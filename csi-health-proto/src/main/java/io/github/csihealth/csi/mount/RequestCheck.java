@@ -1,0 +1,123 @@
+package io.github.csihealth.csi.mount;
+
+import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
+import static java.util.Objects.requireNonNull;
+
+import io.github.csihealth.csi.driver.HealthRequest;
+import io.github.csihealth.csi.mount.MountTableCache.TableAge;
+import io.github.csihealth.csi.mount.internal.table.KubeletPaths;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Checks the volume of a {@code NodeGetVolumeHealth} request, at its publish path or else at its
+ * staging path. {@link MountHealth#get} describes the rules. Thread-safe.
+ */
+final class RequestCheck {
+
+  /**
+   * How long the kubelet waits for a driver to mount a volume on the target that it has created.
+   */
+  private static final Duration PUBLISH_TIME = Duration.ofMinutes(2);
+
+  private final CheckRunner runner;
+  private final MountTableCache tables;
+  private final Function<Path, VolumeAccess> access;
+
+  RequestCheck(CheckRunner runner, MountTableCache tables, Function<Path, VolumeAccess> access) {
+    this.runner = runner;
+    this.tables = tables;
+    this.access = access;
+  }
+
+  VolumeHealthReport check(HealthRequest request) {
+    try {
+      Optional<VolumeHealthReport> published = checkPublished(request.volumePublishPath());
+      if (published.isPresent()) {
+        return published.get();
+      }
+      String stagingPath = request.stagingTargetPath();
+      return stagingPath.isEmpty() ? HEALTHY : checkStaged(Path.of(stagingPath));
+    } catch (InvalidPathException e) {
+      return MountFault.CHECK_FAILED.report(
+          "invalid path; non-ASCII paths need a locale such as LANG=C.UTF-8");
+    }
+  }
+
+  /** Checks a publish path. Returns empty if the request has none, or the path does not exist. */
+  private Optional<VolumeHealthReport> checkPublished(String publishPath) {
+    if (publishPath.isEmpty()) {
+      return Optional.empty();
+    }
+    Path path = Path.of(publishPath);
+    VolumeHealthReport report =
+        requireNonNull(runner.check(List.of(path), TableAge.RECENT, access).get(path)).report();
+    if (MountFault.PATH_NOT_FOUND.isIn(report)) {
+      runner.forget(path);
+      return Optional.empty();
+    }
+    if (isMissing(report) && mayAwaitItsMount(path)) {
+      return Optional.of(MountFault.CHECK_FAILED.report("the volume is not published yet"));
+    }
+    runner.remember(path, report);
+    return Optional.of(report);
+  }
+
+  private static boolean isMissing(VolumeHealthReport report) {
+    return MountFault.MISSING.isIn(report) || MountFault.DEVICE_MISSING.isIn(report);
+  }
+
+  /**
+   * Whether the driver may still be mounting the volume: its target is new, and has had no report.
+   */
+  private boolean mayAwaitItsMount(Path target) {
+    if (runner.remembers(target)) {
+      return false;
+    }
+    File file = target.toFile();
+    return isFileOrEmptyDirectory(file) && isNew(file);
+  }
+
+  /** Whether a target looks unused. That of a raw block volume is a file, not a directory. */
+  private static boolean isFileOrEmptyDirectory(File target) {
+    String[] entries = target.list();
+    return entries == null ? target.isFile() : entries.length == 0;
+  }
+
+  private static boolean isNew(File target) {
+    return Instant.ofEpochMilli(target.lastModified()).plus(PUBLISH_TIME).isAfter(Instant.now());
+  }
+
+  private VolumeHealthReport checkStaged(Path stagingPath) {
+    try {
+      Map<Path, Finding> findings =
+          runner.checkAndRemember(findPathsInUse(stagingPath), TableAge.RECENT, access);
+      // Drop the paths that went out of use during the check: an unstaged volume is not a fault.
+      findings.keySet().retainAll(findPathsInUse(stagingPath));
+      if (findings.isEmpty()) {
+        return HEALTHY;
+      }
+      return VolumeHealthReport.combine(findings.values().stream().map(Finding::report).toList());
+    } catch (IOException e) {
+      return MountTableCache.reportFailure(e);
+    }
+  }
+
+  /** Returns the mount points at or in a staging path, and the devices published from there. */
+  private List<Path> findPathsInUse(Path stagingPath) throws IOException {
+    return Stream.concat(
+            tables.getOrRead(TableAge.RECENT).mountPointsAtOrIn(stagingPath).stream(),
+            KubeletPaths.publishedDevices(stagingPath).stream())
+        .toList();
+  }
+}

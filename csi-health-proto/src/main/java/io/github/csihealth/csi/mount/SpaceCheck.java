@@ -1,0 +1,98 @@
+package io.github.csihealth.csi.mount;
+
+import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
+
+import io.github.csihealth.csi.mount.Finding.Content;
+import io.github.csihealth.csi.mount.internal.errno.SystemError;
+import io.github.csihealth.csi.mount.internal.table.Mount;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Calls statfs on a directory, and finds out whether its volume is full. While attributes are
+ * cached, statfs is also the only call that reaches an NFS or SMB server.
+ *
+ * <p>Java has two ways to call statfs. {@link File} is fast, but returns 0 on errors. A {@link
+ * FileStore} reports errors, but getting one parses the mount table. So a {@code FileStore} is used
+ * only while the capacity reads as 0, and is cached for that time.
+ */
+record SpaceCheck(Path path, Mount mount, DirectoryHistory history) {
+
+  /**
+   * The usable space below which a volume can count as full, 2 MiB. XFS and btrfs reject writes
+   * while they still report a little free space.
+   */
+  private static final long FULL_BELOW_BYTES = 2 << 20;
+
+  /** Runs the check, and returns the finding of the earlier checks with this result added. */
+  Finding addResultTo(Finding earlier) {
+    try {
+      boolean isFull = checkWhetherFull();
+      history.recordStatfs();
+      return isFull ? earlier.withContent(Content.FULL_DIRECTORY) : earlier;
+    } catch (IOException e) {
+      return earlier.plusMountReport(reportFailure(e));
+    }
+  }
+
+  /** Returns whether the volume is full. A volume with free space takes a single statfs. */
+  private boolean checkWhetherFull() throws IOException {
+    File file = path.toFile();
+    Optional<FileStore> cached = history.cachedFileStore(path);
+    if (cached.isEmpty() && hasAmpleSpace(file)) {
+      return false;
+    }
+    long capacity = cached.isPresent() ? cached.get().getTotalSpace() : readCapacity(file);
+    if (capacity == 0) { // The file system reports no size.
+      return false;
+    }
+    history.forgetFileStore();
+    if (mount.isObjectStore()) {
+      return false;
+    }
+    long onePercent = capacity / 100;
+    // Read the usable space again, because an earlier 0 may have been an error.
+    return file.getUsableSpace() < Math.min(FULL_BELOW_BYTES, onePercent);
+  }
+
+  /** Whether the usable space alone shows that statfs works and the volume is not full. */
+  private boolean hasAmpleSpace(File file) {
+    return !mount.isObjectStore() && file.getUsableSpace() >= FULL_BELOW_BYTES;
+  }
+
+  /**
+   * Reads the capacity. If a 0 may hide an error, it caches a {@link FileStore} and reads again.
+   */
+  private long readCapacity(File file) throws IOException {
+    long capacity = file.getTotalSpace();
+    boolean mayHaveFailed = capacity == 0 && (mount.hasServerOrDaemon() || mount.isOnDisk());
+    if (!mayHaveFailed) {
+      history.forgetFileStore();
+      return capacity;
+    }
+    FileStore store = Files.getFileStore(path);
+    history.cacheFileStore(path, store);
+    return store.getTotalSpace();
+  }
+
+  private VolumeHealthReport reportFailure(IOException error) {
+    SystemError kind = SystemError.of(error);
+    if (kind == SystemError.UNSUPPORTED) {
+      return HEALTHY;
+    }
+    boolean isMountLost = kind == SystemError.DISCONNECTED || kind == SystemError.STALE;
+    boolean isErrorOfDaemon = mount.isFuse() && !isMountLost && kind != SystemError.OF_THIS_PROCESS;
+    if (isErrorOfDaemon) {
+      // The volume is not inaccessible, because the FUSE daemon has just opened the directory.
+      MountFault fault = history.hasStatfsWorked() ? MountFault.ERRORS : MountFault.CHECK_FAILED;
+      return fault.report("statfs failed: " + SystemError.text(error));
+    }
+    boolean statfsWorkedBefore = mount.hasServerOrDaemon() && history.hasStatfsWorked();
+    return SystemError.report("statfs", error, statfsWorkedBefore);
+  }
+}

@@ -1,0 +1,105 @@
+package io.github.csihealth.csi.mount;
+
+import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Maps;
+import io.github.csihealth.csi.mount.Finding.Content;
+import io.github.csihealth.csi.mount.internal.errno.SystemError;
+import io.github.csihealth.csi.mount.internal.table.Mount;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+
+/** Calls stat on a path in a mount, and finds out what is there. It blocks if the mount hangs. */
+record StatCheck(Path path, Mount mount, DirectoryHistory history) {
+
+  static final VolumeHealthReport FILE_REPLACED =
+      VolumeHealthReport.of(
+          new VolumeHealthCondition(
+              VolumeHealthStatusType.DEGRADED,
+              MountReasons.SOURCE_REPLACED,
+              "the mounted file was replaced or deleted; the mount keeps its old content"));
+
+  static final VolumeHealthReport DIRECTORY_DELETED =
+      MountFault.SOURCE_DELETED.report("the mounted directory or share no longer exists");
+
+  Finding run() {
+    // The owner takes longer to read, and matters only when a server denies access.
+    String names = mount.hasServerOrDaemon() ? "unix:mode,uid,gid,nlink" : "unix:mode";
+    Map<String, Object> attributes;
+    try {
+      attributes = Files.readAttributes(path, names, NOFOLLOW_LINKS);
+    } catch (IOException e) {
+      return Finding.of(reportFailure(e));
+    }
+    history.recordStat(Maps.filterKeys(attributes, name -> !name.equals("nlink")));
+    Content content = contentOf((int) requireNonNull(attributes.get("mode")));
+    boolean hasLinks = !Objects.equals(attributes.get("nlink"), 0);
+    if (!hasLinks && zeroLinksMeanDeleted()) {
+      if (content != Content.DIRECTORY) {
+        return Finding.of(FILE_REPLACED, content);
+      }
+      if (!canListAnEntry()) {
+        return Finding.of(DIRECTORY_DELETED);
+      }
+    }
+    history.recordLinks(hasLinks);
+    return Finding.of(HEALTHY, content);
+  }
+
+  private static Content contentOf(int mode) {
+    return switch (FileType.ofMode(mode)) {
+      case DIRECTORY -> Content.DIRECTORY;
+      case BLOCK_DEVICE -> Content.BLOCK_DEVICE;
+      case SYMBOLIC_LINK, OTHER -> Content.FILE;
+    };
+  }
+
+  /**
+   * Whether a link count of 0 suggests that the path was deleted. A passthrough FUSE daemon keeps
+   * serving a deleted file or directory with that count. Some other daemons always report 0, so a
+   * second sign is needed.
+   */
+  private boolean zeroLinksMeanDeleted() {
+    return mount.isFuse() && (history.hadLinks() || mount.isSourceUnlinked());
+  }
+
+  private boolean canListAnEntry() {
+    try (var entries = Files.newDirectoryStream(path)) {
+      return entries.iterator().hasNext();
+    } catch (IOException | DirectoryIteratorException e) {
+      return false;
+    }
+  }
+
+  /**
+   * Reports a failed stat. That call needs no file descriptor and no permission on the path itself,
+   * so most errors come from the volume.
+   */
+  private VolumeHealthReport reportFailure(IOException error) {
+    Path parent = path.getParent();
+    boolean cannotEnterParent = parent != null && !Files.isExecutable(parent);
+    if (cannotEnterParent) {
+      return SystemError.report("stat", error);
+    }
+    boolean mayBeDeleted = mount.isSourceUnlinked() || mount.hasServerOrDaemon();
+    if (error instanceof NoSuchFileException && mayBeDeleted) {
+      return DIRECTORY_DELETED;
+    }
+    boolean statWorkedBefore = mount.hasServerOrDaemon() && history.hasStatWorked();
+    // An unrecognized error counts as a fault of the volume. That includes all translated messages.
+    if (!statWorkedBefore && SystemError.of(error) == SystemError.OTHER) {
+      return MountFault.ERRORS.report("stat failed: " + SystemError.text(error));
+    }
+    return SystemError.report("stat", error, statWorkedBefore);
+  }
+}
