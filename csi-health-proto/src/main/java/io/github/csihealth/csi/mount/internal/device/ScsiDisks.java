@@ -52,7 +52,8 @@ final class ScsiDisks {
     }
 
     boolean isLinkUp() {
-      boolean isConnectionLost = isSessionLost() || isBlocked() || isTransportOffline();
+      boolean isInAnyBlockedState = device.endsWith("blocked");
+      boolean isConnectionLost = isSessionLost() || isInAnyBlockedState || isTransportOffline();
       return !isConnectionLost && !isAluaUnavailable();
     }
   }
@@ -103,7 +104,8 @@ final class ScsiDisks {
   }
 
   private static boolean isIscsi(Path sysfsDir) {
-    return sysfsDir.toString().contains("/session") // Only avoids the regular expression.
+    // The first test only saves the cost of the regular expression for other disks.
+    return sysfsDir.toString().contains("/session")
         && IN_SESSION.matcher(sysfsDir.toString()).matches();
   }
 
