@@ -44,15 +44,17 @@ record SpaceCheck(Path path, Mount mount, DirectoryHistory history) {
   private boolean checkWhetherFull() throws IOException {
     File file = path.toFile();
     Optional<FileStore> cached = history.cachedFileStore(path);
-    if (cached.isEmpty() && hasAmpleSpace(file)) {
-      return false;
-    }
-    long capacity = cached.isPresent() ? cached.get().getTotalSpace() : readCapacity(file);
-    if (capacity == 0) { // The file system reports no size.
-      return false;
-    }
-    history.forgetFileStore();
     if (mount.isObjectStore()) {
+      // An object store is never full. It gets a statfs only to see that the call works.
+      var unused = readCapacity(file, cached);
+      return false;
+    }
+    boolean lastCapacityWasZero = cached.isPresent();
+    if (!lastCapacityWasZero && file.getUsableSpace() >= FULL_BELOW_BYTES) {
+      return false;
+    }
+    long capacity = readCapacity(file, cached);
+    if (capacity == 0) { // The file system reports no size.
       return false;
     }
     long onePercent = capacity / 100;
@@ -60,24 +62,31 @@ record SpaceCheck(Path path, Mount mount, DirectoryHistory history) {
     return file.getUsableSpace() < Math.min(FULL_BELOW_BYTES, onePercent);
   }
 
-  /** Whether the usable space alone shows that statfs works and the volume is not full. */
-  private boolean hasAmpleSpace(File file) {
-    return !mount.isObjectStore() && file.getUsableSpace() >= FULL_BELOW_BYTES;
-  }
-
   /**
-   * Reads the capacity. If a 0 may hide an error, it caches a {@link FileStore} and reads again.
+   * Reads the capacity, and throws if statfs fails. A {@link FileStore} is cached when a 0 may hide
+   * an error, and stays cached until it shows a capacity.
    */
-  private long readCapacity(File file) throws IOException {
+  private long readCapacity(File file, Optional<FileStore> cached) throws IOException {
+    if (cached.isPresent()) {
+      return readCapacityOfCached(cached.get());
+    }
     long capacity = file.getTotalSpace();
     boolean mayHaveFailed = capacity == 0 && (mount.hasServerOrDaemon() || mount.isOnDisk());
     if (!mayHaveFailed) {
-      history.forgetFileStore();
+      history.forgetFileStore(); // The history may hold the store of another pod's path.
       return capacity;
     }
     FileStore store = Files.getFileStore(path);
     history.cacheFileStore(path, store);
-    return store.getTotalSpace();
+    return readCapacityOfCached(store);
+  }
+
+  private long readCapacityOfCached(FileStore store) throws IOException {
+    long capacity = store.getTotalSpace();
+    if (capacity != 0) {
+      history.forgetFileStore();
+    }
+    return capacity;
   }
 
   private VolumeHealthReport reportFailure(IOException error) {
