@@ -11,6 +11,7 @@ import io.github.csihealth.csi.mount.internal.device.DirectRead;
 import io.github.csihealth.csi.mount.internal.device.Sysfs;
 import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import io.github.csihealth.csi.mount.internal.table.Mount;
+import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -91,17 +92,27 @@ final class DeviceCheck {
       return completedFuture(ofSysfs);
     }
     // A busy device needs no read, unless its last read has failed. The kernel also counts failed
-    // requests as completed, so only a successful read shows a recovery.
+    // requests as completed, so its counters cannot show a recovery.
     if (run.watch().isBusy() && !run.history().hasFailedRead()) {
       run.round().readPolicy().markBusy(device);
     }
     return read.apply(device)
         .thenApply(
             ofRead -> {
-              boolean readFoundMoreThanSysfs = !ofRead.report().equals(ofSysfs.deviceReport());
-              run.history().recordRead(/* hasFailed= */ readFoundMoreThanSysfs);
+              run.history().recordRead(hasReadFailed(ofRead, ofSysfs));
               return ofRead.plusMountReport(ofSysfs.mountReport());
             });
+  }
+
+  /**
+   * Whether a read has found a problem that sysfs did not show: an error, a hang or a failed check.
+   *
+   * <p>A read that finds nothing repeats the device report from sysfs. That is so if the read has
+   * worked, was skipped, had its denial ignored, or timed out while the device completed other
+   * requests.
+   */
+  private static boolean hasReadFailed(Finding ofRead, Finding ofSysfs) {
+    return !ofRead.report().equals(ofSysfs.deviceReport());
   }
 
   /** Starts the read of the devices of a file system, if this process can see them in /dev. */
@@ -188,7 +199,10 @@ final class DeviceCheck {
       return completedFuture(timedOut);
     }
     Device hanging = device.withProblem("reading the device hangs");
-    Finding hang = Finding.NOTHING.withDevice(hanging, timedOut.mountReport());
+    // The watchdog puts every timeout in the mount report. Move this timeout to the device report,
+    // so that an inspection blames the device instead of the file system.
+    VolumeHealthReport timeoutReport = timedOut.mountReport();
+    Finding hang = Finding.NOTHING.withDevice(hanging, timeoutReport);
     return run.watch()
         .checkForProgress()
         .thenApply(hasProgressed -> hasProgressed ? findingOf(device).asStuck() : hang.asStuck());

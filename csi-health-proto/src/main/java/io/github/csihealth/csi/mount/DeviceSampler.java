@@ -66,6 +66,10 @@ final class DeviceSampler {
   /**
    * Reads the device and updates its history. The finding has the device, but does not report its
    * state yet: its reports show only what could not be read.
+   *
+   * <p>If the device was found, the {@link DeviceWatch} later replaces the device report, so a
+   * failure to read the counters goes into the mount report. If the device cannot be found, nothing
+   * replaces the device report, which then holds that failure.
    */
   private Finding readAndRecord(DeviceStack stack) {
     Finding sample = Finding.NOTHING;

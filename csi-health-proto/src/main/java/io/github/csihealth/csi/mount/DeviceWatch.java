@@ -18,7 +18,12 @@ import org.jspecify.annotations.Nullable;
  * One check of a device in sysfs. It samples the device again to confirm a new fault, and while I/O
  * is pending but has neither progressed nor timed out.
  *
- * <p>It holds no thread between samples, so its steps run one after another on different threads.
+ * <p>The {@link DeviceSampler} returns only the finding of a sample. It records the sample's
+ * counters and stall in the history before it returns, and the watch reads them from there. They
+ * belong to that sample, or to a newer sample if the device is being sampled concurrently.
+ *
+ * <p>The watch holds no thread between samples, so its steps run one after another on different
+ * threads.
  */
 final class DeviceWatch {
 
@@ -38,8 +43,11 @@ final class DeviceWatch {
   private final DeviceHistory history;
   private final DeviceSampler sampler;
 
-  /** Whether the device completed a request during the watch. Set when the watch finishes. */
-  private volatile boolean hasSeenProgress;
+  /**
+   * Whether the device completed a request during the watch, and still had I/O pending at the end.
+   * It is false for a device that has become idle. Set when the watch finishes.
+   */
+  private volatile boolean isProgressingUnderLoad;
 
   /** The counters when the watch finished; null before that, or if it found no device. */
   private volatile @Nullable Activity finalActivity;
@@ -52,41 +60,45 @@ final class DeviceWatch {
 
   /** Starts the watch. Its first sample uses the stack that the checks of a round share. */
   CompletableFuture<Finding> start(DeviceStack sharedStack) {
-    Finding previous = history.lastSample();
+    Finding beforeWatch = history.lastSample();
     history.recordCheck(options.time().read());
     return sampler
         .sample(sharedStack)
         .thenCompose(
-            first -> sampleUntilSettled(previous, first, options.time().read(), FIRST_PAUSE));
+            first -> sampleUntilSettled(beforeWatch, first, options.time().read(), FIRST_PAUSE));
   }
 
   /** Whether the finished watch saw the device complete requests, with more of them in flight. */
   boolean isBusy() {
     Activity last = finalActivity;
-    return hasSeenProgress && last != null && last.hasRequestsAtTop();
+    return isProgressingUnderLoad && last != null && last.hasRequestsAtTop();
   }
 
   /**
-   * Finds out whether the device has completed a request during the watch, or since. It takes
-   * another sample if the watch saw none complete.
+   * Finds out whether the device is completing requests. Unless the finished watch has already seen
+   * progress under load, it takes another sample, and compares that with the watch's final
+   * counters.
    */
   CompletableFuture<Boolean> checkForProgress() {
     Activity before = finalActivity;
-    if (hasSeenProgress || before == null) {
-      return completedFuture(hasSeenProgress);
+    if (isProgressingUnderLoad || before == null) {
+      return completedFuture(isProgressingUnderLoad);
     }
     return sampler
         .sampleAgain()
         .thenApply(
-            unused -> {
+            unusedFinding -> {
               Activity after = history.activity();
               return after != null && after.hasProgressedSince(before);
             });
   }
 
   /**
-   * Finishes the watch with the latest sample, or takes further samples.
+   * Finishes the watch with the latest sample, or takes further samples. A fault is confirmed once
+   * two samples in a row are equal, or once the timeout has passed.
    *
+   * @param previous the sample before {@code latest}. At first, it is the last sample from before
+   *     this watch, so a fault that is already known needs no further sample
    * @param startNanos the time of this watch's first sample
    * @param pause how long to wait for progress before the next sample
    */
@@ -100,12 +112,13 @@ final class DeviceWatch {
     if (isNewFault && !options.time().hasPassed(options.timeout(), startNanos)) {
       return sampleAgainAfter(longestPause(), latest, startNanos);
     }
-    // A stall that began after the first sample implies that an earlier request has completed.
+    // A stall that began after the first sample implies that an earlier request has completed. An
+    // idle device has no stall.
     boolean hasProgressed = stall != null && stall.startNanos() - startNanos > 0;
     if (!hasProgressed && shouldAwaitProgress(latest.device(), stall)) {
       return sampleAgainAfter(Comparators.min(pause, longestPause()), latest, startNanos);
     }
-    hasSeenProgress = hasProgressed;
+    isProgressingUnderLoad = hasProgressed;
     finalActivity = history.activity();
     sampler.sampleInBackgroundWhileQueuing();
     return completedFuture(withDeviceReport(latest, stall));
@@ -154,7 +167,8 @@ final class DeviceWatch {
     if (device.isDown()) {
       return sample.withDevice(device, reportOn(device, stall));
     }
-    // A suspension counts only once it has timed out. Lost paths and members count at once.
+    // A suspension counts only once it has timed out. Until then, only the lost paths and members
+    // that the device still shows are reported.
     VolumeHealthReport lostParts = device.ifResumed().report();
     if (stall == null || !hasTimedOut(stall)) {
       return sample.withDevice(device, lostParts);

@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
  * The result of some or all checks of a path. It keeps the report on the mount apart from the
  * report on the device, so that an inspection can show which layer has failed.
  *
- * @param mountReport what the calls on the path have found. It also holds the timeout or failure of
- *     a check itself, even of a check of the device
+ * @param mountReport what the calls on the path have found. It also holds what a check of the
+ *     device reports besides the device's state, such as a timeout or unreadable counters
  * @param mount the mount through which the checks ran, which may be that of another pod; null if
  *     they have reached none
- * @param deviceReport what sysfs and direct reads have shown of the device
+ * @param deviceReport what sysfs and direct reads have shown of the device, or why the device could
+ *     not be found in sysfs
  * @param device the device under the path; null if there is none, or it was not found
  * @param isStuck whether a system call of the checks has not returned
  */
