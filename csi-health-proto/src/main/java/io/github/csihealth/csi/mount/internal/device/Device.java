@@ -15,10 +15,16 @@ import org.jspecify.annotations.Nullable;
  * A node in the tree of storage under a volume, with the rules by which its state follows from its
  * parts. It is a block device, a btrfs pool, an NVMe controller or a file server.
  *
- * @param kernelName its name in {@code /dev}; empty for a btrfs pool, which is no device itself
- * @param sysfsDir its directory in sysfs; empty if it is gone, or no block device
+ * @param kernelName the kernel's name for a block device, such as {@code dm-3}, or its {@code
+ *     major:minor} if it is gone and its name is unknown. An NVMe controller has the name of the
+ *     block device that counts the requests through that controller, such as {@code nvme0c1n1}. A
+ *     file server has its share, and a btrfs pool the empty string
+ * @param sysfsDir the directory of that block device in sysfs; empty for a block device that is
+ *     gone, for a file server and for a btrfs pool
  * @param name what users call it
- * @param type the kind of device, for display, such as {@code LVM} or {@code iSCSI}
+ * @param type the kind of device that users see, such as {@code LVM} or {@code iSCSI}. Three values
+ *     also decide how the device is checked: {@link #MULTIPATH}, {@link #PARTITION} and {@link
+ *     #POOL}
  * @param problem why it is not up, or what it has lost; otherwise empty
  * @param loss the fault of a device that works although it has lost a part, or {@code CHECK_FAILED}
  *     if its state {@linkplain #isUnknown could not be read}; otherwise null
@@ -54,6 +60,7 @@ public record Device(
     DOWN
   }
 
+  // The types that are both labels and tags, for isMultipath, isPartition and isPool.
   static final String MULTIPATH = "multipath";
   static final String PARTITION = "partition";
   private static final String POOL = "btrfs pool";
@@ -101,7 +108,10 @@ public record Device(
         kernelName, sysfsDir, name, type, state, problem, /* loss= */ null, link, parts);
   }
 
-  /** Returns this device as it would be if it were not suspended. */
+  /**
+   * Returns a suspended device as up, without a problem or loss of its own. Any other device is
+   * unchanged.
+   */
   public Device ifResumed() {
     return state == State.SUSPENDED ? withState(State.UP, /* problem= */ "") : this;
   }

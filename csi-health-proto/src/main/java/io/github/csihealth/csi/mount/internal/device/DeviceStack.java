@@ -216,8 +216,8 @@ public final class DeviceStack {
     if (parts.isEmpty()) {
       return readDisk(sysfsDir);
     }
-    String type =
-        kernelName.replaceFirst("[0-9]+$", ""); // For example, bcache0 has the type bcache.
+    // The type is the name without its number. For example, bcache0 has the type bcache.
+    String type = kernelName.replaceFirst("[0-9]+$", "");
     return Device.of(sysfsDir, type, parts).withStateFromParts();
   }
 

@@ -46,6 +46,8 @@ final class Timeouts {
   private static final Pattern HOST =
       Pattern.compile("(?<hostDir>.*/host(?<number>[0-9]+))/target.*");
 
+  private static final String UNLIMITED_RETRIES = "-1";
+
   private Timeouts() {}
 
   /**
@@ -67,7 +69,7 @@ final class Timeouts {
    */
   private static boolean limitsRetries(Path sysfsDir) throws IOException {
     for (Path scsiDisk : list(sysfsDir, "device/scsi_disk")) {
-      if (readOptional(scsiDisk, "max_retries").equals("-1")) {
+      if (readOptional(scsiDisk, "max_retries").equals(UNLIMITED_RETRIES)) {
         return false;
       }
     }

@@ -56,7 +56,8 @@ public final class KubeletPaths {
    * driver may bind that directory onto itself, and mount below it.
    */
   public static boolean showsStagingDirectory(Mount mount) {
-    return mount.root().contains("/kubernetes.io/csi/") // Only avoids the regular expression.
+    // The first test only saves the cost of the regular expression for other mounts.
+    return mount.root().contains("/kubernetes.io/csi/")
         && IN_STAGING.matcher(mount.root()).matches()
         && !IN_STAGING.matcher(mount.point()).matches();
   }

@@ -167,7 +167,10 @@ public record Mount(
     return root.endsWith("//deleted");
   }
 
-  /** Whether the file system is read-only, even if this mount has the option {@code rw}. */
+  /**
+   * Whether the file system is read-only, even if this mount has the option {@code rw}. Recent
+   * versions of ext4 show {@code emergency_ro} instead of {@code ro} after an error.
+   */
   public boolean isSuperblockReadOnly() {
     return flags.contains("ro") || flags.contains("emergency_ro");
   }
