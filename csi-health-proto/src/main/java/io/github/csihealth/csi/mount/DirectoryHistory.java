@@ -46,7 +46,7 @@ final class DirectoryHistory {
     hadLinks = hasLinks;
   }
 
-  /** Whether the link count that was last recorded is above 0. */
+  /** Whether the last recorded link count was above 0. It is meaningful only for FUSE. */
   boolean hadLinks() {
     return hadLinks;
   }

@@ -33,8 +33,9 @@ final class Ext4Check {
     try {
       String counter = "sys/fs/ext4/" + device.kernelName() + "/errors_count";
       boolean hasErrors = !Sysfs.readRequired(options.root(), counter).equals("0");
-      // The probe reads the inode from the device if it is not cached, so the read policy applies
-      // unless there are errors.
+      // The probe reads the inode from the device if it is not cached, so it normally obeys the
+      // read policy. After recorded errors it runs anyway, because only the probe can tell whether
+      // the volume is merely degraded or has shut down.
       boolean shouldProbe = !TABLE_SHOWS_SHUTDOWN && (hasErrors || readPolicy.mayRead(device));
       if (shouldProbe && probeShutdown(path)) {
         return reportShutdown(mount);

@@ -38,7 +38,7 @@ final class HistoryStore {
 
   private final Map<Mount.Place, Histories> byPlace =
       CacheBuilder.newBuilder()
-          .maximumSize(2L * REMEMBERED_PATHS) // A directory and a device for each.
+          .maximumSize(2L * REMEMBERED_PATHS) // Each path has a directory and a device.
           .<Mount.Place, Histories>build()
           .asMap();
 

@@ -88,10 +88,13 @@ final class RequestCheck {
     return isFileOrEmptyDirectory(file) && isNew(file);
   }
 
-  /** Whether a target looks unused. That of a raw block volume is a file, not a directory. */
+  /** Whether a target looks unused. The target of a raw block volume is a file. */
   private static boolean isFileOrEmptyDirectory(File target) {
     String[] entries = target.list();
-    return entries == null ? target.isFile() : entries.length == 0;
+    if (entries == null) { // The target is no directory, or cannot be listed.
+      return target.isFile();
+    }
+    return entries.length == 0;
   }
 
   private static boolean isNew(File target) {

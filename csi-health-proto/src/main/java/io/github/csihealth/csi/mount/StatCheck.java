@@ -43,16 +43,18 @@ record StatCheck(Path path, Mount mount, DirectoryHistory history) {
     }
     history.recordStat(Maps.filterKeys(attributes, name -> !name.equals("nlink")));
     Content content = contentOf((int) requireNonNull(attributes.get("mode")));
-    boolean hasLinks = !Objects.equals(attributes.get("nlink"), 0);
-    if (!hasLinks && zeroLinksMeanDeleted()) {
+    // The link count is null on a local file system, where it is not requested.
+    boolean hasZeroLinks = Objects.equals(attributes.get("nlink"), 0);
+    if (hasZeroLinks && zeroLinksMeanDeleted()) {
       if (content != Content.DIRECTORY) {
         return Finding.of(FILE_REPLACED, content);
       }
+      // Only an empty directory can be deleted, so a directory with an entry still exists.
       if (!canListAnEntry()) {
         return Finding.of(DIRECTORY_DELETED);
       }
     }
-    history.recordLinks(hasLinks);
+    history.recordLinks(/* hasLinks= */ !hasZeroLinks);
     return Finding.of(HEALTHY, content);
   }
 
@@ -66,8 +68,8 @@ record StatCheck(Path path, Mount mount, DirectoryHistory history) {
 
   /**
    * Whether a link count of 0 suggests that the path was deleted. A passthrough FUSE daemon keeps
-   * serving a deleted file or directory with that count. Some other daemons always report 0, so a
-   * second sign is needed.
+   * serving a deleted file or directory with that count. Some other daemons always report 0, so the
+   * count must have been higher before, or the mount table must show the source as deleted.
    */
   private boolean zeroLinksMeanDeleted() {
     return mount.isFuse() && (history.hadLinks() || mount.isSourceUnlinked());
@@ -96,7 +98,9 @@ record StatCheck(Path path, Mount mount, DirectoryHistory history) {
       return DIRECTORY_DELETED;
     }
     boolean statWorkedBefore = mount.hasServerOrDaemon() && history.hasStatWorked();
-    // An unrecognized error counts as a fault of the volume. That includes all translated messages.
+    // An unrecognized error, which includes every translated message, is always a fault of the
+    // volume. If stat worked before, SystemError.report reports it as lost access. Otherwise that
+    // method would report only a failed check, so the fault is reported here.
     if (!statWorkedBefore && SystemError.of(error) == SystemError.OTHER) {
       return MountFault.ERRORS.report("stat failed: " + SystemError.text(error));
     }
