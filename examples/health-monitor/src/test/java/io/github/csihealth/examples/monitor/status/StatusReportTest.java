@@ -277,6 +277,7 @@ class StatusReportTest {
             now.minus(Duration.ofDays(3)),
             now.minusSeconds(600)));
     assertThat(table()).containsPattern("Degraded Slow event " + age.replace("10m", "1\\dm"));
+    assertThat(status("-o", "json").out()).contains("\"lastSeen\":", "\"firstSeen\":");
   }
 
   @Test

@@ -501,4 +501,26 @@ class DumpsTest {
         .contains("DisksLost")
         .containsOnlyOnce("the health of ledger is unknown");
   }
+
+  @Test
+  void eachAliasCountsTowardsTheValuesOfItsObject() throws IOException {
+    String anchor = "x: &ones [" + "1, ".repeat(999) + "1]\n";
+    String aliases = "spec: [" + "*ones, ".repeat(200) + "1]\n";
+    Path dump = write("dump.yaml", HEALTHY_YAML + anchor + aliases + "---\n" + LOST_YAML);
+    assertThat(status(dump).out().replaceAll("\\s+", " "))
+        .contains("DisksLost")
+        .containsOnlyOnce("the health of ledger is unknown");
+  }
+
+  @Test
+  void anObjectWithTooManyFieldsIsNamedAndKeepsItsHealth() throws IOException {
+    var fields = new StringBuilder("{");
+    for (int i = 0; i <= 1000; i++) {
+      fields.append("\"field").append(i).append("\": 1, ");
+    }
+    Path dump = write("dump.json", fields + LOST.substring(1));
+    assertThat(status(dump).out().replaceAll("\\s+", " "))
+        .contains("DisksLost")
+        .containsOnlyOnce("the health of shop/orders is unknown");
+  }
 }
