@@ -44,7 +44,8 @@ final class TerminatingVolumes {
     }
     var conditions = new ArrayList<>(known.conditions());
     conditions.removeIf(
-        last -> !PodView.REASONS.contains(last.reason()) || AgentReason.UNMOUNT_STUCK.isOf(last));
+        last ->
+            !PodView.REASONS.contains(last.reason()) || AgentReason.UNMOUNT_STUCK.matches(last));
     if (volume.mounts().gracePeriodEnd().orElseThrow().isBefore(now.minus(UNMOUNT_TIMEOUT))) {
       conditions.add(STUCK);
     }

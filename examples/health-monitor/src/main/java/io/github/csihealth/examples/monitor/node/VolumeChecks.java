@@ -203,7 +203,7 @@ final class VolumeChecks implements AutoCloseable {
   private void reportMount(
       NodeVolume volume, VolumeHealthReport mount, Instant now, RoundResults results) {
     List<VolumeHealthCondition> unknown = mount.unknownConditions();
-    if (unknown.stream().anyMatch(AgentReason.IN_GUEST::isOf)) {
+    if (unknown.stream().anyMatch(AgentReason.IN_GUEST::matches)) {
       controller.ignore(volume.pod().uid(), volume.spec().name()); // Drops a stored MountMissing.
     } else {
       controller.report(volume.pod().uid(), volume.spec().name(), Map.of(MOUNT, mount), now);

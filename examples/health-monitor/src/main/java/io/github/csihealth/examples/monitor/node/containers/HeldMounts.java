@@ -136,13 +136,13 @@ public final class HeldMounts {
             && !use.isPropagated()
             && host.topAt(volume.path()).filter(HostMounts::isFuse).isPresent();
     boolean isStillMissing =
-        known.conditions().stream().anyMatch(AgentReason.HOST_MOUNT_MISSING::isOf)
+        known.conditions().stream().anyMatch(AgentReason.HOST_MOUNT_MISSING::matches)
             && MountFault.MISSING.isIn(ofHost);
     return since != null
         && !use.container().startedAt().isAfter(since)
         && (isRevived
             || isStillMissing
-            || known.conditions().stream().anyMatch(AgentReason.RESTART_REQUIRED::isOf));
+            || known.conditions().stream().anyMatch(AgentReason.RESTART_REQUIRED::matches));
   }
 
   private static Stream<Use> running(NodeVolume volume) {

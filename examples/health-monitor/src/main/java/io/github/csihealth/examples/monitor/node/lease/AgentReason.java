@@ -32,7 +32,8 @@ public enum AgentReason {
     return reason;
   }
 
-  public boolean isOf(VolumeHealthCondition condition) {
+  /** Whether a condition has this reason. */
+  public boolean matches(VolumeHealthCondition condition) {
     return condition.reason().equals(reason);
   }
 

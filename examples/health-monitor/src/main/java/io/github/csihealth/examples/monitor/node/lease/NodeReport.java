@@ -23,10 +23,12 @@ import java.util.StringJoiner;
 
 /**
  * What the agent of one node found in its last round, as it is stored in the agent's Lease. A
- * volume is named by a hash of its pod's UID and its name, so a full node takes about 3 KB.
+ * volume is identified by a key, which is a short hash of its pod's UID and its name, so a full
+ * node takes about 3 KB.
  *
- * @param checked the volumes whose checks all ran
- * @param findings the faults, and with the status Unknown why other volumes were not checked
+ * @param checked the keys of the volumes whose checks all ran, separated by spaces
+ * @param findings the faults, and conditions with the status Unknown that say why volumes were not
+ *     checked
  * @param backends the conditions of storage backends, by driver
  */
 public record NodeReport(
@@ -40,11 +42,18 @@ public record NodeReport(
 
   static final String ANNOTATION = "csihealth.github.io/node-report";
 
+  /** The number of hexadecimal digits in the key of a volume. */
+  private static final int KEY_LENGTH = 8;
+
   private static final NodeReport EMPTY = new NodeReport("", List.of(), Map.of());
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
-  /** A condition, and the volumes that have it. */
+  /**
+   * A condition, and the volumes that have it.
+   *
+   * @param volumes the keys of these volumes, separated by spaces
+   */
   public record Finding(VolumeHealthCondition condition, String volumes) {
     public Finding {
       Objects.requireNonNull(condition);
@@ -62,14 +71,15 @@ public record NodeReport(
    * Reads the report in a Lease; empty if it is not an agent's Lease. In a malformed report, no
    * volume counts as checked.
    */
-  public static Optional<NodeReport> in(JsonNode lease) {
+  public static Optional<NodeReport> fromLease(JsonNode lease) {
     JsonNode text = lease.at("/metadata/annotations").path(ANNOTATION);
     if (!text.isTextual() || !lease.at("/metadata/name").asText().startsWith(LEASE_PREFIX)) {
       return Optional.empty();
     }
     try {
-      return Optional.ofNullable(JSON.readValue(text.asText(), NodeReport.class))
-          .or(() -> Optional.of(EMPTY));
+      // Jackson returns null for the text "null".
+      NodeReport report = JSON.readValue(text.asText(), NodeReport.class);
+      return Optional.of(Objects.requireNonNullElse(report, EMPTY));
     } catch (JsonProcessingException e) {
       return Optional.of(EMPTY);
     }
@@ -98,14 +108,14 @@ public record NodeReport(
     return Hashing.sha256()
         .hashString(pod.uid() + "/" + volume, StandardCharsets.UTF_8)
         .toString()
-        .substring(0, 8);
+        .substring(0, KEY_LENGTH);
   }
 
   /** Collects the results of one round. */
   public static final class Builder {
 
     private static final int MAX_FINDINGS = 50;
-    private static final int MAX_MESSAGE = 300;
+    private static final int MAX_MESSAGE_LENGTH = 300;
     private static final VolumeHealthCondition TOO_MANY =
         new VolumeHealthCondition(
             VolumeHealthStatusType.UNKNOWN,
@@ -115,23 +125,27 @@ public record NodeReport(
     private final StringJoiner checked = new StringJoiner(" ");
     private final Map<VolumeHealthCondition, StringJoiner> findings = new LinkedHashMap<>();
 
-    /**
-     * Adds a volume. The messages of faults are dropped: Events have them, and they could change in
-     * every round.
-     */
+    /** Adds a volume. It counts as checked unless one of its conditions is Unknown. */
     public void add(Pod pod, String volume, List<VolumeHealthCondition> conditions) {
       String key = keyOf(pod, volume);
       if (conditions.stream().allMatch(VolumeHealthCondition::isKnown)) {
         checked.add(key);
       }
-      for (VolumeHealthCondition found : conditions) {
-        VolumeHealthCondition brief =
-            found.with(
-                found.reason(),
-                found.isKnown() ? "" : Ascii.truncate(found.message(), MAX_MESSAGE, "..."));
+      for (VolumeHealthCondition condition : conditions) {
+        VolumeHealthCondition brief = shortened(condition);
         boolean fits = findings.size() < MAX_FINDINGS || findings.containsKey(brief);
         findings.computeIfAbsent(fits ? brief : TOO_MANY, unused -> new StringJoiner(" ")).add(key);
       }
+    }
+
+    /**
+     * Truncates the message of an Unknown condition, and drops the message of a fault. Events have
+     * the messages of faults, which could change in every round.
+     */
+    private static VolumeHealthCondition shortened(VolumeHealthCondition condition) {
+      String message =
+          condition.isKnown() ? "" : Ascii.truncate(condition.message(), MAX_MESSAGE_LENGTH, "...");
+      return condition.with(condition.reason(), message);
     }
 
     public NodeReport build(Map<String, StorageHealthStatus> storage) {

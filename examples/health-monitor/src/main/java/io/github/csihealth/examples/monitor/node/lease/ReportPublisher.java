@@ -1,5 +1,10 @@
 package io.github.csihealth.examples.monitor.node.lease;
 
+import static java.net.HttpURLConnection.HTTP_CONFLICT;
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
+import static java.net.HttpURLConnection.HTTP_OK;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -24,23 +29,30 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps the {@link NodeReport} in a Lease: after a round that changed it, and once a minute.
+ * Writes the {@link NodeReport} to a Lease after each round that changed the report, and otherwise
+ * about once a minute. Not thread-safe.
  *
- * <p>During an update with {@code maxSurge}, a node has two agents. The one that started later has
- * the Lease, so each write but the first requires that nobody else has written since.
+ * <p>During an update with {@code maxSurge}, a node has two agents, and the agent that started
+ * later gets the Lease. So each write but the first has a {@code resourceVersion}, and fails with a
+ * conflict if the other agent has written since.
  */
 public final class ReportPublisher {
 
   private static final Logger LOG = Loggers.forNodeAgent(ReportPublisher.class);
 
   /**
-   * The renewal interval: just under two default rounds. The kubelet renews its own Lease six times
-   * as often.
+   * The pause before an unchanged report is written again: just under two default rounds. The
+   * kubelet renews its own Lease six times as often.
    */
-  private static final Duration RENEWAL = Duration.ofSeconds(55);
+  private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(55);
 
-  private static final Duration MIN_VALIDITY = Duration.ofMinutes(3);
-  private static final Duration AFTER_REJECTION = Duration.ofMinutes(2);
+  private static final int ROUNDS_PER_LEASE_DURATION = 3;
+  private static final Duration MIN_LEASE_DURATION = Duration.ofMinutes(3);
+  private static final Duration PAUSE_AFTER_REJECTION = Duration.ofMinutes(2);
+
+  /** The {@code holderIdentity} of a released Lease. */
+  private static final String NO_HOLDER = "";
+
   private static final DateTimeFormatter MICRO_TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
@@ -56,29 +68,34 @@ public final class ReportPublisher {
   private final KubernetesApi api;
   private final Place place;
   private final String node;
-  private final Duration validity;
-  private final LogThrottle reminder = new LogThrottle(Duration.ofHours(1));
+  private final Duration leaseDuration;
+  private final LogThrottle logThrottle = new LogThrottle(Duration.ofHours(1));
   private final Stopwatch sinceAttempt = Stopwatch.createUnstarted();
-  private @Nullable NodeReport published;
   private final Instant started = Instant.now().truncatedTo(ChronoUnit.MICROS);
+
+  /** The report of the last attempt; null before the first attempt, and after a failed one. */
+  private @Nullable NodeReport published;
 
   /** The {@code resourceVersion} after this agent's last write; empty before the first. */
   private String version = "";
 
+  /** Whether the last attempt failed with an error that a quick retry would not fix. */
   private boolean isRejected;
+
+  /** False once the API server has forbidden a patch of the {@code ownerReferences}. */
   private boolean mayChangeOwner = true;
 
   public ReportPublisher(KubernetesApi api, Place place, String node, Duration interval) {
     this.api = api;
     this.place = place;
     this.node = node;
-    validity = Comparators.max(MIN_VALIDITY, interval.multipliedBy(3));
+    leaseDuration =
+        Comparators.max(MIN_LEASE_DURATION, interval.multipliedBy(ROUNDS_PER_LEASE_DURATION));
   }
 
+  /** Writes the report if a write is due. A failure is only logged. */
   public void publish(NodeReport report) throws InterruptedException {
-    Duration pause =
-        isRejected ? AFTER_REJECTION : report.equals(published) ? RENEWAL : Duration.ZERO;
-    if (sinceAttempt.isRunning() && sinceAttempt.elapsed().compareTo(pause) < 0) {
+    if (sinceAttempt.isRunning() && sinceAttempt.elapsed().compareTo(minPause(report)) < 0) {
       return;
     }
     sinceAttempt.reset().start();
@@ -90,14 +107,28 @@ public final class ReportPublisher {
       ApiException failure = ApiException.of(e);
       published = null;
       isRejected = !failure.isRetryable();
-      if (reminder.isDue(String.valueOf(failure.status()))) {
-        LOG.warn(
-            "cannot publish which volumes are checked, so the status command shows a gap: {}{}",
-            failure.getMessage(),
-            failure.status() == 403
-                ? "; grant create and patch on leases in namespace " + place.namespace
-                : "");
-      }
+      logFailure(failure);
+    }
+  }
+
+  /** Returns how long after the last attempt this report may be written. */
+  private Duration minPause(NodeReport report) {
+    if (isRejected) {
+      return PAUSE_AFTER_REJECTION;
+    }
+    return report.equals(published) ? RENEWAL_INTERVAL : Duration.ZERO;
+  }
+
+  private void logFailure(ApiException failure) {
+    if (logThrottle.isDue(String.valueOf(failure.status()))) {
+      String advice =
+          failure.status() == HTTP_FORBIDDEN
+              ? "; grant create and patch on leases in namespace " + place.namespace
+              : "";
+      LOG.warn(
+          "cannot publish which volumes are checked, so the status command shows a gap: {}{}",
+          failure.getMessage(),
+          advice);
     }
   }
 
@@ -107,7 +138,7 @@ public final class ReportPublisher {
   public void release() {
     try {
       if (published != null) {
-        update(lease(published, "", false));
+        patchIfUnchanged(newLease(published, NO_HOLDER));
       }
     } catch (IOException | RuntimeException e) {
       LOG.debug("cannot release the Lease: {}", ApiException.of(e).getMessage());
@@ -116,29 +147,29 @@ public final class ReportPublisher {
     }
   }
 
-  /**
-   * Patches or creates the Lease. Where changing an owner requires the delete permission, as on
-   * OpenShift, the Lease of an earlier pod keeps its owner. It is recreated once the garbage
-   * collector has deleted it.
-   */
+  /** Patches or creates the Lease, unless a newer agent holds it. */
   private void write(NodeReport report) throws IOException, InterruptedException {
-    ApiAnswer response = update(lease(report, node, mayChangeOwner));
-    if (response.status() == 409) {
-      response = patch("{}"); // Reads the Lease, which the agent has no permission to get.
-      if (response.status() == 200) {
+    ApiAnswer response = renew(report);
+    if (response.status() == HTTP_CONFLICT) {
+      // Another writer has changed the Lease. Take it back, unless that writer is a newer agent.
+      // An empty patch reads the Lease, which the agent has no permission to get.
+      response = patch("{}");
+      if (response.status() == HTTP_OK) {
         JsonNode current = ApiResponses.objectIn(response);
         if (isHeldByASuccessor(current)) {
           return;
         }
         version = current.at("/metadata/resourceVersion").asText();
-        response = update(lease(report, node, mayChangeOwner));
+        response = renew(report);
       }
     }
-    if (response.status() == 403 && mayChangeOwner && response.body().contains("ownerRef")) {
+    if (mayChangeOwner && isOwnerChangeForbidden(response)) {
+      // The Lease of an earlier pod keeps its owner. It is recreated once the garbage collector
+      // has deleted it.
       mayChangeOwner = false;
-      response = update(lease(report, node, false));
+      response = renew(report);
     }
-    if (response.status() == 404) {
+    if (response.status() == HTTP_NOT_FOUND) {
       response = create(report);
     } else {
       requireSuccess(response, "PATCH", leasePath());
@@ -146,24 +177,40 @@ public final class ReportPublisher {
     version = ApiResponses.objectIn(response).at("/metadata/resourceVersion").asText();
   }
 
+  /** Some clusters, such as OpenShift, require the delete permission for changing an owner. */
+  private static boolean isOwnerChangeForbidden(ApiAnswer response) {
+    return response.status() == HTTP_FORBIDDEN && response.body().contains("ownerRef");
+  }
+
+  private ApiAnswer renew(NodeReport report) throws IOException, InterruptedException {
+    ObjectNode lease = newLease(report, node);
+    if (mayChangeOwner) {
+      addOwnerReference(lease);
+    }
+    return patchIfUnchanged(lease);
+  }
+
   /**
    * Creates the Lease after a 404. That is harmless if the 404 came from a gateway, because the
    * request then fails, and the next round patches the Lease again.
    */
   private ApiAnswer create(NodeReport report) throws IOException, InterruptedException {
-    ObjectNode lease = lease(report, node, true);
-    ApiAnswer response = send("POST", collection(), "application/json", lease.toString());
+    ObjectNode lease = newLease(report, node);
+    addOwnerReference(lease);
+    ApiAnswer response = send("POST", collectionPath(), "application/json", lease.toString());
     boolean isUnproven404 =
-        response.status() == 404 && !ApiResponses.provesAbsenceOf(place.namespace, response);
-    if (isUnproven404 || response.status() == 409) {
+        response.status() == HTTP_NOT_FOUND
+            && !ApiResponses.provesAbsenceOf(place.namespace, response);
+    if (isUnproven404 || response.status() == HTTP_CONFLICT) {
       throw new IOException(
           "a patch of the Lease returned 404, and creating it returned %d; something other than the API server may have responded"
               .formatted(response.status()));
     }
-    requireSuccess(response, "POST", collection());
+    requireSuccess(response, "POST", collectionPath());
     return response;
   }
 
+  /** Whether an agent that started after this one holds the Lease, and keeps renewing it. */
   private boolean isHeldByASuccessor(JsonNode lease) {
     JsonNode spec = lease.path("spec");
     Instant expiry =
@@ -177,8 +224,8 @@ public final class ReportPublisher {
     return JsonFields.parseTime(spec.path(field).asText()).orElse(Instant.EPOCH);
   }
 
-  /** Patches the Lease, unless somebody else has written it since this agent did. */
-  private ApiAnswer update(ObjectNode lease) throws IOException, InterruptedException {
+  /** Patches the Lease, unless another writer has changed it since this agent did. */
+  private ApiAnswer patchIfUnchanged(ObjectNode lease) throws IOException, InterruptedException {
     if (!version.isEmpty()) {
       lease.withObjectProperty("metadata").put("resourceVersion", version);
     }
@@ -200,20 +247,21 @@ public final class ReportPublisher {
 
   private static void requireSuccess(ApiAnswer response, String method, String path)
       throws ApiException {
-    if (response.status() / 100 != 2) {
+    boolean is2xx = response.status() / 100 == 2;
+    if (!is2xx) {
       throw ApiException.of(response).forRequest(method, path);
     }
   }
 
   private String leasePath() {
-    return collection() + "/" + NodeReport.LEASE_PREFIX + node;
+    return collectionPath() + "/" + NodeReport.LEASE_PREFIX + node;
   }
 
-  private String collection() {
+  private String collectionPath() {
     return "/apis/coordination.k8s.io/v1/namespaces/" + place.namespace + "/leases";
   }
 
-  private ObjectNode lease(NodeReport report, String holder, boolean setsOwner) {
+  private ObjectNode newLease(NodeReport report, String holder) {
     ObjectNode lease =
         JsonNodeFactory.instance
             .objectNode()
@@ -221,8 +269,20 @@ public final class ReportPublisher {
             .put("kind", "Lease");
     ObjectNode metadata = lease.putObject("metadata").put("name", NodeReport.LEASE_PREFIX + node);
     metadata.putObject("annotations").put(NodeReport.ANNOTATION, report.toJson());
-    if (setsOwner && !place.podName.isEmpty() && !place.podUid.isEmpty()) {
-      metadata
+    lease
+        .putObject("spec")
+        .put("holderIdentity", holder)
+        .put("leaseDurationSeconds", Ints.saturatedCast(leaseDuration.toSeconds()))
+        .put("acquireTime", MICRO_TIME.format(started))
+        .put("renewTime", MICRO_TIME.format(Instant.now()));
+    return lease;
+  }
+
+  /** Makes the agent's pod the owner of the Lease, if that pod is known. */
+  private void addOwnerReference(ObjectNode lease) {
+    if (!place.podName.isEmpty() && !place.podUid.isEmpty()) {
+      lease
+          .withObjectProperty("metadata")
           .putArray("ownerReferences")
           .addObject()
           .put("apiVersion", "v1")
@@ -230,12 +290,5 @@ public final class ReportPublisher {
           .put("name", place.podName)
           .put("uid", place.podUid);
     }
-    lease
-        .putObject("spec")
-        .put("holderIdentity", holder)
-        .put("leaseDurationSeconds", Ints.saturatedCast(validity.toSeconds()))
-        .put("acquireTime", MICRO_TIME.format(started))
-        .put("renewTime", MICRO_TIME.format(Instant.now()));
-    return lease;
   }
 }

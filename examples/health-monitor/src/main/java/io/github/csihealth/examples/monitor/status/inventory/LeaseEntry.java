@@ -34,7 +34,7 @@ public record LeaseEntry(
         JsonFields.parseTime(spec.path("renewTime").asText()).orElse(Instant.EPOCH),
         Duration.ofSeconds(spec.path("leaseDurationSeconds").asInt()),
         Heartbeat.parseList(json.toString()),
-        NodeReport.in(json));
+        NodeReport.fromLease(json));
   }
 
   public boolean isHeld(Instant now) {

@@ -118,12 +118,12 @@ final class NodeAgents {
   }
 
   private static Cause causeOf(VolumeHealthCondition unknown) {
-    if (AgentReason.EXCLUDED.isOf(unknown)) {
+    if (AgentReason.EXCLUDED.matches(unknown)) {
       return Cause.EXCLUDED;
     }
-    if (AgentReason.STARTING.isOf(unknown) || AgentReason.IN_USE.isOf(unknown)) {
+    if (AgentReason.STARTING.matches(unknown) || AgentReason.IN_USE.matches(unknown)) {
       return Cause.NOT_MOUNTED_YET;
     }
-    return AgentReason.IN_GUEST.isOf(unknown) ? Cause.NOT_CHECKABLE : Cause.CHECK_FAILED;
+    return AgentReason.IN_GUEST.matches(unknown) ? Cause.NOT_CHECKABLE : Cause.CHECK_FAILED;
   }
 }

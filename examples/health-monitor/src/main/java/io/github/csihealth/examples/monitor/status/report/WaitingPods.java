@@ -74,7 +74,7 @@ final class WaitingPods {
         pod.volumes().stream()
             .flatMap(volume -> agents.conditionsOf(pod, volume.name()).stream())
             .toList();
-    return !found.isEmpty() && found.stream().allMatch(AgentReason.IN_USE::isOf);
+    return !found.isEmpty() && found.stream().allMatch(AgentReason.IN_USE::matches);
   }
 
   /** Returns the message of the latest Event, and prefers one that names the cause. */
