@@ -74,7 +74,7 @@ final class FailedMounts {
       return Optional.empty();
     }
     String driver = recent == null ? volume.driver() : recent.driver;
-    if (isOverdue(volume, now) && handovers.isInProgress(volume, now)) {
+    if (isOverdue(volume, now) && handovers.checkInProgress(volume, now)) {
       return Optional.of(
           new NodeMetrics.Volume(volume.pod(), volume.spec(), driver, List.of(IN_USE)));
     }
@@ -87,7 +87,7 @@ final class FailedMounts {
 
   /** A sandboxed runtime may mount the volume only in its guest, which does not exist yet. */
   private static boolean isOverdue(AwaitedVolume volume, Instant now) {
-    return !volume.mounts().mayRunInAGuest(/* isHidden= */ false)
+    return !volume.mounts().mayRunInAGuest(/* hasHiddenProcesses= */ false)
         && volume.hasWaited(MOUNT_TIMEOUT, now);
   }
 }

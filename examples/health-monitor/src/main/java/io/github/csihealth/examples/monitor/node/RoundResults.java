@@ -71,12 +71,12 @@ final class RoundResults implements VolumeDiscovery.Listener {
   }
 
   @Override
-  public void lookupFailed(Pod pod, Pod.Volume volume, List<VolumeHealthCondition> unknown) {
+  public void onLookupFailed(Pod pod, Pod.Volume volume, List<VolumeHealthCondition> unknown) {
     checked(new NodeMetrics.Volume(pod, volume, volume.inlineDriver(), unknown), unknown);
   }
 
   @Override
-  public void excluded(Pod pod, Pod.Volume volume, String flag) {
+  public void onExcluded(Pod pod, Pod.Volume volume, String flag) {
     report.add(
         pod,
         volume.name(),

@@ -69,7 +69,7 @@ final class VolumeChecks implements AutoCloseable {
 
   void run(RoundResults results) throws ExitException, InterruptedException, ExecutionException {
     Map<Boolean, List<NodeVolume>> byTermination =
-        discovery.run(results).stream()
+        discovery.startRound(results).stream()
             .collect(Collectors.partitioningBy(volume -> volume.mounts().isTerminating()));
     List<NodeVolume> volumes = Objects.requireNonNull(byTermination.get(false));
     var polls =
@@ -112,7 +112,7 @@ final class VolumeChecks implements AutoCloseable {
   }
 
   private WaitingVolumes findWaiting(RoundResults results) throws InterruptedException {
-    List<AwaitedVolume> volumes = discovery.awaited();
+    List<AwaitedVolume> volumes = discovery.findAwaited();
     Optional<HostMounts> host = hostMountsFor(volumes);
     if (host.isEmpty()) {
       return WaitingVolumes.NONE;

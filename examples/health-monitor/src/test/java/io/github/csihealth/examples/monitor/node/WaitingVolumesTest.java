@@ -43,7 +43,7 @@ class WaitingVolumesTest extends WaitingPodFixture {
             new Exclusions(Set.of(), Set.of()));
     var results = new RoundResults(controller, new LogThrottle(Duration.ZERO));
     var host = new HeldMounts(Path.of("/proc"), kubelet).hostMounts();
-    var waiting = WaitingVolumes.find(discovery.awaited(), host, discovery, results);
+    var waiting = WaitingVolumes.find(discovery.findAwaited(), host, discovery, results);
 
     if (!staysMounted) {
       Files.delete(mount);

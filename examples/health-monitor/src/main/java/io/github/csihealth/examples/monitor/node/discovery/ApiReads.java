@@ -1,5 +1,7 @@
 package io.github.csihealth.examples.monitor.node.discovery;
 
+import static java.net.HttpURLConnection.HTTP_OK;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Ticker;
@@ -26,11 +28,15 @@ final class ApiReads {
    */
   static final class RejectedException extends IOException {
     private static final long serialVersionUID = 1L;
-    final transient ApiAnswer response;
+    private final transient ApiAnswer response;
 
     RejectedException(String what, ApiAnswer response) {
       super("get on the " + what + " returned " + response.status());
       this.response = response;
+    }
+
+    ApiAnswer response() {
+      return response;
     }
   }
 
@@ -39,7 +45,7 @@ final class ApiReads {
   }
 
   private final KubernetesApi api;
-  private final Stopwatch round;
+  private final Stopwatch sinceRoundStart;
 
   /** The paths that are not read in this round, because they have failed in an earlier one. */
   private final Set<String> skipped = new HashSet<>();
@@ -53,10 +59,11 @@ final class ApiReads {
 
   ApiReads(KubernetesApi api, Ticker clock) {
     this.api = api;
-    round = Stopwatch.createUnstarted(clock);
+    sinceRoundStart = Stopwatch.createUnstarted(clock);
   }
 
   void startRound() {
+    // Failing reads may have used up the last round's time, so give the other reads their turn.
     if (hasRunOutOfTime && !failedInRound.isEmpty()) {
       skipped.addAll(failedInRound);
     } else {
@@ -64,7 +71,7 @@ final class ApiReads {
     }
     failedInRound.clear();
     hasRunOutOfTime = false;
-    round.reset().start();
+    sinceRoundStart.reset().start();
   }
 
   /** Reads the object at a path below {@code /api/v1/}. Errors call the object {@code what}. */
@@ -82,7 +89,7 @@ final class ApiReads {
     if (skipped.contains(path)) {
       throw postponed(what);
     }
-    if (round.elapsed().compareTo(TIME_PER_ROUND) > 0) {
+    if (sinceRoundStart.elapsed().compareTo(TIME_PER_ROUND) > 0) {
       hasRunOutOfTime = true;
       throw postponed(what);
     }
@@ -103,11 +110,11 @@ final class ApiReads {
       throws IOException, InterruptedException {
     ApiAnswer response;
     try {
-      response = api.send("GET", "/api/v1/" + path, "", "");
+      response = api.send("GET", "/api/v1/" + path, /* contentType= */ "", /* body= */ "");
     } catch (IOException | RuntimeException e) {
       throw new IOException("cannot get the " + what + ": " + ApiException.of(e).getMessage());
     }
-    if (response.status() != 200) {
+    if (response.status() != HTTP_OK) {
       throw new RejectedException(what, response);
     }
     return body.read(response);

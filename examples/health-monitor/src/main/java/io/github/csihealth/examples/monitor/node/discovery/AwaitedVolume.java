@@ -7,12 +7,14 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A volume of a pod that has no sandbox yet. The kubelet may or may not have mounted it.
+ * A volume of a pod that waits to start, and so has no sandbox yet. The kubelet may or may not have
+ * mounted the volume.
  *
+ * @param spec the volume's entry in the pod's spec
  * @param name the name of the PV, or of an inline volume
- * @param driver empty if it is not known to be a CSI volume
- * @param isForOneNode whether it is a PV that cannot be attached to two nodes
- * @param paths where it would be mounted on the host
+ * @param driver empty if the volume is not known to be a CSI volume
+ * @param isForOneNode whether the volume is a PV that cannot be attached to two nodes
+ * @param paths where the volume would be mounted on the host
  */
 public record AwaitedVolume(
     Pod pod,
@@ -23,6 +25,11 @@ public record AwaitedVolume(
     boolean isForOneNode,
     List<Path> paths) {
 
+  public boolean hasCsiDriver() {
+    return !driver.isEmpty();
+  }
+
+  /** Whether the pod has waited for longer than this time. */
   public boolean hasWaited(Duration time, Instant now) {
     return mounts.waitingSince().orElseThrow().plus(time).isBefore(now);
   }

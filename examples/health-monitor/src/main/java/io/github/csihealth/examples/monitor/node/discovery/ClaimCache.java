@@ -1,5 +1,7 @@
 package io.github.csihealth.examples.monitor.node.discovery;
 
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Streams;
@@ -26,18 +28,29 @@ import org.slf4j.Logger;
  */
 final class ClaimCache {
 
-  private static final Duration LABEL_AGE = Duration.ofMinutes(5);
+  /** How old a cached PVC may be before it is read again, if its labels matter. */
+  private static final Duration MAX_LABEL_AGE = Duration.ofMinutes(5);
+
+  /**
+   * Finds a read-only flag in a mount option, as in {@code ro}, {@code noatime,ro} or {@code
+   * --read-only=true}.
+   */
   private static final Pattern READ_ONLY_OPTION =
       Pattern.compile("(^|[, ])-*(ro|read[-_]?only)(=true)?($|,)");
+
   private static final Logger LOG = Loggers.forNodeAgent(ClaimCache.class);
 
-  /** The delay before reading PVs again after a 403, as with the RBAC of earlier releases. */
-  private static final Duration AFTER_REJECTION = Duration.ofMinutes(5);
+  /**
+   * The delay before reading PVs again after a 403. The RBAC of earlier releases does not allow
+   * reading them.
+   */
+  private static final Duration PAUSE_AFTER_REJECTION = Duration.ofMinutes(5);
 
   /**
    * A cached PVC.
    *
    * @param isReadOnly whether it requests no writable access mode
+   * @param age the time since the last attempt to read the PVC
    */
   record Entry(String volumeName, boolean isReadOnly, Map<String, String> labels, Stopwatch age) {}
 
@@ -48,7 +61,8 @@ final class ClaimCache {
    * @param isForOneNode whether its access modes keep it from being attached to two nodes
    */
   record Volume(VolumeAccess access, String driver, boolean isForOneNode) {
-    static final Volume UNKNOWN = new Volume(VolumeAccess.AS_MOUNTED, "", false);
+    static final Volume UNKNOWN =
+        new Volume(VolumeAccess.AS_MOUNTED, /* driver= */ "", /* isForOneNode= */ false);
 
     static Volume of(JsonNode json) {
       PersistentVolume volume =
@@ -56,7 +70,8 @@ final class ClaimCache {
       boolean isShared =
           volume.accessModes().contains(AccessMode.READ_WRITE_MANY)
               || volume.accessModes().contains(AccessMode.READ_ONLY_MANY);
-      return new Volume(accessOf(json.path("spec")), volume.driver(), !isShared);
+      return new Volume(
+          accessIn(json.path("spec")), volume.driver(), /* isForOneNode= */ !isShared);
     }
   }
 
@@ -68,12 +83,14 @@ final class ClaimCache {
   /** The PVs that could be read, by name. */
   private final Map<String, Volume> volumes = new HashMap<>();
 
+  /** The time since the last 403 for a PV. It is not running before the first. */
   private final Stopwatch sinceRejection = Stopwatch.createUnstarted();
 
   ClaimCache(KubernetesApi api) {
     this.api = new ApiReads(api);
   }
 
+  /** Forgets the PVCs and PVs that none of these pods uses, and renews the time for reads. */
   void startRound(List<Pod> pods) {
     entries.keySet().retainAll(pods.stream().map(Pod::uid).collect(Collectors.toSet()));
     volumes
@@ -87,70 +104,102 @@ final class ClaimCache {
   }
 
   /**
-   * Returns a PVC of a pod. Its binding never changes, so it is reread only while its labels
-   * matter.
+   * Returns a PVC of a pod, and reads it unless it is cached. The binding of a PVC never changes,
+   * so it is read again only for its labels.
+   *
+   * @param labelsMatter whether the caller needs current labels of the cached PVC
    */
-  Entry get(Pod pod, String name, Predicate<Entry> labelsMatter)
+  Entry getOrRead(Pod pod, String name, Predicate<Entry> labelsMatter)
       throws IOException, InterruptedException {
     Map<String, Entry> ofPod = entries.computeIfAbsent(pod.uid(), uid -> new HashMap<>());
-    Entry entry = ofPod.get(name);
-    if (entry == null
-        || (entry.age.elapsed().compareTo(LABEL_AGE) > 0 && labelsMatter.test(entry))) {
-      try {
-        entry = read(pod.namespace(), name);
-        ofPod.put(name, entry);
-      } catch (IOException e) {
-        if (entry == null) {
-          throw e;
-        }
-        entry.age.reset().start();
-      }
+    Entry cached = ofPod.get(name);
+    if (cached != null && !needsNewLabels(cached, labelsMatter)) {
+      return cached;
     }
-    return entry;
+    try {
+      Entry entry = read(pod.namespace(), name);
+      ofPod.put(name, entry);
+      return entry;
+    } catch (IOException e) {
+      if (cached == null) {
+        throw e;
+      }
+      // Keep the old labels, and try again only after another MAX_LABEL_AGE.
+      cached.age().reset().start();
+      return cached;
+    }
+  }
+
+  private static boolean needsNewLabels(Entry cached, Predicate<Entry> labelsMatter) {
+    return cached.age().elapsed().compareTo(MAX_LABEL_AGE) > 0 && labelsMatter.test(cached);
   }
 
   /**
    * Returns the access that a PVC and its PV specify. While the PV cannot be read, the mount
    * options decide.
    */
-  VolumeAccess accessOf(Entry claim) throws InterruptedException {
-    return claim.isReadOnly ? VolumeAccess.READ_ONLY : volumeOf(claim).access;
+  VolumeAccess getOrReadAccess(Entry claim) throws InterruptedException {
+    return claim.isReadOnly() ? VolumeAccess.READ_ONLY : getOrReadVolume(claim).access();
   }
 
-  Volume volumeOf(Entry claim) throws InterruptedException {
-    if (!volumes.containsKey(claim.volumeName)
-        && (!sinceRejection.isRunning()
-            || sinceRejection.elapsed().compareTo(AFTER_REJECTION) > 0)) {
+  /**
+   * Returns the PV of a PVC, and reads it unless it is cached; {@link Volume#UNKNOWN} if that
+   * fails.
+   */
+  Volume getOrReadVolume(Entry claim) throws InterruptedException {
+    String name = claim.volumeName();
+    if (!volumes.containsKey(name) && !isBackingOff()) {
       try {
-        volumes.put(
-            claim.volumeName, Volume.of(api.get("PV", "persistentvolumes/" + claim.volumeName)));
+        volumes.put(name, Volume.of(api.get("PV", "persistentvolumes/" + name)));
       } catch (ApiReads.RejectedException e) {
-        if (ApiResponses.provesAbsenceOf(claim.volumeName, e.response)) {
-          volumes.put(claim.volumeName, Volume.UNKNOWN);
-        } else if (e.response.status() == 403) {
-          if (!sinceRejection.isRunning()) {
-            LOG.info(
-                "no RBAC permission to get persistentvolumes, so a volume that is mounted read-only from the start is assumed to be intentionally read-only");
-          }
-          sinceRejection.reset().start();
+        if (ApiResponses.provesAbsenceOf(name, e.response())) {
+          volumes.put(name, Volume.UNKNOWN);
+        } else if (e.response().status() == HTTP_FORBIDDEN) {
+          startBackoff();
         }
       } catch (IOException e) {
         return Volume.UNKNOWN; // The next round reads the PV again.
       }
     }
-    return volumes.getOrDefault(claim.volumeName, Volume.UNKNOWN);
+    return volumes.getOrDefault(name, Volume.UNKNOWN);
   }
 
-  private static VolumeAccess accessOf(JsonNode volume) {
+  private boolean isBackingOff() {
+    return sinceRejection.isRunning()
+        && sinceRejection.elapsed().compareTo(PAUSE_AFTER_REJECTION) <= 0;
+  }
+
+  private void startBackoff() {
+    boolean isFirstRejection = !sinceRejection.isRunning();
+    if (isFirstRejection) {
+      LOG.info(
+          "no RBAC permission to get persistentvolumes, so a volume that is mounted read-only from the start is assumed to be intentionally read-only");
+    }
+    sinceRejection.reset().start();
+  }
+
+  private static VolumeAccess accessIn(JsonNode volumeSpec) {
     boolean isReadOnly =
-        Streams.stream(volume).anyMatch(source -> source.path("readOnly").asBoolean())
-            || onlyReads(volume)
-            || Streams.stream(volume.path("mountOptions"))
-                .anyMatch(option -> READ_ONLY_OPTION.matcher(option.asText()).find());
+        hasReadOnlySource(volumeSpec)
+            || hasOnlyReadOnlyMany(volumeSpec)
+            || hasReadOnlyOption(volumeSpec);
     return isReadOnly ? VolumeAccess.READ_ONLY : VolumeAccess.READ_WRITE;
   }
 
-  private static boolean onlyReads(JsonNode spec) {
+  /**
+   * Tests all fields of the spec, because the source is under the name of its type, such as {@code
+   * csi}.
+   */
+  private static boolean hasReadOnlySource(JsonNode volumeSpec) {
+    return Streams.stream(volumeSpec).anyMatch(source -> source.path("readOnly").asBoolean());
+  }
+
+  private static boolean hasReadOnlyOption(JsonNode volumeSpec) {
+    return Streams.stream(volumeSpec.path("mountOptions"))
+        .anyMatch(option -> READ_ONLY_OPTION.matcher(option.asText()).find());
+  }
+
+  private static boolean hasOnlyReadOnlyMany(JsonNode spec) {
     JsonNode modes = spec.path("accessModes");
     return modes.size() == 1 && modes.path(0).asText().equals("ReadOnlyMany");
   }
@@ -166,6 +215,7 @@ final class ClaimCache {
         .at("/metadata/labels")
         .properties()
         .forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
-    return new Entry(volume, onlyReads(claim.path("spec")), labels, Stopwatch.createStarted());
+    return new Entry(
+        volume, hasOnlyReadOnlyMany(claim.path("spec")), labels, Stopwatch.createStarted());
   }
 }

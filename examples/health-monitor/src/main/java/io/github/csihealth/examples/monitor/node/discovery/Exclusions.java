@@ -10,6 +10,7 @@ import java.util.Set;
  */
 public record Exclusions(Set<String> drivers, Set<String> labels) {
 
+  /** Whether the labels of a pod or PVC include an excluded one. */
   public boolean matches(Map<String, String> actual) {
     return actual.entrySet().stream()
         .anyMatch(

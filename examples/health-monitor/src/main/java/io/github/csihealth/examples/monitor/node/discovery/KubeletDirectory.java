@@ -31,7 +31,9 @@ public final class KubeletDirectory {
   /**
    * The location of a pod's volume on the node.
    *
-   * @param subPaths has a directory for each container, with a mount for each of its subPaths
+   * @param published the volume's ID and paths, as the driver knows them
+   * @param subPaths the directory that has a folder for each container, with a mount for each of
+   *     its subPaths
    */
   public record Location(String driver, NodeHealthPoller.Volume published, Path subPaths) {
 
@@ -41,9 +43,27 @@ public final class KubeletDirectory {
     }
   }
 
+  /** The content of the {@code vol_data.json} that the kubelet writes for each CSI volume. */
+  private record VolumeData(String driver, String handle) {
+
+    static VolumeData readFrom(Path directory) throws IOException {
+      Path file = directory.resolve("vol_data.json");
+      JsonNode data = JSON.readTree(Files.readAllBytes(file));
+      String driver = data.path("driverName").asText();
+      String handle = data.path("volumeHandle").asText();
+      if (driver.isEmpty() || handle.isEmpty()) {
+        throw new IOException(file + " lacks driverName or volumeHandle");
+      }
+      return new VolumeData(driver, handle);
+    }
+  }
+
   private final Path root;
 
-  /** The names of the volumes that were found, by pod UID. */
+  /**
+   * The names of the volumes that {@link #locate} has found, by pod UID. They tell a volume whose
+   * directory has disappeared from a volume that never had one.
+   */
   private final SetMultimap<String, String> found = HashMultimap.create();
 
   public KubeletDirectory(Path root) {
@@ -55,38 +75,50 @@ public final class KubeletDirectory {
    * open.
    */
   public void requirePropagation(MountHealth mounts) throws ExitException {
-    for (Path directory : List.of(root.resolve("pods"), root.resolve(PLUGIN))) {
-      try {
-        if ((directory.endsWith("pods") || Files.exists(directory))
-            && !mounts.receivesMounts(directory)) {
-          throw new ExitException(
-              Code.KUBELET_DIRECTORY,
-              directory
-                  + " has no mount propagation: set mountPropagation: HostToContainer on its volumeMount."
-                  + " Outside a container, it must be on a shared mount (mount --make-rshared)");
-        }
-      } catch (IOException e) {
-        throw wrong("cannot be read (" + Errors.describe(e) + ")");
-      }
+    requirePropagationOf(root.resolve("pods"), mounts);
+    if (Files.exists(root.resolve(PLUGIN))) {
+      requirePropagationOf(root.resolve(PLUGIN), mounts);
     }
   }
 
+  private void requirePropagationOf(Path directory, MountHealth mounts) throws ExitException {
+    try {
+      if (!mounts.receivesMounts(directory)) {
+        throw new ExitException(
+            Code.KUBELET_DIRECTORY,
+            directory
+                + " has no mount propagation: set mountPropagation: HostToContainer on its volumeMount."
+                + " Outside a container, it must be on a shared mount (mount --make-rshared)");
+      }
+    } catch (IOException e) {
+      throw wrongDirectory("cannot be read (" + Errors.describe(e) + ")");
+    }
+  }
+
+  /** Forgets the pods that are gone, and fails if the directory has none of the node's pods. */
   void startRound(List<Pod> pods) throws ExitException {
     found.keySet().retainAll(pods.stream().map(Pod::uid).collect(Collectors.toSet()));
-    // Static pods have other UIDs here, but they have no CSI volumes either.
-    if (pods.stream().anyMatch(pod -> pod.isRunning() && !pod.volumes().isEmpty())
+    // Only a running pod with volumes must have a directory. A static pod has another UID here
+    // than in the API, but it has no CSI volumes either.
+    boolean expectsPodDirectory =
+        pods.stream().anyMatch(pod -> pod.isRunning() && !pod.volumes().isEmpty());
+    if (expectsPodDirectory
         && pods.stream().noneMatch(pod -> Files.isDirectory(podDirectory(pod)))) {
-      throw wrong("has none of the pods of node " + pods.get(0).nodeName());
+      throw wrongDirectory("has none of the pods of node " + pods.get(0).nodeName());
     }
   }
 
-  private ExitException wrong(String problem) {
+  private ExitException wrongDirectory(String problem) {
     return new ExitException(
         Code.KUBELET_DIRECTORY,
         "--kubelet-dir %s %s: pass the kubelet's --root-dir, and run as root"
             .formatted(root, problem));
   }
 
+  /**
+   * Returns false only if the pod has never had a CSI volume here, and certainly has no directory
+   * for one.
+   */
   boolean mayHaveCsiVolumes(Pod pod) {
     return found.containsKey(pod.uid())
         || !Files.notExists(podDirectory(pod).resolve(FILE_SYSTEMS))
@@ -94,49 +126,53 @@ public final class KubeletDirectory {
   }
 
   /**
-   * Locates a volume. Returns empty if it is not a CSI volume, or no container uses it.
+   * Locates a volume, and remembers that it was found. Returns empty if it is not a CSI volume, or
+   * no container uses it.
    *
    * @param name the name of the PV, or of an inline volume
+   * @throws IOException if the volume's files cannot be read, or have disappeared
    */
-  Optional<Location> find(Pod pod, Pod.Volume volume, String name) throws IOException {
-    Path directory = podDirectory(pod).resolve(FILE_SYSTEMS).resolve(name);
-    Path devices = root.resolve(PLUGIN).resolve("volumeDevices");
-    boolean isDevice = Files.notExists(directory);
-    if (isDevice
-        && Files.notExists(
-            podDirectory(pod).resolve(DEVICES).resolve(name), LinkOption.NOFOLLOW_LINKS)) {
-      if (found.containsEntry(pod.uid(), name)) {
-        throw new IOException("the kubelet's directory of the volume is gone");
-      }
-      return Optional.empty();
+  Optional<Location> locate(Pod pod, Pod.Volume volume, String name) throws IOException {
+    Path fileSystemDirectory = podDirectory(pod).resolve(FILE_SYSTEMS).resolve(name);
+    if (!Files.notExists(fileSystemDirectory)) {
+      found.put(pod.uid(), name);
+      VolumeData data = VolumeData.readFrom(fileSystemDirectory);
+      return Optional.of(
+          locationOf(pod, volume, name, data, mountPath(pod, name), stagingPathOf(data)));
     }
-    found.put(pod.uid(), name);
-    Path file =
-        (isDevice ? devices.resolve(name).resolve("data") : directory).resolve("vol_data.json");
-    JsonNode data = JSON.readTree(Files.readAllBytes(file));
-    String driver = data.path("driverName").asText();
-    String handle = data.path("volumeHandle").asText();
-    if (driver.isEmpty() || handle.isEmpty()) {
-      throw new IOException(file + " lacks driverName or volumeHandle");
+    Path deviceLink = podDirectory(pod).resolve(DEVICES).resolve(name);
+    if (!Files.notExists(deviceLink, LinkOption.NOFOLLOW_LINKS)) {
+      found.put(pod.uid(), name);
+      Path devices = root.resolve(PLUGIN).resolve("volumeDevices");
+      VolumeData data = VolumeData.readFrom(devices.resolve(name).resolve("data"));
+      Path stagingPath = devices.resolve("staging/" + name);
+      return Optional.of(locationOf(pod, volume, name, data, devicePath(pod, name), stagingPath));
     }
-    Path published = isDevice ? devicePath(pod, name) : mountPath(pod, name);
-    Path staged =
-        isDevice
-            ? devices.resolve("staging/" + name)
-            : root.resolve(PLUGIN)
-                .resolve(
-                    driver
-                        + "/"
-                        + Hashing.sha256().hashString(handle, StandardCharsets.UTF_8)
-                        + "/globalmount");
-    return Optional.of(
-        new Location(
-            driver,
-            new NodeHealthPoller.Volume(
-                handle,
-                published.toString(),
-                volume.claimName().isEmpty() ? "" : staged.toString()),
-            podDirectory(pod).resolve("volume-subpaths").resolve(name)));
+    if (found.containsEntry(pod.uid(), name)) {
+      throw new IOException("the kubelet's directory of the volume is gone");
+    }
+    return Optional.empty();
+  }
+
+  private Location locationOf(
+      Pod pod,
+      Pod.Volume volume,
+      String name,
+      VolumeData data,
+      Path publishPath,
+      Path stagingPath) {
+    boolean isInline = volume.claimName().isEmpty(); // An inline volume is not staged.
+    var published =
+        new NodeHealthPoller.Volume(
+            data.handle(), publishPath.toString(), isInline ? "" : stagingPath.toString());
+    return new Location(
+        data.driver(), published, podDirectory(pod).resolve("volume-subpaths").resolve(name));
+  }
+
+  /** Returns where the kubelet stages a volume with a file system. */
+  private Path stagingPathOf(VolumeData data) {
+    String hash = Hashing.sha256().hashString(data.handle(), StandardCharsets.UTF_8).toString();
+    return root.resolve(PLUGIN).resolve(data.driver() + "/" + hash + "/globalmount");
   }
 
   /** Returns where a volume would be published, as a file system or as a raw block device. */

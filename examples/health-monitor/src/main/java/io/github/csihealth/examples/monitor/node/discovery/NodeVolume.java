@@ -13,7 +13,8 @@ import java.util.Set;
 /**
  * A CSI volume that the kubelet has published for a pod.
  *
- * @param ofClaim the access that its PVC and PV specify
+ * @param spec the volume's entry in the pod's spec
+ * @param claimAccess the access that its PVC and PV specify
  * @param path where it is mounted on the host
  * @param uses its mounts in the containers that are running or will run
  */
@@ -22,13 +23,14 @@ public record NodeVolume(
     Pod.Volume spec,
     PodMounts mounts,
     KubeletDirectory.Location location,
-    VolumeAccess ofClaim,
+    VolumeAccess claimAccess,
     Path path,
     List<Use> uses) {
 
   /**
-   * Drivers of object stores. Their mounts may name only a bucket, so the mount checks cannot
-   * detect that a write is an upload.
+   * Drivers of object stores, whose volumes are checked as read-only because each write would be an
+   * upload. The mount checks cannot detect that themselves, since such a mount may name only a
+   * bucket.
    */
   private static final Set<String> OBJECT_STORE_DRIVERS =
       Set.of("gcsfuse.csi.storage.gke.io", "s3.csi.aws.com");
@@ -39,19 +41,24 @@ public record NodeVolume(
       Pod.Volume spec,
       PodMounts mounts,
       KubeletDirectory.Location location,
-      VolumeAccess ofClaim) {
+      VolumeAccess claimAccess) {
     this(
         pod,
         spec,
         mounts,
         location,
-        ofClaim,
+        claimAccess,
         Path.of(location.published().publishPath()),
         mounts.usesOf(spec.name()).toList());
   }
 
   public String driver() {
     return location.driver();
+  }
+
+  /** Whether the volume's pod is terminating. */
+  public boolean isTerminating() {
+    return mounts.isTerminating();
   }
 
   public NodeHealthPoller.Volume published() {
@@ -70,7 +77,7 @@ public record NodeVolume(
     VolumeAccess access =
         OBJECT_STORE_DRIVERS.contains(driver())
             ? VolumeAccess.READ_ONLY
-            : mounts.accessTo(spec.name(), ofClaim);
+            : mounts.accessTo(spec.name(), claimAccess);
     var paths = ImmutableMap.<Path, VolumeAccess>builder().put(path(), access);
     uses().stream()
         .filter(Use::isSubPath)

@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.monitor.node.discovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
@@ -24,11 +25,12 @@ import java.util.stream.Stream;
  *
  * @param uses the mounts of the containers that are running or will run
  * @param completedUses the mounts of completed containers, such as init containers
- * @param firstStarts when each container first started; {@link Instant#MAX} for one that has never
- *     started
+ * @param firstStarts when each container first started; {@link #NEVER_STARTED} or {@link
+ *     #STARTED_EARLIER} if its status has no such time
  * @param gracePeriodEnd present if the pod is terminating
  * @param waitingSince present while the kubelet has yet to mount the volumes or create the sandbox
  * @param readOnlySources the volumes whose source in the pod sets {@code readOnly}
+ * @param runtimeClass the name of the pod's RuntimeClass; empty if it has none
  */
 public record PodMounts(
     List<Use> uses,
@@ -39,11 +41,18 @@ public record PodMounts(
     Set<String> readOnlySources,
     String runtimeClass) {
 
+  /** The first start of a container that has not started yet. It is after any other time. */
+  private static final Instant NEVER_STARTED = Instant.MAX;
+
+  /** The first start of a container that has terminated since. It is before any other time. */
+  private static final Instant STARTED_EARLIER = Instant.EPOCH;
+
   /**
-   * RuntimeClass names that are known not to be sandboxes. A class can have any name, so any other
-   * may be one.
+   * Matches the RuntimeClass names that are known not to be sandboxes: those with runc, crun or
+   * nvidia, but without kata. A class can have any name, so any other class may be a sandbox.
    */
-  private static final Pattern ON_HOST = Pattern.compile("(?!.*kata).*(runc|crun|nvidia).*");
+  private static final Pattern HOST_RUNTIME_CLASS =
+      Pattern.compile("(?!.*kata).*(runc|crun|nvidia).*");
 
   /**
    * A container of a pod.
@@ -62,7 +71,9 @@ public record PodMounts(
   /**
    * An entry of {@code volumeMounts} or {@code volumeDevices}.
    *
-   * @param index its position, after which the kubelet names the mount of a subPath
+   * @param index its position in the container's list. The kubelet names the mount of a subPath
+   *     after this number
+   * @param mountPath where the container has the volume; empty for a raw block device
    * @param isPropagated whether the container sees what the host mounts on top of it later
    */
   public record Use(
@@ -72,7 +83,12 @@ public record PodMounts(
       String mountPath,
       boolean isSubPath,
       boolean isReadOnly,
-      boolean isPropagated) {}
+      boolean isPropagated) {
+
+    public boolean isBlockDevice() {
+      return mountPath.isEmpty();
+    }
+  }
 
   public static PodMounts of(JsonNode pod) {
     var uses = new ArrayList<Use>();
@@ -81,8 +97,8 @@ public record PodMounts(
     for (String kind : List.of("container", "initContainer", "ephemeralContainer")) {
       for (JsonNode spec : pod.at("/spec/" + kind + "s")) {
         JsonNode status = statusOf(spec, pod.at("/status/" + kind + "Statuses"));
-        boolean hasCompleted = status.at("/state/terminated/exitCode").asInt(1) == 0;
-        addUses(spec, containerOf(pod, spec, status), hasCompleted ? completedUses : uses);
+        addUses(
+            spec, containerOf(pod, spec, status), hasExitedWithZero(status) ? completedUses : uses);
         if (!kind.equals("ephemeralContainer")) {
           firstStarts.put(spec.path("name").asText(), firstStartOf(status));
         }
@@ -92,24 +108,36 @@ public record PodMounts(
         List.copyOf(uses),
         List.copyOf(completedUses),
         ImmutableMap.copyOf(firstStarts),
-        Optional.of(pod.at("/metadata/deletionTimestamp"))
-            .filter(JsonNode::isTextual)
-            .map(PodMounts::timeOf),
+        gracePeriodEndOf(pod),
         waitingSince(pod),
-        Streams.stream(pod.at("/spec/volumes"))
-            .filter(
-                volume ->
-                    volume.at("/csi/readOnly").asBoolean()
-                        || volume.at("/persistentVolumeClaim/readOnly").asBoolean())
-            .map(volume -> volume.path("name").asText())
-            .collect(ImmutableSet.toImmutableSet()),
+        readOnlySourcesOf(pod),
         pod.at("/spec/runtimeClassName").asText());
   }
 
+  private static boolean hasExitedWithZero(JsonNode status) {
+    return status.at("/state/terminated/exitCode").asInt(/* defaultValue= */ 1) == 0;
+  }
+
+  /** The {@code deletionTimestamp} of a terminating pod is the end of its grace period. */
+  private static Optional<Instant> gracePeriodEndOf(JsonNode pod) {
+    JsonNode deletion = pod.at("/metadata/deletionTimestamp");
+    return deletion.isTextual() ? Optional.of(timeOf(deletion)) : Optional.empty();
+  }
+
+  private static Set<String> readOnlySourcesOf(JsonNode pod) {
+    return Streams.stream(pod.at("/spec/volumes"))
+        .filter(
+            volume ->
+                volume.at("/csi/readOnly").asBoolean()
+                    || volume.at("/persistentVolumeClaim/readOnly").asBoolean())
+        .map(volume -> volume.path("name").asText())
+        .collect(ImmutableSet.toImmutableSet());
+  }
+
   private static Optional<Instant> waitingSince(JsonNode pod) {
-    if (!Set.of("Pending", "Running").contains(pod.at("/status/phase").asText())
-        || pod.path("metadata").hasNonNull("deletionTimestamp")
-        || Pod.hasMountedVolumes(pod)) {
+    boolean isActive = Set.of("Pending", "Running").contains(pod.at("/status/phase").asText());
+    boolean isTerminating = pod.path("metadata").hasNonNull("deletionTimestamp");
+    if (!isActive || isTerminating || Pod.hasMountedVolumes(pod)) {
       return Optional.empty();
     }
     return PodSandbox.lastChange(pod);
@@ -119,7 +147,7 @@ public record PodMounts(
     return Streams.stream(statuses)
         .filter(status -> status.path("name").equals(spec.path("name")))
         .findFirst()
-        .orElse(statuses.path(-1));
+        .orElse(MissingNode.getInstance());
   }
 
   private static Container containerOf(JsonNode pod, JsonNode spec, JsonNode status) {
@@ -132,17 +160,19 @@ public record PodMounts(
         spec.path("terminationMessagePath").asText("/dev/termination-log"));
   }
 
-  /** Returns when a container first started, or the epoch if that was before its current state. */
   private static Instant firstStartOf(JsonNode status) {
     JsonNode state = status.path("state");
-    if (status.path("restartCount").asInt() > 0
-        || status.path("lastState").has("terminated")
-        || state.has("terminated")) {
-      return Instant.EPOCH;
+    boolean hasEverTerminated =
+        status.path("restartCount").asInt() > 0
+            || status.path("lastState").has("terminated")
+            || state.has("terminated");
+    if (hasEverTerminated) {
+      return STARTED_EARLIER;
     }
-    return state.has("running") ? timeOf(state.at("/running/startedAt")) : Instant.MAX;
+    return state.has("running") ? timeOf(state.at("/running/startedAt")) : NEVER_STARTED;
   }
 
+  /** Parses a time; the epoch if it is missing or invalid. */
   private static Instant timeOf(JsonNode text) {
     return JsonFields.parseTime(text.asText()).orElse(Instant.EPOCH);
   }
@@ -151,20 +181,22 @@ public record PodMounts(
     int index = 0;
     for (String field : List.of("volumeMounts", "volumeDevices")) {
       for (JsonNode mount : spec.path(field)) {
+        boolean isSubPath =
+            !mount.path("subPath").asText().isEmpty()
+                || !mount.path("subPathExpr").asText().isEmpty();
+        boolean isReadOnly = mount.path("readOnly").asBoolean();
+        boolean isPropagated = !mount.path("mountPropagation").asText("None").equals("None");
+        String volume = mount.path("name").asText();
+        String mountPath = mount.path("mountPath").asText();
         uses.add(
-            new Use(
-                container,
-                mount.path("name").asText(),
-                index++,
-                mount.path("mountPath").asText(),
-                !(mount.path("subPath").asText() + mount.path("subPathExpr").asText()).isEmpty(),
-                mount.path("readOnly").asBoolean(),
-                !mount.path("mountPropagation").asText("None").equals("None")));
+            new Use(container, volume, index++, mountPath, isSubPath, isReadOnly, isPropagated));
       }
     }
   }
 
-  /** Whether a container mounts the volume. The kubelet mounts no other. */
+  /**
+   * Whether a container mounts the volume. The kubelet skips the volumes that no container mounts.
+   */
   boolean needs(String volume) {
     return Stream.concat(uses.stream(), completedUses.stream())
         .anyMatch(use -> use.volume.equals(volume));
@@ -178,18 +210,19 @@ public record PodMounts(
    * Returns the access that the pod needs to a volume, given the access that its PVC and PV
    * specify.
    */
-  VolumeAccess accessTo(String volume, VolumeAccess ofClaim) {
+  VolumeAccess accessTo(String volume, VolumeAccess claimAccess) {
     if (readOnlySources.contains(volume)) {
       return VolumeAccess.READ_ONLY;
     }
     if (usesOf(volume).findAny().isEmpty()) {
+      // No current container uses the volume, so it does not have to be writable.
       List<Use> earlier = completedUses.stream().filter(use -> use.volume.equals(volume)).toList();
       boolean wasOnlyRead = !earlier.isEmpty() && earlier.stream().allMatch(Use::isReadOnly);
-      return wasOnlyRead || ofClaim == VolumeAccess.READ_ONLY
+      return wasOnlyRead || claimAccess == VolumeAccess.READ_ONLY
           ? VolumeAccess.READ_ONLY
           : VolumeAccess.AS_MOUNTED;
     }
-    return usesOf(volume).allMatch(Use::isReadOnly) ? VolumeAccess.READ_ONLY : ofClaim;
+    return usesOf(volume).allMatch(Use::isReadOnly) ? VolumeAccess.READ_ONLY : claimAccess;
   }
 
   /** Returns the containers that have not started, or that first started after this time. */
@@ -202,12 +235,16 @@ public record PodMounts(
   }
 
   /**
-   * Whether a pod whose volume is not mounted on the host may have it mounted in a sandbox guest.
+   * Whether the pod may run in a sandbox, whose guest can mount a volume that is not mounted on the
+   * host.
    *
-   * @param isHidden whether the pod is running, but only the processes of other containers are
-   *     visible on the host. Otherwise only the name of its RuntimeClass decides
+   * @param hasHiddenProcesses whether the host shows the processes of other pods, but not those of
+   *     this running pod. If so, any RuntimeClass counts as a sandbox. If not, its name decides
    */
-  public boolean mayRunInAGuest(boolean isHidden) {
-    return !runtimeClass.isEmpty() && (isHidden || !ON_HOST.matcher(runtimeClass).matches());
+  public boolean mayRunInAGuest(boolean hasHiddenProcesses) {
+    if (runtimeClass.isEmpty()) {
+      return false;
+    }
+    return hasHiddenProcesses || !HOST_RUNTIME_CLASS.matcher(runtimeClass).matches();
   }
 }

@@ -22,14 +22,17 @@ public final class VolumeDiscovery {
   public interface Listener {
 
     /** Receives a volume that this command-line flag excludes. */
-    void excluded(Pod pod, Pod.Volume volume, String flag);
+    void onExcluded(Pod pod, Pod.Volume volume, String flag);
 
     /** Receives a volume whose PVC or kubelet files cannot be read, with the cause. */
-    void lookupFailed(Pod pod, Pod.Volume volume, List<VolumeHealthCondition> unknown);
+    void onLookupFailed(Pod pod, Pod.Volume volume, List<VolumeHealthCondition> unknown);
   }
 
   private final NodeHealthController controller;
+
+  /** The mounts of each pod, by its UID. The informer's thread updates this map concurrently. */
   private final Map<String, PodMounts> mountsByUid;
+
   private final KubeletDirectory kubelet;
   private final Exclusions exclusions;
   private final ClaimCache claims;
@@ -48,10 +51,11 @@ public final class VolumeDiscovery {
   }
 
   /**
-   * Returns the volumes to check. Those that are excluded or cannot be found go to the listener
-   * instead.
+   * Starts a round, and returns the mounted volumes to check. A volume that is excluded or whose
+   * lookup fails goes to the listener instead. This also makes the controller ignore each volume
+   * that is excluded or is not a CSI volume.
    */
-  public List<NodeVolume> run(Listener listener) throws ExitException, InterruptedException {
+  public List<NodeVolume> startRound(Listener listener) throws ExitException, InterruptedException {
     List<Pod> pods = controller.podsWithMounts();
     kubelet.startRound(controller.pods());
     claims.startRound(controller.pods());
@@ -62,21 +66,25 @@ public final class VolumeDiscovery {
           find(pod, volume, listener)
               .ifPresentOrElse(volumes::add, () -> controller.ignore(pod.uid(), volume.name()));
         } catch (IOException e) {
-          PodMounts mounts = mountsByUid.get(pod.uid());
-          if (mounts != null && mounts.isTerminating()) {
-            continue; // It is not checked anyway, and keeps its health.
-          }
-          List<VolumeHealthCondition> unknown =
-              MountFault.CHECK_FAILED.report(Errors.describe(e)).unknownConditions();
-          listener.lookupFailed(pod, volume, unknown);
+          reportLookupFailure(pod, volume, e, listener);
         }
       }
     }
     return volumes;
   }
 
+  private void reportLookupFailure(
+      Pod pod, Pod.Volume volume, IOException error, Listener listener) {
+    PodMounts mounts = mountsByUid.get(pod.uid());
+    if (mounts != null && mounts.isTerminating()) {
+      return; // The volume of a terminating pod is not checked anyway, and keeps its health.
+    }
+    listener.onLookupFailed(
+        pod, volume, MountFault.CHECK_FAILED.report(Errors.describe(error)).unknownConditions());
+  }
+
   /** Returns the volumes of the pods that wait to start, except those that are excluded. */
-  public List<AwaitedVolume> awaited() throws InterruptedException {
+  public List<AwaitedVolume> findAwaited() throws InterruptedException {
     var volumes = new ArrayList<AwaitedVolume>();
     for (Pod pod : controller.pods()) {
       PodMounts mounts = mountsByUid.get(pod.uid());
@@ -85,7 +93,7 @@ public final class VolumeDiscovery {
       }
       for (Pod.Volume volume : pod.volumes()) {
         if (mounts.needs(volume.name())) {
-          findAwaited(pod, volume, mounts)
+          asAwaited(pod, volume, mounts)
               .filter(awaited -> !exclusions.drivers().contains(awaited.driver()))
               .ifPresent(volumes::add);
         }
@@ -94,7 +102,7 @@ public final class VolumeDiscovery {
     return volumes;
   }
 
-  private Optional<AwaitedVolume> findAwaited(Pod pod, Pod.Volume volume, PodMounts mounts)
+  private Optional<AwaitedVolume> asAwaited(Pod pod, Pod.Volume volume, PodMounts mounts)
       throws InterruptedException {
     String name = volume.name();
     String driver = volume.inlineDriver();
@@ -102,7 +110,11 @@ public final class VolumeDiscovery {
     if (!volume.claimName().isEmpty()) {
       ClaimCache.Entry claim;
       try {
-        claim = claims.get(pod, volume.claimName(), known -> !exclusions.labels().isEmpty());
+        claim =
+            claims.getOrRead(
+                pod,
+                volume.claimName(),
+                /* labelsMatter= */ cached -> !exclusions.labels().isEmpty());
       } catch (IOException e) {
         return Optional.empty(); // Without a bound PVC, there is no volume that could have failed.
       }
@@ -110,7 +122,7 @@ public final class VolumeDiscovery {
         return Optional.empty();
       }
       name = claim.volumeName();
-      ClaimCache.Volume bound = claims.volumeOf(claim);
+      ClaimCache.Volume bound = claims.getOrReadVolume(claim);
       driver = bound.driver();
       isForOneNode = bound.isForOneNode();
     }
@@ -119,57 +131,83 @@ public final class VolumeDiscovery {
             pod, volume, mounts, name, driver, isForOneNode, kubelet.publishPaths(pod, name)));
   }
 
-  /** Locates a volume that the kubelet has published; empty if it is excluded, or no CSI volume. */
+  /**
+   * Locates a volume that the kubelet has published. Returns empty if it is not a CSI volume, or if
+   * it is excluded. An excluded volume is passed to the listener.
+   */
   public Optional<NodeVolume> find(Pod pod, Pod.Volume volume, Listener listener)
       throws IOException, InterruptedException {
     PodMounts mounts = mountsByUid.get(pod.uid());
     if (mounts == null || !kubelet.mayHaveCsiVolumes(pod)) {
       return Optional.empty();
     }
-    boolean isExcluded = exclusions.matches(pod.labels());
-    ClaimCache.Entry claim = null;
-    if (!isExcluded && !volume.claimName().isEmpty()) {
-      claim = claimOf(pod, volume);
-      isExcluded = exclusions.matches(claim.labels());
-    }
-    if (isExcluded) {
-      listener.excluded(pod, volume, "--exclude-label");
+    if (exclusions.matches(pod.labels())) {
+      listener.onExcluded(pod, volume, "--exclude-label");
       return Optional.empty();
     }
-    String name = claim == null ? volume.name() : claim.volumeName();
-    KubeletDirectory.Location location = locate(pod, volume, name, mounts).orElse(null);
-    if (location == null) {
+    boolean isInline = volume.claimName().isEmpty();
+    return isInline
+        ? findInline(pod, volume, mounts, listener)
+        : findClaimed(pod, volume, mounts, listener);
+  }
+
+  private Optional<NodeVolume> findInline(
+      Pod pod, Pod.Volume volume, PodMounts mounts, Listener listener) throws IOException {
+    // The mount options decide the access: some drivers mount every inline volume read-only.
+    return locateUnlessExcluded(pod, volume, volume.name(), mounts, listener)
+        .map(location -> new NodeVolume(pod, volume, mounts, location, VolumeAccess.AS_MOUNTED));
+  }
+
+  private Optional<NodeVolume> findClaimed(
+      Pod pod, Pod.Volume volume, PodMounts mounts, Listener listener)
+      throws IOException, InterruptedException {
+    ClaimCache.Entry claim =
+        claims.getOrRead(pod, volume.claimName(), cached -> labelsMayMatter(cached, pod, volume));
+    if (exclusions.matches(claim.labels())) {
+      listener.onExcluded(pod, volume, "--exclude-label");
       return Optional.empty();
     }
-    if (exclusions.drivers().contains(location.driver())) {
-      listener.excluded(pod, volume, "--exclude-driver");
+    Optional<KubeletDirectory.Location> location =
+        locateUnlessExcluded(pod, volume, claim.volumeName(), mounts, listener);
+    if (location.isEmpty()) {
       return Optional.empty();
     }
-    // Some drivers mount every inline volume read-only.
-    VolumeAccess access = claim == null ? VolumeAccess.AS_MOUNTED : claims.accessOf(claim);
-    return Optional.of(new NodeVolume(pod, volume, mounts, location, access));
+    return Optional.of(
+        new NodeVolume(pod, volume, mounts, location.get(), claims.getOrReadAccess(claim)));
+  }
+
+  /**
+   * Whether a change of the PVC's labels could change what is reported: an excluded PVC may have
+   * lost its label, and an unhealthy PVC may have got one.
+   */
+  private boolean labelsMayMatter(ClaimCache.Entry cached, Pod pod, Pod.Volume volume) {
+    if (exclusions.matches(cached.labels())) {
+      return true;
+    }
+    return !exclusions.labels().isEmpty()
+        && !controller.health(pod.uid(), volume.name()).isHealthy();
+  }
+
+  private Optional<KubeletDirectory.Location> locateUnlessExcluded(
+      Pod pod, Pod.Volume volume, String name, PodMounts mounts, Listener listener)
+      throws IOException {
+    Optional<KubeletDirectory.Location> location = locate(pod, volume, name, mounts);
+    if (location.isPresent() && exclusions.drivers().contains(location.get().driver())) {
+      listener.onExcluded(pod, volume, "--exclude-driver");
+      return Optional.empty();
+    }
+    return location;
   }
 
   private Optional<KubeletDirectory.Location> locate(
       Pod pod, Pod.Volume volume, String name, PodMounts mounts) throws IOException {
     try {
-      return kubelet.find(pod, volume, name);
+      return kubelet.locate(pod, volume, name);
     } catch (IOException e) {
       if (mounts.isTerminating()) {
         return Optional.empty(); // The kubelet removes its files after the unmount.
       }
       throw e;
     }
-  }
-
-  private ClaimCache.Entry claimOf(Pod pod, Pod.Volume volume)
-      throws IOException, InterruptedException {
-    return claims.get(
-        pod,
-        volume.claimName(),
-        known ->
-            exclusions.matches(known.labels())
-                || (!exclusions.labels().isEmpty()
-                    && !controller.health(pod.uid(), volume.name()).isHealthy()));
   }
 }

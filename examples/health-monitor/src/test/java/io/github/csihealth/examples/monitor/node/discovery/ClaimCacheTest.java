@@ -29,7 +29,7 @@ class ClaimCacheTest {
 
   private String driverInNextRound() throws Exception {
     claims.startRound(List.of(pod));
-    return claims.volumeOf(claims.get(pod, "data", entry -> false)).driver();
+    return claims.getOrReadVolume(claims.getOrRead(pod, "data", entry -> false)).driver();
   }
 
   @ParameterizedTest

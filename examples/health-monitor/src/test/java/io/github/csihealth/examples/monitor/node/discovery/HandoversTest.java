@@ -46,11 +46,11 @@ class HandoversTest {
       AwaitedVolume volume = awaitedVolume();
       Handovers handovers = handoversOn(server);
       handovers.startRound(List.of(volume));
-      assertThat(handovers.isInProgress(volume, START)).isTrue();
+      assertThat(handovers.checkInProgress(volume, START)).isTrue();
 
       server.delete("pods", "shop", "old");
       handovers.startRound(List.of(volume));
-      assertThat(handovers.isInProgress(volume, START)).as("while the volume moves").isTrue();
+      assertThat(handovers.checkInProgress(volume, START)).as("while the volume moves").isTrue();
 
       server.create(
           """
@@ -59,7 +59,7 @@ class HandoversTest {
            "involvedObject": {"kind": "Pod", "namespace": "shop", "name": "db", "uid": "1"}}
           """);
       handovers.startRound(List.of(volume));
-      assertThat(handovers.isInProgress(volume, START)).isFalse();
+      assertThat(handovers.checkInProgress(volume, START)).isFalse();
     }
   }
 
@@ -74,11 +74,11 @@ class HandoversTest {
       var gateway = new Gateway(connection.api());
       var handovers = new Handovers(gateway, Duration.ofMinutes(3));
       handovers.startRound(List.of(volume));
-      assertThat(handovers.isInProgress(volume, START)).isTrue();
+      assertThat(handovers.checkInProgress(volume, START)).isTrue();
 
       gateway.intercept(request -> true, response);
       handovers.startRound(List.of(volume));
-      assertThat(handovers.isInProgress(volume, START.plus(Duration.ofHours(1)))).isTrue();
+      assertThat(handovers.checkInProgress(volume, START.plus(Duration.ofHours(1)))).isTrue();
     }
   }
 
@@ -95,11 +95,11 @@ class HandoversTest {
       AwaitedVolume volume = awaitedVolume();
       Handovers handovers = handoversOn(server);
       handovers.startRound(List.of(volume));
-      assertThat(handovers.isInProgress(volume, START)).isTrue();
+      assertThat(handovers.checkInProgress(volume, START)).isTrue();
 
       server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(503, "ServiceUnavailable"));
       handovers.startRound(List.of(volume));
-      boolean isExcused = handovers.isInProgress(volume, START.plus(outage));
+      boolean isExcused = handovers.checkInProgress(volume, START.plus(outage));
       assertThat(server.unusedFaults()).isEmpty();
       return isExcused;
     }

@@ -106,7 +106,8 @@ class VolumeAccessTest {
       var claims = new ClaimCache(connection.api());
       for (int round = 0; round < 2; round++) {
         claims.startRound(List.of(pod));
-        assertThat(claims.accessOf(claims.get(pod, "c", entry -> false))).isEqualTo(expected);
+        assertThat(claims.getOrReadAccess(claims.getOrRead(pod, "c", entry -> false)))
+            .isEqualTo(expected);
       }
       assertThat(server.requests()).hasSizeLessThanOrEqualTo(2);
     }
