@@ -146,7 +146,7 @@ final class VolumeChecks implements AutoCloseable {
       return Optional.empty();
     }
     try {
-      return Optional.of(held.hostMounts());
+      return Optional.of(held.readHostMounts());
     } catch (IOException e) {
       return Optional.empty();
     }
@@ -180,7 +180,7 @@ final class VolumeChecks implements AutoCloseable {
     }
     Map<Path, VolumeHealthReport> checks = mounts.check(access);
     try {
-      return held.judge(volumes, checks, this::lastKnown);
+      return held.checkContainers(volumes, checks, this::lastKnown);
     } catch (IOException e) {
       return Maps.toMap(
           checks.keySet(), path -> MountFault.CHECK_FAILED.report(Errors.describe(e)));

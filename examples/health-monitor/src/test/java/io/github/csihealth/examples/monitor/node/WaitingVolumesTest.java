@@ -42,7 +42,7 @@ class WaitingVolumesTest extends WaitingPodFixture {
             kubelet,
             new Exclusions(Set.of(), Set.of()));
     var results = new RoundResults(controller, new LogThrottle(Duration.ZERO));
-    var host = new HeldMounts(Path.of("/proc"), kubelet).hostMounts();
+    var host = new HeldMounts(Path.of("/proc"), kubelet).readHostMounts();
     var waiting = WaitingVolumes.find(discovery.findAwaited(), host, discovery, results);
 
     if (!staysMounted) {

@@ -30,7 +30,8 @@ final class ContainerProcesses {
   /** A running container, and the kubelet's directory of its termination logs. */
   record Instance(Container container, MountEntry logs) {
 
-    boolean has(List<MountEntry> table) {
+    /** Whether a mount table is that of this container, because it has the termination log. */
+    boolean ownsMountTable(List<MountEntry> table) {
       return table.stream()
           .anyMatch(
               mount ->
@@ -40,13 +41,17 @@ final class ContainerProcesses {
 
   private static final Logger LOG = Loggers.forNodeAgent(ContainerProcesses.class);
 
+  /** How much of the start of a mount table is read to tell it from other tables. */
+  private static final int FINGERPRINT_BYTES = 64;
+
   private final Path proc;
   private boolean hasWarned;
 
   /** The process of each container; empty if the search found none. */
   private final Map<Instance, Optional<ProcessMounts>> processes = new HashMap<>();
 
-  private Map<Container, Optional<List<MountEntry>>> ofThisRound = Map.of();
+  /** The mount table of each container; empty if none of its processes is visible. */
+  private Map<Container, Optional<List<MountEntry>>> tablesOfThisRound = Map.of();
 
   ContainerProcesses(Path proc) {
     this.proc = proc;
@@ -61,14 +66,15 @@ final class ContainerProcesses {
     var missing = new HashSet<>(running);
     missing.removeAll(processes.keySet());
     if (!missing.isEmpty()) {
-      search(missing);
+      findProcesses(missing);
       if (!hasWarned && processes.values().stream().allMatch(Optional::isEmpty)) {
         hasWarned = true;
         LOG.warn(
             "no container's process is visible, so a mount that was replaced while the agent was down may go unnoticed; set hostPID");
       }
     }
-    ofThisRound = Map.copyOf(Maps.transformValues(byContainer, this::readOrSearch));
+    tablesOfThisRound =
+        Map.copyOf(Maps.transformValues(byContainer, this::readTableOrFindNewProcess));
   }
 
   /**
@@ -76,35 +82,53 @@ final class ContainerProcesses {
    * node.
    */
   boolean seesAny() {
-    return ofThisRound.values().stream().anyMatch(Optional::isPresent);
+    return tablesOfThisRound.values().stream().anyMatch(Optional::isPresent);
   }
 
   /** Returns the mount table of a container; empty if none of its processes is visible. */
   Optional<List<MountEntry>> mountsOf(Container container) {
-    return ofThisRound.getOrDefault(container, Optional.empty());
+    return tablesOfThisRound.getOrDefault(container, Optional.empty());
   }
 
-  private Optional<List<MountEntry>> readOrSearch(Instance instance) {
-    Optional<ProcessMounts> known = processes.getOrDefault(instance, Optional.empty());
-    Optional<List<MountEntry>> table = known.map(ContainerProcesses::read).filter(instance::has);
-    if (known.isPresent() && table.isEmpty()) { // That process has exited, but others may run.
-      search(new HashSet<>(Set.of(instance)));
-      return processes
-          .getOrDefault(instance, Optional.empty())
-          .map(ContainerProcesses::read)
-          .filter(instance::has);
+  private Optional<List<MountEntry>> readTableOrFindNewProcess(Instance instance) {
+    Optional<List<MountEntry>> table = readTable(instance);
+    boolean hasProcessExited = table.isEmpty() && processOf(instance).isPresent();
+    if (hasProcessExited) {
+      findProcesses(Set.of(instance)); // The container may have other processes.
+      return readTable(instance);
     }
     return table;
   }
 
-  private void search(Set<Instance> missing) {
-    missing.forEach(instance -> processes.put(instance, Optional.empty()));
-    var namespaces = new HashSet<String>();
-    for (Path process : all()) {
-      if (!missing.isEmpty() && namespaces.add(firstMountOf(process))) {
+  /**
+   * Reads the mount table of a container's known process; empty if it has none, or that has exited.
+   */
+  private Optional<List<MountEntry>> readTable(Instance instance) {
+    return processOf(instance).map(ContainerProcesses::read).filter(instance::ownsMountTable);
+  }
+
+  private Optional<ProcessMounts> processOf(Instance instance) {
+    return processes.getOrDefault(instance, Optional.empty());
+  }
+
+  /**
+   * Searches for a process of each of these containers, and stores the results in {@link
+   * #processes}.
+   */
+  private void findProcesses(Set<Instance> instances) {
+    instances.forEach(instance -> processes.put(instance, Optional.empty()));
+    var missing = new HashSet<>(instances);
+    var seenFingerprints = new HashSet<String>();
+    for (Path process : listProcesses()) {
+      if (missing.isEmpty()) {
+        return;
+      }
+      boolean isNewTable = seenFingerprints.add(readFingerprint(process));
+      if (isNewTable) {
         var mounts = new ProcessMounts(process);
         List<MountEntry> table = read(mounts);
-        for (Instance found : missing.stream().filter(each -> each.has(table)).toList()) {
+        for (Instance found :
+            missing.stream().filter(each -> each.ownsMountTable(table)).toList()) {
           processes.put(found, Optional.of(mounts));
           missing.remove(found);
         }
@@ -112,8 +136,11 @@ final class ContainerProcesses {
     }
   }
 
-  /** Lists all processes, oldest first, since that is usually the main process of its container. */
-  private List<Path> all() {
+  /**
+   * Lists the directories of all processes by ascending PID. The first process of a container is
+   * then usually its main process.
+   */
+  private List<Path> listProcesses() {
     return Stream.of(Objects.requireNonNullElse(proc.toFile().list(), new String[0]))
         .map(Ints::tryParse)
         .filter(Objects::nonNull)
@@ -126,11 +153,11 @@ final class ContainerProcesses {
    * Reads the start of a mount table. Mount IDs are unique on a node, so this identifies the table
    * without reading all of it.
    */
-  private static String firstMountOf(Path process) {
+  private static String readFingerprint(Path process) {
     try (InputStream table = Files.newInputStream(process.resolve("mountinfo"))) {
-      return new String(table.readNBytes(64), StandardCharsets.ISO_8859_1);
+      return new String(table.readNBytes(FINGERPRINT_BYTES), StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
-      return ""; // It has exited.
+      return ""; // The process has exited.
     }
   }
 
@@ -138,7 +165,7 @@ final class ContainerProcesses {
     try {
       return mounts.read();
     } catch (IOException e) {
-      return List.of(); // It has exited.
+      return List.of(); // The process has exited.
     }
   }
 }

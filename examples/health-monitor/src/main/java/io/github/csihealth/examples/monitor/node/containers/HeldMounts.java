@@ -17,12 +17,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,126 +34,173 @@ import java.util.stream.Stream;
  */
 public final class HeldMounts {
 
-  private final ProcessMounts own;
+  private final ProcessMounts agentMounts;
   private final Path kubeletRoot;
   private final KubeletDirectory kubelet;
   private final ContainerProcesses processes;
   private final PresumedMounts presumed = new PresumedMounts();
   private final StartingMounts starting = new StartingMounts();
 
+  /** The paths of the volumes that the host has had mounted in this round or an earlier one. */
+  private final Set<Path> everMounted = new HashSet<>();
+
   public HeldMounts(Path proc, Path kubeletRoot) {
-    own = new ProcessMounts(proc.resolve("self"));
+    agentMounts = new ProcessMounts(proc.resolve("self"));
     this.kubeletRoot = kubeletRoot;
     kubelet = new KubeletDirectory(kubeletRoot);
     processes = new ContainerProcesses(proc);
   }
 
-  public HostMounts hostMounts() throws IOException {
-    return new HostMounts(own.read(), kubeletRoot);
+  public HostMounts readHostMounts() throws IOException {
+    return new HostMounts(agentMounts.read(), kubeletRoot);
   }
 
   /**
-   * Combines the mount checks with what the containers hold. Call this after the checks, so that a
-   * new mount cannot make the one that it replaced look healthy.
+   * Reads which mounts the containers hold, and combines that with the checks of the host's mounts.
+   * Call this once per round, after those checks, so that a new mount cannot make the mount that it
+   * replaced look healthy.
    *
    * @param checks the results for the {@link NodeVolume#paths}
-   * @param health returns the last known health of a volume
+   * @param lastKnownHealth returns the last known health of a volume
    * @return a report for each volume, by its path
    */
-  public Map<Path, VolumeHealthReport> judge(
+  public Map<Path, VolumeHealthReport> checkContainers(
       List<NodeVolume> volumes,
       Map<Path, VolumeHealthReport> checks,
-      Function<NodeVolume, VolumeHealthStatus> health)
+      Function<NodeVolume, VolumeHealthStatus> lastKnownHealth)
       throws IOException {
-    HostMounts host = hostMounts();
+    HostMounts host = readHostMounts();
+    startRound(volumes, host);
+    var reports = new HashMap<Path, VolumeHealthReport>();
+    for (NodeVolume volume : volumes) {
+      reports.put(volume.path(), checkVolume(volume, checks, lastKnownHealth.apply(volume), host));
+    }
+    return reports;
+  }
+
+  /** Reads the mount tables of the running containers, and forgets the volumes that are gone. */
+  private void startRound(List<NodeVolume> volumes, HostMounts host) {
     var instances = new HashMap<Container, Instance>();
     for (NodeVolume volume : volumes) {
-      for (Use use : running(volume).toList()) {
+      for (Use use : runningUses(volume).toList()) {
         instances.computeIfAbsent(use.container(), unused -> instanceOf(volume, use, host));
       }
     }
     processes.startRound(instances);
     presumed.startRound(volumes);
-    starting.retain(volumes);
-    var reports = new HashMap<Path, VolumeHealthReport>();
-    for (NodeVolume volume : volumes) {
-      reports.put(volume.path(), judge(volume, checks, health.apply(volume), host));
-    }
-    return reports;
+    Set<Path> paths = volumes.stream().map(NodeVolume::path).collect(Collectors.toSet());
+    everMounted.retainAll(paths);
+    starting.retainOnly(paths);
   }
 
-  private VolumeHealthReport judge(
+  private VolumeHealthReport checkVolume(
       NodeVolume volume,
       Map<Path, VolumeHealthReport> checks,
       VolumeHealthStatus known,
       HostMounts host) {
-    VolumeHealthReport ofHost = Objects.requireNonNull(checks.get(volume.path()));
-    boolean isMounted = host.topAt(volume.path()).isPresent();
-    boolean isMissing = !isMounted && MountFault.MISSING.isIn(ofHost);
-    boolean isOnHost = presumed.wasMounted(volume, isMounted);
+    VolumeHealthReport hostReport = Objects.requireNonNull(checks.get(volume.path()));
+    boolean isMounted = host.isMounted(volume.path());
+    boolean isMissing = !isMounted && MountFault.MISSING.isIn(hostReport);
+    if (isMounted) {
+      everMounted.add(volume.path());
+    }
     var tables = new LinkedHashMap<Use, List<MountEntry>>();
-    // A volume that is neither mounted nor missing is a symbolic link, which no mount table shows,
-    // or a lost device.
-    for (Use use : running(volume).filter(any -> isMounted || isMissing).toList()) {
-      // A raw block volume is a device file in the container, not a mount.
-      Optional<List<MountEntry>> seen =
-          processes.mountsOf(use.container()).filter(table -> !use.mountPath().isEmpty());
-      if (seen.isPresent()) {
-        isOnHost = true;
-        tables.put(use, seen.get());
-      } else {
-        boolean isOutdated =
-            !presumed.hasJustStarted(volume, use)
-                && hasOutlivedItsMount(use, known, ofHost, volume, host);
-        tables.put(use, presumed.mountsOf(volume, use, host, isOutdated));
+    // A volume that is neither mounted nor missing is a symbolic link or a lost device. No mount
+    // table shows those.
+    if (isMounted || isMissing) {
+      for (Use use : runningUses(volume).toList()) {
+        tables.put(use, findOrPresumeTable(volume, use, known, hostReport, host));
       }
     }
-    if (isMissing
-        && !isOnHost
-        && volume.mounts().mayRunInAGuest(!tables.isEmpty() && processes.seesAny())) {
-      String message =
-          "runtime class "
-              + volume.mounts().runtimeClass()
-              + " mounts it where the node cannot check it";
-      return VolumeHealthReport.of(AgentReason.IN_GUEST.condition(UNKNOWN, message));
+    if (isMissing && isMountedInGuest(volume)) {
+      return inGuestReport(volume);
     }
+    starting.recordResponse(volume, hostReport);
     return starting
-        .excuse(volume, ofHost, host, Instant.now())
+        .reportIfDaemonIsStarting(volume, hostReport, host, Instant.now())
         .orElseGet(new PodView(volume, host, checks, known, tables)::report);
   }
 
   /**
-   * Whether the health from before a restart shows that the host no longer has the mount that the
-   * container holds.
+   * Returns the real mount table of a container if it is visible, and otherwise the presumed one.
    */
-  private static boolean hasOutlivedItsMount(
+  private List<MountEntry> findOrPresumeTable(
+      NodeVolume volume,
       Use use,
       VolumeHealthStatus known,
-      VolumeHealthReport ofHost,
-      NodeVolume volume,
+      VolumeHealthReport hostReport,
       HostMounts host) {
-    Instant since = known.lastTransitionTime();
-    boolean isRevived = // A dead FUSE mount never works again.
-        known.get(INACCESSIBLE, MountFault.DISCONNECTED.reason()).isPresent()
-            && !MountFault.DISCONNECTED.isIn(ofHost)
-            && !use.isPropagated()
-            && host.topAt(volume.path()).filter(HostMounts::isFuse).isPresent();
-    boolean isStillMissing =
-        known.conditions().stream().anyMatch(AgentReason.HOST_MOUNT_MISSING::matches)
-            && MountFault.MISSING.isIn(ofHost);
-    return since != null
-        && !use.container().startedAt().isAfter(since)
-        && (isRevived
-            || isStillMissing
-            || known.conditions().stream().anyMatch(AgentReason.RESTART_REQUIRED::matches));
+    Optional<List<MountEntry>> visible = visibleTableOf(use);
+    if (visible.isPresent()) {
+      return visible.get();
+    }
+    if (!presumed.hasJustStarted(volume, use)
+        && hasOutlivedItsMount(volume, use, known, hostReport, host)) {
+      presumed.presumeLostIfFirstSeen(use);
+    }
+    return presumed.updateTable(volume, use, host);
   }
 
-  private static Stream<Use> running(NodeVolume volume) {
+  /**
+   * Returns the mount table that shows this use. It is empty if the container's processes are not
+   * visible, or if the use is a raw block device, which is not a mount.
+   */
+  private Optional<List<MountEntry>> visibleTableOf(Use use) {
+    return use.isBlockDevice() ? Optional.empty() : processes.mountsOf(use.container());
+  }
+
+  /** Whether a volume that is missing on the host is presumably mounted in a sandbox guest. */
+  private boolean isMountedInGuest(NodeVolume volume) {
+    boolean isVisibleOnHost = runningUses(volume).anyMatch(use -> visibleTableOf(use).isPresent());
+    if (isVisibleOnHost || everMounted.contains(volume.path())) {
+      return false;
+    }
+    boolean hasHiddenProcesses = runningUses(volume).findAny().isPresent() && processes.seesAny();
+    return volume.mounts().mayRunInAGuest(hasHiddenProcesses);
+  }
+
+  private static VolumeHealthReport inGuestReport(NodeVolume volume) {
+    String message =
+        "runtime class "
+            + volume.mounts().runtimeClass()
+            + " mounts it where the node cannot check it";
+    return VolumeHealthReport.of(AgentReason.IN_GUEST.condition(UNKNOWN, message));
+  }
+
+  /**
+   * Whether the known health, which may be from before the agent restarted, shows that the host no
+   * longer has the mount that the container holds.
+   */
+  private static boolean hasOutlivedItsMount(
+      NodeVolume volume,
+      Use use,
+      VolumeHealthStatus known,
+      VolumeHealthReport hostReport,
+      HostMounts host) {
+    Instant faultTime = known.lastTransitionTime();
+    if (faultTime == null || use.container().startedAt().isAfter(faultTime)) {
+      return false;
+    }
+    // A disconnected FUSE mount never works again, so a connected one must be a new mount.
+    boolean hasReconnected =
+        known.get(INACCESSIBLE, MountFault.DISCONNECTED.reason()).isPresent()
+            && !MountFault.DISCONNECTED.isIn(hostReport);
+    boolean hasMissedNewFuseMount =
+        hasReconnected && !use.isPropagated() && host.hasFuseAt(volume.path());
+    boolean isStillMissing =
+        known.conditions().stream().anyMatch(AgentReason.HOST_MOUNT_MISSING::matches)
+            && MountFault.MISSING.isIn(hostReport);
+    boolean neededRestart =
+        known.conditions().stream().anyMatch(AgentReason.RESTART_REQUIRED::matches);
+    return hasMissedNewFuseMount || isStillMissing || neededRestart;
+  }
+
+  private static Stream<Use> runningUses(NodeVolume volume) {
     return volume.uses().stream().filter(use -> use.container().isRunning());
   }
 
   private Instance instanceOf(NodeVolume volume, Use use, HostMounts host) {
     Path logs = kubelet.terminationLogs(volume.pod(), use.container().name());
-    return new Instance(use.container(), host.bare(logs));
+    return new Instance(use.container(), host.plainDirectoryAt(logs));
   }
 }

@@ -19,14 +19,21 @@ import java.util.Set;
 final class PresumedMounts {
 
   /** A mount that the host lost before the agent started. It matches no mount of the host. */
-  private static final MountEntry LOST_MOUNT = new MountEntry("", "", "", "", false);
+  private static final MountEntry LOST_MOUNT =
+      new MountEntry(
+          /* point= */ "",
+          /* fileSystem= */ "",
+          /* type= */ "",
+          /* directory= */ "",
+          /* isReadOnly= */ false);
 
+  /** The mount that each use is presumed to hold. */
   private final Map<Use, MountEntry> held = new HashMap<>();
-  private final Set<Path> everMounted = new HashSet<>();
 
-  /** The uses of each volume in this round and in the one before, by its path. */
+  /** The uses of each volume in this round, by the volume's path. */
   private Map<Path, Set<Use>> uses = Map.of();
 
+  /** The uses of each volume in the previous round, by the volume's path. */
   private Map<Path, Set<Use>> previousUses = Map.of();
 
   void startRound(List<NodeVolume> volumes) {
@@ -36,48 +43,56 @@ final class PresumedMounts {
       uses.computeIfAbsent(volume.path(), path -> new HashSet<>()).addAll(volume.uses());
     }
     held.keySet().retainAll(ImmutableSet.copyOf(Iterables.concat(uses.values())));
-    everMounted.retainAll(uses.keySet());
   }
 
   /**
-   * Whether the previous round had the volume, but not this container. The known health is then
-   * about its predecessor, even if that health is newer, because a pod's status lags.
+   * Whether the previous round had the volume, but not this container. The known health of the
+   * volume then describes the previous container. That holds even if the health is newer than this
+   * container, because a pod's status lags.
    */
   boolean hasJustStarted(NodeVolume volume, Use use) {
     Set<Use> before = previousUses.get(volume.path());
     return before != null && !before.contains(use);
   }
 
-  /** Whether the host has had a mount of the volume in this round or an earlier one. */
-  boolean wasMounted(NodeVolume volume, boolean isMounted) {
-    if (isMounted) {
-      everMounted.add(volume.path());
-    }
-    return everMounted.contains(volume.path());
+  /**
+   * Presumes that a container holds a mount that the host has lost. This has no effect if an
+   * earlier round has already presumed a mount for this use.
+   */
+  void presumeLostIfFirstSeen(Use use) {
+    held.putIfAbsent(use, LOST_MOUNT);
   }
 
   /**
-   * What a container has at one mount path.
-   *
-   * @param isOutdated whether a container seen for the first time is known to hold a different
-   *     mount than the host
+   * Updates which mount a container is presumed to hold, and returns a table with only that mount.
    */
-  List<MountEntry> mountsOf(NodeVolume volume, Use use, HostMounts host, boolean isOutdated) {
+  List<MountEntry> updateTable(NodeVolume volume, Use use, HostMounts host) {
     Path path = volume.pathOf(use);
-    MountEntry bare = host.bare(volume.path());
-    MountEntry top = host.topAt(path).orElse(bare);
-    MountEntry own = held.computeIfAbsent(use, unused -> isOutdated ? LOST_MOUNT : top);
-    // The mount table follows a directory that is renamed or deleted.
+    MountEntry plainDirectory = host.plainDirectoryAt(volume.path());
+    MountEntry hostMount = host.topAt(path).orElse(plainDirectory);
+    MountEntry previous = held.getOrDefault(use, hostMount);
+
+    // Compare only the file systems, since the mount table follows a directory that is renamed or
+    // deleted.
+    boolean areBothMounts = !previous.equals(plainDirectory) && !hostMount.equals(plainDirectory);
     boolean isSameMount =
-        own.fileSystem().equals(top.fileSystem())
-            && !own.equals(bare)
-            && !top.equals(bare)
-            && !HostMounts.isDeleted(own);
-    boolean isCovered = own.equals(bare) || host.stackAt(path).stream().anyMatch(own::showsSameAs);
-    MountEntry now = isSameMount || (use.isPropagated() && isCovered) ? top : own;
-    held.put(use, now);
+        areBothMounts
+            && previous.fileSystem().equals(hostMount.fileSystem())
+            && !HostMounts.isDeleted(previous);
+    // With mount propagation, a container sees a mount that the host stacks on the one it holds.
+    boolean isInHostStack =
+        previous.equals(plainDirectory)
+            || host.stackAt(path).stream().anyMatch(previous::showsSameAs);
+    boolean seesHostMount = isSameMount || (use.isPropagated() && isInHostStack);
+
+    MountEntry current = seesHostMount ? hostMount : previous;
+    held.put(use, current);
     return List.of(
         new MountEntry(
-            use.mountPath(), now.fileSystem(), now.type(), now.directory(), top.isReadOnly()));
+            use.mountPath(),
+            current.fileSystem(),
+            current.type(),
+            current.directory(),
+            hostMount.isReadOnly()));
   }
 }

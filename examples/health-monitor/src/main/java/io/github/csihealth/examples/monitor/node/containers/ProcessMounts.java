@@ -11,8 +11,11 @@ import java.util.zip.CRC32;
 /** The mount table of one process. It rarely changes, and is parsed only when it has. */
 final class ProcessMounts {
 
+  /** A value that no CRC-32 has. */
+  private static final long NOT_READ_YET = -1;
+
   private final Path process;
-  private long checksum = -1;
+  private long checksum = NOT_READ_YET;
   private List<MountEntry> mounts = List.of();
 
   ProcessMounts(Path process) {
@@ -20,16 +23,16 @@ final class ProcessMounts {
   }
 
   List<MountEntry> read() throws IOException {
-    var now = new CRC32();
+    var crc = new CRC32();
     try (InputStream table = Files.newInputStream(process.resolve("mountinfo"))) {
       byte[] buffer = new byte[4096];
       for (int count = table.read(buffer); count >= 0; count = table.read(buffer)) {
-        now.update(buffer, 0, count);
+        crc.update(buffer, 0, count);
       }
     }
-    if (now.getValue() != checksum) {
+    if (crc.getValue() != checksum) {
       mounts = MountEntry.readAll(process);
-      checksum = now.getValue();
+      checksum = crc.getValue();
     }
     return mounts;
   }

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,36 +23,49 @@ final class StartingMounts {
   /** How long a daemon may take to serve after its container has started. */
   private static final Duration STARTUP = Duration.ofMinutes(1);
 
-  private final Set<Path> hasResponded = new HashSet<>();
+  /** The mounts that have responded to a check. If they hang later, that is a fault. */
+  private final Set<Path> respondedPaths = new HashSet<>();
 
-  void retain(List<NodeVolume> volumes) {
-    hasResponded.retainAll(volumes.stream().map(NodeVolume::path).collect(Collectors.toSet()));
+  /** Forgets all mounts except these. */
+  void retainOnly(Set<Path> paths) {
+    respondedPaths.retainAll(paths);
   }
 
-  /** The report to use instead of that of the checks, if the mount may be starting. */
-  Optional<VolumeHealthReport> excuse(
-      NodeVolume volume, VolumeHealthReport checks, HostMounts host, Instant now) {
-    boolean hangs = MountFault.UNRESPONSIVE.isIn(checks) || MountFault.HUNG.isIn(checks);
-    if (!hangs && !checks.isUnknown()) {
-      hasResponded.add(volume.path());
+  /** Remembers that a mount has responded, if this report of its checks shows that. */
+  void recordResponse(NodeVolume volume, VolumeHealthReport report) {
+    if (!hangs(report) && !report.isUnknown()) {
+      respondedPaths.add(volume.path());
     }
-    if (!hangs
-        || hasResponded.contains(volume.path())
-        || host.topAt(volume.path()).filter(HostMounts::isFuse).isEmpty()) {
+  }
+
+  /**
+   * Returns the report to use instead of the given one if the mount may be waiting for its daemon;
+   * otherwise empty.
+   */
+  Optional<VolumeHealthReport> reportIfDaemonIsStarting(
+      NodeVolume volume, VolumeHealthReport report, HostMounts host, Instant now) {
+    boolean hasAlwaysHung = hangs(report) && !respondedPaths.contains(volume.path());
+    if (!hasAlwaysHung || !host.hasFuseAt(volume.path())) {
       return Optional.empty();
     }
-    // A container that mounts the volume cannot start before it is served.
+    // The daemon is not among the containers that mount the volume, which cannot start before the
+    // volume is served.
     Set<String> users =
         volume.uses().stream().map(use -> use.container().name()).collect(Collectors.toSet());
     return volume.mounts().startingAfter(now.minus(STARTUP)).stream()
         .filter(container -> !users.contains(container))
         .findFirst()
-        .map(
-            container ->
-                VolumeHealthReport.of(
-                    AgentReason.STARTING.condition(
-                        UNKNOWN,
-                        "the FUSE mount has not responded yet, and container %s, which may serve it, is still starting"
-                            .formatted(container))));
+        .map(StartingMounts::startingReport);
+  }
+
+  private static boolean hangs(VolumeHealthReport report) {
+    return MountFault.UNRESPONSIVE.isIn(report) || MountFault.HUNG.isIn(report);
+  }
+
+  private static VolumeHealthReport startingReport(String container) {
+    String message =
+        "the FUSE mount has not responded yet, and container %s, which may serve it, is still starting"
+            .formatted(container);
+    return VolumeHealthReport.of(AgentReason.STARTING.condition(UNKNOWN, message));
   }
 }

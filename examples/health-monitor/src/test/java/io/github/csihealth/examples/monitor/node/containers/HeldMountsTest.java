@@ -301,7 +301,7 @@ class HeldMountsTest {
             VolumeAccess.READ_WRITE);
     VolumeHealthReport ofTarget = stack.length == 0 ? MountFault.MISSING.report("") : ofHost;
     VolumeHealthReport report =
-        held.judge(
+        held.checkContainers(
                 List.of(volume),
                 Maps.toMap(
                     volume.paths().keySet(), path -> path.equals(target) ? ofTarget : ofSubPath),
