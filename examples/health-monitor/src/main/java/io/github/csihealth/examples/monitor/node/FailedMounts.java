@@ -19,12 +19,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Judges the volumes that a pod waits for and the kubelet has not mounted. A fault would otherwise
- * seem to end when its pod is recreated, since the next pod has no mount to check.
+ * Decides what to report for a volume that a pod waits for and the kubelet has not mounted. Without
+ * such a report, a fault would seem to end when its pod is recreated, since the next pod has no
+ * mount to check.
  */
 final class FailedMounts {
 
-  /** Longer than an ordinary attach and mount, and shorter than an alert keeps firing. */
+  /**
+   * How long a pod may wait for a mount, and how long a fault is remembered. This is longer than an
+   * ordinary attach and mount, and shorter than an alert keeps firing.
+   */
   static final Duration MOUNT_TIMEOUT = Duration.ofMinutes(3);
 
   private static final VolumeHealthCondition FAILED =
@@ -35,7 +39,10 @@ final class FailedMounts {
 
   private record Fault(String driver, Instant lastSeen) {}
 
-  /** The PVs that were inaccessible a moment ago, by name. Their next pod is reported at once. */
+  /**
+   * The PVs that were inaccessible within the last {@link #MOUNT_TIMEOUT}, by name. A pod that
+   * waits for one of these PVs is reported without waiting for the timeout.
+   */
   private final Map<String, Fault> recentFaults = new HashMap<>();
 
   private final Handovers handovers;
@@ -45,9 +52,11 @@ final class FailedMounts {
   }
 
   /**
-   * Records the health of a volume that is mounted. It has none if its pod has just been deleted.
+   * Remembers the PV of a mounted volume if the volume is inaccessible. A health without conditions
+   * does not clear the fault, because the volume of a pod that has just been deleted has no
+   * conditions either.
    */
-  void rememberFault(NodeVolume volume, VolumeHealthStatus health, Instant now) {
+  void rememberIfInaccessible(NodeVolume volume, VolumeHealthStatus health, Instant now) {
     if (health.has(INACCESSIBLE) && !volume.spec().claimName().isEmpty()) {
       recentFaults.put(volume.location().name(), new Fault(volume.driver(), now));
     }
@@ -60,21 +69,30 @@ final class FailedMounts {
     }
   }
 
+  /** Forgets the faults that have expired, and the waits for volumes other than these. */
   void startRound(List<AwaitedVolume> volumes, Instant now) {
     handovers.startRound(volumes);
-    recentFaults.values().removeIf(fault -> fault.lastSeen.plus(MOUNT_TIMEOUT).isBefore(now));
+    recentFaults.values().removeIf(fault -> fault.lastSeen().plus(MOUNT_TIMEOUT).isBefore(now));
   }
 
-  /** Returns a volume that is not mounted with its condition; empty if its pod is just starting. */
-  Optional<NodeMetrics.Volume> judge(AwaitedVolume volume, Instant now)
+  /**
+   * Checks a volume that is not mounted. If the mount has failed, the PV is remembered as a recent
+   * fault.
+   *
+   * @return the volume with {@code MountFailed} or {@code VolumeInUse}; empty if its pod may be
+   *     starting normally
+   */
+  Optional<NodeMetrics.Volume> check(AwaitedVolume volume, Instant now)
       throws InterruptedException {
     boolean isClaim = !volume.spec().claimName().isEmpty();
-    Fault recent = isClaim ? recentFaults.get(volume.name()) : null;
-    if (recent == null && (volume.driver().isEmpty() || !isOverdue(volume, now))) {
+    Fault recentFault = isClaim ? recentFaults.get(volume.name()) : null;
+    boolean isOverdue = isOverdue(volume, now);
+    boolean isOverdueCsiVolume = isOverdue && volume.hasCsiDriver();
+    if (recentFault == null && !isOverdueCsiVolume) {
       return Optional.empty();
     }
-    String driver = recent == null ? volume.driver() : recent.driver;
-    if (isOverdue(volume, now) && handovers.checkInProgress(volume, now)) {
+    String driver = recentFault == null ? volume.driver() : recentFault.driver();
+    if (isOverdue && handovers.checkInProgress(volume, now)) {
       return Optional.of(
           new NodeMetrics.Volume(volume.pod(), volume.spec(), driver, List.of(IN_USE)));
     }
@@ -85,7 +103,10 @@ final class FailedMounts {
         new NodeMetrics.Volume(volume.pod(), volume.spec(), driver, List.of(FAILED)));
   }
 
-  /** A sandboxed runtime may mount the volume only in its guest, which does not exist yet. */
+  /**
+   * Whether the mount has timed out. A pod that may run in a sandbox guest is never overdue,
+   * because its runtime may mount the volume only in the guest, which does not exist yet.
+   */
   private static boolean isOverdue(AwaitedVolume volume, Instant now) {
     return !volume.mounts().mayRunInAGuest(/* hasHiddenProcesses= */ false)
         && volume.hasWaited(MOUNT_TIMEOUT, now);

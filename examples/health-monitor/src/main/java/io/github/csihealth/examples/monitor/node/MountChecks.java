@@ -18,16 +18,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The mount checks, for a process that sees the mounts but does not manage them. */
+/**
+ * Runs the mount checks from the agent's container, which sees the mounts but does not manage them.
+ */
 final class MountChecks {
 
   private final MountHealth mounts;
   private final Duration settleTime;
-  private Map<Path, VolumeAccess> access = Map.of();
-  private Map<Path, VolumeHealthReport> last = Map.of();
+
+  /**
+   * The intended access of each mount in this round. {@link #mounts} reads it during the checks.
+   */
+  private Map<Path, VolumeAccess> accessByPath = Map.of();
+
+  private Map<Path, VolumeHealthReport> lastReports = Map.of();
 
   MountChecks(MountHealth mounts, Duration settleTime) {
-    this.mounts = mounts.withAccess(path -> access.getOrDefault(path, VolumeAccess.READ_ONLY));
+    this.mounts =
+        mounts.withAccess(path -> accessByPath.getOrDefault(path, VolumeAccess.READ_ONLY));
     this.settleTime = settleTime;
   }
 
@@ -38,32 +46,34 @@ final class MountChecks {
   Map<Path, VolumeHealthReport> check(Map<Path, VolumeAccess> volumes)
       throws ExitException, InterruptedException {
     Set<Path> paths = volumes.keySet();
-    releaseHungMounts(paths);
-    access = volumes;
+    exitIfStuckInUnusedMount(paths);
+    accessByPath = volumes;
     var reports = new HashMap<>(checkNow(paths));
-    Set<Path> changed =
-        Set.copyOf(
-            Maps.filterEntries(
-                    reports,
-                    each ->
-                        !each.getValue().isHealthy()
-                            && !each.getValue().equals(last.get(each.getKey())))
-                .keySet());
-    if (!changed.isEmpty()) {
+    Set<Path> newFaults = pathsWithNewFaults(reports);
+    if (!newFaults.isEmpty()) {
       Thread.sleep(settleTime.toMillis());
-      reports.putAll(checkNow(changed));
+      reports.putAll(checkNow(newFaults));
     }
-    last = reports;
+    lastReports = reports;
     return reports;
+  }
+
+  private Set<Path> pathsWithNewFaults(Map<Path, VolumeHealthReport> reports) {
+    return Set.copyOf(
+        Maps.filterEntries(reports, each -> isNewFault(each.getKey(), each.getValue())).keySet());
+  }
+
+  private boolean isNewFault(Path path, VolumeHealthReport report) {
+    return !report.isHealthy() && !report.equals(lastReports.get(path));
   }
 
   /**
    * Exits if a check is stuck in a mount that is no longer in use. A thread in a hung call keeps
    * the mount busy, on the host too, and only exiting ends the call.
    */
-  private void releaseHungMounts(Set<Path> inUse) throws ExitException {
+  private void exitIfStuckInUnusedMount(Set<Path> inUse) throws ExitException {
     Set<Path> unhealthy =
-        Maps.filterValues(last, report -> !report.conditions().isEmpty()).keySet();
+        Maps.filterValues(lastReports, report -> !report.conditions().isEmpty()).keySet();
     for (Path path : Sets.difference(unhealthy, inUse)) {
       if (mounts.inspectAll(List.of(path)).values().stream().anyMatch(MountInspection::isStuck)) {
         throw new ExitException(
@@ -77,14 +87,18 @@ final class MountChecks {
   }
 
   private Map<Path, VolumeHealthReport> checkNow(Set<Path> paths) {
-    return Maps.transformEntries(mounts.inspectAll(paths), this::asSeenFromAContainer);
+    return Maps.transformEntries(mounts.inspectAll(paths), this::correctForAgentContainer);
   }
 
-  /** Explains the results that come from what the agent's own container can see and do. */
-  private VolumeHealthReport asSeenFromAContainer(Path path, MountInspection inspection) {
+  /**
+   * Returns the report of an inspection. If the result is only due to what the agent's own
+   * container can see or access, returns {@code CheckFailed} with an explanation instead.
+   */
+  private VolumeHealthReport correctForAgentContainer(Path path, MountInspection inspection) {
     VolumeHealthReport report = inspection.report();
-    if ((MountFault.SOURCE_DELETED.isIn(report) || MountFault.DEVICE_MISSING.isIn(report))
-        && isDanglingLink(path)) {
+    boolean seemsGone =
+        MountFault.SOURCE_DELETED.isIn(report) || MountFault.DEVICE_MISSING.isIn(report);
+    if (seemsGone && isDanglingLink(path)) {
       return MountFault.CHECK_FAILED.report(
           "the driver publishes a link whose target the agent cannot see");
     }

@@ -33,24 +33,38 @@ import org.slf4j.Logger;
 
 /**
  * Connects a {@link NodeHealthController} to the API server, the mounts and the drivers of a node.
+ *
+ * <p>The thread that calls {@link #run} does the rounds of checks, and is the only one to write the
+ * fields. The HTTP server's threads call {@link #liveness} and {@link #readiness}. The informer and
+ * the dispatcher have their own threads, which call the thread-safe controller.
  */
 public final class NodeAgent implements AutoCloseable {
 
   private static final Logger LOG = Loggers.forNodeAgent(NodeAgent.class);
+
+  /** How long the watch of pods may be down before the agent is unready and stops publishing. */
   private static final Duration WATCH_GRACE = Duration.ofMinutes(1);
-  private static final Duration STUCK = Duration.ofMinutes(10);
+
+  /** A round that takes longer fails the liveness probe. */
+  private static final Duration MAX_ROUND_DURATION = Duration.ofMinutes(10);
+
+  /** How long the first round waits for the Events from before a restart to be listed. */
   private static final Duration HISTORY_WAIT = Duration.ofSeconds(30);
-  private static final ProbeResult OK = new ProbeResult(true, "ok");
+
+  private static final Duration HISTORY_POLL_INTERVAL = Duration.ofMillis(10);
+  private static final ProbeResult OK = new ProbeResult(/* isOk= */ true, "ok");
 
   /**
-   * Events are the only record of a fault by default, so an agent that cannot emit them is not
-   * ready.
+   * The agent is unready once more rounds than this in a row have begun with pending Events. By
+   * default, Events are the only record of a fault.
    */
   private static final int MAX_ROUNDS_WITH_BACKLOG = 2;
 
   /**
    * What is checked, and how.
    *
+   * @param interval the time between the starts of two rounds
+   * @param annotates whether the health is also stored in an annotation of each pod
    * @param sockets the sockets of node plugins, by driver name
    * @param timeout the timeout of each call to a driver
    */
@@ -83,52 +97,77 @@ public final class NodeAgent implements AutoCloseable {
   private final Informer pods;
   private final VolumeChecks checks;
   private final NodeMetrics metrics;
-  private final LogThrottle reminder = new LogThrottle(Duration.ofMinutes(10));
+  private final LogThrottle logThrottle = new LogThrottle(Duration.ofMinutes(10));
   private final Optional<ReportPublisher> publisher;
-  private volatile ProbeResult state = failing("waiting for the pods of the node");
+
+  /** The readiness according to the last round. */
+  private volatile ProbeResult roundReadiness = failing("waiting for the pods of the node");
 
   private int roundsWithBacklog;
 
   /** When the current round started, by {@link System#nanoTime}; null between rounds. */
-  private volatile @Nullable Long roundStarted;
+  private volatile @Nullable Long roundStartNanos;
 
+  /**
+   * Creates an agent that has not started yet.
+   *
+   * @param lease where to publish the results of each round; empty to publish none
+   */
   public NodeAgent(
       ApiConnection connection, Settings settings, Optional<ReportPublisher.Place> lease) {
     this.connection = connection;
     this.settings = settings;
-    NodeHealthController.Builder options =
-        NodeHealthController.builder(settings.node)
-            .reasonsOf(VolumeChecks.MOUNT, PodView.REASONS)
-            .storageEvents(true)
-            .terminatingPods(true)
-            .log(System.getLogger(NodeAgent.class.getName())::log);
-    controller = (settings.annotates ? options.annotations() : options).build();
+    controller = newController(settings);
     KubernetesApi api = connection.api();
     dispatcher = new Dispatcher(controller, api);
-    var mounts = new ConcurrentHashMap<String, PodMounts>();
-    pods =
-        Informer.builder(api, "/api/v1/pods")
-            .fieldSelector("spec.nodeName=" + settings.node)
-            .onChange(
-                dispatcher.waking(
-                    pod -> {
-                      mounts.put(pod.at("/metadata/uid").asText(), PodMounts.of(pod));
-                      controller.observePod(pod);
-                    }))
-            .onDelete(
-                dispatcher.waking(
-                    id -> {
-                      controller.forgetPod(id.uid());
-                      mounts.remove(id.uid());
-                    }))
-            .build();
+    var podMountsByUid = new ConcurrentHashMap<String, PodMounts>();
+    pods = newPodInformer(api, settings.node, controller, dispatcher, podMountsByUid);
     var discovery =
         new VolumeDiscovery(
-            controller, api, mounts, settings.kubeletDirectory, settings.exclusions);
+            controller, api, podMountsByUid, settings.kubeletDirectory, settings.exclusions);
     checks = new VolumeChecks(controller, discovery, new FailedMounts(api), settings);
     publisher =
         lease.map(place -> new ReportPublisher(api, place, settings.node, settings.interval));
-    metrics = new NodeMetrics(settings.node, controller, checks::drivers, () -> readiness().isOk());
+    metrics =
+        new NodeMetrics(
+            settings.node, controller, checks::reachabilityByDriver, () -> readiness().isOk());
+  }
+
+  private static NodeHealthController newController(Settings settings) {
+    NodeHealthController.Builder options =
+        NodeHealthController.builder(settings.node)
+            .reasonsOf(VolumeChecks.MOUNT_CHECK, PodView.REASONS)
+            .storageEvents(true)
+            .terminatingPods(true)
+            .log(System.getLogger(NodeAgent.class.getName())::log);
+    if (settings.annotates) {
+      options = options.annotations();
+    }
+    return options.build();
+  }
+
+  /** Creates the informer that keeps the controller and {@code podMountsByUid} up to date. */
+  private static Informer newPodInformer(
+      KubernetesApi api,
+      String node,
+      NodeHealthController controller,
+      Dispatcher dispatcher,
+      Map<String, PodMounts> podMountsByUid) {
+    return Informer.builder(api, "/api/v1/pods")
+        .fieldSelector("spec.nodeName=" + node)
+        .onChange(
+            dispatcher.waking(
+                pod -> {
+                  podMountsByUid.put(pod.at("/metadata/uid").asText(), PodMounts.of(pod));
+                  controller.observePod(pod);
+                }))
+        .onDelete(
+            dispatcher.waking(
+                id -> {
+                  controller.forgetPod(id.uid());
+                  podMountsByUid.remove(id.uid());
+                }))
+        .build();
   }
 
   /** Checks the volumes until the thread is interrupted. */
@@ -136,40 +175,46 @@ public final class NodeAgent implements AutoCloseable {
     try {
       pods.start();
     } catch (ApiException e) {
-      throw connection.failure(e, "deploy/node");
+      String rbacManifests = "deploy/node";
+      throw connection.failure(e, rbacManifests);
     }
     controller.loadEventHistory();
     dispatcher.start();
-    var waited = Stopwatch.createStarted();
-    while (controller.isLoadingEventHistory() && waited.elapsed().compareTo(HISTORY_WAIT) < 0) {
-      Thread.sleep(10);
-    }
+    awaitEventHistory();
     while (true) {
       long start = System.nanoTime();
-      roundStarted = start;
-      NodeReport report = round();
-      roundStarted = null;
+      roundStartNanos = start;
+      NodeReport report = runRound();
+      roundStartNanos = null;
       dispatcher.wake();
-      // Without its watch, the agent would report volumes as checked for containers that it does
-      // not know.
+      // Publish only while the pods are watched. Otherwise the agent would report volumes as
+      // checked for containers that it does not know.
       if (publisher.isPresent() && pods.isWatched(WATCH_GRACE)) {
         publisher.get().publish(report);
       }
-      Thread.sleep(Math.max(0, settings.interval.minusNanos(System.nanoTime() - start).toMillis()));
+      Duration untilNextRound = settings.interval.minusNanos(System.nanoTime() - start);
+      Thread.sleep(Math.max(0, untilNextRound.toMillis()));
     }
   }
 
-  private NodeReport round() throws ExitException, InterruptedException, ExecutionException {
+  private void awaitEventHistory() throws InterruptedException {
+    var waited = Stopwatch.createStarted();
+    while (controller.isLoadingEventHistory() && waited.elapsed().compareTo(HISTORY_WAIT) < 0) {
+      Thread.sleep(HISTORY_POLL_INTERVAL.toMillis());
+    }
+  }
+
+  private NodeReport runRound() throws ExitException, InterruptedException, ExecutionException {
     roundsWithBacklog = controller.pendingEvents() == 0 ? 0 : roundsWithBacklog + 1;
-    var results = new RoundResults(controller, reminder);
-    checks.run(results);
+    var results = new RoundResults(controller, logThrottle);
+    checks.runRound(results);
     List<NodeMetrics.Volume> volumes = results.monitored();
-    metrics.awaited(results.ofWaitingPods());
+    metrics.setWaitingVolumes(results.waiting());
     metrics.checked(volumes);
     LOG.debug("checked {} volumes", volumes.size());
-    ProbeResult next = stateAfterRound();
-    if (!next.equals(state)) {
-      state = next;
+    ProbeResult next = readinessAfterRound();
+    if (!next.equals(roundReadiness)) {
+      roundReadiness = next;
       if (next.isOk()) {
         LOG.info("checking {} volumes on node {}", volumes.size(), settings.node);
       } else {
@@ -179,7 +224,7 @@ public final class NodeAgent implements AutoCloseable {
     return results.report();
   }
 
-  private ProbeResult stateAfterRound() {
+  private ProbeResult readinessAfterRound() {
     if (controller.pods().isEmpty()) {
       return failing("node " + settings.node + " has no pods; check --node-name");
     }
@@ -190,7 +235,7 @@ public final class NodeAgent implements AutoCloseable {
   }
 
   private static ProbeResult failing(String message) {
-    return new ProbeResult(false, message);
+    return new ProbeResult(/* isOk= */ false, message);
   }
 
   public PrometheusRegistry registry() {
@@ -199,8 +244,8 @@ public final class NodeAgent implements AutoCloseable {
 
   /** Returns the result of /healthz. */
   public ProbeResult liveness() {
-    Long start = roundStarted;
-    if (start != null && System.nanoTime() - start > STUCK.toNanos()) {
+    Long start = roundStartNanos;
+    if (start != null && System.nanoTime() - start > MAX_ROUND_DURATION.toNanos()) {
       return failing("a round of checks is stuck");
     }
     ProbeResult sending = dispatcher.liveness();
@@ -209,7 +254,9 @@ public final class NodeAgent implements AutoCloseable {
 
   /** Returns the result of /readyz. */
   public ProbeResult readiness() {
-    return pods.isWatched(WATCH_GRACE) ? state : failing("waiting to watch the pods of the node");
+    return pods.isWatched(WATCH_GRACE)
+        ? roundReadiness
+        : failing("waiting to watch the pods of the node");
   }
 
   @Override

@@ -22,34 +22,38 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The metrics of the node agent. A scrape accesses no mount. */
+/**
+ * The metrics of the node agent. The thread that runs the checks sets the volumes after each round,
+ * and the HTTP server's threads call {@link #collect}, which accesses no mount.
+ */
 public final class NodeMetrics implements MultiCollector {
 
   /**
    * A monitored volume.
    *
-   * @param findings what its health in the controller lacks: why its last checks were inconclusive,
-   *     or all its conditions while its pod waits to start
+   * @param extraConditions the conditions to expose in addition to the health in the controller.
+   *     For a running pod, they say why the last checks were inconclusive. For a pod that waits to
+   *     start, they are all conditions of the volume
    */
   public record Volume(
-      Pod pod, Pod.Volume spec, String driver, List<VolumeHealthCondition> findings) {}
+      Pod pod, Pod.Volume spec, String driver, List<VolumeHealthCondition> extraConditions) {}
 
-  private final Labels node;
+  private final Labels nodeLabel;
   private final NodeHealthController controller;
-  private final Supplier<Map<String, Boolean>> drivers;
+  private final Supplier<Map<String, Boolean>> reachabilityByDriver;
   private final BooleanSupplier isReady;
   private final AtomicLong rounds = new AtomicLong();
-  private volatile List<Volume> volumes = List.of();
-  private volatile List<Volume> ofWaitingPods = List.of();
+  private volatile List<Volume> monitoredVolumes = List.of();
+  private volatile List<Volume> waitingVolumes = List.of();
 
   public NodeMetrics(
       String node,
       NodeHealthController controller,
-      Supplier<Map<String, Boolean>> drivers,
+      Supplier<Map<String, Boolean>> reachabilityByDriver,
       BooleanSupplier isReady) {
-    this.node = Labels.of("node", node);
+    nodeLabel = Labels.of("node", node);
     this.controller = controller;
-    this.drivers = drivers;
+    this.reachabilityByDriver = reachabilityByDriver;
     this.isReady = isReady;
   }
 
@@ -60,65 +64,79 @@ public final class NodeMetrics implements MultiCollector {
     return registry;
   }
 
-  /** Sets the volumes of the pods that wait to start. */
-  void awaited(List<Volume> withFindings) {
-    ofWaitingPods = List.copyOf(withFindings);
+  /** Sets the volumes that have a condition while their pods wait to start. */
+  void setWaitingVolumes(List<Volume> waiting) {
+    waitingVolumes = List.copyOf(waiting);
   }
 
-  /** Records the end of a round. */
+  /** Counts a completed round, and sets the volumes that the round has monitored. */
   public void checked(List<Volume> monitored) {
-    volumes = List.copyOf(monitored);
+    monitoredVolumes = List.copyOf(monitored);
     rounds.incrementAndGet();
   }
 
   @Override
   public MetricSnapshots collect() {
-    Set<String> mounted =
-        controller.podsWithMounts().stream().map(Pod::uid).collect(Collectors.toSet());
-    List<Volume> current =
-        volumes.stream().filter(volume -> mounted.contains(volume.pod.uid())).toList();
-    GaugeSnapshot.Builder up =
-        GaugeSnapshot.builder()
-            .name("csi_health_node_driver_up")
-            .help("1 if the driver responded to its last poll.");
-    drivers
-        .get()
-        .forEach(
-            (driver, isUp) -> up.dataPoint(point(node.add("driver_name", driver), isUp ? 1 : 0)));
+    List<Volume> current = volumesOfCurrentPods();
+    GaugeSnapshot driverUp = driverUpGauge();
     return MetricSnapshots.of(
-        conditions(
+        conditionGauge(
             "csi_health_node_volume_status",
             "1 while a volume of a pod has this condition.",
-            Stream.concat(current.stream(), ofWaitingPods.stream()).flatMap(this::ofVolume)),
-        conditions(
+            Stream.concat(current.stream(), waitingVolumes.stream()).flatMap(this::seriesOfVolume)),
+        conditionGauge(
             "csi_health_node_storage_status",
             "1 while a storage backend has this condition.",
             controller.storageHealth().entrySet().stream()
-                .flatMap(each -> ofStorage(each.getKey(), each.getValue()))),
-        up.build(),
-        gauge("csi_health_node_volumes", "Volumes that are monitored.", node, current.size()),
+                .flatMap(each -> seriesOfStorage(each.getKey(), each.getValue()))),
+        driverUp,
+        gauge("csi_health_node_volumes", "Volumes that are monitored.", nodeLabel, current.size()),
         gauge(
             "csi_health_node_ready",
             "1 if the agent watches its pods and checks their volumes.",
-            node,
+            nodeLabel,
             isReady.getAsBoolean() ? 1 : 0),
         gauge(
             "csi_health_node_pending_events",
             "Volumes and backends with a health transition whose Event is pending.",
-            node,
+            nodeLabel,
             controller.pendingEvents()),
         gauge(
             "csi_health_node_pending_writes",
             "Pods whose annotation is not up to date.",
-            node,
+            nodeLabel,
             controller.pendingWrites()),
-        counter("csi_health_node_rounds_total", "Completed rounds of checks.", node, rounds.get()));
+        counter(
+            "csi_health_node_rounds_total",
+            "Completed rounds of checks.",
+            nodeLabel,
+            rounds.get()));
   }
 
-  private Stream<Labels> ofVolume(Volume volume) {
+  /** Returns the monitored volumes, without those whose pods have gone since the last round. */
+  private List<Volume> volumesOfCurrentPods() {
+    Set<String> podUids =
+        controller.podsWithMounts().stream().map(Pod::uid).collect(Collectors.toSet());
+    return monitoredVolumes.stream().filter(volume -> podUids.contains(volume.pod.uid())).toList();
+  }
+
+  private GaugeSnapshot driverUpGauge() {
+    GaugeSnapshot.Builder gauge =
+        GaugeSnapshot.builder()
+            .name("csi_health_node_driver_up")
+            .help("1 if the driver responded to its last poll.");
+    reachabilityByDriver
+        .get()
+        .forEach(
+            (driver, isUp) ->
+                gauge.dataPoint(point(nodeLabel.add("driver_name", driver), isUp ? 1 : 0)));
+    return gauge.build();
+  }
+
+  private Stream<Labels> seriesOfVolume(Volume volume) {
     return Stream.concat(
             controller.health(volume.pod.uid(), volume.spec.name()).conditions().stream(),
-            volume.findings.stream())
+            volume.extraConditions.stream())
         .map(
             condition ->
                 labels(volume.driver, condition.status().value(), condition.reason())
@@ -128,16 +146,16 @@ public final class NodeMetrics implements MultiCollector {
                     .add("persistentvolumeclaim", volume.spec.claimName()));
   }
 
-  private Stream<Labels> ofStorage(String driver, StorageHealthStatus health) {
+  private Stream<Labels> seriesOfStorage(String driver, StorageHealthStatus health) {
     return health.conditions().stream()
         .map(condition -> labels(driver, condition.status().value(), condition.reason()));
   }
 
   private Labels labels(String driver, String status, String reason) {
-    return node.add("driver_name", driver).add("status", status).add("reason", reason);
+    return nodeLabel.add("driver_name", driver).add("status", status).add("reason", reason);
   }
 
-  private static GaugeSnapshot conditions(String name, String help, Stream<Labels> series) {
+  private static GaugeSnapshot conditionGauge(String name, String help, Stream<Labels> series) {
     GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
     series.distinct().forEach(labels -> gauge.dataPoint(point(labels, 1)));
     return gauge.build();

@@ -25,7 +25,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 
-/** Polls one driver on its own thread, so that a hung driver delays nothing else. */
+/**
+ * Polls one driver on its own thread, so that a hung driver delays nothing else. Only that thread
+ * writes the volatile fields. The thread that runs the checks starts the polls and reads their
+ * results. The HTTP server's threads also read the results, for the metrics.
+ */
 final class NodePlugin implements AutoCloseable {
 
   /** The reports of one completed poll. */
@@ -42,6 +46,10 @@ final class NodePlugin implements AutoCloseable {
       return result.volumes().getOrDefault(volume.published(), VolumeHealthReport.UNKNOWN);
     }
 
+    /**
+     * Returns the driver's report for its backends: unknown if the call failed, and without
+     * conditions if the driver does not support the call.
+     */
     StorageHealthReport storage() {
       StorageHealthReport withoutResponse =
           result.offersStorageHealth() ? StorageHealthReport.UNKNOWN : StorageHealthReport.HEALTHY;
@@ -54,66 +62,72 @@ final class NodePlugin implements AutoCloseable {
   }
 
   private static final Logger LOG = Loggers.forNodeAgent(NodePlugin.class);
-  private static final int MAX_CALLS = 10;
+  private static final int MAX_CONCURRENT_CALLS = 10;
 
   private final String name;
   private final UnixChannel socket;
   private final Path socketFile;
   private final NodeHealthPoller poller;
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
-  private final LogThrottle reminder = new LogThrottle(Duration.ofMinutes(10));
-  private CompletableFuture<?> poll = CompletableFuture.completedFuture(true);
+  private final LogThrottle logThrottle = new LogThrottle(Duration.ofMinutes(10));
+
+  /** The poll that was started last; complete before the first. Only {@link #startPoll} uses it. */
+  private CompletableFuture<?> latestPoll = CompletableFuture.allOf();
+
   private final Duration timeout;
-  private volatile NodeHealthPoller.Result last = unreachable("not polled yet");
+  private volatile NodeHealthPoller.Result lastResult = unreachable("not polled yet");
 
   /** Whether the driver's socket or one of its volumes has ever been seen on this node. */
-  private volatile boolean belongsHere;
+  private volatile boolean runsOnThisNode;
 
   NodePlugin(String name, UnixEndpoint endpoint, Duration timeout) {
     this.name = name;
     this.timeout = timeout;
     socket = UnixChannel.dial(endpoint);
     socketFile = Path.of(endpoint.path());
-    poller = NodeHealthPoller.on(socket.channel(), timeout).withMaxCalls(MAX_CALLS);
+    poller = NodeHealthPoller.on(socket.channel(), timeout).withMaxCalls(MAX_CONCURRENT_CALLS);
   }
 
-  /** Starts a poll of this driver's volumes among these, unless the last one is still running. */
-  CompletableFuture<?> start(List<NodeVolume> volumes) {
-    if (poll.isDone()) {
+  /**
+   * Starts polling those of the volumes that belong to this driver, unless the previous poll is
+   * still running. Returns the poll that is running now.
+   */
+  CompletableFuture<?> startPoll(List<NodeVolume> volumes) {
+    if (latestPoll.isDone()) {
       List<NodeHealthPoller.Volume> own =
           volumes.stream()
               .filter(volume -> volume.driver().equals(name))
               .map(NodeVolume::published)
               .toList();
-      poll = CompletableFuture.runAsync(() -> poll(own), thread);
+      latestPoll = CompletableFuture.runAsync(() -> poll(own), thread);
     }
-    return poll;
+    return latestPoll;
   }
 
   private void poll(List<NodeHealthPoller.Volume> volumes) {
+    // Files.notExists is also false if the existence cannot be determined.
     if (!volumes.isEmpty() || !Files.notExists(socketFile)) {
-      belongsHere = true;
+      runsOnThisNode = true;
     }
-    if (!belongsHere) {
+    if (!runsOnThisNode) {
       return;
     }
     boolean wasReachable = isReachable();
-    last = wasReachable ? poller.poll(volumes) : connect(volumes);
+    lastResult = wasReachable ? poller.poll(volumes) : verifyNameAndPoll(volumes);
     if (!wasReachable && isReachable()) {
       LOG.info("polling driver {}", name);
     }
-    last.problem()
-        .filter(problem -> !thread.isShutdown() && reminder.isDue(name))
-        .ifPresent(
-            problem ->
-                LOG.warn("polling driver {} failed; keeping its last reports: {}", name, problem));
+    Optional<String> problem = lastResult.problem();
+    if (problem.isPresent() && !thread.isShutdown() && logThrottle.isDue(name)) {
+      LOG.warn("polling driver {} failed; keeping its last reports: {}", name, problem.get());
+    }
   }
 
   /**
    * Verifies the driver's name, then polls it. With a wrong name, no volume would be polled, and
    * that would look healthy.
    */
-  private NodeHealthPoller.Result connect(List<NodeHealthPoller.Volume> volumes) {
+  private NodeHealthPoller.Result verifyNameAndPoll(List<NodeHealthPoller.Volume> volumes) {
     try {
       socket.channel().resetConnectBackoff();
       String actual =
@@ -133,18 +147,27 @@ final class NodePlugin implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns the result for a driver that could not be polled. It claims both capabilities, so that
+   * the volumes and backends count as unknown instead of healthy.
+   */
   private static NodeHealthPoller.Result unreachable(String problem) {
     return new NodeHealthPoller.Result(
-        Map.of(), Optional.empty(), false, true, true, Optional.of(problem));
+        /* volumes= */ Map.of(),
+        /* storage= */ Optional.empty(),
+        /* isReachable= */ false,
+        /* offersVolumeHealth= */ true,
+        /* offersStorageHealth= */ true,
+        Optional.of(problem));
   }
 
   /** Returns the last completed poll. A running poll may replace it at any time. */
   Poll lastPoll() {
-    return new Poll(last);
+    return new Poll(lastResult);
   }
 
-  /** Why a report of this driver is unknown. */
-  VolumeHealthCondition problem() {
+  /** Returns the condition that explains an unknown report of this driver. */
+  VolumeHealthCondition pollFailedCondition() {
     return new VolumeHealthCondition(
         VolumeHealthStatusType.UNKNOWN,
         "HealthUnknown",
@@ -154,12 +177,12 @@ final class NodePlugin implements AutoCloseable {
   /**
    * Whether the driver runs on this node. Many drivers skip some nodes, such as the control plane.
    */
-  boolean belongsHere() {
-    return belongsHere;
+  boolean runsOnThisNode() {
+    return runsOnThisNode;
   }
 
   boolean isReachable() {
-    return last.isReachable();
+    return lastResult.isReachable();
   }
 
   @Override

@@ -19,25 +19,27 @@ import org.slf4j.Logger;
  */
 final class RoundResults implements VolumeDiscovery.Listener {
 
+  /** Logs under the name of the class that runs the checks. Users may filter by that name. */
   private static final Logger LOG = Loggers.forNodeAgent(VolumeChecks.class);
 
   private final NodeHealthController controller;
-  private final LogThrottle reminder;
+  private final LogThrottle logThrottle;
   private final List<NodeMetrics.Volume> monitored = new ArrayList<>();
-  private final List<NodeMetrics.Volume> ofWaitingPods = new ArrayList<>();
+  private final List<NodeMetrics.Volume> waiting = new ArrayList<>();
   private final NodeReport.Builder report = new NodeReport.Builder();
 
-  RoundResults(NodeHealthController controller, LogThrottle reminder) {
+  RoundResults(NodeHealthController controller, LogThrottle logThrottle) {
     this.controller = controller;
-    this.reminder = reminder;
+    this.logThrottle = logThrottle;
   }
 
   /**
    * Records a monitored volume. Call this once the controller has the volume's report.
    *
-   * @param unknown why a check did not run
+   * @param volume the volume as the metrics show it
+   * @param unknown why checks did not run, for the Lease and the log
    */
-  void checked(NodeMetrics.Volume volume, List<VolumeHealthCondition> unknown) {
+  void addChecked(NodeMetrics.Volume volume, List<VolumeHealthCondition> unknown) {
     Pod pod = volume.pod();
     String name = volume.spec().name();
     monitored.add(volume);
@@ -47,7 +49,7 @@ final class RoundResults implements VolumeDiscovery.Listener {
         Stream.concat(controller.health(pod.uid(), name).conditions().stream(), unknown.stream())
             .toList());
     for (VolumeHealthCondition cause : unknown) {
-      if (reminder.isDue(cause.reason(), cause.message())) {
+      if (logThrottle.isDue(cause.reason(), cause.message())) {
         LOG.warn(
             "cannot check volume {} of Pod {}/{}: {}",
             name,
@@ -58,21 +60,25 @@ final class RoundResults implements VolumeDiscovery.Listener {
     }
   }
 
-  /** Records the conditions of a volume whose pod has no sandbox. The kubelet emits its Events. */
-  void awaited(NodeMetrics.Volume volume) {
-    ofWaitingPods.add(volume);
-    report.add(volume.pod(), volume.spec().name(), volume.findings());
+  /**
+   * Records a volume that has at least one condition while its pod waits to start. It is logged,
+   * but the Events about it are left to the kubelet.
+   */
+  void addWaiting(NodeMetrics.Volume volume) {
+    waiting.add(volume);
+    report.add(volume.pod(), volume.spec().name(), volume.extraConditions());
     String what =
         "volume %s of Pod %s/%s"
             .formatted(volume.spec().name(), volume.pod().namespace(), volume.pod().name());
-    if (reminder.isDue(what + volume.findings().get(0).reason())) {
-      LOG.info("{}, which waits to start, has {}", what, volume.findings());
+    String firstReason = volume.extraConditions().get(0).reason();
+    if (logThrottle.isDue(what + firstReason)) {
+      LOG.info("{}, which waits to start, has {}", what, volume.extraConditions());
     }
   }
 
   @Override
   public void onLookupFailed(Pod pod, Pod.Volume volume, List<VolumeHealthCondition> unknown) {
-    checked(new NodeMetrics.Volume(pod, volume, volume.inlineDriver(), unknown), unknown);
+    addChecked(new NodeMetrics.Volume(pod, volume, volume.inlineDriver(), unknown), unknown);
   }
 
   @Override
@@ -87,8 +93,8 @@ final class RoundResults implements VolumeDiscovery.Listener {
     return monitored;
   }
 
-  List<NodeMetrics.Volume> ofWaitingPods() {
-    return ofWaitingPods;
+  List<NodeMetrics.Volume> waiting() {
+    return waiting;
   }
 
   NodeReport report() {

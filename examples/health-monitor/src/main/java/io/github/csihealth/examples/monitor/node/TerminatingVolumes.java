@@ -33,22 +33,35 @@ final class TerminatingVolumes {
   private TerminatingVolumes() {}
 
   /**
-   * The faults that the volume had, for as long as it is mounted; empty once it is not.
+   * Returns the mount faults that the volume had before, plus {@code UnmountStuck} if its pod is
+   * overdue. Returns empty once the volume is unmounted.
    *
-   * @param known its last known health
+   * @param known the last known health of the volume
    */
   static Optional<VolumeHealthReport> judge(
       NodeVolume volume, VolumeHealthStatus known, HostMounts host, Instant now) {
-    if (volume.paths().keySet().stream().noneMatch(path -> host.topAt(path).isPresent())) {
+    if (volume.paths().keySet().stream().noneMatch(host::isMounted)) {
       return Optional.empty();
     }
-    var conditions = new ArrayList<>(known.conditions());
-    conditions.removeIf(
-        last ->
-            !PodView.REASONS.contains(last.reason()) || AgentReason.UNMOUNT_STUCK.matches(last));
-    if (volume.mounts().gracePeriodEnd().orElseThrow().isBefore(now.minus(UNMOUNT_TIMEOUT))) {
+    var conditions = new ArrayList<VolumeHealthCondition>();
+    for (VolumeHealthCondition condition : known.conditions()) {
+      if (isCarriedOver(condition)) {
+        conditions.add(condition);
+      }
+    }
+    Instant gracePeriodEnd = volume.mounts().gracePeriodEnd().orElseThrow();
+    if (gracePeriodEnd.isBefore(now.minus(UNMOUNT_TIMEOUT))) {
       conditions.add(STUCK);
     }
     return Optional.of(VolumeHealthReport.of(conditions));
+  }
+
+  /**
+   * Whether an earlier condition is reported again. That applies to the faults of the mount checks,
+   * except {@code UnmountStuck}, which is computed anew in each round.
+   */
+  private static boolean isCarriedOver(VolumeHealthCondition condition) {
+    return PodView.REASONS.contains(condition.reason())
+        && !AgentReason.UNMOUNT_STUCK.matches(condition);
   }
 }

@@ -31,22 +31,41 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Runs the rounds of checks: each checks the node's volumes and reports to the controller. */
+/**
+ * Runs one round of checks at a time, and reports the results to the controller. What is checked
+ * depends on the pod:
+ *
+ * <ul>
+ *   <li>The volumes of an <em>active</em> pod get the mount checks and a poll of their driver.
+ *   <li>The volumes of a <em>terminating</em> pod are only looked up in the mount table.
+ *   <li>The volumes of a pod that is <em>waiting</em> to start get the mount checks if they are
+ *       mounted. Their conditions go to the metrics and the Lease, but not to the controller.
+ * </ul>
+ *
+ * <p>One thread runs the rounds. Only {@link #reachabilityByDriver} may be called by other threads.
+ */
 final class VolumeChecks implements AutoCloseable {
 
-  static final String MOUNT = "mount";
+  /** The name under which the controller receives the reports of the mount checks. */
+  static final String MOUNT_CHECK = "mount";
 
+  /** The name under which the controller receives the reports of a driver. */
+  private static final String DRIVER_CHECK = "driver";
+
+  /**
+   * A round has two waits: for the polls of the drivers, and before it rechecks a new fault. Each
+   * lasts a quarter of the interval, but at most this long.
+   */
   private static final Duration MAX_WAIT = Duration.ofSeconds(5);
 
   private final NodeHealthController controller;
   private final VolumeDiscovery discovery;
-  private final MountChecks mounts;
-  private final HeldMounts held;
-  private final Map<String, NodePlugin> plugins;
-  private final Duration wait;
+  private final MountChecks mountChecks;
+  private final HeldMounts heldMounts;
+  private final Map<String, NodePlugin> pluginsByDriver;
+  private final Duration waitTime;
   private final FailedMounts failedMounts;
 
   VolumeChecks(
@@ -57,119 +76,60 @@ final class VolumeChecks implements AutoCloseable {
     this.controller = controller;
     this.discovery = discovery;
     this.failedMounts = failedMounts;
-    held = new HeldMounts(Path.of("/proc"), settings.kubeletDirectory());
-    wait = Comparators.min(MAX_WAIT, settings.interval().dividedBy(4));
-    mounts = new MountChecks(settings.mounts(), wait);
-    plugins =
+    heldMounts = new HeldMounts(Path.of("/proc"), settings.kubeletDirectory());
+    waitTime = Comparators.min(MAX_WAIT, settings.interval().dividedBy(4));
+    mountChecks = new MountChecks(settings.mounts(), /* settleTime= */ waitTime);
+    pluginsByDriver =
         ImmutableMap.copyOf(
             Maps.transformEntries(
                 settings.sockets(),
                 (name, socket) -> new NodePlugin(name, socket, settings.timeout())));
   }
 
-  void run(RoundResults results) throws ExitException, InterruptedException, ExecutionException {
-    Map<Boolean, List<NodeVolume>> byTermination =
-        discovery.startRound(results).stream()
-            .collect(Collectors.partitioningBy(volume -> volume.mounts().isTerminating()));
-    List<NodeVolume> volumes = Objects.requireNonNull(byTermination.get(false));
-    var polls =
-        CompletableFuture.allOf(
-                plugins.values().stream()
-                    .map(plugin -> plugin.start(volumes))
-                    .toArray(CompletableFuture<?>[]::new))
-            .thenApply(done -> true)
-            .completeOnTimeout(false, wait.toNanos(), TimeUnit.NANOSECONDS);
+  void runRound(RoundResults results)
+      throws ExitException, InterruptedException, ExecutionException {
+    List<NodeVolume> volumes = discovery.startRound(results);
+    List<NodeVolume> active = volumes.stream().filter(volume -> !volume.isTerminating()).toList();
+    List<NodeVolume> terminating = volumes.stream().filter(NodeVolume::isTerminating).toList();
+
+    CompletableFuture<?> polls = startPolls(active);
     WaitingVolumes waiting = findWaiting(results);
-    Map<Path, VolumeHealthReport> reports =
-        checkMounts(Stream.concat(volumes.stream(), waiting.mounted().stream()).toList());
-    polls.get(); // A slower poll counts in the next round.
+    Map<Path, VolumeHealthReport> mountReports =
+        checkMounts(Stream.concat(active.stream(), waiting.mounted().stream()).toList());
+    polls.get();
+
     Instant now = Instant.now();
-    plugins.forEach(
-        (name, plugin) -> controller.reportStorage(name, plugin.lastPoll().storage(), now));
-    for (NodeVolume volume : volumes) {
-      VolumeHealthReport mount =
-          keepHung(volume, Objects.requireNonNull(reports.get(volume.path())));
-      failedMounts.forgetIfUsable(volume, mount);
-      NodePlugin plugin = plugins.get(volume.driver());
-      if (plugin == null) {
-        reportMount(volume, mount, now, results);
-      } else {
-        reportMountAndDriver(volume, mount, plugin, now, results);
-      }
-    }
-    List<NodeVolume> terminating = Objects.requireNonNull(byTermination.get(true));
-    hostMountsFor(terminating)
-        .ifPresent(host -> reportTerminating(terminating, host, now, results));
-    for (NodeVolume volume : Iterables.concat(byTermination.values())) {
-      failedMounts.rememberFault(
-          volume, controller.health(volume.pod().uid(), volume.spec().name()), now);
-    }
-    WaitingVolumes stillWaiting =
-        hostMountsFor(waiting.mounted()).map(waiting::withoutLostMounts).orElse(waiting);
-    updateRecentFaults(stillWaiting.mounted(), reports, now);
-    stillWaiting.findings(reports).forEach(results::awaited);
-    reportUnmounted(stillWaiting.unmounted(), now, results);
+    reportStorage(now);
+    reportActive(active, mountReports, now, results);
+    reportTerminating(terminating, now, results);
+    rememberFaults(Iterables.concat(active, terminating), now);
+    reportWaiting(waiting, mountReports, now, results);
+  }
+
+  /**
+   * Starts a poll of each driver. The future completes when all polls have finished, or after
+   * {@link #waitTime}. The result of a slower poll is reported in a later round.
+   */
+  private CompletableFuture<?> startPolls(List<NodeVolume> volumes) {
+    CompletableFuture<?>[] polls =
+        pluginsByDriver.values().stream()
+            .map(plugin -> plugin.startPoll(volumes))
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture<Boolean> haveFinishedInTime =
+        CompletableFuture.allOf(polls).thenApply(unused -> true);
+    return haveFinishedInTime.completeOnTimeout(false, waitTime.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   private WaitingVolumes findWaiting(RoundResults results) throws InterruptedException {
     List<AwaitedVolume> volumes = discovery.findAwaited();
-    Optional<HostMounts> host = hostMountsFor(volumes);
+    Optional<HostMounts> host = readHostMountsFor(volumes);
     if (host.isEmpty()) {
       return WaitingVolumes.NONE;
     }
     return WaitingVolumes.find(volumes, host.get(), discovery, results);
   }
 
-  private void updateRecentFaults(
-      List<NodeVolume> volumes, Map<Path, VolumeHealthReport> checks, Instant now) {
-    for (NodeVolume volume : volumes) {
-      VolumeHealthReport check = Objects.requireNonNull(checks.get(volume.path()));
-      failedMounts.forgetIfUsable(volume, check);
-      failedMounts.rememberFault(volume, new VolumeHealthStatus(check.conditions(), now), now);
-    }
-  }
-
-  private void reportUnmounted(List<AwaitedVolume> volumes, Instant now, RoundResults results)
-      throws InterruptedException {
-    failedMounts.startRound(volumes, now);
-    for (AwaitedVolume volume : volumes) {
-      failedMounts.judge(volume, now).ifPresent(results::awaited);
-    }
-  }
-
-  /**
-   * Reads the mount table, unless there is no volume to judge by it. If it cannot be read, these
-   * volumes keep their health, and the checks of the others report the error.
-   */
-  private Optional<HostMounts> hostMountsFor(List<?> volumes) {
-    if (volumes.isEmpty()) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(held.readHostMounts());
-    } catch (IOException e) {
-      return Optional.empty();
-    }
-  }
-
-  private void reportTerminating(
-      List<NodeVolume> volumes, HostMounts host, Instant now, RoundResults results) {
-    for (NodeVolume volume : volumes) {
-      String pod = volume.pod().uid();
-      String name = volume.spec().name();
-      Optional<VolumeHealthReport> report =
-          TerminatingVolumes.judge(volume, lastKnown(volume), host, now);
-      if (report.isEmpty()) {
-        controller.ignore(pod, name);
-      } else if (!report.get().isHealthy()) {
-        controller.report(pod, name, Map.of(MOUNT, report.get()), now);
-      }
-      if (!controller.health(pod, name).isHealthy()) {
-        results.checked(forMetrics(volume, List.of()), List.of());
-      }
-    }
-  }
-
+  /** Checks the mounts on the host and in the containers, and returns a report for each path. */
   private Map<Path, VolumeHealthReport> checkMounts(List<NodeVolume> volumes)
       throws ExitException, InterruptedException {
     var access = new HashMap<Path, VolumeAccess>();
@@ -178,9 +138,9 @@ final class VolumeChecks implements AutoCloseable {
           .paths()
           .forEach((path, wanted) -> access.merge(path, wanted, VolumeChecks::commonAccess));
     }
-    Map<Path, VolumeHealthReport> checks = mounts.check(access);
+    Map<Path, VolumeHealthReport> checks = mountChecks.check(access);
     try {
-      return held.checkContainers(volumes, checks, this::lastKnown);
+      return heldMounts.checkContainers(volumes, checks, this::lastKnownHealth);
     } catch (IOException e) {
       return Maps.toMap(
           checks.keySet(), path -> MountFault.CHECK_FAILED.report(Errors.describe(e)));
@@ -192,47 +152,165 @@ final class VolumeChecks implements AutoCloseable {
     return one == other ? one : VolumeAccess.AS_MOUNTED;
   }
 
-  private VolumeHealthStatus lastKnown(NodeVolume volume) {
-    VolumeHealthStatus health = controller.health(volume.pod().uid(), volume.spec().name());
-    return health.isHealthy()
-        ? controller.earlierWarning(volume.pod().uid(), volume.spec().name())
-        : health;
+  private void reportStorage(Instant now) {
+    pluginsByDriver.forEach(
+        (driver, plugin) -> controller.reportStorage(driver, plugin.lastPoll().storage(), now));
+  }
+
+  private void reportActive(
+      List<NodeVolume> volumes,
+      Map<Path, VolumeHealthReport> mountReports,
+      Instant now,
+      RoundResults results) {
+    for (NodeVolume volume : volumes) {
+      VolumeHealthReport mountReport =
+          withEarlierHang(volume, Objects.requireNonNull(mountReports.get(volume.path())));
+      failedMounts.forgetIfUsable(volume, mountReport);
+      NodePlugin plugin = pluginsByDriver.get(volume.driver());
+      if (plugin == null) {
+        reportMount(volume, mountReport, now, results);
+      } else {
+        reportMountAndDriver(volume, mountReport, plugin, now, results);
+      }
+    }
+  }
+
+  /**
+   * Replaces the report of an unresponsive mount if the mount is already known to be hung. The
+   * checks start over when the agent restarts, which would downgrade the fault.
+   */
+  private VolumeHealthReport withEarlierHang(NodeVolume volume, VolumeHealthReport report) {
+    if (!MountFault.UNRESPONSIVE.isIn(report)) {
+      return report;
+    }
+    return lastKnownHealth(volume)
+        .get(VolumeHealthStatusType.INACCESSIBLE, MountFault.HUNG.reason())
+        .map(VolumeHealthReport::of)
+        .orElse(report);
   }
 
   /** Reports a volume whose driver is not polled. */
   private void reportMount(
-      NodeVolume volume, VolumeHealthReport mount, Instant now, RoundResults results) {
-    List<VolumeHealthCondition> unknown = mount.unknownConditions();
+      NodeVolume volume, VolumeHealthReport mountReport, Instant now, RoundResults results) {
+    List<VolumeHealthCondition> unknown = mountReport.unknownConditions();
     if (unknown.stream().anyMatch(AgentReason.IN_GUEST::matches)) {
-      controller.ignore(volume.pod().uid(), volume.spec().name()); // Drops a stored MountMissing.
+      // Ignoring the volume drops a stored MountMissing, which an unknown report would keep.
+      controller.ignore(volume.pod().uid(), volume.spec().name());
     } else {
-      controller.report(volume.pod().uid(), volume.spec().name(), Map.of(MOUNT, mount), now);
+      controller.report(
+          volume.pod().uid(), volume.spec().name(), Map.of(MOUNT_CHECK, mountReport), now);
     }
-    results.checked(forMetrics(volume, unknown), unknown);
+    results.addChecked(forMetrics(volume, unknown), unknown);
   }
 
   /** Reports a volume with the last poll of its driver. */
   private void reportMountAndDriver(
       NodeVolume volume,
-      VolumeHealthReport mount,
+      VolumeHealthReport mountReport,
       NodePlugin plugin,
       Instant now,
       RoundResults results) {
     NodePlugin.Poll poll = plugin.lastPoll();
-    VolumeHealthReport ofDriver = poll.report(volume);
+    VolumeHealthReport driverReport = poll.report(volume);
     controller.report(
         volume.pod().uid(),
         volume.spec().name(),
-        ImmutableMap.of("driver", ofDriver, MOUNT, mount),
+        ImmutableMap.of(DRIVER_CHECK, driverReport, MOUNT_CHECK, mountReport),
         now);
 
-    // A driver that is down has one metric of its own, instead of one for each volume.
-    VolumeHealthReport known =
-        poll.isReachable() ? VolumeHealthReport.combine(List.of(mount, ofDriver)) : mount;
-    boolean hasPollFailed = ofDriver.isUnknown() || poll.storage().isUnknown();
-    List<VolumeHealthCondition> unknown =
-        hasPollFailed && !mount.isUnknown() ? List.of(plugin.problem()) : mount.unknownConditions();
-    results.checked(forMetrics(volume, known.unknownConditions()), unknown);
+    // The metrics omit the report of an unreachable driver, which has one metric of its own.
+    VolumeHealthReport reportForMetrics =
+        poll.isReachable()
+            ? VolumeHealthReport.combine(List.of(mountReport, driverReport))
+            : mountReport;
+    // The Lease names a failed poll only if the mount checks have run.
+    boolean hasPollFailed = driverReport.isUnknown() || poll.storage().isUnknown();
+    boolean hasOnlyPollFailed = hasPollFailed && !mountReport.isUnknown();
+    List<VolumeHealthCondition> unknownForLease =
+        hasOnlyPollFailed ? List.of(plugin.pollFailedCondition()) : mountReport.unknownConditions();
+    results.addChecked(forMetrics(volume, reportForMetrics.unknownConditions()), unknownForLease);
+  }
+
+  /**
+   * Keeps reporting the faults of volumes that are still mounted, and ignores those that are not.
+   */
+  private void reportTerminating(List<NodeVolume> volumes, Instant now, RoundResults results) {
+    Optional<HostMounts> host = readHostMountsFor(volumes);
+    if (host.isEmpty()) {
+      return;
+    }
+    for (NodeVolume volume : volumes) {
+      String podUid = volume.pod().uid();
+      String name = volume.spec().name();
+      Optional<VolumeHealthReport> report =
+          TerminatingVolumes.judge(volume, lastKnownHealth(volume), host.get(), now);
+      if (report.isEmpty()) {
+        controller.ignore(podUid, name);
+      } else if (!report.get().isHealthy()) {
+        controller.report(podUid, name, Map.of(MOUNT_CHECK, report.get()), now);
+      }
+      if (!controller.health(podUid, name).isHealthy()) {
+        results.addChecked(forMetrics(volume, /* unknown= */ List.of()), /* unknown= */ List.of());
+      }
+    }
+  }
+
+  private void rememberFaults(Iterable<NodeVolume> volumes, Instant now) {
+    for (NodeVolume volume : volumes) {
+      VolumeHealthStatus health = controller.health(volume.pod().uid(), volume.spec().name());
+      failedMounts.rememberIfInaccessible(volume, health, now);
+    }
+  }
+
+  private void reportWaiting(
+      WaitingVolumes beforeChecks,
+      Map<Path, VolumeHealthReport> mountReports,
+      Instant now,
+      RoundResults results)
+      throws InterruptedException {
+    WaitingVolumes waiting =
+        readHostMountsFor(beforeChecks.mounted())
+            .map(beforeChecks::withoutLostMounts)
+            .orElse(beforeChecks);
+    for (NodeVolume volume : waiting.mounted()) {
+      VolumeHealthReport report = Objects.requireNonNull(mountReports.get(volume.path()));
+      failedMounts.forgetIfUsable(volume, report);
+      failedMounts.rememberIfInaccessible(
+          volume, new VolumeHealthStatus(report.conditions(), now), now);
+    }
+    waiting.mountedWithConditions(mountReports).forEach(results::addWaiting);
+
+    failedMounts.startRound(waiting.unmounted(), now);
+    for (AwaitedVolume volume : waiting.unmounted()) {
+      failedMounts.check(volume, now).ifPresent(results::addWaiting);
+    }
+  }
+
+  /**
+   * Reads the mount table. Returns empty if there are no volumes to look up in it, or if it cannot
+   * be read. That error is dropped here, because {@link #checkMounts} reports it for the active
+   * volumes.
+   */
+  private Optional<HostMounts> readHostMountsFor(List<?> volumes) {
+    if (volumes.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(heldMounts.readHostMounts());
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns the health in the controller or, if that has no conditions, the health in a Warning
+   * Event from before the agent restarted.
+   */
+  private VolumeHealthStatus lastKnownHealth(NodeVolume volume) {
+    VolumeHealthStatus health = controller.health(volume.pod().uid(), volume.spec().name());
+    return health.isHealthy()
+        ? controller.earlierWarning(volume.pod().uid(), volume.spec().name())
+        : health;
   }
 
   private static NodeMetrics.Volume forMetrics(
@@ -240,25 +318,14 @@ final class VolumeChecks implements AutoCloseable {
     return new NodeMetrics.Volume(volume.pod(), volume.spec(), volume.driver(), unknown);
   }
 
-  /** Keeps a mount that was hung before a restart from being downgraded to unresponsive. */
-  private VolumeHealthReport keepHung(NodeVolume volume, VolumeHealthReport report) {
-    if (!MountFault.UNRESPONSIVE.isIn(report)) {
-      return report;
-    }
-    return lastKnown(volume)
-        .get(VolumeHealthStatusType.INACCESSIBLE, MountFault.HUNG.reason())
-        .map(VolumeHealthReport::of)
-        .orElse(report);
-  }
-
-  /** Whether each driver that belongs on this node responded to its last poll. */
-  Map<String, Boolean> drivers() {
+  /** Returns whether each driver that runs on this node responded to its last poll. */
+  Map<String, Boolean> reachabilityByDriver() {
     return Maps.transformValues(
-        Maps.filterValues(plugins, NodePlugin::belongsHere), NodePlugin::isReachable);
+        Maps.filterValues(pluginsByDriver, NodePlugin::runsOnThisNode), NodePlugin::isReachable);
   }
 
   @Override
   public void close() {
-    plugins.values().forEach(NodePlugin::close);
+    pluginsByDriver.values().forEach(NodePlugin::close);
   }
 }

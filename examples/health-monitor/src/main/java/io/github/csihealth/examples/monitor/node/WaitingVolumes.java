@@ -16,9 +16,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The volumes of the pods that have no sandbox, in one round. Each is either mounted and checked,
- * or left to {@link FailedMounts}. A dead mount can be why there is no sandbox: the kubelet first
- * applies the pod's {@code fsGroup} to it.
+ * The volumes of the pods that wait to start, in one round. Such a pod has no sandbox yet. A dead
+ * mount can be the cause, because the kubelet first applies the pod's {@code fsGroup} to the mount.
+ *
+ * @param mounted the volumes that get the mount checks
+ * @param unmounted the volumes that are left to {@link FailedMounts}
  */
 record WaitingVolumes(List<NodeVolume> mounted, List<AwaitedVolume> unmounted) {
   static final WaitingVolumes NONE = new WaitingVolumes(List.of(), List.of());
@@ -52,26 +54,33 @@ record WaitingVolumes(List<NodeVolume> mounted, List<AwaitedVolume> unmounted) {
     return new WaitingVolumes(mounted, unmounted);
   }
 
-  /** Some drivers publish a link. The table comes first, because a stat on a mount can hang. */
+  /**
+   * Whether a path is a mount or a symbolic link, which some drivers publish instead. The mount
+   * table is tested first, because a stat on a mount can hang.
+   */
   private static boolean isPublished(Path path, HostMounts host) {
-    return host.topAt(path).isPresent() || Files.isSymbolicLink(path);
+    return host.isMounted(path) || Files.isSymbolicLink(path);
   }
 
-  /** Returns a copy without the volumes that were unmounted since, as when a pod completes. */
+  /**
+   * Returns a copy without the volumes that have been unmounted since {@link #find}, as happens
+   * when a pod completes.
+   */
   WaitingVolumes withoutLostMounts(HostMounts host) {
     return new WaitingVolumes(
         mounted.stream().filter(volume -> isPublished(volume.path(), host)).toList(), unmounted);
   }
 
   /** Returns the mounted volumes that have a condition, given the checks by path. */
-  List<NodeMetrics.Volume> findings(Map<Path, VolumeHealthReport> checks) {
+  List<NodeMetrics.Volume> mountedWithConditions(Map<Path, VolumeHealthReport> checks) {
     var volumes = new ArrayList<NodeMetrics.Volume>();
     for (NodeVolume volume : mounted) {
       VolumeHealthReport check = Objects.requireNonNull(checks.get(volume.path()));
-      var findings =
+      var conditions =
           ImmutableList.copyOf(Iterables.concat(check.conditions(), check.unknownConditions()));
-      if (!findings.isEmpty()) {
-        volumes.add(new NodeMetrics.Volume(volume.pod(), volume.spec(), volume.driver(), findings));
+      if (!conditions.isEmpty()) {
+        volumes.add(
+            new NodeMetrics.Volume(volume.pod(), volume.spec(), volume.driver(), conditions));
       }
     }
     return volumes;

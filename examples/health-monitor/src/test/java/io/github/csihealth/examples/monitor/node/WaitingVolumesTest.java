@@ -50,7 +50,8 @@ class WaitingVolumesTest extends WaitingPodFixture {
     }
     var checks = Map.of(mount, MountFault.MISSING.report(""));
 
-    assertThat(waiting.withoutLostMounts(host).findings(checks)).hasSize(staysMounted ? 1 : 0);
+    assertThat(waiting.withoutLostMounts(host).mountedWithConditions(checks))
+        .hasSize(staysMounted ? 1 : 0);
     assertThat(waiting.withoutLostMounts(host).unmounted()).isEmpty();
   }
 }
