@@ -75,7 +75,7 @@ public final class DumpSource implements ObjectSink {
   }
 
   @Override
-  public void listed(String kind) {
+  public void onList(String kind) {
     Kind.named(kind).ifPresent(kinds::add);
   }
 

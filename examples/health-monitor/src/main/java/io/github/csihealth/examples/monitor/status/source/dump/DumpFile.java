@@ -13,37 +13,103 @@ final class DumpFile {
     OBJECTS,
     /** JSON or YAML, going by the name of a file in a folder or archive. */
     DATA,
+    /** Anything, because the file is in a folder or archive and its name does not suggest data. */
     NONE
   }
 
   private final String name;
   private final Expectation expectation;
-  private final Sections text;
-  private final ObjectScanner scanner;
+  private final Sections sections;
+  private final Limits.Counter objectCounter;
   private final DumpProblems problems;
-  private boolean hasProblem;
-  private boolean isInText;
+  private final TruncatedObjects truncated = new TruncatedObjects();
+  private final ValueBudget budget = new ValueBudget(truncated);
+  private final ObjectScanner scanner;
+  private boolean hasUnreadablePart;
+
+  /** Whether plain text has been reported since the last JSON or YAML section. */
+  private boolean isInPlainText;
 
   DumpFile(
       String name,
       Expectation expectation,
-      Sections text,
-      ObjectScanner scanner,
+      Sections sections,
+      ObjectSink sink,
+      Limits.Counter objectCounter,
       DumpProblems problems) {
     this.name = name;
     this.expectation = expectation;
-    this.text = text;
-    this.scanner = scanner;
+    this.sections = sections;
+    this.objectCounter = objectCounter;
     this.problems = problems;
+    scanner = new ObjectScanner(sink, budget, truncated, this::countValue);
   }
 
+  private void countValue() {
+    sections.resetSizeCount();
+    objectCounter.add(1);
+  }
+
+  /** Passes the file's objects to the sink, and adds what could not be read to the problems. */
   void read() throws IOException {
-    for (Optional<LineKind> next = text.next(); next.isPresent(); next = text.next()) {
-      if (!readSection(next.get()) || (hasProblem && !mayHoldHealth())) {
+    for (Optional<LineKind> next = sections.next(); next.isPresent(); next = sections.next()) {
+      boolean canContinue = readSection(next.get());
+      boolean isUnrelatedFile = hasUnreadablePart && !mayHoldHealth();
+      if (!canContinue || isUnrelatedFile) {
         return;
       }
     }
-    if (scanner.hasFailure()) {
+    reportContentProblems();
+    reportTruncation();
+    if (scanner.lacksPages()) {
+      problems.add(Level.GAP, name, "a list is continued on a page that is not in this file");
+    }
+  }
+
+  /** Returns whether the rest of the file can be read. */
+  private boolean readSection(LineKind kind) throws IOException {
+    int line = sections.line();
+    switch (kind) {
+      case JSON -> {
+        return readValues(new JsonStream(sections, budget), line);
+      }
+      case YAML -> {
+        return readValues(new YamlStream(sections, budget), line);
+      }
+      case BINARY -> {
+        reportUnreadable(line, "binary data other than gzip, tar or zip; extract it first");
+        return false;
+      }
+      case LOGS -> {
+        problems.add(Level.SKIPPED, name, "container logs");
+        sections.skipLogs();
+      }
+      case REMARK -> problems.add(Level.SKIPPED, name + ":" + line, "a warning, prompt or heading");
+      case KUBECTL_ERROR -> reportUnreadable(line, "an error message of kubectl");
+      case SUMMARY ->
+          reportPlainText(line, "kubectl output without -o json or -o yaml has no health");
+      case OTHER -> reportPlainText(line, "not JSON or YAML");
+      case BLANK -> {}
+    }
+    sections.skipLine();
+    return true;
+  }
+
+  /** Scans a section of JSON or YAML, and returns whether it was read to its end. */
+  private boolean readValues(ValueStream values, int firstLine) throws IOException {
+    isInPlainText = false;
+    try {
+      scanner.scan(values);
+      return true;
+    } catch (UnreadableException e) {
+      reportUnreadable(firstLine + values.line(), e.getMessage() + ", so the rest was not read");
+      return false;
+    }
+  }
+
+  /** Reports a file that has other values than Kubernetes objects, or no objects at all. */
+  private void reportContentProblems() {
+    if (scanner.hasErrorResponse()) {
       problems.add(Level.UNREADABLE, name, "an error response of the API server");
     } else if (scanner.hasOtherValues()) {
       boolean matters = expectation == Expectation.OBJECTS || scanner.hasObjects();
@@ -51,7 +117,7 @@ final class DumpFile {
           matters ? Level.UNREADABLE : Level.SKIPPED,
           name,
           "values that are not Kubernetes objects with a metadata.name");
-    } else if (!scanner.hasObjects() && !hasProblem) {
+    } else if (!scanner.hasObjects() && !hasUnreadablePart) {
       Level level =
           switch (expectation) {
             case OBJECTS -> Level.UNREADABLE;
@@ -60,67 +126,32 @@ final class DumpFile {
           };
       problems.add(level, name, "no objects");
     }
-    if (scanner.budget.hasCut()) {
-      String objects = String.join(", ", scanner.budget.cutObjects());
-      problems.add(
-          scanner.hasObjects() ? Level.GAP : Level.SKIPPED,
-          name,
-          "an object has more than "
-              + ValueBudget.MAX_VALUES
-              + " values, so the list or map in which they were exceeded was left out"
-              + (objects.isEmpty() ? "" : ", and the health of " + objects + " is unknown"));
-    }
-    if (scanner.lacksPages()) {
-      problems.add(Level.GAP, name, "a list is continued on a page that is not in this file");
-    }
   }
 
-  /** Returns whether the rest of the file can be read. */
-  private boolean readSection(LineKind kind) throws IOException {
-    int line = text.line();
-    if (kind == LineKind.JSON || kind == LineKind.YAML) {
-      isInText = false;
-      ValueStream values =
-          kind == LineKind.JSON
-              ? new JsonStream(text, scanner.budget)
-              : new YamlStream(text, scanner.budget);
-      try {
-        scanner.scan(values);
-        return true;
-      } catch (UnreadableException e) {
-        unreadable(line + values.line(), e.getMessage() + ", so the rest was not read");
-        return false;
-      }
+  private void reportTruncation() {
+    if (!truncated.hasAny()) {
+      return;
     }
-    switch (kind) {
-      case LOGS -> {
-        problems.add(Level.SKIPPED, name, "container logs");
-        text.skipLogs();
-      }
-      case REMARK -> problems.add(Level.SKIPPED, name + ":" + line, "a warning, prompt or heading");
-      case KUBECTL_ERROR -> unreadable(line, "an error message of kubectl");
-      case SUMMARY -> skipText(line, "kubectl output without -o json or -o yaml has no health");
-      case OTHER -> skipText(line, "not JSON or YAML");
-      case BINARY -> {
-        unreadable(line, "binary data other than gzip, tar or zip; extract it first");
-        return false;
-      }
-      default -> {}
-    }
-    text.skipLine();
-    return true;
+    String objects = String.join(", ", truncated.names());
+    problems.add(
+        scanner.hasObjects() ? Level.GAP : Level.SKIPPED,
+        name,
+        "an object has more than "
+            + ValueBudget.MAX_VALUES
+            + " values, so the list or map in which they were exceeded was left out"
+            + (objects.isEmpty() ? "" : ", and the health of " + objects + " is unknown"));
   }
 
-  /** Skips a line of plain text. Only the first of consecutive lines is reported. */
-  private void skipText(int line, String cause) {
-    if (!isInText) {
-      unreadable(line, cause);
+  /** Reports a line of plain text, unless it continues text that has already been reported. */
+  private void reportPlainText(int line, String cause) {
+    if (!isInPlainText) {
+      reportUnreadable(line, cause);
     }
-    isInText = true;
+    isInPlainText = true;
   }
 
-  private void unreadable(int line, String cause) {
-    hasProblem = true;
+  private void reportUnreadable(int line, String cause) {
+    hasUnreadablePart = true;
     problems.add(mayHoldHealth() ? Level.UNREADABLE : Level.SKIPPED, name + ":" + line, cause);
   }
 

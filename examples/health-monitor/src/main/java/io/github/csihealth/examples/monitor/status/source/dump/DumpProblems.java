@@ -25,22 +25,23 @@ public final class DumpProblems {
 
   private record Cause(Level level, String text) {}
 
-  private static final class Places {
-    final List<String> named = new ArrayList<>();
-    long others;
-    @Nullable String latest;
+  /** The files or lines that have one cause. The first few are named, and the others counted. */
+  private static final class Locations {
+    private final List<String> named = new ArrayList<>();
+    private long others;
+    private @Nullable String latest;
 
     /**
-     * Adds a place, unless it is a repeat. The repeats of a file follow each other, so the places
-     * that are only counted need not be kept.
+     * Adds a location, unless it is a repeat. For the locations that are only counted, comparing
+     * with the latest is enough, because the repeats of a file follow each other.
      */
-    void add(String place) {
-      if (named.contains(place) || place.equals(latest)) {
+    void add(String location) {
+      if (named.contains(location) || location.equals(latest)) {
         return;
       }
-      latest = place;
+      latest = location;
       if (named.size() < MAX_NAMED) {
-        named.add(place);
+        named.add(location);
       } else {
         others++;
       }
@@ -51,17 +52,19 @@ public final class DumpProblems {
     }
   }
 
-  private final Map<Cause, Places> places = new LinkedHashMap<>();
+  private final Map<Cause, Locations> locationsByCause = new LinkedHashMap<>();
 
   DumpProblems() {}
 
-  void add(Level level, String place, String cause) {
-    places.computeIfAbsent(new Cause(level, cause), unused -> new Places()).add(place);
+  void add(Level level, String location, String cause) {
+    locationsByCause
+        .computeIfAbsent(new Cause(level, cause), unused -> new Locations())
+        .add(location);
   }
 
   public List<String> lines(Level level) {
     var lines = new ArrayList<String>();
-    for (Map.Entry<Cause, Places> entry : places.entrySet()) {
+    for (Map.Entry<Cause, Locations> entry : locationsByCause.entrySet()) {
       Cause cause = entry.getKey();
       if (cause.level == level) {
         lines.add(entry.getValue().describe() + ": " + cause.text);

@@ -36,13 +36,16 @@ public final class Dumps {
   private static final Pattern LOG_NAME =
       Pattern.compile("(?i)(\\.log([.-][\\d.-]+)?|(^|[/\\\\])logs\\.txt)(\\.gz)?$");
   private static final Pattern MACOS_METADATA = Pattern.compile("(^|[/\\\\])\\._[^/\\\\]*$");
+
+  /** How many bytes are needed to detect a format. A tar header is the longest. */
   private static final int SIGNATURE_LENGTH = 512;
+
   private static final int MAX_ARCHIVE_DEPTH = 6;
 
   private final ObjectSink sink;
   private final Limits limits;
   private final DumpProblems problems = new DumpProblems();
-  private final Set<Path> folders = new HashSet<>();
+  private final Set<Path> visitedFolders = new HashSet<>();
 
   private Dumps(ObjectSink sink, Limits limits) {
     this.sink = sink;
@@ -64,7 +67,7 @@ public final class Dumps {
     for (Path path : paths) {
       try {
         if (path.toString().equals("-")) {
-          dumps.readStream("the standard input", System.in, Expectation.OBJECTS, 0);
+          dumps.readStream("the standard input", System.in, Expectation.OBJECTS, /* depth= */ 0);
         } else {
           dumps.readPath(path, Expectation.OBJECTS);
         }
@@ -86,8 +89,9 @@ public final class Dumps {
       if (Files.isDirectory(path)) {
         readFolder(path);
       } else if (expectation == Expectation.OBJECTS || Files.isRegularFile(path)) {
+        // A path that the user passed explicitly is read even if it is special, such as a pipe.
         try (InputStream file = Files.newInputStream(path)) {
-          readStream(path.toString(), file, expectation, 0);
+          readStream(path.toString(), file, expectation, /* depth= */ 0);
         }
       } else {
         problems.add(levelOf(expectation), path.toString(), "a broken link or special file");
@@ -99,23 +103,25 @@ public final class Dumps {
 
   /** Reads a folder recursively. Links are followed, but no folder is read twice. */
   private void readFolder(Path folder) throws IOException {
-    if (!folders.add(folder.toRealPath())) {
+    if (!visitedFolders.add(folder.toRealPath())) {
       return;
     }
     try (Stream<Path> children = Files.list(folder)) {
-      children
-          .sorted()
-          .filter(child -> Files.isDirectory(child) || !skips(child.toString()))
-          .forEachOrdered(child -> readPath(child, expectationOf(child.toString())));
+      for (Path child : children.sorted().toList()) {
+        String name = child.toString();
+        if (Files.isDirectory(child) || !countAndSkipByName(name)) {
+          readPath(child, expectationOf(name));
+        }
+      }
     }
   }
 
   /**
-   * Whether to skip a file because of its name. Logs can be JSON too, and are most of a support
-   * bundle.
+   * Counts a file towards the limit. If its name shows that it is a log or macOS metadata, records
+   * it as skipped and returns true. The content would not show that, because logs can be JSON too.
    */
-  private boolean skips(String name) {
-    limits.objects.add(1);
+  private boolean countAndSkipByName(String name) {
+    limits.objects().add(1);
     boolean isLog = LOG_NAME.matcher(name).find();
     boolean isSkipped = isLog || MACOS_METADATA.matcher(name).find();
     if (isSkipped) {
@@ -134,9 +140,11 @@ public final class Dumps {
 
   /**
    * Reads a file or archive. It leaves the source open, because that may be an enclosing archive.
+   *
+   * @param depth the number of archives and compressions around the source
    */
   private void readStream(String name, InputStream source, Expectation expectation, int depth) {
-    try (var bytes = new BufferedInputStream(limits.archives.counting(source))) {
+    try (var bytes = new BufferedInputStream(limits.archives().counting(source))) {
       bytes.mark(SIGNATURE_LENGTH);
       byte[] start = bytes.readNBytes(SIGNATURE_LENGTH);
       bytes.reset();
@@ -167,13 +175,8 @@ public final class Dumps {
 
   private void readText(String name, InputStream bytes, Expectation expectation)
       throws IOException {
-    var text = new Sections(limits.text.counting(bytes));
-    Runnable afterObject =
-        () -> {
-          text.objectEnded();
-          limits.objects.add(1);
-        };
-    new DumpFile(name, expectation, text, new ObjectScanner(sink, afterObject), problems).read();
+    var sections = new Sections(limits.text().counting(bytes));
+    new DumpFile(name, expectation, sections, sink, limits.objects(), problems).read();
   }
 
   private void readArchive(String name, ArchiveInputStream<?> archive, InputStream bytes, int depth)
@@ -187,11 +190,12 @@ public final class Dumps {
             entry instanceof TarArchiveEntry tar && (tar.isLink() || tar.isSymbolicLink());
         if (isLink) {
           problems.add(Level.SKIPPED, entryName, "links in an archive");
-        } else if (!entry.isDirectory() && !skips(entryName)) {
+        } else if (!entry.isDirectory() && !countAndSkipByName(entryName)) {
           readStream(entryName, archive, expectationOf(entryName), depth + 1);
         }
       }
-      bytes.transferTo(OutputStream.nullOutputStream()); // The checksum of gzip comes last.
+      // Read to the end, so that an enclosing gzip stream verifies its checksum.
+      bytes.transferTo(OutputStream.nullOutputStream());
     }
   }
 }

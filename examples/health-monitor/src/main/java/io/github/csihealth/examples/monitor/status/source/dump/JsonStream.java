@@ -19,6 +19,8 @@ final class JsonStream implements ValueStream {
 
   private final JsonParser parser;
   private final ValueBudget budget;
+
+  /** Whether the parser's current token has been peeked at, but not consumed. */
   private boolean isPeeked;
 
   JsonStream(Reader text, ValueBudget budget) throws IOException {
@@ -57,7 +59,7 @@ final class JsonStream implements ValueStream {
       JsonNode value =
           parser.hasToken(JsonToken.FIELD_NAME)
               ? TextNode.valueOf(parser.currentName())
-              : readCurrent(0);
+              : readCurrent(/* depth= */ 0);
       step();
       return value;
     } catch (JsonProcessingException e) {
@@ -68,19 +70,24 @@ final class JsonStream implements ValueStream {
   private JsonNode readCurrent(int depth) throws IOException {
     if (!parser.currentToken().isStructStart()) {
       return parser.hasToken(JsonToken.VALUE_STRING)
-          ? ValueBudget.text(parser.getText())
+          ? Limits.truncatedText(parser.getText())
           : JSON.readTree(parser);
     }
     boolean isObject = parser.isExpectedStartObjectToken();
-    var filling = budget.new Filling(isObject ? JSON.createObjectNode() : JSON.createArrayNode());
+    var container =
+        new BoundedContainer(isObject ? JSON.createObjectNode() : JSON.createArrayNode(), budget);
     if (depth == Limits.MAX_DEPTH) {
       parser.skipChildren();
-      return filling.container;
+      return container.node();
     }
     while (!parser.nextValue().isStructEnd()) {
-      filling.add(isObject ? parser.currentName() : "", readCurrent(depth + 1));
+      if (isObject) {
+        container.addField(parser.currentName(), readCurrent(depth + 1));
+      } else {
+        container.addElement(readCurrent(depth + 1));
+      }
     }
-    return filling.container;
+    return container.node();
   }
 
   private static UnreadableException invalid(JsonProcessingException cause) {

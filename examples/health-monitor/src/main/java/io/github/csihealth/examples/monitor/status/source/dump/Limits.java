@@ -1,46 +1,87 @@
 package io.github.csihealth.examples.monitor.status.source.dump;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Counts what is read of all files together, so that a decompression bomb is rejected early. */
+/**
+ * The limits on the input, which reject a decompression bomb early. Those on size and depth apply
+ * to each object. The counters of an instance apply to all files together.
+ */
 final class Limits {
 
+  private static final int KIB = 1024;
+  private static final int MIB = 1024 * KIB;
+  private static final long GIB = 1024L * MIB;
+
   /**
-   * The size limit of one object, in characters. etcd stores 1.5 MiB, and indentation multiplies
-   * that.
+   * The size limit of one object, in characters. etcd stores up to 1.5 MiB for an object, and
+   * indentation multiplies that.
    */
-  static final int MAX_OBJECT_SIZE = 16 << 20;
+  static final int MAX_OBJECT_SIZE = 16 * MIB;
 
   /** Lists and maps at this level of a value are left empty. No health is that deep. */
   static final int MAX_DEPTH = 200;
 
-  /** How deep their skipped content may be: twice what kube-apiserver allows. */
+  /**
+   * How deep the content that is skipped below {@link #MAX_DEPTH} may be: twice what kube-apiserver
+   * allows.
+   */
   static final int MAX_SKIPPED_DEPTH = 20_000;
 
-  private static final long MAX_TEXT_BYTES = 2L << 30;
+  /**
+   * The length limit of a string. It equals Kubernetes' limit for annotations, some of which are
+   * parsed again. Longer strings never hold health.
+   */
+  private static final int MAX_STRING_LENGTH = 256 * KIB;
 
-  /** Archives also hold logs, which are decompressed but not parsed. */
-  private static final long MAX_ARCHIVE_BYTES = 16L << 30;
+  private static final long MAX_TEXT_BYTES = 2 * GIB;
+
+  /**
+   * This is larger than the limit for text, because archives also hold logs, which are decompressed
+   * but not parsed.
+   */
+  private static final long MAX_ARCHIVE_BYTES = 16 * GIB;
 
   private static final long MAX_OBJECTS = 2_000_000;
 
-  final Counter text;
-  final Counter archives;
-  final Counter objects;
+  private final Counter text;
+  private final Counter archives;
+  private final Counter objects;
 
   Limits() {
     this(MAX_TEXT_BYTES, MAX_ARCHIVE_BYTES, MAX_OBJECTS);
   }
 
   Limits(long textBytes, long archiveBytes, long objectCount) {
-    text = new Counter(textBytes, (textBytes >> 30) + " GiB of text");
-    archives = new Counter(archiveBytes, (archiveBytes >> 30) + " GiB in archives");
+    text = new Counter(textBytes, (textBytes / GIB) + " GiB of text");
+    archives = new Counter(archiveBytes, (archiveBytes / GIB) + " GiB in archives");
     objects = new Counter(objectCount, objectCount + " objects and files");
   }
 
+  /** Counts the bytes that are parsed as text. */
+  Counter text() {
+    return text;
+  }
+
+  /** Counts the bytes of files, and again those of each archive entry or decompressed stream. */
+  Counter archives() {
+    return archives;
+  }
+
+  /** Counts objects and files. */
+  Counter objects() {
+    return objects;
+  }
+
+  static JsonNode truncatedText(String text) {
+    return TextNode.valueOf(
+        text.length() > MAX_STRING_LENGTH ? text.substring(0, MAX_STRING_LENGTH) : text);
+  }
+
   static UnreadableException objectTooLarge() {
-    return new UnreadableException("an object is larger than " + (MAX_OBJECT_SIZE >> 20) + " MiB");
+    return new UnreadableException("an object is larger than " + (MAX_OBJECT_SIZE / MIB) + " MiB");
   }
 
   static UnreadableException tooDeep(int limit) {
@@ -56,19 +97,20 @@ final class Limits {
     }
   }
 
+  /** Throws {@link ExceededException} once the sum of what was added exceeds a maximum. */
   static final class Counter {
-    private final String limit;
+    private final String description;
     private long left;
 
-    private Counter(long max, String limit) {
+    private Counter(long max, String description) {
       this.left = max;
-      this.limit = limit;
+      this.description = description;
     }
 
     void add(long amount) {
       left -= amount;
       if (left < 0) {
-        throw new ExceededException(limit);
+        throw new ExceededException(description);
       }
     }
 

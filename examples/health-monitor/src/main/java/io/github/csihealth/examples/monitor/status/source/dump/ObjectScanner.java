@@ -11,25 +11,41 @@ import java.util.Set;
 /** Finds the objects in the lists, arrays and watch events of one file, one object at a time. */
 final class ObjectScanner {
 
+  /** An object keeps this many top-level fields, and after that only the {@link #NEEDED_FIELDS}. */
   private static final int MAX_FIELDS = 1000;
+
   private static final Set<String> NEEDED_FIELDS = Set.of("kind", "metadata", "spec", "status");
 
-  final ValueBudget budget = new ValueBudget();
+  /** The item kind of a value that is not in a typed list. */
+  private static final String NO_KIND = "";
 
   private final ObjectSink sink;
-  private final Runnable valueEnded;
+  private final ValueBudget budget;
+  private final TruncatedObjects truncated;
+  private final Runnable afterValue;
+
+  /** The kinds whose last list had a {@code continue} token, so that another page should follow. */
   private final Set<String> continuedLists = new HashSet<>();
+
   private boolean hasObjects;
   private boolean hasOtherValues;
-  private boolean hasFailure;
+  private boolean hasErrorResponse;
 
-  ObjectScanner(ObjectSink sink, Runnable valueEnded) {
+  /**
+   * Creates a scanner for one file.
+   *
+   * @param afterValue runs after each value at the top level or in a list, and after each list
+   */
+  ObjectScanner(
+      ObjectSink sink, ValueBudget budget, TruncatedObjects truncated, Runnable afterValue) {
     this.sink = sink;
-    this.valueEnded = valueEnded;
+    this.budget = budget;
+    this.truncated = truncated;
+    this.afterValue = afterValue;
   }
 
   void scan(ValueStream values) throws IOException {
-    scanAll(values, "", 0);
+    scanAll(values, NO_KIND, /* depth= */ 0);
   }
 
   /** Whether the file has any object. An empty list counts too. */
@@ -41,27 +57,31 @@ final class ObjectScanner {
     return hasOtherValues;
   }
 
-  boolean hasFailure() {
-    return hasFailure;
+  boolean hasErrorResponse() {
+    return hasErrorResponse;
   }
 
   boolean lacksPages() {
     return !continuedLists.isEmpty();
   }
 
-  /** Scans up to the end of the array or input. Items of a typed list have no kind of their own. */
+  /**
+   * Scans up to the end of the array or input.
+   *
+   * @param itemKind the kind for objects that have none, as is usual for the items of a typed list
+   */
   private void scanAll(ValueStream values, String itemKind, int depth) throws IOException {
     if (depth > Limits.MAX_DEPTH) {
       throw Limits.tooDeep(Limits.MAX_DEPTH);
     }
-    int kept = budget.kept();
+    int mark = budget.mark();
     for (Token token = values.peek(); token != Token.END; token = values.peek()) {
       switch (token) {
         case OBJECT -> scanObject(values, itemKind, depth);
         case ARRAY -> scanArray(values, itemKind, depth);
         default -> accept(values, values.read(), itemKind);
       }
-      budget.releaseTo(kept);
+      budget.releaseSince(mark);
     }
   }
 
@@ -69,34 +89,38 @@ final class ObjectScanner {
     values.step();
     scanAll(values, itemKind, depth + 1);
     values.step();
-    valueEnded.run();
+    afterValue.run();
   }
 
   private void scanObject(ValueStream values, String itemKind, int depth) throws IOException {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
-    int kept = budget.kept();
+    int mark = budget.mark();
     values.step();
     while (values.peek() != Token.END) {
       String field = values.read().asText();
-      if (object.has(field)) { // YAML files that were joined without a separator.
+      if (object.has(field)) {
+        // A repeated field starts the next object: YAML files were joined without a separator.
         accept(values, object, itemKind);
         object = JsonNodeFactory.instance.objectNode();
-        budget.releaseTo(kept);
+        budget.releaseSince(mark);
       }
       if (field.equals("items") && values.peek() == Token.ARRAY) {
         scanArray(values, itemKindOf(object), depth);
-        object.putNull(field);
+        object.putNull(field); // The items are already in the sink. isList tests for this null.
       } else if (object.size() < MAX_FIELDS || NEEDED_FIELDS.contains(field)) {
         object.set(field, values.read());
       } else {
-        int before = budget.kept();
-        values.read();
-        budget.releaseTo(before);
-        budget.cut();
+        discardValue(values);
       }
     }
     values.step();
     accept(values, object, itemKind);
+  }
+
+  private void discardValue(ValueStream values) throws IOException {
+    int mark = budget.mark();
+    values.read();
+    budget.discardSince(mark);
   }
 
   private static String itemKindOf(JsonNode list) {
@@ -105,26 +129,43 @@ final class ObjectScanner {
 
   private void accept(ValueStream values, JsonNode value, String itemKind)
       throws UnreadableException {
-    valueEnded.run();
-    if (value.path("items").isNull() && !isNamed(value)) {
-      // A prefix of YAML is often valid, but kubectl prints the kind after the items.
+    afterValue.run();
+    if (isList(value)) {
+      // Detect a truncated YAML list, which is often still valid YAML, by its missing kind. kubectl
+      // prints the kind after the items.
       if (values instanceof YamlStream && value.has("apiVersion") && !value.has("kind")) {
         throw new UnreadableException("a YAML list ends before its kind and seems truncated");
       }
       acceptList(value);
-    } else if (value.has("type") && value.path("object").isObject()) {
-      if (!value.path("type").asText().equals("BOOKMARK")) {
-        acceptObject(value.path("object"), "", value.path("type").asText().equals("DELETED"));
-      }
+    } else if (isWatchEvent(value)) {
+      acceptWatchEvent(value);
     } else if (!value.isNull()) {
-      acceptObject(value, itemKind, false);
+      acceptObject(value, itemKind, /* isDeleted= */ false);
+    }
+  }
+
+  /**
+   * Whether this is a list, whose items {@link #scanObject} has passed on and replaced with null.
+   */
+  private static boolean isList(JsonNode value) {
+    return value.path("items").isNull() && !isNamed(value);
+  }
+
+  private static boolean isWatchEvent(JsonNode value) {
+    return value.has("type") && value.path("object").isObject();
+  }
+
+  private void acceptWatchEvent(JsonNode event) {
+    String type = event.path("type").asText();
+    if (!type.equals("BOOKMARK")) {
+      acceptObject(event.path("object"), NO_KIND, /* isDeleted= */ type.equals("DELETED"));
     }
   }
 
   private void acceptList(JsonNode list) {
     hasObjects = true;
     String kind = itemKindOf(list);
-    sink.listed(kind);
+    sink.onList(kind);
     if (list.at("/metadata/continue").asText("").isEmpty()) {
       continuedLists.remove(kind);
     } else {
@@ -134,14 +175,14 @@ final class ObjectScanner {
 
   private void acceptObject(JsonNode value, String itemKind, boolean isDeleted) {
     if (!isNamed(value)) {
-      hasFailure |=
+      hasErrorResponse |=
           value.path("kind").asText().equals("Status")
               && value.path("status").asText().equals("Failure");
       hasOtherValues = true;
       return;
     }
     hasObjects = true;
-    budget.blameNewCuts(value.path("metadata"));
+    truncated.attributeTo(value.path("metadata"));
     if (value.path("kind").asText("").isEmpty()) {
       ((ObjectNode) value).put("kind", itemKind);
     }

@@ -19,19 +19,32 @@ import java.util.Optional;
  */
 final class Sections extends Reader {
 
+  /** How many characters are available for classifying a line. */
   private static final int LOOKAHEAD = 256;
+
   private static final char BYTE_ORDER_MARK = '\uFEFF';
   private static final String END_OF_LOGS = "==== END logs for ";
 
   private final Reader source;
   private final char[] buffer = new char[8192];
+
+  /** The index of the next character in the buffer. */
   private int position;
+
+  /** The index after the last character in the buffer. */
   private int limit;
+
   private int line = 1;
   private LineKind section = LineKind.OTHER;
-  private boolean isAtNextLine;
+
+  /** Whether {@link #read} has just passed a line break, after which the section may end. */
+  private boolean isAtLineStart;
+
+  /** Whether the current line has had only spaces so far. */
   private boolean isInIndentation;
-  private long sinceLastObject;
+
+  /** The characters that count towards the size limit of the current object. */
+  private long objectSize;
 
   /** Reads UTF-8, or the UTF-16 that PowerShell writes. */
   Sections(InputStream bytes) throws IOException {
@@ -41,11 +54,18 @@ final class Sections extends Reader {
     source = new InputStreamReader(input, start.length < 2 ? UTF_8 : charsetOf(start[0], start[1]));
   }
 
+  /**
+   * Detects UTF-16 by its byte order mark (FF FE or FE FF), or else by the zero byte of an ASCII
+   * character.
+   */
   private static Charset charsetOf(byte first, byte second) {
     if (first == (byte) 0xFF || second == 0) {
       return UTF_16LE;
     }
-    return first == (byte) 0xFE || first == 0 ? UTF_16BE : UTF_8;
+    if (first == (byte) 0xFE || first == 0) {
+      return UTF_16BE;
+    }
+    return UTF_8;
   }
 
   /** Starts a section at the current line. Empty at the end of the text. */
@@ -53,7 +73,7 @@ final class Sections extends Reader {
     if (hasMore() && buffer[position] == BYTE_ORDER_MARK) {
       position++;
     }
-    isAtNextLine = false;
+    isAtLineStart = false;
     section = LineKind.of(lookahead());
     return hasMore() ? Optional.of(section) : Optional.empty();
   }
@@ -63,25 +83,30 @@ final class Sections extends Reader {
   }
 
   /** Restarts the count towards the size limit of one object. */
-  void objectEnded() {
-    sinceLastObject = 0;
+  void resetSizeCount() {
+    objectSize = 0;
   }
 
   @Override
   public int read(char[] target, int offset, int length) throws IOException {
     int count = 0;
-    while (count < length && hasMore() && (!isAtNextLine || sectionContinues())) {
+    while (count < length && hasMore() && !isAtSectionEnd()) {
       char character = take();
       target[offset + count++] = character;
-      isAtNextLine = character == '\n';
+      isAtLineStart = character == '\n';
     }
     return count == 0 && length > 0 ? -1 : count;
   }
 
-  private boolean sectionContinues() throws IOException {
-    return buffer[position] <= ' '
-        || Yaml11Reader.isSeparator(buffer[position])
-        || section.continuesWith(lookahead());
+  /** A section ends at the start of an unindented line that cannot continue it. */
+  private boolean isAtSectionEnd() throws IOException {
+    return isAtLineStart
+        && !isWhitespaceOrControl(buffer[position])
+        && !section.continuesWith(lookahead());
+  }
+
+  private static boolean isWhitespaceOrControl(char character) {
+    return character <= ' ' || Yaml11Reader.isSeparator(character);
   }
 
   void skipLine() throws IOException {
@@ -96,9 +121,8 @@ final class Sections extends Reader {
    * final line break.
    */
   void skipLogs() throws IOException {
-    while (hasMore()
-        && !(buffer[position] == '=' && lookahead().toString().startsWith(END_OF_LOGS))) {
-      objectEnded();
+    while (hasMore() && !isAtEndOfLogs()) {
+      resetSizeCount(); // Logs do not count towards the size limit.
       take();
     }
     if (!hasMore()) {
@@ -106,15 +130,24 @@ final class Sections extends Reader {
     }
   }
 
+  private boolean isAtEndOfLogs() throws IOException {
+    // Testing the first character avoids creating a string at each position.
+    return buffer[position] == '=' && lookahead().toString().startsWith(END_OF_LOGS);
+  }
+
+  /** Consumes the next character, and counts it towards the line number and the size limit. */
   private char take() throws UnreadableException {
     char character = buffer[position++];
     isInIndentation = character == '\n' || (isInIndentation && character == ' ');
-    // Indentation grows with the square of the depth. In JSON, it takes no memory.
-    boolean isFree = isInIndentation && character == ' ' && section == LineKind.JSON;
-    if (!isFree && ++sinceLastObject > Limits.MAX_OBJECT_SIZE) {
+    // The indentation of JSON is not counted: it takes no memory, and grows with the square of the
+    // depth.
+    boolean isJsonIndentation = isInIndentation && character == ' ' && section == LineKind.JSON;
+    if (!isJsonIndentation && ++objectSize > Limits.MAX_OBJECT_SIZE) {
       throw Limits.objectTooLarge();
     }
-    line += character == '\n' ? 1 : 0;
+    if (character == '\n') {
+      line++;
+    }
     return character;
   }
 
@@ -122,6 +155,9 @@ final class Sections extends Reader {
     return position < limit || !lookahead().isEmpty();
   }
 
+  /**
+   * Returns the next characters without consuming them, and refills the buffer if it has too few.
+   */
   private CharSequence lookahead() throws IOException {
     if (limit - position < LOOKAHEAD) {
       System.arraycopy(buffer, position, buffer, 0, limit - position);

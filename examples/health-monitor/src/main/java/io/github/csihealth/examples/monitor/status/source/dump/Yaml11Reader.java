@@ -4,19 +4,24 @@ import java.io.IOException;
 import java.io.Reader;
 
 /**
- * kubectl writes YAML 1.1, in which U+2028 and U+2029 are line breaks and have short escapes. This
- * rewrites both for a YAML 1.2 parser.
+ * Rewrites the YAML 1.1 that kubectl writes for a YAML 1.2 parser. In YAML 1.1, the line separator
+ * U+2028 and the paragraph separator U+2029 are line breaks, so they become newlines here. Their
+ * short escapes {@code \L} and {@code \P} become {@code \U00002028} and {@code \U00002029}.
  */
 final class Yaml11Reader extends Reader {
 
-  /** No emitter writes these escapes, so they can be distinguished from the original text. */
-  private static final String LINE = "U00002028";
+  // The long escapes, without their backslash. No emitter writes them, so restore() can
+  // distinguish them from the original text.
+  private static final String LONG_LINE_SEPARATOR_ESCAPE = "U00002028";
 
-  private static final String PARAGRAPH = "U00002029";
+  private static final String LONG_PARAGRAPH_SEPARATOR_ESCAPE = "U00002029";
 
   private final Reader source;
   private final char[] input = new char[8192];
+
+  /** The rewritten input, which has been read up to {@link #position}. */
   private final StringBuilder output = new StringBuilder();
+
   private int position;
   private boolean isAfterBackslash;
 
@@ -34,7 +39,9 @@ final class Yaml11Reader extends Reader {
   static String restore(String scalar) {
     return scalar.indexOf('\\') < 0
         ? scalar
-        : scalar.replace("\\" + LINE, "\\L").replace("\\" + PARAGRAPH, "\\P");
+        : scalar
+            .replace("\\" + LONG_LINE_SEPARATOR_ESCAPE, "\\L")
+            .replace("\\" + LONG_PARAGRAPH_SEPARATOR_ESCAPE, "\\P");
   }
 
   @Override
@@ -49,6 +56,7 @@ final class Yaml11Reader extends Reader {
     return count == 0 && length > 0 ? -1 : count;
   }
 
+  /** Replaces the output with the next part of the source, and returns false at its end. */
   private boolean fill() throws IOException {
     output.setLength(0);
     position = 0;
@@ -56,7 +64,7 @@ final class Yaml11Reader extends Reader {
     for (int i = 0; i < count; i++) {
       char next = input[i];
       if (isAfterBackslash && (next == 'L' || next == 'P')) {
-        output.append(next == 'L' ? LINE : PARAGRAPH);
+        output.append(next == 'L' ? LONG_LINE_SEPARATOR_ESCAPE : LONG_PARAGRAPH_SEPARATOR_ESCAPE);
       } else {
         output.append(isSeparator(next) ? '\n' : next);
       }

@@ -26,10 +26,29 @@ final class YamlStream implements ValueStream {
 
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-  /** The parser copies a long word each time that it refills its buffer. */
-  private static final LoadSettings SETTINGS =
-      LoadSettings.builder().setCodePointLimit(Integer.MAX_VALUE).setBufferSize(1 << 18).build();
+  /** The buffer is large, because the parser copies a long word each time that it refills it. */
+  private static final int BUFFER_SIZE = 256 * 1024;
 
+  /** The parser's own size limit is disabled, because {@link Limits} bounds the input. */
+  private static final LoadSettings SETTINGS =
+      LoadSettings.builder()
+          .setCodePointLimit(Integer.MAX_VALUE)
+          .setBufferSize(BUFFER_SIZE)
+          .build();
+
+  /** How many characters the anchors of one document may retain. */
+  private static final int MAX_ANCHORED_CHARACTERS = 200_000;
+
+  /** The key that merges other maps into a map. */
+  private static final String MERGE_KEY = "<<";
+
+  /**
+   * A value with an anchor, and what each alias of it adds towards the limits.
+   *
+   * @param size its characters, as counted by {@link #expandedSize}
+   * @param values what it takes of the {@link ValueBudget}
+   * @param height how many levels its content has below it
+   */
   private record Anchored(JsonNode value, long size, int values, int height) {}
 
   private final Parser events;
@@ -43,8 +62,11 @@ final class YamlStream implements ValueStream {
   /** The greatest depth in the value that is being read, with its aliases expanded. */
   private int deepest;
 
-  /** The size of the value that is being read, with its aliases expanded. */
-  private long size;
+  /**
+   * The size of the value that is being read, with its aliases expanded: the characters of its
+   * scalars, plus one for each node.
+   */
+  private long expandedSize;
 
   YamlStream(Reader text, ValueBudget budget) {
     this.budget = budget;
@@ -68,6 +90,7 @@ final class YamlStream implements ValueStream {
           return Token.END;
         }
         default -> {
+          // A document begins or ends. Anchors are valid only within their document.
           anchors.clear();
           anchoredSize = 0;
           step();
@@ -105,50 +128,69 @@ final class YamlStream implements ValueStream {
 
   @Override
   public JsonNode read() throws IOException {
-    size = 0;
-    return read(0);
+    expandedSize = 0;
+    return read(/* depth= */ 0);
   }
 
   private JsonNode read(int depth) throws IOException {
-    reach(depth);
+    recordDepth(depth);
     Token token = peek();
     var event = (NodeEvent) events.next();
     if (event instanceof AliasEvent alias) {
-      Anchored anchored = anchors.get(alias.getAlias());
-      if (anchored == null) {
-        throw invalid();
-      }
-      grow(anchored.size);
-      reach(depth + anchored.height);
-      budget.add(anchored.values);
-      return anchored.value;
+      return readAlias(alias, depth);
     }
-    long before = size;
-    int keptBefore = budget.kept();
+    if (event.getAnchor().isPresent()) {
+      Anchored anchored = readAndMeasure(token, event, depth);
+      rememberAnchor(event.getAnchor().get(), anchored);
+      return anchored.value();
+    }
+    return readContent(token, event, depth);
+  }
+
+  /** Returns the anchored value, and counts it towards the limits as if it were repeated here. */
+  private JsonNode readAlias(AliasEvent alias, int depth) throws UnreadableException {
+    Anchored anchored = anchors.get(alias.getAlias());
+    if (anchored == null) {
+      throw invalid();
+    }
+    addToSize(anchored.size());
+    recordDepth(depth + anchored.height());
+    budget.spend(anchored.values());
+    return anchored.value();
+  }
+
+  /** Reads a value, and measures how much it adds towards each limit. */
+  private Anchored readAndMeasure(Token token, NodeEvent start, int depth) throws IOException {
+    long sizeBefore = expandedSize;
+    int mark = budget.mark();
     int deepestBefore = deepest;
-    deepest = depth;
-    grow(1);
+    deepest = depth; // Measures the depth of this value alone.
+    JsonNode value = readContent(token, start, depth);
+    int height = deepest - depth;
+    deepest = Math.max(deepest, deepestBefore);
+    return new Anchored(value, expandedSize - sizeBefore, budget.spentSince(mark), height);
+  }
+
+  private void rememberAnchor(Anchor anchor, Anchored anchored) throws UnreadableException {
+    anchoredSize += anchored.size();
+    if (anchoredSize > MAX_ANCHORED_CHARACTERS) {
+      throw new UnreadableException(
+          "YAML anchors hold more than " + MAX_ANCHORED_CHARACTERS + " characters");
+    }
+    anchors.put(anchor, anchored);
+  }
+
+  /** Reads the map, list or scalar whose first event has just been consumed. */
+  private JsonNode readContent(Token token, NodeEvent start, int depth) throws IOException {
+    addToSize(1);
     if (depth == Limits.MAX_DEPTH && token != Token.SCALAR) {
       skipContent();
     }
-    JsonNode value =
-        switch (token) {
-          case OBJECT -> readObject(depth + 1);
-          case ARRAY -> readArray(depth + 1);
-          default -> scalar((ScalarEvent) event);
-        };
-    if (event.getAnchor().isPresent()) {
-      anchoredSize += size - before;
-      if (anchoredSize > ValueBudget.MAX_VALUES) {
-        throw new UnreadableException(
-            "YAML anchors hold more than " + ValueBudget.MAX_VALUES + " characters");
-      }
-      anchors.put(
-          event.getAnchor().get(),
-          new Anchored(value, size - before, budget.kept() - keptBefore, deepest - depth));
-    }
-    deepest = Math.max(deepest, deepestBefore);
-    return value;
+    return switch (token) {
+      case OBJECT -> readObject(depth + 1);
+      case ARRAY -> readArray(depth + 1);
+      default -> readScalar((ScalarEvent) start);
+    };
   }
 
   /** Skips to the end of the list or map that has just begun. */
@@ -157,14 +199,17 @@ final class YamlStream implements ValueStream {
     for (Token token = peek(); depth > 0 || token != Token.END; token = peek()) {
       if (token == Token.END) {
         depth--;
-      } else if (token != Token.SCALAR && ++depth > Limits.MAX_SKIPPED_DEPTH) {
+      } else if (token != Token.SCALAR) {
+        depth++;
+      }
+      if (depth > Limits.MAX_SKIPPED_DEPTH) {
         throw Limits.tooDeep(Limits.MAX_SKIPPED_DEPTH);
       }
       step();
     }
   }
 
-  private void reach(int depth) throws UnreadableException {
+  private void recordDepth(int depth) throws UnreadableException {
     deepest = Math.max(deepest, depth);
     if (depth > Limits.MAX_DEPTH) {
       throw Limits.tooDeep(Limits.MAX_DEPTH);
@@ -172,55 +217,61 @@ final class YamlStream implements ValueStream {
   }
 
   private JsonNode readObject(int depth) throws IOException {
-    var object = budget.new Filling(NODES.objectNode());
+    var object = new BoundedContainer(NODES.objectNode(), budget);
     while (peek() != Token.END) {
       String name = read(depth).asText();
       JsonNode value = read(depth);
-      if (name.equals("<<") && value.isContainerNode()) {
-        for (JsonNode source : value.isArray() ? value : List.of(value)) {
-          source
-              .propertyStream()
-              .filter(field -> !object.container.has(field.getKey()))
-              .forEach(field -> object.add(field.getKey(), field.getValue()));
-        }
+      if (name.equals(MERGE_KEY) && value.isContainerNode()) {
+        mergeInto(object, value);
       } else {
-        object.add(name, value);
+        object.addField(name, value);
       }
     }
     step();
-    return object.container;
+    return object.node();
+  }
+
+  /** Adds the fields of a map, or of a list of maps, that the object does not have yet. */
+  private static void mergeInto(BoundedContainer object, JsonNode maps) {
+    for (JsonNode source : maps.isArray() ? maps : List.of(maps)) {
+      source
+          .propertyStream()
+          .filter(field -> !object.node().has(field.getKey()))
+          .forEach(field -> object.addField(field.getKey(), field.getValue()));
+    }
   }
 
   private JsonNode readArray(int depth) throws IOException {
-    var array = budget.new Filling(NODES.arrayNode());
+    var array = new BoundedContainer(NODES.arrayNode(), budget);
     while (peek() != Token.END) {
-      array.add("", read(depth));
+      array.addElement(read(depth));
     }
     step();
-    return array.container;
+    return array.node();
   }
 
-  private JsonNode scalar(ScalarEvent event) throws UnreadableException {
+  private JsonNode readScalar(ScalarEvent event) throws UnreadableException {
     String text = event.isDQuoted() ? event.getValue() : Yaml11Reader.restore(event.getValue());
-    grow(text.length());
+    addToSize(text.length());
     if (!event.isPlain()) {
-      return ValueBudget.text(text);
+      return Limits.truncatedText(text);
     }
     return switch (text) {
       case "", "~", "null" -> NODES.nullNode();
       case "true", "false" -> NODES.booleanNode(text.equals("true"));
       default -> {
+        // A number that would print differently, such as 007, stays text.
         Long number = Longs.tryParse(text);
         yield number != null && number.toString().equals(text)
             ? NODES.numberNode(number)
-            : ValueBudget.text(text);
+            : Limits.truncatedText(text);
       }
     };
   }
 
-  private void grow(long amount) throws UnreadableException {
-    size += amount;
-    if (size > Limits.MAX_OBJECT_SIZE) {
+  private void addToSize(long amount) throws UnreadableException {
+    expandedSize += amount;
+    if (expandedSize > Limits.MAX_OBJECT_SIZE) {
       throw Limits.objectTooLarge();
     }
   }

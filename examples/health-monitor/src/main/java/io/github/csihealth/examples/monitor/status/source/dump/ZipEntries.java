@@ -8,24 +8,35 @@ import org.apache.commons.compress.archivers.zip.ZipArchiveInputStream;
 import org.apache.commons.compress.archivers.zip.ZipMethod;
 import org.jspecify.annotations.Nullable;
 
-/** A zip archive that reports an entry on which the library would crash as unreadable. */
+/**
+ * Reads a zip archive, and throws {@link UnreadableException} for an entry that would crash the
+ * library.
+ */
 final class ZipEntries extends ZipArchiveInputStream {
 
-  private static final Set<Integer> METHODS =
+  private static final Set<Integer> MODERN_METHODS =
       Set.of(
           ZipMethod.STORED.getCode(),
           ZipMethod.DEFLATED.getCode(),
           ZipMethod.ENHANCED_DEFLATED.getCode(),
           ZipMethod.BZIP2.getCode());
 
-  /** Compression methods that the library reads without validating the data. */
+  /**
+   * Compression methods that the library reads without validating the data, so that a damaged entry
+   * can cause any exception.
+   */
   private static final Set<Integer> OLD_METHODS =
       Set.of(ZipMethod.UNSHRINKING.getCode(), ZipMethod.IMPLODING.getCode());
 
+  /** Whether the current entry has one of the {@link #OLD_METHODS}. */
   private boolean hasOldMethod;
 
   ZipEntries(InputStream bytes) {
-    super(bytes, "UTF-8", true, true);
+    super(
+        bytes,
+        "UTF-8",
+        /* useUnicodeExtraFields= */ true,
+        /* allowStoredEntriesWithDataDescriptor= */ true);
   }
 
   @Override
@@ -34,14 +45,15 @@ final class ZipEntries extends ZipArchiveInputStream {
     try {
       entry = super.getNextEntry();
     } catch (IOException | RuntimeException e) {
-      blameOldMethod(e);
+      throwIfOldMethod(e);
       throw e;
     }
     if (entry == null) {
       return null;
     }
     hasOldMethod = OLD_METHODS.contains(entry.getMethod());
-    if (!(hasOldMethod || METHODS.contains(entry.getMethod())) || !canReadEntryData(entry)) {
+    boolean isSupportedMethod = hasOldMethod || MODERN_METHODS.contains(entry.getMethod());
+    if (!isSupportedMethod || !canReadEntryData(entry)) {
       throw unsupported();
     }
     return entry;
@@ -52,12 +64,13 @@ final class ZipEntries extends ZipArchiveInputStream {
     try {
       return super.read(buffer, offset, length);
     } catch (IOException | RuntimeException e) {
-      blameOldMethod(e);
+      throwIfOldMethod(e);
       throw e;
     }
   }
 
-  private void blameOldMethod(Exception error) throws UnreadableException {
+  /** Replaces the library's error with one that says what to do, if the entry has an old method. */
+  private void throwIfOldMethod(Exception error) throws UnreadableException {
     if (hasOldMethod && !(error instanceof UnreadableException)) {
       throw unsupported();
     }

@@ -87,7 +87,7 @@ class DumpsTest {
         public void putDeleted(JsonNode object) {}
 
         @Override
-        public void listed(String kind) {}
+        public void onList(String kind) {}
       };
 
   @TempDir private Path folder;

@@ -90,7 +90,7 @@ class KubectlYamlRealTest {
               public void putDeleted(JsonNode object) {}
 
               @Override
-              public void listed(String kind) {}
+              public void onList(String kind) {}
             });
     assertThat(problems.lines(DumpProblems.Level.UNREADABLE)).isEmpty();
     assertThat(read).hasSameSizeAs(written);
