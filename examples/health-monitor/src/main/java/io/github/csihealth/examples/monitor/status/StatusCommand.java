@@ -22,6 +22,7 @@ import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -35,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -54,6 +56,11 @@ import picocli.CommandLine.Spec;
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields.
 public final class StatusCommand implements Callable<Integer> {
+
+  /** How often {@code --watch} compares the report with the last printed one. */
+  private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
+
+  private static final long BYTES_PER_MIB = 1 << 20;
 
   @Option(
       names = {"--filename", "-f"},
@@ -128,7 +135,7 @@ public final class StatusCommand implements Callable<Integer> {
           "Path to a kubeconfig. Default: $KUBECONFIG, ~/.kube/config, or the pod's service account.")
   private @Nullable Path kubeconfig;
 
-  @Mixin private ConnectionFlags connection;
+  @Mixin private ConnectionFlags connectionFlags;
 
   @Spec private CommandSpec spec;
 
@@ -144,30 +151,41 @@ public final class StatusCommand implements Callable<Integer> {
       throw new ExitException(
           Code.USAGE,
           "the objects do not fit in a heap of %d MiB; %s, or read less at a time"
-              .formatted(Runtime.getRuntime().maxMemory() >> 20, advice),
+              .formatted(Runtime.getRuntime().maxMemory() / BYTES_PER_MIB, advice),
           e);
     }
   }
 
   private int report() throws ExitException, InterruptedException, IOException {
-    Scope scope = scope();
-    Optional<VolumeHealthStatusType> threshold = threshold();
-    if (!filename.isEmpty()) {
-      if (watch) {
-        throw new ExitException(
-            Code.USAGE, "--watch needs a cluster, and cannot be combined with --filename");
-      }
-      Snapshot dump = DumpSource.read(filename, skipped -> log("note: skipped " + skipped));
-      var report = StatusReport.of(dump, scope);
-      print(report, dump);
-      return exitCode(report, dump, threshold);
+    Scope scope = parseScope();
+    Optional<VolumeHealthStatusType> threshold = parseFailOn();
+    return filename.isEmpty() ? reportCluster(scope, threshold) : reportDump(scope, threshold);
+  }
+
+  private int reportDump(Scope scope, Optional<VolumeHealthStatusType> threshold)
+      throws ExitException, IOException {
+    if (watch) {
+      throw new ExitException(
+          Code.USAGE, "--watch needs a cluster, and cannot be combined with --filename");
     }
-    try (var apiServer = ApiConnection.open(kubeconfig, connection);
+    Snapshot dump = DumpSource.read(filename, skipped -> log("note: skipped " + skipped));
+    var report = StatusReport.of(dump, scope);
+    print(report, dump);
+    return exitCode(report, dump, threshold);
+  }
+
+  /**
+   * Prints the report of a cluster. With {@code --watch}, prints each change until {@code
+   * --fail-on} or {@code --fail-on-gaps} applies.
+   */
+  private int reportCluster(Scope scope, Optional<VolumeHealthStatusType> threshold)
+      throws ExitException, InterruptedException, IOException {
+    try (var apiServer = ApiConnection.open(kubeconfig, connectionFlags);
         var cluster = new ClusterSource(apiServer, watch, InstantSource.system())) {
       cluster.load(scope);
       StatusReport printed = null;
       while (true) {
-        Snapshot snapshot = cluster.snapshot();
+        Snapshot snapshot = cluster.takeSnapshot();
         var report = StatusReport.of(snapshot, scope);
         if (printed == null || report.differsFrom(printed)) {
           print(report, snapshot);
@@ -177,24 +195,24 @@ public final class StatusCommand implements Callable<Integer> {
         if (!watch || code == Code.UNHEALTHY.number || code == Code.HEALTH_UNKNOWN.number) {
           return code;
         }
-        Thread.sleep(1000);
+        Thread.sleep(WATCH_INTERVAL.toMillis());
       }
     }
   }
 
-  private Scope scope() throws ExitException {
+  private Scope parseScope() throws ExitException {
     try {
       return new Scope(
-          allNamespaces ? "" : namespace,
+          allNamespaces ? Scope.ALL_NAMESPACES : namespace,
           selector.isBlank() ? null : LabelSelector.parse(selector),
           heartbeatNamespaces,
-          acceptedCauses());
+          parseAcceptedCauses());
     } catch (IllegalArgumentException e) {
       throw new ExitException(Code.USAGE, "--selector: " + e.getMessage(), e);
     }
   }
 
-  private Set<Cause> acceptedCauses() throws ExitException {
+  private Set<Cause> parseAcceptedCauses() throws ExitException {
     Map<String, Cause> byKey =
         Maps.uniqueIndex(EnumSet.complementOf(EnumSet.of(Cause.ERROR)), Cause::key);
     var causes = EnumSet.noneOf(Cause.class);
@@ -211,7 +229,7 @@ public final class StatusCommand implements Callable<Integer> {
     return causes;
   }
 
-  private Optional<VolumeHealthStatusType> threshold() throws ExitException {
+  private Optional<VolumeHealthStatusType> parseFailOn() throws ExitException {
     if (failOn == null) {
       return Optional.empty();
     }
@@ -234,7 +252,7 @@ public final class StatusCommand implements Callable<Integer> {
       StatusReport report, Snapshot snapshot, Optional<VolumeHealthStatusType> threshold) {
     Set<VolumeHealthStatusType> found = report.severities();
     if (threshold.isPresent()
-        && found.stream().anyMatch(status -> status.compareTo(threshold.get()) <= 0)) {
+        && found.stream().anyMatch(status -> isAtLeastAsSevere(status, threshold.get()))) {
       return Code.UNHEALTHY.number;
     }
     if (!snapshot.errors().isEmpty()) {
@@ -243,7 +261,13 @@ public final class StatusCommand implements Callable<Integer> {
     boolean isUnknown =
         (threshold.isPresent() && found.contains(VolumeHealthStatusType.UNKNOWN))
             || (failOnGaps && !report.gaps().isEmpty());
-    return isUnknown ? Code.HEALTH_UNKNOWN.number : 0;
+    return isUnknown ? Code.HEALTH_UNKNOWN.number : ExitCode.OK;
+  }
+
+  /** The statuses are declared from the most severe to the least. */
+  private static boolean isAtLeastAsSevere(
+      VolumeHealthStatusType status, VolumeHealthStatusType threshold) {
+    return status.compareTo(threshold) <= 0;
   }
 
   private void print(StatusReport report, Snapshot snapshot) throws IOException {

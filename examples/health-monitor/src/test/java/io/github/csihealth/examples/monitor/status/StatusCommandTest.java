@@ -13,6 +13,7 @@ import io.github.csihealth.examples.monitor.Gateway;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.examples.monitor.status.inventory.Condition;
+import io.github.csihealth.examples.monitor.status.inventory.Conditions;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -149,7 +150,7 @@ class StatusCommandTest {
             {"name": "b", "healthStatus": {"healthConditions": [
               {"status": "Unknown", "reason": "NewThing"}]}}]}}\
         """;
-    assertThat(Condition.storedIn(Pod.parse(json)))
+    assertThat(Conditions.storedIn(Pod.parse(json)))
         .map(Condition::fields)
         .containsExactly(
             Map.of(

@@ -368,17 +368,17 @@ class StatusReportTest {
     try (var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()));
         var cluster = new ClusterSource(connection, true, clock)) {
       cluster.load(scope);
-      assertThat(StatusReport.of(cluster.snapshot(), scope).gaps()).isEmpty();
+      assertThat(StatusReport.of(cluster.takeSnapshot(), scope).gaps()).isEmpty();
 
       server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(503, "ServiceUnavailable"));
       clock.advance(Duration.ofMinutes(2));
-      Snapshot snapshot = cluster.snapshot();
+      Snapshot snapshot = cluster.takeSnapshot();
       assertThat(StatusReport.of(snapshot, scope).gaps())
           .singleElement()
           .asString()
           .contains("A watch is down");
       server.clearFaults();
-      assertThat(StatusReport.of(cluster.snapshot(), scope).gaps())
+      assertThat(StatusReport.of(cluster.takeSnapshot(), scope).gaps())
           .singleElement()
           .asString()
           .contains("no longer renews");

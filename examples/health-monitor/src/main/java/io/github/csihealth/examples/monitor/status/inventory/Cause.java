@@ -3,8 +3,12 @@ package io.github.csihealth.examples.monitor.status.inventory;
 import com.google.common.base.CaseFormat;
 
 /**
- * Why health is unknown, with the next step to take. If several causes apply to a volume, the first
- * one counts. The text is empty for causes whose gaps supply their own.
+ * Why health is unknown, with the next step to take. The order matters: if the mounts of a volume
+ * have several causes, the one that is declared first is reported.
+ *
+ * <p>A text can have placeholders. {@link #explain} fills in <code>{nodes}</code> and <code>
+ * {detail}</code>, and {@link Gap#about} fills in <code>{subjects}</code>. A cause without a text
+ * gets one from the code that creates its gap.
  */
 public enum Cause {
   CHECK_FAILED("The node agent on {nodes} cannot check them ({detail}). Read its log."),
@@ -66,26 +70,35 @@ public enum Cause {
       """),
   SIDECAR_STOPPED("The sidecar no longer renews its Lease. Check its pod and its driver."),
   INCOMPLETE_INPUT("Include Leases, PVs and pods to see what monitors them."),
-  WAITING_FOR_VOLUME(""),
+  WAITING_FOR_VOLUME,
   WAITING_FOR_UNMOUNT(
-      "Pods cannot terminate: %s. A volume may fail to unmount, or the node is down. Read the logs of the kubelet and the driver's node plugin."
+      "Pods cannot terminate: {subjects}. A volume may fail to unmount, or the node is down. Read the logs of the kubelet and the driver's node plugin."
           + NextSteps.IF_NODE_IS_LOST),
-  EVENTS_ONLY(""),
+  EVENTS_ONLY,
   BACKEND_NOT_LISTED(
-      "The storage backend is unhealthy on node %s. Omit --namespace and --selector to list its conditions."),
-  NO_LEASE_IN_NAMESPACE(""),
+      "The storage backend is unhealthy on node {subjects}. Omit --namespace and --selector to list its conditions."),
+  NO_LEASE_IN_NAMESPACE,
   NO_PVCS("No PVC was found. Check the input, context, namespace and selector."),
-  NOT_READ(""),
-  LOST("Lost PVCs are not monitored: %s. Restore their PVs."),
-  INVALID(""),
-  WATCH_DOWN(""),
+  NOT_READ,
+  LOST("Lost PVCs are not monitored: {subjects}. Restore their PVs."),
+  INVALID,
+  WATCH_DOWN,
   /** An error that makes the command fail, and so cannot be accepted. */
-  ERROR("");
+  ERROR;
 
-  public final String text;
+  private final String text;
+
+  Cause() {
+    this("");
+  }
 
   Cause(String text) {
     this.text = text;
+  }
+
+  /** Returns the text with its placeholders; empty if this cause has no text of its own. */
+  public String text() {
+    return text;
   }
 
   /**
@@ -99,6 +112,7 @@ public enum Cause {
     return text.replace("{nodes}", nodes).replace("{detail}", detail);
   }
 
+  /** Returns the name in the output and for {@code --accept-gap}, such as {@code not-mounted}. */
   public String key() {
     return CaseFormat.UPPER_UNDERSCORE.to(CaseFormat.LOWER_HYPHEN, name());
   }

@@ -14,7 +14,8 @@ import java.util.Map;
  *
  * @param provisioner stands in for the driver if the PV cannot be read; may be empty
  * @param isLost whether its PV no longer exists
- * @param isWrittenByUpstream whether its health is from the upstream sidecar
+ * @param isWrittenByUpstream whether its health is from the upstream sidecar, which is
+ *     csi-external-health-monitor-controller
  */
 public record ClaimEntry(
     Claim claim,
@@ -23,22 +24,26 @@ public record ClaimEntry(
     boolean isLost,
     boolean isWrittenByUpstream) {
 
+  /** Lets PVCs with equal labels share one map, to save memory. */
   private static final Interner<Map<String, String>> LABELS = Interners.newWeakInterner();
 
   static ClaimEntry of(JsonNode json) {
     for (JsonNode condition : json.at("/status/healthStatus/healthConditions")) {
-      shareTexts(condition);
+      internTexts(condition);
     }
     Claim whole = Claim.fromTree(json);
     var labels = ImmutableMap.<String, String>builder();
     json.at("/metadata/labels")
         .properties()
         .forEach(label -> labels.put(label.getKey(), label.getValue().asText().intern()));
+    String provisioner =
+        whole.annotations().getOrDefault("volume.kubernetes.io/storage-provisioner", "");
+    boolean isLost = json.at("/status/phase").asText().equals("Lost");
     return new ClaimEntry(
         compact(whole),
         LABELS.intern(labels.buildOrThrow()),
-        whole.annotations().getOrDefault("volume.kubernetes.io/storage-provisioner", "").intern(),
-        json.at("/status/phase").asText().equals("Lost"),
+        provisioner.intern(),
+        isLost,
         UpstreamSidecar.hasWritten(json));
   }
 
@@ -58,7 +63,7 @@ public record ClaimEntry(
         whole.problems(),
         whole.healthByPlace(),
         whole.nodeHealth(),
-        Map.of(),
+        /* annotations= */ Map.of(),
         whole.healthNotBefore(),
         whole.ownerPodUid());
   }
@@ -67,7 +72,7 @@ public record ClaimEntry(
    * Interns the strings of a condition, because one outage gives many PVCs the same reason and
    * message.
    */
-  private static void shareTexts(JsonNode condition) {
+  private static void internTexts(JsonNode condition) {
     for (Map.Entry<String, JsonNode> field : condition.properties()) {
       if (field.getValue().isTextual()) {
         field.setValue(TextNode.valueOf(field.getValue().asText().intern()));

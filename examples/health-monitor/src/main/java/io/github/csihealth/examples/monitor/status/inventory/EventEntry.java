@@ -16,10 +16,12 @@ public sealed interface EventEntry {
   /**
    * An Event that announces a fault or a recovery.
    *
-   * @param firstSeen when its state began, or last came back; null if it does not say
+   * @param firstSeen when the announced health began, or last came back; null if the Event does not
+   *     say
    */
   record OfHealth(AnnouncedHealth health, @Nullable Instant firstSeen) implements EventEntry {
 
+    /** The JSON pointers of the fields that can say when the state began, by precedence. */
     private static final List<String> FIRST_SEEN =
         List.of(
             "/metadata/annotations/csihealth.github.io~1since",
@@ -35,7 +37,7 @@ public sealed interface EventEntry {
     }
   }
 
-  /** An Event about a volume that a pod did not get. */
+  /** An Event that says why a pod's volume is not attached or mounted. */
   record OfMount(MountFailure failure) implements EventEntry {}
 
   /** Whether the UID in an Event can be that of an object. An empty UID matches any other. */

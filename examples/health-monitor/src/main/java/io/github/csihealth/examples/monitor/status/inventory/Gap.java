@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  */
 public record Gap(Cause cause, String text, List<Subject> subjects) {
 
+  /** How many objects the text of a gap names. It only counts the others. */
   public static final int MAX_NAMES = 3;
 
   /**
@@ -26,24 +27,28 @@ public record Gap(Cause cause, String text, List<Subject> subjects) {
    */
   public record Subject(Kind kind, String namespace, String name, String message) {
 
+    private Subject(Kind kind, String namespace, String name) {
+      this(kind, namespace, name, /* message= */ "");
+    }
+
     public static Subject of(ClaimEntry entry) {
       return ofClaim(entry.claim().namespace(), entry.claim().name());
     }
 
     public static Subject of(Pod pod) {
-      return new Subject(Kind.POD, pod.namespace(), pod.name(), "");
+      return new Subject(Kind.POD, pod.namespace(), pod.name());
     }
 
     public static Subject of(Condition condition) {
-      return new Subject(condition.kind(), condition.namespace(), condition.name(), "");
+      return new Subject(condition.kind(), condition.namespace(), condition.name());
     }
 
     public static Subject ofClaim(String namespace, String name) {
-      return new Subject(Kind.CLAIM, namespace, name, "");
+      return new Subject(Kind.CLAIM, namespace, name);
     }
 
     public static Subject ofNode(String name) {
-      return new Subject(Kind.NODE, "", name, "");
+      return new Subject(Kind.NODE, /* namespace= */ "", name);
     }
 
     public Subject withMessage(String message) {
@@ -61,17 +66,20 @@ public record Gap(Cause cause, String text, List<Subject> subjects) {
 
   /** Returns a gap with the text of its cause; empty if there are no subjects. */
   public static Optional<Gap> about(Cause cause, Stream<Subject> subjects) {
-    return about(cause, subjects, cause.text);
+    return about(cause, subjects, cause.text());
   }
 
-  /** Returns a gap whose text names the subjects in place of %s; empty if there are none. */
+  /**
+   * Returns a gap whose text names the subjects in place of <code>{subjects}</code>; empty if there
+   * are none.
+   */
   public static Optional<Gap> about(Cause cause, Stream<Subject> subjects, String text) {
     List<Subject> all = subjects.distinct().toList();
     if (all.isEmpty()) {
       return Optional.empty();
     }
     String names = abbreviate(Lists.transform(all, Subject::fullName));
-    return Optional.of(new Gap(cause, text.replace("%s", names), all));
+    return Optional.of(new Gap(cause, text.replace("{subjects}", names), all));
   }
 
   /** Formats names like "a, b, c and 7 more". */
@@ -88,7 +96,7 @@ public record Gap(Cause cause, String text, List<Subject> subjects) {
   private Map<String, String> detailsOf(Subject subject) {
     var fields = new LinkedHashMap<String, String>();
     fields.put("cause", cause.key());
-    fields.put("kind", subject.kind.text);
+    fields.put("kind", subject.kind.text());
     fields.put("namespace", subject.namespace);
     fields.put("name", subject.name);
     fields.put("message", subject.message);

@@ -8,28 +8,55 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The objects of a cluster or dump, each reduced to what concerns health. Thread-safe. */
+/**
+ * The objects of a cluster or dump, each reduced to what concerns health. Thread-safe: with {@code
+ * --watch}, informers update the stores while a report reads them.
+ */
 public final class Inventory {
 
-  public final ObjectStore<ClaimEntry> claims =
+  // Each store gets a function that reduces an object. If the kind can have conditions, a second
+  // function counts them.
+  private final ObjectStore<ClaimEntry> claims =
       new ObjectStore<>(
           json -> Optional.of(ClaimEntry.of(json)),
-          entry -> Condition.storedIn(entry.claim()).size());
-  public final ObjectStore<PodEntry> pods =
+          entry -> Conditions.storedIn(entry.claim()).size());
+  private final ObjectStore<PodEntry> pods =
       new ObjectStore<>(
-          json -> Optional.of(PodEntry.of(json)), entry -> Condition.storedIn(entry.pod()).size());
-  public final ObjectStore<CsiNode> nodes =
+          json -> Optional.of(PodEntry.of(json)), entry -> Conditions.storedIn(entry.pod()).size());
+  private final ObjectStore<CsiNode> nodes =
       new ObjectStore<>(
           json -> Optional.of(CsiNode.parse(json.toString())),
-          node -> Condition.storedIn(node).size());
-  public final ObjectStore<VolumeEntry> volumes =
-      new ObjectStore<>(json -> Optional.of(VolumeEntry.of(json)), volume -> 0);
+          node -> Conditions.storedIn(node).size());
+  private final ObjectStore<VolumeEntry> volumes =
+      new ObjectStore<>(json -> Optional.of(VolumeEntry.of(json)));
   private final ObjectStore<EventEntry> events =
-      new ObjectStore<>(
-          EventEntry::of,
-          event -> event instanceof EventEntry.OfHealth of ? of.health().conditions().size() : 0);
-  public final ObjectStore<LeaseEntry> leases =
-      new ObjectStore<>(json -> Optional.of(LeaseEntry.of(json)), lease -> 0);
+      new ObjectStore<>(EventEntry::of, Inventory::countConditions);
+  private final ObjectStore<LeaseEntry> leases =
+      new ObjectStore<>(json -> Optional.of(LeaseEntry.of(json)));
+
+  private static int countConditions(EventEntry event) {
+    return event instanceof EventEntry.OfHealth entry ? entry.health().conditions().size() : 0;
+  }
+
+  public ObjectStore<ClaimEntry> claims() {
+    return claims;
+  }
+
+  public ObjectStore<PodEntry> pods() {
+    return pods;
+  }
+
+  public ObjectStore<CsiNode> nodes() {
+    return nodes;
+  }
+
+  public ObjectStore<VolumeEntry> volumes() {
+    return volumes;
+  }
+
+  public ObjectStore<LeaseEntry> leases() {
+    return leases;
+  }
 
   public ObjectStore<?> of(Kind kind) {
     return switch (kind) {
@@ -46,17 +73,28 @@ public final class Inventory {
     return events.all().filter(type::isInstance).map(type::cast);
   }
 
+  /**
+   * Returns the PV that a PVC names. A dump can have several PVs with that name and different UIDs;
+   * then a PV that is bound to the PVC is preferred.
+   */
   public Optional<PersistentVolume> volumeOf(Claim claim) {
-    return volumes
-        .named("", claim.volumeName())
+    return volumesNamedBy(claim)
         .map(VolumeEntry::volume)
         .max(Comparator.comparing(volume -> volume.isBoundTo(claim)));
   }
 
   public boolean hasMigratedVolume(Claim claim) {
-    return volumes.named("", claim.volumeName()).anyMatch(VolumeEntry::isMigrated);
+    return volumesNamedBy(claim).anyMatch(VolumeEntry::isMigrated);
   }
 
+  private Stream<VolumeEntry> volumesNamedBy(Claim claim) {
+    return volumes.named(/* namespace= */ "", claim.volumeName());
+  }
+
+  /**
+   * Returns the PVCs that a volume names, of which a dump can have several. The PVC of an ephemeral
+   * volume counts only if the pod owns it.
+   */
   public Stream<ClaimEntry> claimsOf(Pod pod, Pod.Volume volume) {
     return claims
         .named(pod.namespace(), volume.claimName())

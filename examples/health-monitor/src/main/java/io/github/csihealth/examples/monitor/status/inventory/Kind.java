@@ -9,24 +9,54 @@ import java.util.stream.Stream;
 
 /** The kinds of objects that {@code status} reads, in the order in which it lists them. */
 public enum Kind {
-  /** Listed first, because a heartbeat says nothing about an older copy of a PVC. */
-  LEASE("Lease", "coordination.k8s.io", true, "Whether monitors run is unknown"),
-  CLAIM("PersistentVolumeClaim", "", true, "The health of PVCs is missing"),
-  POD("Pod", "", true, "Affected pods and the health of their mounts are missing"),
-  NODE("CSINode", "storage.k8s.io", false, "The health of storage backends is missing"),
-  VOLUME("PersistentVolume", "", false, "Freshness is unknown"),
-  EVENT("Event", "", true, "Health that only Events record is missing");
 
-  public final String text;
-  public final String withoutIt;
+  /**
+   * Leases are listed before PVCs, because a heartbeat confirms only PVCs that were read after it.
+   */
+  LEASE(
+      "Lease", "coordination.k8s.io", /* isNamespaced= */ true, "Whether monitors run is unknown"),
+  CLAIM(
+      "PersistentVolumeClaim",
+      /* group= */ "",
+      /* isNamespaced= */ true,
+      "The health of PVCs is missing"),
+  POD(
+      "Pod",
+      /* group= */ "",
+      /* isNamespaced= */ true,
+      "Affected pods and the health of their mounts are missing"),
+  NODE(
+      "CSINode",
+      "storage.k8s.io",
+      /* isNamespaced= */ false,
+      "The health of storage backends is missing"),
+  VOLUME("PersistentVolume", /* group= */ "", /* isNamespaced= */ false, "Freshness is unknown"),
+  EVENT(
+      "Event",
+      /* group= */ "",
+      /* isNamespaced= */ true,
+      "Health that only Events record is missing");
+
+  private final String text;
+  private final String impactIfMissing;
   private final String group;
   private final boolean isNamespaced;
 
-  Kind(String text, String group, boolean isNamespaced, String withoutIt) {
+  Kind(String text, String group, boolean isNamespaced, String impactIfMissing) {
     this.text = text;
     this.group = group;
     this.isNamespaced = isNamespaced;
-    this.withoutIt = withoutIt;
+    this.impactIfMissing = impactIfMissing;
+  }
+
+  /** Returns the name in the {@code kind} field of an object. */
+  public String text() {
+    return text;
+  }
+
+  /** Returns the sentence that tells users what the report lacks if this kind cannot be read. */
+  public String impactIfMissing() {
+    return impactIfMissing;
   }
 
   public static Optional<Kind> named(String text) {
@@ -47,7 +77,8 @@ public enum Kind {
   }
 
   private boolean isServedAt(String apiVersion) {
-    return !apiVersion.contains("/")
+    boolean namesNoGroup = !apiVersion.contains("/");
+    return namesNoGroup
         || apiVersion.startsWith(group + "/")
         || (this == EVENT && apiVersion.startsWith("events.k8s.io/"));
   }

@@ -37,12 +37,16 @@ public record LeaseEntry(
         NodeReport.fromLease(json));
   }
 
+  /**
+   * Whether the Lease has a holder, and was renewed within its duration. A renewal that is further
+   * than that in the future does not count either.
+   */
   public boolean isHeld(Instant now) {
     return !holder.isEmpty() && Duration.between(renewTime, now).abs().compareTo(duration) < 0;
   }
 
   /** Whether the Lease has an unexpired node report or heartbeat at this time. */
-  public boolean vouches(Instant now) {
+  public boolean hasLiveReportOrHeartbeat(Instant now) {
     return (report.isPresent() && isHeld(now))
         || heartbeats.stream().anyMatch(heartbeat -> !heartbeat.isExpired(now));
   }

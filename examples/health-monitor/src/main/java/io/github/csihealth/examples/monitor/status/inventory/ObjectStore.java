@@ -22,7 +22,12 @@ public final class ObjectStore<T> {
 
   private record Key(String namespace, String name, String uid) {}
 
-  /** The value is null for a deleted object. */
+  /**
+   * One version of an object.
+   *
+   * @param number its {@code resourceVersion}
+   * @param value null if the object was deleted
+   */
   private record Version<T>(long number, @Nullable T value) {}
 
   private final ConcurrentNavigableMap<Key, Version<T>> objects =
@@ -31,10 +36,15 @@ public final class ObjectStore<T> {
   private final Function<JsonNode, Optional<T>> read;
   private final Comparator<Version<T>> order;
 
+  /** Creates an empty store for a kind that has no conditions. */
+  ObjectStore(Function<JsonNode, Optional<T>> read) {
+    this(read, /* conditions= */ value -> 0);
+  }
+
   /**
    * Creates an empty store.
    *
-   * @param read extracts the part of an object that is kept
+   * @param read extracts the part of an object that is kept; empty to ignore the object
    * @param conditions counts an object's conditions. Among copies of one version, the one with the
    *     most wins, because old clients drop health
    */
@@ -51,12 +61,12 @@ public final class ObjectStore<T> {
   }
 
   public void put(JsonNode object) {
-    put(object, false);
+    put(object, /* isDeleted= */ false);
   }
 
   /** Records a deletion, which hides this and older versions in whatever order they are read. */
   public void putDeleted(JsonNode object) {
-    put(object, true);
+    put(object, /* isDeleted= */ true);
   }
 
   private void put(JsonNode object, boolean isDeleted) {
@@ -72,6 +82,7 @@ public final class ObjectStore<T> {
     }
     long number = JsonFields.resourceVersionOf(object);
     var version = new Version<T>(number, isDeleted ? null : value.get());
+    // On a tie, max returns its first argument, so the copy that was read last wins.
     objects.merge(key, version, (old, next) -> Comparators.max(next, old, order));
   }
 
@@ -83,9 +94,12 @@ public final class ObjectStore<T> {
     return values(objects);
   }
 
+  /** Returns the objects with this name, whatever their UID. */
   public Stream<T> named(String namespace, String name) {
-    return values(
-        objects.subMap(new Key(namespace, name, ""), new Key(namespace, name + '\0', "")));
+    String nextPossibleName = name + '\0';
+    var from = new Key(namespace, name, /* uid= */ "");
+    var until = new Key(namespace, nextPossibleName, /* uid= */ "");
+    return values(objects.subMap(from, until));
   }
 
   private Stream<T> values(Map<Key, Version<T>> some) {

@@ -19,13 +19,17 @@ import java.util.stream.Collectors;
  * @param workload such as {@code Deployment/web}; empty for a bare pod
  * @param isFinished whether it has completed and is not terminating, so that nothing maintains its
  *     health
+ * @param hasMounts whether the kubelet has mounted its volumes
  * @param isWaiting whether it is on a node that has yet to mount its volumes
  * @param waitingSince present if it is waiting, and its status says since when
- * @param started when it got its sandbox, or began to wait for one; the epoch if that is unknown
- * @param unusedVolumes the volumes that no container mounts, and so the kubelet does not either
+ * @param sandboxChangeTime when it got its sandbox, or began to wait for one; the epoch if that is
+ *     unknown
+ * @param unusedVolumes the volumes that no container mounts, which the kubelet does not mount
+ *     either
  * @param gracePeriodEnd present while it is terminating, until the kubelet has released it
  * @param isNodeAgent whether it is a node agent that is Ready
- * @param runsUpstreamSidecar whether it is running, and has a container with the upstream sidecar
+ * @param runsUpstreamSidecar whether it is running, and has a container with
+ *     csi-external-health-monitor-controller
  */
 public record PodEntry(
     Pod pod,
@@ -34,14 +38,14 @@ public record PodEntry(
     boolean hasMounts,
     boolean isWaiting,
     Optional<Instant> waitingSince,
-    Instant started,
+    Instant sandboxChangeTime,
     Set<String> unusedVolumes,
     Optional<Instant> gracePeriodEnd,
     boolean isNodeAgent,
     boolean runsUpstreamSidecar) {
 
-  public static final String NODE_AGENTS = "app.kubernetes.io/name=csi-health-node";
-  private static final LabelSelector IS_NODE_AGENT = LabelSelector.parse(NODE_AGENTS);
+  public static final String NODE_AGENT_SELECTOR = "app.kubernetes.io/name=csi-health-node";
+  private static final LabelSelector IS_NODE_AGENT = LabelSelector.parse(NODE_AGENT_SELECTOR);
 
   static PodEntry of(JsonNode json) {
     Pod pod = Pod.fromTree(json);
@@ -53,23 +57,29 @@ public record PodEntry(
         Set.of("Succeeded", "Failed").contains(json.at("/status/phase").asText());
     Optional<Instant> gracePeriodEnd = isScheduled ? gracePeriodEndOf(json) : Optional.empty();
     Optional<Instant> sandboxChange = PodSandbox.lastChange(json);
+    boolean isFinished = hasCompleted && gracePeriodEnd.isEmpty();
+    Optional<Instant> waitingSince =
+        isWaiting && PodSandbox.isReported(json) ? sandboxChange : Optional.empty();
+    Instant sandboxChangeTime = sandboxChange.orElseGet(() -> creationOf(json));
+    boolean isNodeAgent = IS_NODE_AGENT.matches(pod.labels()) && pod.isRunning() && isReady(json);
+    boolean runsUpstreamSidecar = pod.isRunning() && UpstreamSidecar.runsIn(json);
     return new PodEntry(
         pod,
         workloadOf(json, pod).intern(),
-        hasCompleted && gracePeriodEnd.isEmpty(),
+        isFinished,
         hasMounts,
         isWaiting,
-        isWaiting && PodSandbox.isReported(json) ? sandboxChange : Optional.empty(),
-        sandboxChange.orElseGet(() -> creationOf(json)),
+        waitingSince,
+        sandboxChangeTime,
         unusedVolumesOf(json, pod),
         gracePeriodEnd,
-        IS_NODE_AGENT.matches(pod.labels()) && pod.isRunning() && isReady(json),
-        pod.isRunning() && UpstreamSidecar.runsIn(json));
+        isNodeAgent,
+        runsUpstreamSidecar);
   }
 
   /**
-   * Returns the controller of a pod. A ReplicaSet stands for its Deployment, which names it after
-   * itself and the hash of the pod template.
+   * Returns the controller of a pod. For a ReplicaSet that is named {@code
+   * <name>-<pod-template-hash>}, returns the Deployment {@code <name>} instead.
    */
   private static String workloadOf(JsonNode json, Pod pod) {
     for (JsonNode owner : json.at("/metadata/ownerReferences")) {
@@ -86,16 +96,19 @@ public record PodEntry(
   }
 
   /**
-   * Returns when the grace period of a terminating pod ends. The kubelet sets the period to 0 when
-   * it is done; then only finalizers hold the pod.
+   * Returns when the grace period of a pod ends; empty unless the kubelet is still terminating it.
    */
   private static Optional<Instant> gracePeriodEndOf(JsonNode json) {
     JsonNode metadata = json.path("metadata");
-    if (!metadata.hasNonNull("deletionTimestamp")
-        || metadata.path("deletionGracePeriodSeconds").asLong(1) == 0) {
+    if (!metadata.hasNonNull("deletionTimestamp") || isReleasedByKubelet(metadata)) {
       return Optional.empty();
     }
     return JsonFields.parseTime(metadata.path("deletionTimestamp").asText());
+  }
+
+  /** The kubelet sets the grace period to 0 when it is done. Then only finalizers hold the pod. */
+  private static boolean isReleasedByKubelet(JsonNode metadata) {
+    return metadata.path("deletionGracePeriodSeconds").asLong(/* defaultValue= */ 1) == 0;
   }
 
   private static Instant creationOf(JsonNode json) {

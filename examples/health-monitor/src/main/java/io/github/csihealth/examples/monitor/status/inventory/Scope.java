@@ -21,9 +21,14 @@ public record Scope(
     Set<String> heartbeatNamespaces,
     Set<Cause> acceptedCauses) {
 
+  /** The value of {@link #namespace} that selects all namespaces. */
+  public static final String ALL_NAMESPACES = "";
+
+  /** Whether a gap does not make the report incomplete. */
   public boolean accepts(Gap gap) {
     if (gap.cause() == Cause.IN_TREE && acceptedCauses.contains(Cause.NOT_CSI)) {
-      return true; // Scripts for earlier releases accept these PVs under that cause.
+      // Earlier releases reported in-tree PVs as not-csi, which existing scripts accept.
+      return true;
     }
     return gap.cause() == Cause.JUST_STARTED || acceptedCauses.contains(gap.cause());
   }
@@ -37,10 +42,10 @@ public record Scope(
   }
 
   /**
-   * Whether the pod matches the selector only because it lacks a label that its PVC has, as with
-   * {@code volume-health!=off}.
+   * Whether a PVC stays unselected although its pod matches the selector. That is so if the pod
+   * matches only because it lacks a label that the PVC has, as with {@code volume-health!=off}.
    */
-  public boolean excludes(ClaimEntry claim, Pod pod) {
+  public boolean excludesClaimOfPod(ClaimEntry claim, Pod pod) {
     var combined = new HashMap<String, String>(claim.labels());
     combined.putAll(pod.labels());
     return matches(pod.labels()) && !matches(combined);
@@ -52,8 +57,9 @@ public record Scope(
 
   /** Whether the stored conditions of this kind are listed. Other kinds only add information. */
   public boolean shows(Kind kind) {
-    return kind == Kind.CLAIM
-        || kind == Kind.POD
-        || (kind == Kind.NODE && namespace.isEmpty() && selector == null);
+    if (kind == Kind.NODE) {
+      return namespace.isEmpty() && selector == null;
+    }
+    return kind == Kind.CLAIM || kind == Kind.POD;
   }
 }

@@ -9,7 +9,8 @@ import java.util.Set;
  *
  * @param kinds the kinds that were read
  * @param time when the Leases were read
- * @param isLive whether an absent object of these kinds is known to be deleted
+ * @param isLive whether it is from a cluster and not a dump. Only then is an absent object of these
+ *     kinds known to be deleted
  * @param gaps what is missing, and what to do
  * @param errors gaps that make the command fail
  */

@@ -8,11 +8,12 @@ import java.util.Optional;
  * The part of a PersistentVolume that {@code status} keeps.
  *
  * @param isMigrated whether it is an in-tree PV that its CSI driver serves, which no sidecar polls
+ * @param kept present if the PV was replaced after a failure
  */
 public record VolumeEntry(PersistentVolume volume, boolean isMigrated, Optional<Kept> kept) {
 
   /**
-   * An old volume that a replacement has kept.
+   * A PV that was retained when its PVC got a new volume in its place.
    *
    * @param namespace the namespace of the PVC that it belonged to
    * @param since when the replacement began; may be empty

@@ -16,7 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The output formats of {@code status}. None holds the whole output in memory. */
+/**
+ * The output formats of {@code status}. None holds the whole output in memory. The constants are in
+ * lower case because they are the values of {@code --output}.
+ */
 public enum StatusFormat {
   table,
   json,
@@ -40,7 +43,7 @@ public enum StatusFormat {
     switch (this) {
       case table, wide -> {
         time.ifPresent(now -> out.println("--- " + now));
-        StatusTable.print(report, this == wide, Instant.now(), out);
+        StatusTable.print(report, /* isWide= */ this == wide, Instant.now(), out);
       }
       case json -> {
         JSON.writeValue(escaping(out), fieldsOf(report, time));
@@ -59,7 +62,7 @@ public enum StatusFormat {
     fields.put("drivers", report.drivers());
     fields.put("gaps", Lists.transform(report.gaps(), Gap::text));
     fields.put("counts", report.counts());
-    // Jackson would serialize Guava's iterables as beans.
+    // Wrap the iterable in a lambda, because Jackson would serialize Guava's class as a bean.
     Iterable<Map<String, String>> details =
         () -> Iterables.concat(Lists.transform(report.gaps(), Gap::details)).iterator();
     fields.put("gapDetails", details);
@@ -80,21 +83,31 @@ public enum StatusFormat {
         }
       } else {
         JsonNode value = JSON.valueToTree(field.getValue());
-        out.print(value.isEmpty() ? "" : System.lineSeparator());
-        printYamlValue(value.isEmpty() ? " " : "  ", value, out);
+        boolean fitsOnOneLine = value.isEmpty(); // A scalar is empty too.
+        if (fitsOnOneLine) {
+          printYamlValue(" ", value, out);
+        } else {
+          out.print(System.lineSeparator());
+          printYamlValue("  ", value, out);
+        }
       }
     }
   }
 
-  private static void printYamlValue(String start, JsonNode value, PrintWriter out)
+  /**
+   * Prints an object with one line for each field, and any other value on one line. The first line
+   * begins with the prefix.
+   */
+  private static void printYamlValue(String prefix, JsonNode value, PrintWriter out)
       throws IOException {
-    String indent = start;
+    if (value.properties().isEmpty()) {
+      printEscapedLine(prefix + value, out);
+      return;
+    }
+    String indent = prefix;
     for (Map.Entry<String, JsonNode> field : value.properties()) {
       printEscapedLine(indent + field.getKey() + ": " + field.getValue(), out);
       indent = "  ";
-    }
-    if (value.properties().isEmpty()) {
-      printEscapedLine(start + value, out);
     }
   }
 
@@ -103,7 +116,10 @@ public enum StatusFormat {
     out.println();
   }
 
-  /** Escapes unprintable characters. In JSON without line breaks, they occur only in strings. */
+  /**
+   * Returns a writer that replaces unprintable characters with JSON escapes. That is valid for JSON
+   * without line breaks, where such characters occur only in strings.
+   */
   private static Writer escaping(Writer out) {
     return new Writer() {
       @Override

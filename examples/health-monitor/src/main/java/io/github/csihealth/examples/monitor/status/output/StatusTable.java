@@ -33,9 +33,10 @@ import java.util.stream.Collectors;
 /** A report as tables for a terminal. */
 final class StatusTable {
 
-  /** Longer messages would wrap more than once in a terminal. */
+  /** The narrow table truncates longer messages, which would wrap more than once in a terminal. */
   private static final int MAX_MESSAGE_LENGTH = 80;
 
+  /** The first columns of the table of conditions. Each header is split at its spaces. */
   private static final String CONDITION_COLUMNS =
       "KIND NAMESPACE NAME VOLUME/DRIVER STATUS REASON FROM AGE ";
 
@@ -46,7 +47,7 @@ final class StatusTable {
    */
   private record Subject(Kind kind, String namespace, String name, String volume) {
     static Subject of(Condition condition) {
-      String volume = condition.kind() == Kind.POD ? condition.part() : "";
+      String volume = condition.kind() == Kind.POD ? condition.volumeOrDriver() : "";
       return new Subject(condition.kind(), condition.namespace(), condition.name(), volume);
     }
 
@@ -55,7 +56,7 @@ final class StatusTable {
     }
 
     static Subject claimOf(AffectedPod pod) {
-      return new Subject(Kind.CLAIM, pod.namespace(), pod.volume().claimName(), "");
+      return new Subject(Kind.CLAIM, pod.namespace(), pod.volume().claimName(), /* volume= */ "");
     }
   }
 
@@ -93,7 +94,10 @@ final class StatusTable {
     printCounts(report, out);
   }
 
-  /** The affected pods that the first table does not name. Its wide rows have the node and PVC. */
+  /**
+   * Returns the affected pods that have no row in the table of conditions. In the wide format, such
+   * a row already shows the node and the PVC.
+   */
   private static List<AffectedPod> withoutOwnRow(StatusReport report) {
     Set<Subject> rows = report.items().stream().map(Subject::of).collect(Collectors.toSet());
     return report.affectedPods().stream().filter(pod -> !rows.contains(Subject.of(pod))).toList();
@@ -148,7 +152,8 @@ final class StatusTable {
   private static String acceptedCauses(StatusReport report) {
     var counts = new EnumMap<Cause, Integer>(Cause.class);
     for (Gap gap : report.acceptedGaps()) {
-      counts.merge(gap.cause(), Math.max(1, gap.subjects().size()), Integer::sum);
+      int count = Math.max(1, gap.subjects().size()); // A gap without subjects counts once.
+      counts.merge(gap.cause(), count, Integer::sum);
     }
     return counts.entrySet().stream()
         .map(count -> count.getKey().key() + " (" + count.getValue() + ")")
@@ -177,12 +182,10 @@ final class StatusTable {
     Collection<AffectedPod> pods = podsBySubject.get(Subject.of(condition));
     List<String> nodes = pods.stream().map(AffectedPod::node).distinct().toList();
     String claim = pods.stream().map(pod -> pod.volume().claimName()).findFirst().orElse("");
-    return conditionRow(
-        condition,
-        now,
-        condition.kind() == Kind.NODE ? condition.name() : Gap.abbreviate(nodes).replace(", ", ","),
-        condition.kind() == Kind.CLAIM ? condition.name() : claim,
-        condition.value().message());
+    String nodeCell =
+        condition.kind() == Kind.NODE ? condition.name() : Gap.abbreviate(nodes).replace(", ", ",");
+    String claimCell = condition.kind() == Kind.CLAIM ? condition.name() : claim;
+    return conditionRow(condition, now, nodeCell, claimCell, condition.value().message());
   }
 
   /** The pods by their own volume, and by its PVC. */
@@ -198,16 +201,25 @@ final class StatusTable {
   private static List<String> conditionRow(Condition condition, Instant now, String... lastCells) {
     return ImmutableList.<String>builder()
         .add(
-            condition.kind().text,
+            condition.kind().text(),
             condition.namespace(),
             condition.name(),
-            condition.part(),
+            condition.volumeOrDriver(),
             condition.status(),
             condition.value().reason(),
-            condition.node().isEmpty() ? condition.place() : condition.node(),
+            sourceOf(condition),
             ageOf(condition, now))
         .add(lastCells)
         .build();
+  }
+
+  /**
+   * Returns the FROM cell: the node that reported a condition if it is known, or else its place.
+   */
+  private static String sourceOf(Condition condition) {
+    return condition.reportingNode().isEmpty()
+        ? condition.place().text()
+        : condition.reportingNode();
   }
 
   private static List<String> keptVolumeRow(VolumeEntry.Kept kept) {
@@ -216,8 +228,8 @@ final class StatusTable {
   }
 
   /**
-   * Returns the row of an affected pod. A fault of the pod's own mount is already in the first
-   * table.
+   * Returns the row of an affected pod. For a fault of the pod's own mount, the row refers to the
+   * table of conditions, which already shows that fault.
    */
   private static List<String> podRow(AffectedPod pod) {
     var cells = new LinkedHashMap<>(pod.fields());

@@ -58,13 +58,15 @@ public record AffectedPod(
     List<Claim> claims =
         objects
             .claimsOf(pod, volume)
-            .filter(claim -> !scope.excludes(claim, pod))
+            .filter(claim -> !scope.excludesClaimOfPod(claim, pod))
             .map(ClaimEntry::claim)
             .toList();
     var found = new ArrayList<Condition>();
     for (Claim claim : claims) {
       for (Condition condition : conditions.ofClaim(claim)) {
-        if (condition.node().isEmpty() || condition.node().equals(pod.nodeName())) {
+        String reportingNode = condition.reportingNode();
+        boolean appliesToAllNodes = reportingNode.isEmpty();
+        if (appliesToAllNodes || reportingNode.equals(pod.nodeName())) {
           found.add(condition);
         }
       }
@@ -79,17 +81,23 @@ public record AffectedPod(
     return found;
   }
 
-  /** Whether the condition of a backend applies to a volume, given its driver and modes. */
+  /**
+   * Whether the condition of a backend applies to a volume. {@link PodStorageHealth} matches the
+   * driver and the modes, so it is given a CSINode with only this condition.
+   */
   private static boolean affects(
       Condition backend, Pod pod, Pod.Volume volume, List<Claim> claims, Inventory objects) {
     var volumes = claims.stream().map(objects::volumeOf).flatMap(Optional::stream).toList();
-    var health = new StorageHealthStatus(List.of((StorageHealthCondition) backend.value()));
-    var node =
-        new CsiNode(
-            backend.name(), Set.of(backend.part()), Map.of(backend.part(), health), List.of());
-    return PodStorageHealth.of(pod, claims, volumes, node).findings().stream()
+    return PodStorageHealth.of(pod, claims, volumes, nodeWithOnly(backend)).findings().stream()
         .filter(finding -> finding.volume().equals(volume.name()))
         .anyMatch(finding -> finding.condition().equals(backend.value()));
+  }
+
+  private static CsiNode nodeWithOnly(Condition backend) {
+    String driver = backend.volumeOrDriver();
+    var health = new StorageHealthStatus(List.of((StorageHealthCondition) backend.value()));
+    return new CsiNode(
+        backend.name(), Set.of(driver), Map.of(driver, health), /* problems= */ List.of());
   }
 
   /** The JSON output, and the columns of the table. */

@@ -4,8 +4,10 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import io.github.csihealth.examples.monitor.node.lease.NodeReport;
 import io.github.csihealth.examples.monitor.status.inventory.Condition;
+import io.github.csihealth.examples.monitor.status.inventory.Conditions;
 import io.github.csihealth.examples.monitor.status.inventory.EventEntry.OfHealth;
 import io.github.csihealth.examples.monitor.status.inventory.Inventory;
+import io.github.csihealth.examples.monitor.status.inventory.Place;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -14,14 +16,17 @@ import io.github.csihealth.reconcile.AnnouncedHealth;
 import java.util.List;
 import java.util.Map;
 
-/** The conditions of storage backends: from CSINodes, the agents' Leases, or else their Events. */
+/**
+ * The conditions of storage backends, by node. They come from CSINodes and the Leases of node
+ * agents, and from Events for the nodes that have no unexpired Lease.
+ */
 final class Backends {
 
   private final ListMultimap<String, Condition> byNode =
       MultimapBuilder.treeKeys().arrayListValues().build();
 
   Backends(Inventory objects, NodeAgents agents, List<OfHealth> events) {
-    objects.nodes.all().forEach(node -> byNode.putAll(node.name(), Condition.storedIn(node)));
+    objects.nodes().all().forEach(node -> byNode.putAll(node.name(), Conditions.storedIn(node)));
     for (String node : agents.nodes()) {
       agents.reportsOf(node).forEach(report -> addReported(node, report));
     }
@@ -32,14 +37,14 @@ final class Backends {
       }
     }
     for (String node : List.copyOf(byNode.keySet())) {
-      byNode.replaceValues(node, Condition.distinct(byNode.get(node)));
+      byNode.replaceValues(node, DistinctConditions.of(byNode.get(node)));
     }
   }
 
   private void addReported(String node, NodeReport report) {
     for (Map.Entry<String, List<StorageHealthCondition>> backend : report.backends().entrySet()) {
       for (StorageHealthCondition value : backend.getValue()) {
-        byNode.put(node, Condition.ofBackend(node, backend.getKey(), value, Condition.AGENT));
+        byNode.put(node, Conditions.ofBackend(node, backend.getKey(), value, Place.AGENT));
       }
     }
   }
@@ -47,7 +52,7 @@ final class Backends {
   private void addAnnounced(OfHealth entry) {
     AnnouncedHealth event = entry.health();
     String node = event.subject().name();
-    String driver = event.subject().volume();
+    String driver = event.subject().volume(); // In an Event about a node, this names the driver.
     for (VolumeHealthCondition announced : event.conditions()) {
       StorageHealthStatusType status = statusWithSeverity(announced.status());
       StorageHealthCondition value =
@@ -55,7 +60,7 @@ final class Backends {
               .since(event.lastSeen());
       byNode.put(
           node,
-          Condition.ofBackend(node, driver, value, Condition.EVENT).withSince(entry.firstSeen()));
+          Conditions.ofBackend(node, driver, value, Place.EVENT).withSince(entry.firstSeen()));
     }
   }
 

@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Multimaps;
 import io.github.csihealth.examples.monitor.base.MountFailure;
 import io.github.csihealth.examples.monitor.status.inventory.Condition;
+import io.github.csihealth.examples.monitor.status.inventory.Conditions;
 import io.github.csihealth.examples.monitor.status.inventory.EventEntry;
 import io.github.csihealth.examples.monitor.status.inventory.EventEntry.OfHealth;
 import io.github.csihealth.examples.monitor.status.inventory.Inventory;
@@ -26,7 +27,8 @@ import java.util.Optional;
 
 /**
  * Looks up the conditions of an object in all places that record them: the object itself, Events,
- * and the Leases of node agents.
+ * and the Leases of node agents. An object is <em>unread</em> if an Event names it, and the
+ * snapshot lacks it although it may exist.
  */
 final class ConditionIndex {
 
@@ -59,7 +61,7 @@ final class ConditionIndex {
     this.agents = agents;
     objects = snapshot.objects();
     mountFailures = new MountFailures(objects);
-    List<OfHealth> latest = LatestEvents.in(snapshot.objects());
+    List<OfHealth> latest = LatestEvents.findAll(snapshot.objects());
     backends = new Backends(snapshot.objects(), agents, latest);
     events = Multimaps.index(latest, ObjectName::of);
     unread = indexUnread(events.values(), snapshot, scope);
@@ -71,7 +73,7 @@ final class ConditionIndex {
     for (OfHealth event : events) {
       ObjectName object = ObjectName.of(event);
       if (scope.includes(object.namespace) && isUnread(object, snapshot)) {
-        unread.putAll(object, Condition.announcedBy(event, event.health().subject().volume()));
+        unread.putAll(object, Conditions.announcedBy(event, event.health().subject().volume()));
       }
     }
     return unread.build();
@@ -102,16 +104,18 @@ final class ConditionIndex {
   }
 
   List<Condition> ofClaim(Claim claim) {
-    var all = new ArrayList<>(Condition.storedIn(claim));
+    var all = new ArrayList<>(Conditions.storedIn(claim));
     for (OfHealth event : eventsOf(Kind.CLAIM, claim.namespace(), claim.name(), claim.uid())) {
-      all.addAll(Condition.announcedBy(event, claim.volumeName()));
+      all.addAll(Conditions.announcedBy(event, claim.volumeName()));
     }
-    return Condition.distinct(all);
+    return DistinctConditions.of(all);
   }
 
   /** Returns the conditions of one volume of a pod, without those of its PVC and its backend. */
   List<Condition> ofMount(Pod pod, Pod.Volume volume) {
-    return ofPod(pod).stream().filter(condition -> condition.part().equals(volume.name())).toList();
+    return ofPod(pod).stream()
+        .filter(condition -> condition.volumeOrDriver().equals(volume.name()))
+        .toList();
   }
 
   MountFailures mountFailures() {
@@ -127,13 +131,15 @@ final class ConditionIndex {
   }
 
   List<Condition> ofUnreadClaim(String namespace, String name) {
-    return unread.get(new ObjectName(Kind.CLAIM.text, namespace, name));
+    return unread.get(new ObjectName(Kind.CLAIM.text(), namespace, name));
   }
 
-  /** Whether only Events, which can miss a recovery, record a condition of the pod. */
-  boolean hasOnlyEvents(Pod pod) {
+  /** Whether the pod has a condition that only an Event records. Events can miss a recovery. */
+  boolean hasEventOnlyCondition(Pod pod) {
+    // The first copy of each fault is kept. The agent's copies go first here, so an Event remains
+    // only if neither the agent's Lease nor the pod has its fault.
     List<Condition> agentFirst =
-        Condition.distinct(Iterables.concat(reportedByAgent(pod), ofPod(pod)));
+        DistinctConditions.of(Iterables.concat(reportedByAgent(pod), ofPod(pod)));
     return agentFirst.stream().anyMatch(Condition::isEvent);
   }
 
@@ -142,12 +148,12 @@ final class ConditionIndex {
   }
 
   private List<Condition> findConditions(Pod pod) {
-    var all = new ArrayList<>(Condition.storedIn(pod));
+    var all = new ArrayList<>(Conditions.storedIn(pod));
     for (OfHealth event : eventsOf(Kind.POD, pod.namespace(), pod.name(), pod.uid())) {
-      all.addAll(Condition.announcedBy(event, event.health().subject().volume()));
+      all.addAll(Conditions.announcedBy(event, event.health().subject().volume()));
     }
     all.addAll(reportedByAgent(pod));
-    return Condition.distinct(all);
+    return DistinctConditions.of(all);
   }
 
   /** Returns the pod's faults from the Lease of the agent on its node. */
@@ -170,25 +176,26 @@ final class ConditionIndex {
   private Condition withDetailsOfWait(Pod pod, Pod.Volume volume, VolumeHealthCondition value) {
     Optional<PodEntry> waiting =
         objects
-            .pods
+            .pods()
             .named(pod.namespace(), pod.name())
             .filter(entry -> entry.pod().uid().equals(pod.uid()) && entry.isWaiting())
             .findFirst();
     if (waiting.isEmpty()) {
-      return Condition.reportedByAgent(pod, volume.name(), value);
+      return Conditions.reportedByAgent(pod, volume.name(), value);
     }
+    // Skip an Event about another pod that holds the volume: with a fault, that wait is over.
     String message =
         mountFailures
             .latestOf(pod, volume)
-            .filter(failure -> !failure.isUsedByAnotherPod()) // That wait is over.
+            .filter(failure -> !failure.isUsedByAnotherPod())
             .map(MountFailure::message)
             .orElse("the pod waits to start; see its Events and the agent's log");
-    return Condition.reportedByAgent(pod, volume.name(), value.with(value.reason(), message))
-        .withSince(waiting.get().started());
+    return Conditions.reportedByAgent(pod, volume.name(), value.with(value.reason(), message))
+        .withSince(waiting.get().sandboxChangeTime());
   }
 
   private List<OfHealth> eventsOf(Kind kind, String namespace, String name, String uid) {
-    return events.get(new ObjectName(kind.text, namespace, name)).stream()
+    return events.get(new ObjectName(kind.text(), namespace, name)).stream()
         .filter(event -> EventEntry.matchesUid(event.health().subject().uid(), uid))
         .toList();
   }

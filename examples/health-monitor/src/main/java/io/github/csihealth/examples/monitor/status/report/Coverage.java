@@ -9,6 +9,7 @@ import io.github.csihealth.examples.monitor.status.inventory.Gap;
 import io.github.csihealth.examples.monitor.status.inventory.Gap.Subject;
 import io.github.csihealth.examples.monitor.status.inventory.Inventory;
 import io.github.csihealth.examples.monitor.status.inventory.Kind;
+import io.github.csihealth.examples.monitor.status.inventory.Place;
 import io.github.csihealth.examples.monitor.status.inventory.Scope;
 import io.github.csihealth.examples.monitor.status.inventory.Snapshot;
 import io.github.csihealth.model.Claim;
@@ -23,6 +24,8 @@ import java.util.stream.Collectors;
 
 /**
  * Determines which monitors verify the PVCs of each driver, and why the other PVCs are unverified.
+ * A PVC is verified if a sidecar's heartbeat confirms its health as fresh or, without a sidecar, if
+ * node agents check all its mounts.
  */
 final class Coverage {
 
@@ -32,7 +35,10 @@ final class Coverage {
   private final ConditionIndex conditions;
   private final NodeAgents agents;
   private final MountCoverage mounts;
+
+  /** The pods of csi-external-health-monitor-controller whose driver is unknown. */
   private final List<String> unattributedSidecars;
+
   private final List<DriverCoverage> drivers = new ArrayList<>();
   private final UnverifiedObjects<ClaimEntry> allUnverified = new UnverifiedObjects<>(Subject::of);
 
@@ -83,27 +89,31 @@ final class Coverage {
 
   private void addDriver(String driver, List<ClaimEntry> claims) {
     Sidecars sidecars = Sidecars.of(driver, claims, snapshot, scope);
-    Optional<Unverified> ofDriver = whyNoSidecarVerifies(driver, sidecars);
+    Optional<Unverified> whyNoSidecar = whyNoSidecarVerifies(driver, sidecars);
     var unverified = new UnverifiedObjects<ClaimEntry>(Subject::of);
     var storedIn = new TreeSet<String>();
     int fresh = 0;
-    int checked = 0;
+    int checkedByAgents = 0;
     for (ClaimEntry entry : claims) {
       boolean isMigrated = objects.hasMigratedVolume(entry.claim());
       boolean isFresh = !isMigrated && isFresh(entry.claim(), sidecars);
       if (isFresh) {
         fresh++;
       }
-      Optional<Unverified> ofAgents = mounts.whyUnchecked(entry);
-      if (ofAgents.isEmpty()) {
-        checked++;
+      Optional<Unverified> whyNoAgent = mounts.whyUnchecked(entry);
+      if (whyNoAgent.isEmpty()) {
+        checkedByAgents++;
       }
+      Optional<Unverified> why;
       if (isMigrated) {
-        ofAgents.ifPresent(why -> unverified.add(entry, forMigratedVolume(why)));
+        why = whyNoAgent.map(Coverage::forMigratedVolume);
+      } else if (isFresh) {
+        // A sidecar does not make up for a failed agent, because they see different faults.
+        why = whyNoAgent.filter(unchecked -> unchecked.cause().isAgentFailure());
       } else {
-        whyUnverified(isFresh, sidecars, ofDriver, ofAgents)
-            .ifPresent(why -> unverified.add(entry, why));
+        why = whyUnverifiedIfNotFresh(sidecars, whyNoSidecar, whyNoAgent);
       }
+      why.ifPresent(reason -> unverified.add(entry, reason));
       storedIn.addAll(placesOf(entry));
     }
     allUnverified.addAll(unverified);
@@ -115,50 +125,50 @@ final class Coverage {
             sidecars.namespaces(),
             sidecars.isUpstream() ? UpstreamSidecar.NAME : "",
             fresh,
-            checked,
+            checkedByAgents,
             storedIn,
             unverified.toGaps((cause, count) -> headline(count, claims.size()))));
   }
 
   private boolean isFresh(Claim claim, Sidecars sidecars) {
     Optional<PersistentVolume> volume = objects.volumeOf(claim);
-    return volume.isPresent() && sidecars.confirm(claim, volume.get(), scope, snapshot.time());
+    return volume.isPresent()
+        && sidecars.confirmsFresh(claim, volume.get(), scope, snapshot.time());
   }
 
   /**
-   * Returns why a PVC is unverified; empty if it is verified. Sidecars and agents see different
-   * faults, so neither compensates for the other's failure.
+   * Returns why a PVC that no sidecar confirms is unverified. Returns empty if the driver has no
+   * sidecar, and node agents check the PVC. Agents do not make up for a sidecar that has failed.
    *
-   * @param isFresh whether the sidecars confirm its health
-   * @param ofDriver why they would not; empty if the node agents decide
-   * @param ofAgents why node agents do not check it; empty if they do
+   * @param whyNoSidecar the result of {@link #whyNoSidecarVerifies}
+   * @param whyNoAgent why node agents do not check the PVC; empty if they do
    */
-  private static Optional<Unverified> whyUnverified(
-      boolean isFresh,
-      Sidecars sidecars,
-      Optional<Unverified> ofDriver,
-      Optional<Unverified> ofAgents) {
-    if (isFresh) {
-      return ofAgents.filter(why -> why.cause().isAgentFailure());
-    }
-    if (sidecars.state() == Sidecars.State.NOT_FOUND && ofAgents.isEmpty()) {
+  private static Optional<Unverified> whyUnverifiedIfNotFresh(
+      Sidecars sidecars, Optional<Unverified> whyNoSidecar, Optional<Unverified> whyNoAgent) {
+    if (sidecars.state() == Sidecars.State.NOT_FOUND && whyNoAgent.isEmpty()) {
       return Optional.empty();
     }
-    return ofDriver.or(() -> ofAgents);
+    if (whyNoSidecar.isPresent()) {
+      return whyNoSidecar;
+    }
+    return whyNoAgent;
   }
 
   /**
-   * Returns why an in-tree PV is unverified, given why no agent checks it. A sidecar would not
-   * help.
+   * Returns why an in-tree PV is unverified, given why no agent checks it. Most causes become
+   * {@code IN_TREE}, because no sidecar polls such a PV.
    */
-  private static Unverified forMigratedVolume(Unverified ofAgents) {
-    if (ofAgents.cause().isAgentFailure() || ofAgents.cause() == Cause.JUST_STARTED) {
-      return ofAgents;
+  private static Unverified forMigratedVolume(Unverified whyNoAgent) {
+    if (whyNoAgent.cause().isAgentFailure() || whyNoAgent.cause() == Cause.JUST_STARTED) {
+      return whyNoAgent;
     }
     return Unverified.because(Cause.IN_TREE);
   }
 
-  /** Returns why no sidecar verifies a PVC of this driver; empty if the node agents decide. */
+  /**
+   * Returns the cause to report for each PVC of this driver that no sidecar confirms. Returns empty
+   * if only node agents monitor the driver, so that their cause is reported instead.
+   */
   private Optional<Unverified> whyNoSidecarVerifies(String driver, Sidecars sidecars) {
     if (driver.equals(DriverCoverage.NOT_CSI)) {
       return because(Cause.NOT_CSI);
@@ -181,7 +191,7 @@ final class Coverage {
     }
     if (!unattributedSidecars.isEmpty()) {
       String pods = Gap.abbreviate(unattributedSidecars);
-      return Optional.of(new Unverified(Cause.UNATTRIBUTED_SIDECAR, "", pods));
+      return Optional.of(new Unverified(Cause.UNATTRIBUTED_SIDECAR, /* node= */ "", pods));
     }
     return because(Cause.NO_MONITOR);
   }
@@ -193,11 +203,11 @@ final class Coverage {
   /** Returns the places that hold health of a PVC or its mounts. */
   private List<String> placesOf(ClaimEntry entry) {
     var places = new ArrayList<String>();
-    entry.claim().healthByPlace().keySet().forEach(place -> places.add(Condition.nameOf(place)));
-    conditions.ofClaim(entry.claim()).forEach(condition -> places.add(condition.place()));
+    entry.claim().healthByPlace().keySet().forEach(place -> places.add(Place.of(place).text()));
+    conditions.ofClaim(entry.claim()).forEach(condition -> places.add(condition.place().text()));
     for (MountCoverage.Mount mount : mounts.mountsOf(entry)) {
       for (Condition condition : conditions.ofMount(mount.pod(), mount.volume())) {
-        places.add("pod-" + condition.place());
+        places.add("pod-" + condition.place().text());
       }
     }
     return places;

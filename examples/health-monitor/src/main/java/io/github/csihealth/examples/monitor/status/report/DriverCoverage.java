@@ -12,9 +12,11 @@ import java.util.stream.Collectors;
 /**
  * How well the PVCs of one driver are monitored.
  *
- * @param writer the name of the upstream sidecar, if that writes the health; otherwise empty
- * @param fresh the PVCs whose health a heartbeat confirms as fresh
- * @param nodeAgent the PVCs whose mounts are all checked by node agents
+ * @param pvcs the number of its Bound PVCs
+ * @param writer csi-external-health-monitor-controller if that sidecar writes the health; otherwise
+ *     empty
+ * @param fresh the number of PVCs whose health a heartbeat confirms as fresh
+ * @param nodeAgent the number of PVCs whose mounts are all checked by node agents
  * @param storedIn where health was found, such as {@code status} or {@code pod-event}
  * @param gaps one for each cause
  */
@@ -29,13 +31,17 @@ public record DriverCoverage(
     Set<String> storedIn,
     @JsonIgnore List<Gap> gaps) {
 
+  /** Stands for the driver of a PVC whose PV was not read, and that names no provisioner. */
   static final String UNKNOWN = "<unknown>";
+
+  /** Stands for the driver of a PV that no CSI driver serves. */
   static final String NOT_CSI = "<not-csi>";
 
   boolean hasGap(Cause cause) {
     return gaps.stream().anyMatch(gap -> gap.cause() == cause);
   }
 
+  /** The texts of all gaps, as one field of the JSON output. */
   @JsonProperty
   String gap() {
     return gaps.stream().map(Gap::text).collect(Collectors.joining(" "));

@@ -39,7 +39,10 @@ final class GapFinder {
     this.conditions = conditions;
   }
 
-  /** Returns all gaps, including the accepted ones. Call it once. */
+  /**
+   * Returns all gaps, including the accepted ones. Call this only once, because the gaps accumulate
+   * in this finder.
+   */
   List<Gap> findAll(
       Coverage coverage, NodeAgents agents, List<Condition> items, List<AffectedPod> affected) {
     snapshot.errors().forEach(error -> gaps.add(Gap.of(Cause.ERROR, error)));
@@ -51,7 +54,7 @@ final class GapFinder {
     addUnlistedBackends(affected);
     addNamespacesWithoutLease();
     if (selection.claims().isEmpty()) {
-      gaps.add(Gap.of(Cause.NO_PVCS, Cause.NO_PVCS.text));
+      gaps.add(Gap.of(Cause.NO_PVCS, Cause.NO_PVCS.text()));
     }
     addUnreadObjectsOfEvents();
     addUnreadClaimsOfPods();
@@ -65,9 +68,10 @@ final class GapFinder {
    * of the gap that names that input.
    */
   private void addUnverifiedClaims(Gap gap) {
-    int input = Iterables.indexOf(gaps, each -> each.cause() == Cause.INCOMPLETE_INPUT);
-    if (gap.cause() == Cause.INCOMPLETE_INPUT && input >= 0) {
-      gaps.set(input, new Gap(gap.cause(), gaps.get(input).text(), gap.subjects()));
+    int inputIndex = Iterables.indexOf(gaps, each -> each.cause() == Cause.INCOMPLETE_INPUT);
+    boolean hasInputGap = inputIndex >= 0;
+    if (gap.cause() == Cause.INCOMPLETE_INPUT && hasInputGap) {
+      gaps.set(inputIndex, new Gap(gap.cause(), gaps.get(inputIndex).text(), gap.subjects()));
     } else {
       gaps.add(gap);
     }
@@ -79,19 +83,22 @@ final class GapFinder {
         announced.stream().filter(item -> item.kind() == Kind.CLAIM && item.value().isKnown());
     addEventsOnly(
         ofClaims.map(Subject::of),
-        "PVC %s. Enable the CSIVolumeHealth feature gate, or set --annotate-claims on the sidecar.");
+        "PVC {subjects}. Enable the CSIVolumeHealth feature gate, or set --annotate-claims on the sidecar.");
     addEventsOnly(
-        unfinishedPods().filter(conditions::hasOnlyEvents).map(Subject::of),
-        "pod %s. Set --annotate-pods on the node agent.");
+        unfinishedPods().filter(conditions::hasEventOnlyCondition).map(Subject::of),
+        "pod {subjects}. Set --annotate-pods on the node agent.");
     addEventsOnly(
         announced.stream().filter(item -> item.kind() == Kind.NODE).map(Subject::of),
-        "the storage backends of node %s. Check that its node agent runs and has a Lease.");
+        "the storage backends of node {subjects}. Check that its node agent runs and has a Lease.");
   }
 
   private void addEventsOnly(Stream<Subject> subjects, String text) {
     Gap.about(Cause.EVENTS_ONLY, subjects, ONLY_EVENTS + text).ifPresent(gaps::add);
   }
 
+  /**
+   * Adds a gap for the backends that affect a pod, but whose conditions the scope does not show.
+   */
   private void addUnlistedBackends(List<AffectedPod> affected) {
     Stream<Subject> nodes =
         affected.stream()
@@ -102,7 +109,7 @@ final class GapFinder {
 
   private void addNamespacesWithoutLease() {
     var missing = new LinkedHashSet<>(scope.heartbeatNamespaces());
-    for (LeaseEntry lease : snapshot.objects().leases.all().toList()) {
+    for (LeaseEntry lease : snapshot.objects().leases().all().toList()) {
       if (!lease.heartbeats().isEmpty() || lease.report().isPresent()) {
         missing.remove(lease.namespace());
       }
@@ -117,7 +124,8 @@ final class GapFinder {
 
   private void addUnreadObjectsOfEvents() {
     Stream<Subject> unread = conditions.ofUnreadObjects().stream().map(Subject::of);
-    String text = "Events name objects that were not read: %s. Check whether they still exist.";
+    String text =
+        "Events name objects that were not read: {subjects}. Check whether they still exist.";
     Gap.about(Cause.NOT_READ, unread, text).ifPresent(gaps::add);
   }
 
@@ -127,7 +135,7 @@ final class GapFinder {
     }
     Stream<PodEntry> running = selection.unfinishedPods().filter(PodEntry::hasMounts);
     Stream<Subject> unread = running.map(PodEntry::pod).flatMap(this::unreadClaimsOf);
-    String text = "Running pods use PVCs that were not read: %s. Include them.";
+    String text = "Running pods use PVCs that were not read: {subjects}. Include them.";
     Gap.about(Cause.NOT_READ, unread, text).ifPresent(gaps::add);
   }
 
@@ -171,7 +179,7 @@ final class GapFinder {
         switch (subject.kind()) {
           case CLAIM -> "PVC";
           case POD -> "pod";
-          default -> subject.kind().text;
+          default -> subject.kind().text();
         };
     return "%s %s (%s)".formatted(kind, subject.fullName(), subject.message());
   }

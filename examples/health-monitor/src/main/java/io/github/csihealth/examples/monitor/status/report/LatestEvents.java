@@ -8,32 +8,40 @@ import io.github.csihealth.reconcile.AnnouncedHealth;
 import java.time.Instant;
 import java.util.List;
 
-/** Finds the latest health Event of each subject, and since when its state has lasted. */
+/**
+ * Finds the latest health Event of each volume or backend, and since when its health has lasted.
+ */
 final class LatestEvents {
 
   private LatestEvents() {}
 
-  static List<OfHealth> in(Inventory objects) {
+  static List<OfHealth> findAll(Inventory objects) {
     var bySubject =
         Multimaps.index(objects.events(OfHealth.class).iterator(), each -> each.health().subject());
     return Multimaps.asMap(bySubject).values().stream().map(LatestEvents::latestOf).toList();
   }
 
   /**
-   * A writer may reuse an Event when its state returns, without saying when that was. If another
-   * Event came in between, only the last renewal is certain.
+   * Returns the latest Event of one subject. If another Event was seen after its {@code firstSeen},
+   * its health was interrupted, so its {@code lastSeen} is used as the start. That happens because
+   * a writer may reuse an Event when the same health returns, without saying when.
    */
   private static OfHealth latestOf(List<OfHealth> events) {
     List<AnnouncedHealth> all = Lists.transform(events, OfHealth::health);
-    AnnouncedHealth latest = AnnouncedHealth.latest(all).get(0);
+    AnnouncedHealth latest = AnnouncedHealth.latest(all).get(0); // One result for each subject.
     OfHealth entry = events.get(all.indexOf(latest));
-    Instant first = entry.firstSeen();
-    boolean isUnbroken =
-        first != null
-            && all.stream()
-                .filter(other -> !other.equals(latest))
-                .map(AnnouncedHealth::lastSeen)
-                .noneMatch(time -> time != null && time.isAfter(first));
-    return isUnbroken ? entry : new OfHealth(latest, latest.lastSeen());
+    Instant firstSeen = entry.firstSeen();
+    if (firstSeen == null || isInterrupted(latest, firstSeen, all)) {
+      return new OfHealth(latest, /* firstSeen= */ latest.lastSeen());
+    }
+    return entry;
+  }
+
+  private static boolean isInterrupted(
+      AnnouncedHealth latest, Instant firstSeen, List<AnnouncedHealth> all) {
+    return all.stream()
+        .filter(other -> !other.equals(latest))
+        .map(AnnouncedHealth::lastSeen)
+        .anyMatch(time -> time != null && time.isAfter(firstSeen));
   }
 }

@@ -37,21 +37,23 @@ final class MountCoverage {
   private final Selection selection;
   private final NodeAgents agents;
   private final ListMultimap<ClaimEntry, Mount> mountsByClaim = ArrayListMultimap.create();
-  private final Set<ClaimEntry> claimsOfWaitingPods = new HashSet<>();
-  private final Set<ClaimEntry> claimsOfStartingPods = new HashSet<>();
+  private final Set<ClaimEntry> claimsOfLongWaitingPods = new HashSet<>();
+  private final Set<ClaimEntry> claimsOfNewPods = new HashSet<>();
   private final Set<ClaimEntry> claimsOfTerminatingPods = new HashSet<>();
 
   MountCoverage(Inventory objects, Selection selection, NodeAgents agents) {
     this.selection = selection;
     this.agents = agents;
-    for (Mount mount : mountsIn(objects.pods.all())) {
-      objects.claimsOf(mount.pod(), mount.volume).forEach(claim -> mountsByClaim.put(claim, mount));
+    for (Mount mount : mountsIn(objects.pods().all())) {
+      objects
+          .claimsOf(mount.pod(), mount.volume())
+          .forEach(claim -> mountsByClaim.put(claim, mount));
     }
     for (PodEntry entry : selection.unfinishedPods().toList()) {
-      if (entry.isWaiting()) {
-        Set<ClaimEntry> claims =
-            agents.isYetToCheck(entry) ? claimsOfStartingPods : claimsOfWaitingPods;
-        objects.claimsOf(entry.pod()).forEach(claims::add);
+      if (entry.isWaiting() && agents.isTooNewToBeChecked(entry)) {
+        objects.claimsOf(entry.pod()).forEach(claimsOfNewPods::add);
+      } else if (entry.isWaiting()) {
+        objects.claimsOf(entry.pod()).forEach(claimsOfLongWaitingPods::add);
       }
       if (entry.gracePeriodEnd().isPresent()) {
         objects.claimsOf(entry.pod()).forEach(claimsOfTerminatingPods::add);
@@ -68,10 +70,11 @@ final class MountCoverage {
 
   /** Whether no container mounts the volume, so that the agent has not found it and never will. */
   private boolean isUnused(Mount mount) {
-    return mount.entry.unusedVolumes().contains(mount.volume.name())
-        && isUnknownToAgent(agents.whyUnchecked(mount.pod(), mount.volume.name()));
+    return mount.entry().unusedVolumes().contains(mount.volume().name())
+        && isUnknownToAgent(agents.whyUnchecked(mount.pod(), mount.volume().name()));
   }
 
+  /** Whether the agent runs, but its report does not mention the mount. */
   private static boolean isUnknownToAgent(Optional<Unverified> why) {
     return why.isPresent() && why.get().cause() == Cause.NOT_CHECKED_YET;
   }
@@ -88,22 +91,23 @@ final class MountCoverage {
     if (mountsByClaim.containsKey(claim)) {
       return mountsOf(claim).stream()
           .flatMap(mount -> whyUnchecked(mount).stream())
-          .min(Comparator.comparing(Unverified::cause));
+          .min(Comparator.comparing(Unverified::cause)); // Causes are declared by precedence.
     }
     if (claimsOfTerminatingPods.contains(claim)) {
       return Optional.of(Unverified.because(Cause.TERMINATING));
     }
-    if (claimsOfWaitingPods.contains(claim)) {
+    if (claimsOfLongWaitingPods.contains(claim)) {
       return Optional.of(Unverified.because(Cause.NOT_MOUNTED_YET));
     }
-    return Optional.of(claimsOfStartingPods.contains(claim) ? JUST_STARTED : NOT_MOUNTED);
+    return Optional.of(claimsOfNewPods.contains(claim) ? JUST_STARTED : NOT_MOUNTED);
   }
 
   private Optional<Unverified> whyUnchecked(Mount mount) {
-    Optional<Unverified> why = agents.whyUnchecked(mount.pod(), mount.volume.name());
-    return isUnknownToAgent(why) && agents.isYetToCheck(mount.entry)
-        ? Optional.of(JUST_STARTED)
-        : why;
+    Optional<Unverified> why = agents.whyUnchecked(mount.pod(), mount.volume().name());
+    if (isUnknownToAgent(why) && agents.isTooNewToBeChecked(mount.entry())) {
+      return Optional.of(JUST_STARTED);
+    }
+    return why;
   }
 
   /**
@@ -113,7 +117,7 @@ final class MountCoverage {
   List<Gap> gapsOfInlineVolumes() {
     SetMultimap<Pod, Unverified> failures = LinkedHashMultimap.create();
     for (Mount mount : mountsIn(selection.unfinishedPods())) {
-      if (mount.volume.claimName().isEmpty()) {
+      if (mount.volume().claimName().isEmpty()) {
         whyUnchecked(mount)
             .filter(why -> why.cause().isAgentFailure())
             .ifPresent(why -> failures.put(mount.pod(), why));

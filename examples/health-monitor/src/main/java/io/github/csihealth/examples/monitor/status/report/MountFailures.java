@@ -29,6 +29,10 @@ final class MountFailures {
         .toList();
   }
 
+  /**
+   * Returns the latest Event about a volume. Events name its PV, or its name in the pod if it is
+   * inline.
+   */
   Optional<MountFailure> latestOf(Pod pod, Pod.Volume volume) {
     Optional<ClaimEntry> claim = objects.claimsOf(pod, volume).findFirst();
     String name = claim.isPresent() ? claim.get().claim().volumeName() : volume.name();

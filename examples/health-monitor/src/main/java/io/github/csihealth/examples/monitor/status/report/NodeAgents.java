@@ -38,7 +38,7 @@ final class NodeAgents {
   private static ImmutableListMultimap<String, LeaseEntry> leasesByNode(
       Inventory objects, Scope scope) {
     var byNode = ImmutableListMultimap.<String, LeaseEntry>builder();
-    for (LeaseEntry lease : objects.leases.all().toList()) {
+    for (LeaseEntry lease : objects.leases().all().toList()) {
       if (lease.report().isPresent() && scope.trusts(lease.namespace())) {
         byNode.put(lease.name().substring(NodeReport.LEASE_PREFIX.length()), lease);
       }
@@ -54,7 +54,7 @@ final class NodeAgents {
     if (!snapshot.kinds().contains(Kind.LEASE)) {
       return Set.of();
     }
-    Stream<PodEntry> agents = snapshot.objects().pods.all().filter(PodEntry::isNodeAgent);
+    Stream<PodEntry> agents = snapshot.objects().pods().all().filter(PodEntry::isNodeAgent);
     return agents.map(entry -> entry.pod().nodeName()).collect(ImmutableSet.toImmutableSet());
   }
 
@@ -81,8 +81,8 @@ final class NodeAgents {
   }
 
   /**
-   * Returns why a mount is not checked; empty if it is. All Leases must agree, so that a tenant's
-   * Lease cannot hide a stopped agent.
+   * Returns why a mount is not checked; empty if it is. If a node has Leases in several namespaces,
+   * all must agree, so that a Lease that a tenant has created cannot hide a stopped agent.
    */
   Optional<Unverified> whyUnchecked(Pod pod, String volume) {
     String node = pod.nodeName();
@@ -106,12 +106,12 @@ final class NodeAgents {
   }
 
   /**
-   * Whether a pod is so new that its running agent may not have had a round since. The duration of
-   * the Lease is at least three rounds.
+   * Whether a pod is so new that the running agent on its node may not have had a round since. A
+   * pod counts as new for the duration of the agent's Lease, which is at least three rounds.
    */
-  boolean isYetToCheck(PodEntry entry) {
+  boolean isTooNewToBeChecked(PodEntry entry) {
     List<LeaseEntry> leases = leasesByNode.get(entry.pod().nodeName());
-    Duration age = Duration.between(entry.started(), now).abs();
+    Duration age = Duration.between(entry.sandboxChangeTime(), now).abs();
     return !leases.isEmpty()
         && leases.stream()
             .allMatch(lease -> lease.isHeld(now) && age.compareTo(lease.duration()) < 0);

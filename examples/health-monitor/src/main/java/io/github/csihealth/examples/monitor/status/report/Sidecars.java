@@ -27,16 +27,22 @@ import java.util.stream.Stream;
  * What Leases and PVCs show about the health monitors of one driver.
  *
  * @param namespaces the namespaces of these Leases
- * @param isUpstream whether the monitor is known to be the upstream sidecar
+ * @param isUpstream whether the monitor is known to be the upstream sidecar, which is
+ *     csi-external-health-monitor-controller
  */
 public record Sidecars(
     State state, Set<String> namespaces, List<Heartbeat> heartbeats, boolean isUpstream) {
 
   public enum State {
+    /** A heartbeat has not expired. */
     RUNNING,
+    /** A sidecar holds a Lease or has written health, but there is no unexpired heartbeat. */
     NO_HEARTBEAT,
+    /** The driver has Leases, but all have expired or were released. */
     STOPPED,
+    /** Nothing shows a sidecar for the driver. */
     NOT_FOUND,
+    /** The Leases were not read, or the driver is unknown. */
     UNKNOWN;
 
     @JsonValue
@@ -49,9 +55,7 @@ public record Sidecars(
     List<LeaseEntry> leases = leasesOf(driver, snapshot.objects(), scope);
     List<Heartbeat> heartbeats =
         leases.stream().flatMap(lease -> lease.heartbeats().stream()).toList();
-    boolean isUpstream =
-        leases.stream().anyMatch(lease -> isHeldByUpstream(lease, snapshot))
-            || (heartbeats.isEmpty() && claims.stream().anyMatch(ClaimEntry::isWrittenByUpstream));
+    boolean isUpstream = isUpstream(leases, heartbeats, claims, snapshot);
     State state =
         leases.isEmpty()
             ? stateWithoutLease(driver, isUpstream, snapshot)
@@ -60,15 +64,26 @@ public record Sidecars(
     return new Sidecars(state, namespaces, heartbeats, isUpstream);
   }
 
+  private static boolean isUpstream(
+      List<LeaseEntry> leases,
+      List<Heartbeat> heartbeats,
+      List<ClaimEntry> claims,
+      Snapshot snapshot) {
+    if (leases.stream().anyMatch(lease -> isHeldByUpstream(lease, snapshot))) {
+      return true;
+    }
+    return heartbeats.isEmpty() && claims.stream().anyMatch(ClaimEntry::isWrittenByUpstream);
+  }
+
   /**
    * Returns the names of the upstream sidecar's pods whose driver is unknown, because they hold no
    * Lease whose name identifies it.
    */
   static List<String> unattributedPods(Inventory objects) {
-    Stream<PodEntry> pods = objects.pods.all();
+    Stream<PodEntry> pods = objects.pods().all();
     return pods.filter(PodEntry::runsUpstreamSidecar)
         .map(PodEntry::pod)
-        .filter(pod -> objects.leases.all().noneMatch(lease -> isUpstreamLeaseOf(pod, lease)))
+        .filter(pod -> objects.leases().all().noneMatch(lease -> isUpstreamLeaseOf(pod, lease)))
         .map(pod -> pod.namespace() + "/" + pod.name())
         .toList();
   }
@@ -83,7 +98,7 @@ public record Sidecars(
   private static List<LeaseEntry> leasesOf(String driver, Inventory objects, Scope scope) {
     Set<String> leaderLeases =
         ImmutableSet.of(LeaderElection.defaultLeaseName(driver), UpstreamSidecar.leaseName(driver));
-    Stream<LeaseEntry> leases = objects.leases.all();
+    Stream<LeaseEntry> leases = objects.leases().all();
     return leases
         .filter(lease -> scope.trusts(lease.namespace()))
         .filter(lease -> leaderLeases.contains(lease.name()) || hasHeartbeatOf(driver, lease))
@@ -96,7 +111,7 @@ public record Sidecars(
 
   private static State stateWithoutLease(String driver, boolean isUpstream, Snapshot snapshot) {
     if (isUpstream) {
-      return State.NO_HEARTBEAT; // Its leader election is disabled by default.
+      return State.NO_HEARTBEAT; // By default, the upstream sidecar holds no Lease.
     }
     if (!snapshot.kinds().contains(Kind.LEASE) || driver.equals(DriverCoverage.UNKNOWN)) {
       return State.UNKNOWN;
@@ -119,7 +134,7 @@ public record Sidecars(
    * name of its pod.
    */
   private static boolean isHeldByUpstream(LeaseEntry lease, Snapshot snapshot) {
-    Stream<PodEntry> holder = snapshot.objects().pods.named(lease.namespace(), lease.holder());
+    Stream<PodEntry> holder = snapshot.objects().pods().named(lease.namespace(), lease.holder());
     return lease.isHeld(snapshot.time()) && holder.anyMatch(PodEntry::runsUpstreamSidecar);
   }
 
@@ -127,9 +142,13 @@ public record Sidecars(
    * Whether the heartbeats confirm a PVC's health as fresh. Unless the user names namespaces, all
    * heartbeats must agree, so that a tenant's Lease cannot hide a dead monitor.
    */
-  boolean confirm(Claim claim, PersistentVolume volume, Scope scope, Instant now) {
-    return Freshness.of(claim, volume, heartbeats, scope.heartbeatNamespaces(), now)
-            != Freshness.STALE
-        && Freshness.of(claim, volume, heartbeats, namespaces, now) == Freshness.FRESH;
+  boolean confirmsFresh(Claim claim, PersistentVolume volume, Scope scope, Instant now) {
+    if (Freshness.of(claim, volume, heartbeats, scope.heartbeatNamespaces(), now)
+        == Freshness.STALE) {
+      return false;
+    }
+    // If the user has named no namespaces, that call cannot return FRESH. So repeat it with the
+    // namespaces of this driver's Leases.
+    return Freshness.of(claim, volume, heartbeats, namespaces, now) == Freshness.FRESH;
   }
 }

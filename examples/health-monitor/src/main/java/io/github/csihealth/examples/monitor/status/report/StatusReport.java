@@ -61,7 +61,7 @@ public record StatusReport(
    */
   private static List<VolumeEntry.Kept> findKeptVolumes(
       Selection selection, Inventory objects, Scope scope) {
-    Stream<VolumeEntry.Kept> all = objects.volumes.all().flatMap(entry -> entry.kept().stream());
+    Stream<VolumeEntry.Kept> all = objects.volumes().all().flatMap(entry -> entry.kept().stream());
     return all.filter(kept -> scope.includes(kept.namespace()))
         .filter(kept -> scope.selector() == null || hasSelectedClaim(kept, selection, objects))
         .toList();
@@ -69,7 +69,7 @@ public record StatusReport(
 
   private static boolean hasSelectedClaim(
       VolumeEntry.Kept kept, Selection selection, Inventory objects) {
-    Stream<ClaimEntry> claims = objects.claims.named(kept.namespace(), kept.pvc());
+    Stream<ClaimEntry> claims = objects.claims().named(kept.namespace(), kept.pvc());
     return claims.anyMatch(selection.claims()::contains);
   }
 
@@ -86,7 +86,7 @@ public record StatusReport(
       Kind kind = entry.getKey();
       boolean isUnlisted = snapshot.isLive() && !snapshot.kinds().contains(kind);
       if (scope.shows(kind) && !isUnlisted) {
-        counts.put(kind.text, entry.getValue().size());
+        counts.put(kind.text(), entry.getValue().size());
       }
     }
     return counts;

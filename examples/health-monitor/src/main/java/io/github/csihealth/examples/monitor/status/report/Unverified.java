@@ -11,10 +11,10 @@ import io.github.csihealth.examples.monitor.status.inventory.Cause;
 record Unverified(Cause cause, String node, String detail) {
 
   static Unverified because(Cause cause) {
-    return new Unverified(cause, "", "");
+    return new Unverified(cause, /* node= */ "", /* detail= */ "");
   }
 
   static Unverified onNode(Cause cause, String node) {
-    return new Unverified(cause, node, "");
+    return new Unverified(cause, node, /* detail= */ "");
   }
 }

@@ -26,11 +26,11 @@ final class UnverifiedObjects<T> {
   }
 
   void add(T object, Unverified why) {
-    entriesOf(why.cause()).add(new Entry<>(object, why));
+    getOrCreateEntries(why.cause()).add(new Entry<>(object, why));
   }
 
   void addAll(UnverifiedObjects<T> other) {
-    other.byCause.forEach((cause, entries) -> entriesOf(cause).addAll(entries));
+    other.byCause.forEach((cause, entries) -> getOrCreateEntries(cause).addAll(entries));
   }
 
   /**
@@ -63,7 +63,7 @@ final class UnverifiedObjects<T> {
     return Gap.abbreviate(entries.stream().map(Entry::why).map(field).distinct().toList());
   }
 
-  private List<Entry<T>> entriesOf(Cause cause) {
+  private List<Entry<T>> getOrCreateEntries(Cause cause) {
     return byCause.computeIfAbsent(cause, unused -> new ArrayList<>());
   }
 }

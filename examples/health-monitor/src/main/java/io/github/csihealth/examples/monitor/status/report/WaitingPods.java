@@ -26,7 +26,10 @@ final class WaitingPods {
    */
   private static final Duration STARTUP_GRACE = Duration.ofMinutes(5);
 
-  private static final int MAX_MESSAGE = 400;
+  /** How long after its grace period a pod is overdue to terminate. */
+  private static final Duration TERMINATION_GRACE = Duration.ofMinutes(5);
+
+  private static final int MAX_MESSAGE_LENGTH = 400;
   private static final String IN_USE =
       "Another pod or node has not released the volume, which is no storage fault. If a rolling update is stuck, use the strategy Recreate. ";
 
@@ -36,37 +39,50 @@ final class WaitingPods {
       Selection selection, Snapshot snapshot, MountFailures failures, NodeAgents agents) {
     List<PodEntry> pods =
         selection.unfinishedPods().filter(entry -> !entry.pod().volumes().isEmpty()).toList();
-    Instant overdue = snapshot.time().minus(STARTUP_GRACE);
-    List<Subject> starting = waitingToStart(pods, failures, agents, overdue);
+    Instant now = snapshot.time();
+    List<Subject> starting = waitingToStart(pods, failures, agents, now);
 
+    // The first few pods get a gap each, which shows their message. The others share one gap.
     var gaps = new ArrayList<Gap>();
     starting.stream().limit(Gap.MAX_NAMES).map(WaitingPods::gapWithMessage).forEach(gaps::add);
     Gap.about(
             Cause.WAITING_FOR_VOLUME,
             starting.stream().skip(Gap.MAX_NAMES),
-            "More pods wait for a volume: %s. -o json has their messages.")
+            "More pods wait for a volume: {subjects}. -o json has their messages.")
         .ifPresent(gaps::add);
-    Gap.about(Cause.WAITING_FOR_UNMOUNT, waitingToTerminate(pods, overdue)).ifPresent(gaps::add);
+    Gap.about(Cause.WAITING_FOR_UNMOUNT, waitingToTerminate(pods, now)).ifPresent(gaps::add);
     return gaps;
   }
 
   /** Returns the pods that wait for a volume to be mounted, each with the reason. */
   private static List<Subject> waitingToStart(
-      List<PodEntry> pods, MountFailures failures, NodeAgents agents, Instant overdue) {
+      List<PodEntry> pods, MountFailures failures, NodeAgents agents, Instant now) {
+    Instant overdue = now.minus(STARTUP_GRACE);
     var waiting = new ArrayList<Subject>();
     for (PodEntry entry : pods) {
       if (entry.isWaiting()) {
-        Pod pod = entry.pod();
-        Optional<String> message = failureMessage(failures.of(pod));
-        if (waitsOnlyForRelease(pod, agents)) {
-          message = Optional.of((IN_USE + message.orElse("")).strip());
-        }
-        message
-            .or(() -> overdueMessage(entry, overdue))
-            .ifPresent(text -> waiting.add(Subject.of(pod).withMessage(text)));
+        whyWaiting(entry, failures, agents, overdue)
+            .ifPresent(text -> waiting.add(Subject.of(entry.pod()).withMessage(text)));
       }
     }
     return waiting;
+  }
+
+  /**
+   * Returns why a pod has not started; empty if it seems to be starting normally.
+   *
+   * @param overdue a wait that began before this time is reported even without an Event
+   */
+  private static Optional<String> whyWaiting(
+      PodEntry entry, MountFailures failures, NodeAgents agents, Instant overdue) {
+    Optional<String> eventMessage = failureMessage(failures.of(entry.pod()));
+    if (waitsOnlyForRelease(entry.pod(), agents)) {
+      return Optional.of((IN_USE + eventMessage.orElse("")).strip());
+    }
+    if (eventMessage.isPresent()) {
+      return eventMessage;
+    }
+    return overdueMessage(entry, overdue);
   }
 
   private static boolean waitsOnlyForRelease(Pod pod, NodeAgents agents) {
@@ -93,15 +109,16 @@ final class WaitingPods {
   private static Gap gapWithMessage(Subject pod) {
     String text =
         "Pod %s waits for a volume to attach or mount. Run kubectl describe on it. %s"
-            .formatted(pod.fullName(), Ascii.truncate(pod.message(), MAX_MESSAGE, "..."));
+            .formatted(pod.fullName(), Ascii.truncate(pod.message(), MAX_MESSAGE_LENGTH, "..."));
     return new Gap(Cause.WAITING_FOR_VOLUME, text, List.of(pod));
   }
 
   /**
-   * Returns the pods that are overdue to terminate. The kubelet emits no Event for a failed
-   * unmount.
+   * Returns the pods that are overdue to terminate. Only the time shows that, because the kubelet
+   * emits no Event for a failed unmount.
    */
-  private static Stream<Subject> waitingToTerminate(List<PodEntry> pods, Instant overdue) {
+  private static Stream<Subject> waitingToTerminate(List<PodEntry> pods, Instant now) {
+    Instant overdue = now.minus(TERMINATION_GRACE);
     return pods.stream()
         .filter(entry -> entry.gracePeriodEnd().filter(overdue::isAfter).isPresent())
         .map(PodEntry::pod)

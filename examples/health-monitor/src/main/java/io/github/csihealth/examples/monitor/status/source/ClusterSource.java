@@ -1,5 +1,7 @@
 package io.github.csihealth.examples.monitor.status.source;
 
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
+
 import io.github.csihealth.examples.monitor.base.Errors;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
@@ -28,10 +30,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Takes snapshots of a cluster, as far as RBAC allows. */
+/**
+ * Takes snapshots of a cluster, as far as RBAC allows. One thread uses this class. With {@code
+ * --watch}, the informers' threads also update the thread-safe {@link Inventory}.
+ */
 public final class ClusterSource implements AutoCloseable {
 
+  /** How long reopening a watch may take before the report says that it is down. */
   private static final Duration WATCH_GRACE = Duration.ofSeconds(10);
+
+  private static final String NO_SELECTOR = "";
 
   private final ApiConnection connection;
   private final KubernetesApi api;
@@ -42,7 +50,7 @@ public final class ClusterSource implements AutoCloseable {
   private final List<Informer> informers = new ArrayList<>();
 
   /** The resources that RBAC does not allow listing, and what the report lacks as a result. */
-  private final Map<String, String> lossByForbidden = new LinkedHashMap<>();
+  private final Map<String, String> impactByForbiddenResource = new LinkedHashMap<>();
 
   private final List<Gap> gaps = new ArrayList<>();
   private final List<String> errors = new ArrayList<>();
@@ -59,13 +67,20 @@ public final class ClusterSource implements AutoCloseable {
 
   /** Lists all objects, and starts the watches. */
   public void load(Scope scope) throws ExitException, InterruptedException {
-    for (String namespace :
-        scope.heartbeatNamespaces().isEmpty() ? Set.of("") : scope.heartbeatNamespaces()) {
-      loadKind(Kind.LEASE, namespace, false);
+    Set<String> leaseNamespaces =
+        scope.heartbeatNamespaces().isEmpty()
+            ? Set.of(Scope.ALL_NAMESPACES)
+            : scope.heartbeatNamespaces();
+    for (String namespace : leaseNamespaces) {
+      loadOptional(Kind.LEASE, namespace);
     }
     time = clock.instant();
     for (Kind kind : EnumSet.complementOf(EnumSet.of(Kind.LEASE))) {
-      loadKind(kind, scope.namespace(), scope.shows(kind));
+      if (scope.shows(kind)) {
+        loadRequired(kind, scope.namespace());
+      } else {
+        loadOptional(kind, scope.namespace());
+      }
     }
     if (kinds.stream().noneMatch(scope::shows)) {
       throw new ExitException(
@@ -77,56 +92,74 @@ public final class ClusterSource implements AutoCloseable {
                   scope.namespace().isEmpty() ? ", or pass --namespace" : ""));
     }
     if (!scope.namespace().isEmpty()) {
-      try {
-        list(Kind.POD, "", PodEntry.NODE_AGENTS);
-      } catch (ApiException e) {
-        addGap("pods in all namespaces", "Node agents without a Lease are not found", e);
-      }
+      loadNodeAgentPods();
     }
   }
 
-  private void loadKind(Kind kind, String namespace, boolean isRequired)
+  /**
+   * Loads a kind whose conditions the report lists. A missing permission becomes an error in the
+   * report, and any other failure is thrown.
+   */
+  private void loadRequired(Kind kind, String namespace)
       throws ExitException, InterruptedException {
     try {
-      list(kind, namespace, "");
+      listAndWatch(kind, namespace, NO_SELECTOR);
       kinds.add(kind);
     } catch (ApiException e) {
       ExitException failure = connection.failure(e);
-      if (!isRequired) {
-        String where = kind == Kind.LEASE && !namespace.isEmpty() ? " in " + namespace : "";
-        addGap(kind.resource() + where, kind.withoutIt, e);
-      } else if (failure.code == Code.NO_PERMISSION) {
-        errors.add(problem(kind.resource(), e));
-      } else {
+      if (failure.code != Code.NO_PERMISSION) {
         throw failure;
       }
+      errors.add(describeFailure(kind.resource(), e));
     }
   }
 
-  private void addGap(String resource, String loss, ApiException error) {
-    if (error.status() == 403) {
-      lossByForbidden.put(resource, loss);
+  /** Loads a kind that only adds information. A failure becomes a gap in the report. */
+  private void loadOptional(Kind kind, String namespace) throws InterruptedException {
+    try {
+      listAndWatch(kind, namespace, NO_SELECTOR);
+      kinds.add(kind);
+    } catch (ApiException e) {
+      String where = kind == Kind.LEASE && !namespace.isEmpty() ? " in " + namespace : "";
+      addGap(kind.resource() + where, kind.impactIfMissing(), e);
+    }
+  }
+
+  /** Loads the pods of node agents, which may be outside the selected namespace. */
+  private void loadNodeAgentPods() throws InterruptedException {
+    try {
+      listAndWatch(Kind.POD, Scope.ALL_NAMESPACES, PodEntry.NODE_AGENT_SELECTOR);
+    } catch (ApiException e) {
+      addGap("pods in all namespaces", "Node agents without a Lease are not found", e);
+    }
+  }
+
+  /** Records an optional resource that could not be read. All forbidden resources share one gap. */
+  private void addGap(String resource, String impact, ApiException error) {
+    if (error.status() == HTTP_FORBIDDEN) {
+      impactByForbiddenResource.put(resource, impact);
     } else {
-      gaps.add(Gap.of(Cause.INCOMPLETE_INPUT, loss + ": " + problem(resource, error)));
+      gaps.add(Gap.of(Cause.INCOMPLETE_INPUT, impact + ": " + describeFailure(resource, error)));
     }
   }
 
-  private Gap ofPermissions() {
+  private Gap permissionGap() {
     return Gap.of(
         Cause.INCOMPLETE_INPUT,
         "You cannot %s %s. %s. Ask for these permissions; with --heartbeat-namespace, Leases are needed only there. --accept-gap=incomplete-input accepts that faults may be missed."
             .formatted(
                 isWatching ? "list and watch" : "list",
-                String.join(", ", lossByForbidden.keySet()),
-                String.join(". ", new LinkedHashSet<>(lossByForbidden.values()))));
+                String.join(", ", impactByForbiddenResource.keySet()),
+                String.join(". ", new LinkedHashSet<>(impactByForbiddenResource.values()))));
   }
 
-  private String problem(String resource, Exception cause) {
+  private String describeFailure(String resource, Exception cause) {
     return "cannot %s %s (%s)"
         .formatted(isWatching ? "list and watch" : "list", resource, Errors.describe(cause));
   }
 
-  private void list(Kind kind, String namespace, String selector)
+  /** Lists objects into the inventory. With {@code --watch}, also keeps them up to date. */
+  private void listAndWatch(Kind kind, String namespace, String selector)
       throws ApiException, InterruptedException {
     ObjectStore<?> store = objects.of(kind);
     var informer =
@@ -143,12 +176,13 @@ public final class ClusterSource implements AutoCloseable {
     }
   }
 
-  public Snapshot snapshot() throws InterruptedException {
+  /** Returns the current state. With {@code --watch}, this may read Leases again. */
+  public Snapshot takeSnapshot() throws InterruptedException {
     var all = new ArrayList<>(gaps);
-    if (!lossByForbidden.isEmpty()) {
-      all.add(ofPermissions());
+    if (!impactByForbiddenResource.isEmpty()) {
+      all.add(permissionGap());
     }
-    if (isWatching && !advance()) {
+    if (isWatching && !tryAdvanceTime()) {
       all.add(
           Gap.of(
               Cause.WATCH_DOWN,
@@ -156,7 +190,7 @@ public final class ClusterSource implements AutoCloseable {
                   + time.truncatedTo(ChronoUnit.SECONDS)
                   + ". Check the connection to the API server."));
     }
-    return new Snapshot(objects, kinds, time, true, all, errors);
+    return new Snapshot(objects, kinds, time, /* isLive= */ true, all, errors);
   }
 
   /**
@@ -164,23 +198,23 @@ public final class ClusterSource implements AutoCloseable {
    * the connection is lost, which may not have been detected yet. So the time advances only if the
    * newly expired Leases can be read again.
    */
-  private boolean advance() throws InterruptedException {
+  private boolean tryAdvanceTime() throws InterruptedException {
     if (!informers.stream().allMatch(informer -> informer.isWatched(WATCH_GRACE))) {
       return false;
     }
     Instant now = clock.instant();
     List<String> namespaces =
         objects
-            .leases
+            .leases()
             .all()
-            .filter(lease -> lease.vouches(time) && !lease.vouches(now))
+            .filter(lease -> hasJustExpired(lease, now))
             .map(LeaseEntry::namespace)
             .distinct()
             .toList();
     try {
       for (String namespace : namespaces) {
         Informer.builder(api, Kind.LEASE.path(namespace))
-            .onChange(objects.leases::put)
+            .onChange(objects.leases()::put)
             .build()
             .list();
       }
@@ -189,6 +223,10 @@ public final class ClusterSource implements AutoCloseable {
     }
     time = now;
     return true;
+  }
+
+  private boolean hasJustExpired(LeaseEntry lease, Instant now) {
+    return lease.hasLiveReportOrHeartbeat(time) && !lease.hasLiveReportOrHeartbeat(now);
   }
 
   @Override

@@ -32,10 +32,14 @@ import java.util.stream.Stream;
 /** Takes a snapshot from files. */
 public final class DumpSource implements ObjectSink {
 
+  /** The command that collects a complete dump. */
   public static final String COMMAND = "kubectl get leases,pvc,pv,pods,csinodes,events -A -o json";
 
   private static final int MAX_NAMED_KINDS = 20;
   private static final int OBJECTS_PER_HEAP_CHECK = 10_000;
+
+  /** The heap counts as nearly full if more than this fraction of it is used. */
+  private static final double MAX_HEAP_USAGE = 0.85;
 
   private final Inventory objects = new Inventory();
   private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
@@ -46,8 +50,9 @@ public final class DumpSource implements ObjectSink {
   private DumpSource() {}
 
   /**
-   * Reads files, folders and archives, and passes on a line for each group that it skips.
+   * Reads files, folders and archives.
    *
+   * @param skipped receives one line for each cause for which input without health was skipped
    * @throws ExitException if no object could be read, or the input exceeds a limit
    */
   public static Snapshot read(List<Path> paths, Consumer<String> skipped) throws ExitException {
@@ -66,12 +71,12 @@ public final class DumpSource implements ObjectSink {
 
   @Override
   public void put(JsonNode object) {
-    storeOf(object).ifPresent(store -> store.put(object));
+    countAndFindStore(object).ifPresent(store -> store.put(object));
   }
 
   @Override
   public void putDeleted(JsonNode object) {
-    storeOf(object).ifPresent(store -> store.putDeleted(object));
+    countAndFindStore(object).ifPresent(store -> store.putDeleted(object));
   }
 
   @Override
@@ -79,7 +84,11 @@ public final class DumpSource implements ObjectSink {
     Kind.named(kind).ifPresent(kinds::add);
   }
 
-  private Optional<ObjectStore<?>> storeOf(JsonNode object) {
+  /**
+   * Counts an object and records its kind. Returns the store for that kind; empty if the kind holds
+   * no health.
+   */
+  private Optional<ObjectStore<?>> countAndFindStore(JsonNode object) {
     if (++allObjects % OBJECTS_PER_HEAP_CHECK == 0) {
       requireFreeHeap();
     }
@@ -109,7 +118,7 @@ public final class DumpSource implements ObjectSink {
 
   private static boolean isHeapNearlyFull() {
     Runtime jvm = Runtime.getRuntime();
-    return jvm.totalMemory() - jvm.freeMemory() > 0.85 * jvm.maxMemory();
+    return jvm.totalMemory() - jvm.freeMemory() > MAX_HEAP_USAGE * jvm.maxMemory();
   }
 
   private Snapshot snapshot(DumpProblems problems) throws ExitException {
@@ -128,15 +137,15 @@ public final class DumpSource implements ObjectSink {
                   missing.stream().map(Kind::resource).collect(Collectors.joining(", ")), COMMAND));
     }
     List<Gap> all = gaps.stream().map(text -> Gap.of(Cause.INCOMPLETE_INPUT, text)).toList();
-    return new Snapshot(objects, kinds, time(), false, all, errors);
+    return new Snapshot(objects, kinds, estimateTime(), /* isLive= */ false, all, errors);
   }
 
   /**
    * Estimates when the dump was taken, from the Leases that kubelets and API servers renew every
    * few seconds.
    */
-  private Instant time() {
-    Stream<LeaseEntry> leases = objects.leases.all().filter(DumpSource::isOfKubeletOrApiServer);
+  private Instant estimateTime() {
+    Stream<LeaseEntry> leases = objects.leases().all().filter(DumpSource::isOfKubeletOrApiServer);
     return leases.map(LeaseEntry::renewTime).max(Comparator.naturalOrder()).orElseGet(Instant::now);
   }
 
