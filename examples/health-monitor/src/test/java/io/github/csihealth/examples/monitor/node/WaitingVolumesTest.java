@@ -42,15 +42,16 @@ class WaitingVolumesTest extends WaitingPodFixture {
             kubelet,
             new Exclusions(Set.of(), Set.of()));
     var results = new RoundResults(controller, new LogThrottle(Duration.ZERO));
-    var host = new HeldMounts(Path.of("/proc"), kubelet).hostMounts();
-    var waiting = WaitingVolumes.find(discovery.awaited(), host, discovery, results);
+    var host = new HeldMounts(Path.of("/proc"), kubelet).readHostMounts();
+    var waiting = WaitingVolumes.find(discovery.findAwaited(), host, discovery, results);
 
     if (!staysMounted) {
       Files.delete(mount);
     }
     var checks = Map.of(mount, MountFault.MISSING.report(""));
 
-    assertThat(waiting.withoutLostMounts(host).findings(checks)).hasSize(staysMounted ? 1 : 0);
+    assertThat(waiting.withoutLostMounts(host).mountedWithConditions(checks))
+        .hasSize(staysMounted ? 1 : 0);
     assertThat(waiting.withoutLostMounts(host).unmounted()).isEmpty();
   }
 }

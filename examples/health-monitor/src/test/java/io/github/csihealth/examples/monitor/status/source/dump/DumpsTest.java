@@ -87,7 +87,7 @@ class DumpsTest {
         public void putDeleted(JsonNode object) {}
 
         @Override
-        public void listed(String kind) {}
+        public void onList(String kind) {}
       };
 
   @TempDir private Path folder;
@@ -500,5 +500,27 @@ class DumpsTest {
     assertThat(status(write("dump.json", wide + LOST)).out().replaceAll("\\s+", " "))
         .contains("DisksLost")
         .containsOnlyOnce("the health of ledger is unknown");
+  }
+
+  @Test
+  void eachAliasCountsTowardsTheValuesOfItsObject() throws IOException {
+    String anchor = "x: &ones [" + "1, ".repeat(999) + "1]\n";
+    String aliases = "spec: [" + "*ones, ".repeat(200) + "1]\n";
+    Path dump = write("dump.yaml", HEALTHY_YAML + anchor + aliases + "---\n" + LOST_YAML);
+    assertThat(status(dump).out().replaceAll("\\s+", " "))
+        .contains("DisksLost")
+        .containsOnlyOnce("the health of ledger is unknown");
+  }
+
+  @Test
+  void anObjectWithTooManyFieldsIsNamedAndKeepsItsHealth() throws IOException {
+    var fields = new StringBuilder("{");
+    for (int i = 0; i <= 1000; i++) {
+      fields.append("\"field").append(i).append("\": 1, ");
+    }
+    Path dump = write("dump.json", fields + LOST.substring(1));
+    assertThat(status(dump).out().replaceAll("\\s+", " "))
+        .contains("DisksLost")
+        .containsOnlyOnce("the health of shop/orders is unknown");
   }
 }
