@@ -7,6 +7,7 @@ import io.github.csihealth.examples.monitor.node.discovery.AwaitedVolume;
 import io.github.csihealth.examples.monitor.node.discovery.Handovers;
 import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
 import io.github.csihealth.examples.monitor.node.lease.AgentReason;
+import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -57,7 +58,7 @@ final class FailedMounts {
    * conditions either.
    */
   void rememberIfInaccessible(NodeVolume volume, VolumeHealthStatus health, Instant now) {
-    if (health.has(INACCESSIBLE) && !volume.spec().claimName().isEmpty()) {
+    if (health.has(INACCESSIBLE) && hasClaim(volume.spec())) {
       recentFaults.put(volume.location().name(), new Fault(volume.driver(), now));
     }
   }
@@ -77,30 +78,61 @@ final class FailedMounts {
 
   /**
    * Checks a volume that is not mounted. If the mount has failed, the PV is remembered as a recent
-   * fault.
+   * fault. The result depends on how long the pod has waited:
    *
-   * @return the volume with {@code MountFailed} or {@code VolumeInUse}; empty if its pod may be
-   *     starting normally
+   * <ul>
+   *   <li>Before the timeout, only a PV with a recent fault is reported, as {@code MountFailed}, so
+   *       that recreating its pod does not hide an outage.
+   *   <li>After the timeout, the volume is {@code VolumeInUse} while another pod holds it, which is
+   *       normal in a rolling update. Otherwise it is {@code MountFailed}.
+   * </ul>
+   *
+   * @return the volume with its condition; empty if its pod may be starting normally, or if the
+   *     volume is not known to be a CSI volume
    */
   Optional<NodeMetrics.Volume> check(AwaitedVolume volume, Instant now)
       throws InterruptedException {
-    boolean isClaim = !volume.spec().claimName().isEmpty();
-    Fault recentFault = isClaim ? recentFaults.get(volume.name()) : null;
-    boolean isOverdue = isOverdue(volume, now);
-    boolean isOverdueCsiVolume = isOverdue && volume.hasCsiDriver();
-    if (recentFault == null && !isOverdueCsiVolume) {
+    Optional<String> driverOfRecentFault = driverOfRecentFault(volume);
+    if (!isOverdue(volume, now)) {
+      return driverOfRecentFault.isPresent()
+          ? Optional.of(recordFailure(volume, driverOfRecentFault.get(), now))
+          : Optional.empty();
+    }
+    // A recent fault identifies a CSI volume even if its PV cannot be read.
+    boolean isCsiVolume = volume.hasCsiDriver() || driverOfRecentFault.isPresent();
+    if (!isCsiVolume) {
       return Optional.empty();
     }
-    String driver = recentFault == null ? volume.driver() : recentFault.driver();
-    if (isOverdue && handovers.checkInProgress(volume, now)) {
-      return Optional.of(
-          new NodeMetrics.Volume(volume.pod(), volume.spec(), driver, List.of(IN_USE)));
+    String driver = driverOfRecentFault.orElse(volume.driver());
+    if (handovers.checkInProgress(volume, now)) {
+      return Optional.of(withCondition(volume, driver, IN_USE));
     }
-    if (isClaim) {
+    return Optional.of(recordFailure(volume, driver, now));
+  }
+
+  /** Returns the driver of a PV that has a recent fault; empty for any other volume. */
+  private Optional<String> driverOfRecentFault(AwaitedVolume volume) {
+    if (!hasClaim(volume.spec())) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(recentFaults.get(volume.name())).map(Fault::driver);
+  }
+
+  /** Remembers the fault if the volume is a PV, and returns the volume with {@code MountFailed}. */
+  private NodeMetrics.Volume recordFailure(AwaitedVolume volume, String driver, Instant now) {
+    if (hasClaim(volume.spec())) {
       recentFaults.put(volume.name(), new Fault(driver, now));
     }
-    return Optional.of(
-        new NodeMetrics.Volume(volume.pod(), volume.spec(), driver, List.of(FAILED)));
+    return withCondition(volume, driver, FAILED);
+  }
+
+  private static NodeMetrics.Volume withCondition(
+      AwaitedVolume volume, String driver, VolumeHealthCondition condition) {
+    return new NodeMetrics.Volume(volume.pod(), volume.spec(), driver, List.of(condition));
+  }
+
+  private static boolean hasClaim(Pod.Volume volume) {
+    return !volume.claimName().isEmpty();
   }
 
   /**

@@ -105,8 +105,7 @@ final class NodePlugin implements AutoCloseable {
   }
 
   private void poll(List<NodeHealthPoller.Volume> volumes) {
-    // Files.notExists is also false if the existence cannot be determined.
-    if (!volumes.isEmpty() || !Files.notExists(socketFile)) {
+    if (!volumes.isEmpty() || maySocketExist()) {
       runsOnThisNode = true;
     }
     if (!runsOnThisNode) {
@@ -121,6 +120,11 @@ final class NodePlugin implements AutoCloseable {
     if (problem.isPresent() && !thread.isShutdown() && logThrottle.isDue(name)) {
       LOG.warn("polling driver {} failed; keeping its last reports: {}", name, problem.get());
     }
+  }
+
+  /** Returns false only if the socket certainly does not exist. */
+  private boolean maySocketExist() {
+    return !Files.notExists(socketFile);
   }
 
   /**

@@ -34,21 +34,19 @@ final class RoundResults implements VolumeDiscovery.Listener {
   }
 
   /**
-   * Records a monitored volume. Call this once the controller has the volume's report.
+   * Records a monitored volume, whether or not its checks have run. Call this once the controller
+   * has the volume's report.
    *
    * @param volume the volume as the metrics show it
-   * @param unknown why checks did not run, for the Lease and the log
+   * @param unknownForLease why checks did not run, which is also logged; empty if all have run
    */
-  void addChecked(NodeMetrics.Volume volume, List<VolumeHealthCondition> unknown) {
+  void addMonitored(NodeMetrics.Volume volume, List<VolumeHealthCondition> unknownForLease) {
     Pod pod = volume.pod();
     String name = volume.spec().name();
     monitored.add(volume);
-    report.add(
-        pod,
-        name,
-        Stream.concat(controller.health(pod.uid(), name).conditions().stream(), unknown.stream())
-            .toList());
-    for (VolumeHealthCondition cause : unknown) {
+    List<VolumeHealthCondition> faults = controller.health(pod.uid(), name).conditions();
+    report.add(pod, name, Stream.concat(faults.stream(), unknownForLease.stream()).toList());
+    for (VolumeHealthCondition cause : unknownForLease) {
       if (logThrottle.isDue(cause.reason(), cause.message())) {
         LOG.warn(
             "cannot check volume {} of Pod {}/{}: {}",
@@ -78,7 +76,9 @@ final class RoundResults implements VolumeDiscovery.Listener {
 
   @Override
   public void onLookupFailed(Pod pod, Pod.Volume volume, List<VolumeHealthCondition> unknown) {
-    addChecked(new NodeMetrics.Volume(pod, volume, volume.inlineDriver(), unknown), unknown);
+    // The metrics and the Lease show the same cause.
+    var forMetrics = new NodeMetrics.Volume(pod, volume, volume.inlineDriver(), unknown);
+    addMonitored(forMetrics, /* unknownForLease= */ unknown);
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Optional;
 
 /**
  * Judges the volumes of terminating pods by the mount table alone. A check that hangs would keep
@@ -32,17 +31,18 @@ final class TerminatingVolumes {
 
   private TerminatingVolumes() {}
 
+  /** Whether the host still has a mount of the volume, or of one of its subPaths. */
+  static boolean isMounted(NodeVolume volume, HostMounts host) {
+    return volume.paths().keySet().stream().anyMatch(host::isMounted);
+  }
+
   /**
-   * Returns the mount faults that the volume had before, plus {@code UnmountStuck} if its pod is
-   * overdue. Returns empty once the volume is unmounted.
+   * Returns the faults of a volume that is still mounted: the mount faults that it had before, plus
+   * {@code UnmountStuck} if its pod is overdue.
    *
    * @param known the last known health of the volume
    */
-  static Optional<VolumeHealthReport> judge(
-      NodeVolume volume, VolumeHealthStatus known, HostMounts host, Instant now) {
-    if (volume.paths().keySet().stream().noneMatch(host::isMounted)) {
-      return Optional.empty();
-    }
+  static VolumeHealthReport faultsOf(NodeVolume volume, VolumeHealthStatus known, Instant now) {
     var conditions = new ArrayList<VolumeHealthCondition>();
     for (VolumeHealthCondition condition : known.conditions()) {
       if (isCarriedOver(condition)) {
@@ -53,7 +53,7 @@ final class TerminatingVolumes {
     if (gracePeriodEnd.isBefore(now.minus(UNMOUNT_TIMEOUT))) {
       conditions.add(STUCK);
     }
-    return Optional.of(VolumeHealthReport.of(conditions));
+    return VolumeHealthReport.of(conditions);
   }
 
   /**

@@ -200,7 +200,7 @@ final class VolumeChecks implements AutoCloseable {
       controller.report(
           volume.pod().uid(), volume.spec().name(), Map.of(MOUNT_CHECK, mountReport), now);
     }
-    results.addChecked(forMetrics(volume, unknown), unknown);
+    results.addMonitored(forMetrics(volume, unknown), unknown);
   }
 
   /** Reports a volume with the last poll of its driver. */
@@ -218,17 +218,41 @@ final class VolumeChecks implements AutoCloseable {
         ImmutableMap.of(DRIVER_CHECK, driverReport, MOUNT_CHECK, mountReport),
         now);
 
-    // The metrics omit the report of an unreachable driver, which has one metric of its own.
-    VolumeHealthReport reportForMetrics =
-        poll.isReachable()
-            ? VolumeHealthReport.combine(List.of(mountReport, driverReport))
-            : mountReport;
-    // The Lease names a failed poll only if the mount checks have run.
+    results.addMonitored(
+        forMetrics(volume, unknownForMetrics(mountReport, driverReport, poll)),
+        unknownForLease(mountReport, driverReport, poll, plugin));
+  }
+
+  /**
+   * Returns the Unknown conditions of both reports. The report of an unreachable driver is omitted,
+   * because that driver has one metric of its own, instead of a series for each volume.
+   */
+  private static List<VolumeHealthCondition> unknownForMetrics(
+      VolumeHealthReport mountReport, VolumeHealthReport driverReport, NodePlugin.Poll poll) {
+    if (!poll.isReachable()) {
+      return mountReport.unknownConditions();
+    }
+    return VolumeHealthReport.combine(List.of(mountReport, driverReport)).unknownConditions();
+  }
+
+  /**
+   * Returns why a volume does not count as checked in the Lease; empty if it does. The status
+   * command shows one cause for a mount, and a failed mount check takes precedence over a failed
+   * poll.
+   *
+   * <p>A failed poll of the storage backends counts too. An unhealthy backend would affect the
+   * volume, so without that poll, the status command must not call the volume healthy.
+   */
+  private static List<VolumeHealthCondition> unknownForLease(
+      VolumeHealthReport mountReport,
+      VolumeHealthReport driverReport,
+      NodePlugin.Poll poll,
+      NodePlugin plugin) {
     boolean hasPollFailed = driverReport.isUnknown() || poll.storage().isUnknown();
-    boolean hasOnlyPollFailed = hasPollFailed && !mountReport.isUnknown();
-    List<VolumeHealthCondition> unknownForLease =
-        hasOnlyPollFailed ? List.of(plugin.pollFailedCondition()) : mountReport.unknownConditions();
-    results.addChecked(forMetrics(volume, reportForMetrics.unknownConditions()), unknownForLease);
+    if (hasPollFailed && !mountReport.isUnknown()) {
+      return List.of(plugin.pollFailedCondition());
+    }
+    return mountReport.unknownConditions();
   }
 
   /**
@@ -242,15 +266,19 @@ final class VolumeChecks implements AutoCloseable {
     for (NodeVolume volume : volumes) {
       String podUid = volume.pod().uid();
       String name = volume.spec().name();
-      Optional<VolumeHealthReport> report =
-          TerminatingVolumes.judge(volume, lastKnownHealth(volume), host.get(), now);
-      if (report.isEmpty()) {
+      if (TerminatingVolumes.isMounted(volume, host.get())) {
+        VolumeHealthReport faults =
+            TerminatingVolumes.faultsOf(volume, lastKnownHealth(volume), now);
+        // A report without faults is not sent: it would claim health that no check has seen.
+        if (!faults.isHealthy()) {
+          controller.report(podUid, name, Map.of(MOUNT_CHECK, faults), now);
+        }
+      } else {
         controller.ignore(podUid, name);
-      } else if (!report.get().isHealthy()) {
-        controller.report(podUid, name, Map.of(MOUNT_CHECK, report.get()), now);
       }
       if (!controller.health(podUid, name).isHealthy()) {
-        results.addChecked(forMetrics(volume, /* unknown= */ List.of()), /* unknown= */ List.of());
+        results.addMonitored(
+            forMetrics(volume, /* unknown= */ List.of()), /* unknownForLease= */ List.of());
       }
     }
   }

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,18 +58,12 @@ class TerminatingVolumesTest {
             ? new VolumeHealthStatus(MountFault.HUNG.report("").conditions(), DEADLINE)
             : VolumeHealthStatus.ABSENT;
 
-    assertThat(
-            TerminatingVolumes.judge(
-                    volume,
-                    known,
-                    new HostMounts(List.of(mount), kubelet),
-                    DEADLINE.plusSeconds(60L * minutes))
-                .map(
-                    report ->
-                        report.conditions().stream()
-                            .map(VolumeHealthCondition::reason)
-                            .toList()
-                            .toString()))
-        .isEqualTo(Optional.ofNullable(expected));
+    var host = new HostMounts(List.of(mount), kubelet);
+    assertThat(TerminatingVolumes.isMounted(volume, host)).isEqualTo(isMounted);
+    if (isMounted) {
+      var faults = TerminatingVolumes.faultsOf(volume, known, DEADLINE.plusSeconds(60L * minutes));
+      assertThat(faults.conditions().stream().map(VolumeHealthCondition::reason).toList())
+          .hasToString(expected);
+    }
   }
 }

@@ -104,14 +104,13 @@ public final class HeldMounts {
     if (isMounted) {
       everMounted.add(volume.path());
     }
-    var tables = new LinkedHashMap<Use, List<MountEntry>>();
     // A volume that is neither mounted nor missing is a symbolic link or a lost device. No mount
     // table shows those.
-    if (isMounted || isMissing) {
-      for (Use use : runningUses(volume).toList()) {
-        tables.put(use, findOrPresumeTable(volume, use, known, hostReport, host));
-      }
-    }
+    boolean needsTables = isMounted || isMissing;
+    // Update the tables even if the volume turns out to be in a guest. A later round may need a
+    // presumed mount, which must be what the host had when the container was first seen.
+    Map<Use, List<MountEntry>> tables =
+        needsTables ? updateTables(volume, known, hostReport, host) : Map.of();
     if (isMissing && isMountedInGuest(volume)) {
       return inGuestReport(volume);
     }
@@ -119,6 +118,16 @@ public final class HeldMounts {
     return starting
         .reportIfDaemonIsStarting(volume, hostReport, host, Instant.now())
         .orElseGet(new PodView(volume, host, checks, known, tables)::report);
+  }
+
+  /** Returns a mount table for each use in a running container, and updates the presumed tables. */
+  private Map<Use, List<MountEntry>> updateTables(
+      NodeVolume volume, VolumeHealthStatus known, VolumeHealthReport hostReport, HostMounts host) {
+    var tables = new LinkedHashMap<Use, List<MountEntry>>();
+    for (Use use : runningUses(volume).toList()) {
+      tables.put(use, findOrPresumeTable(volume, use, known, hostReport, host));
+    }
+    return tables;
   }
 
   /**
@@ -155,6 +164,8 @@ public final class HeldMounts {
     if (isVisibleOnHost || everMounted.contains(volume.path())) {
       return false;
     }
+    // None of the containers that use the volume is visible. They count as hidden only if they run,
+    // and if the agent can see the processes of other containers.
     boolean hasHiddenProcesses = runningUses(volume).findAny().isPresent() && processes.seesAny();
     return volume.mounts().mayRunInAGuest(hasHiddenProcesses);
   }

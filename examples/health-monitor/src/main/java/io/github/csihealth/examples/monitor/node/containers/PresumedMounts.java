@@ -79,14 +79,17 @@ final class PresumedMounts {
         areBothMounts
             && previous.fileSystem().equals(hostMount.fileSystem())
             && !HostMounts.isDeleted(previous);
-    // With mount propagation, a container sees a mount that the host stacks on the one it holds.
-    boolean isInHostStack =
+    // With mount propagation, a container sees what the host mounts on top of what the container
+    // holds. That is either the plain directory, or a mount that the host still has at this path.
+    boolean isAtOrBelowHostMount =
         previous.equals(plainDirectory)
             || host.stackAt(path).stream().anyMatch(previous::showsSameAs);
-    boolean seesHostMount = isSameMount || (use.isPropagated() && isInHostStack);
+    boolean seesHostMount = isSameMount || (use.isPropagated() && isAtOrBelowHostMount);
 
     MountEntry current = seesHostMount ? hostMount : previous;
     held.put(use, current);
+    // The read-only flag is always the host's. Only a real mount table can show that the container
+    // has another flag, and a presumed table must not hide that the host's mount is read-only.
     return List.of(
         new MountEntry(
             use.mountPath(),

@@ -189,9 +189,11 @@ public final class Handovers {
     PodMounts mounts = PodMounts.of(json);
     // A pod that has not started counts only if the Event names it. Otherwise two waiting pods
     // would each count as the holder for the other.
-    boolean isAttached =
+    boolean isWaitingButNamedInEvent =
         mounts.waitingSince().isPresent() && event.isPresent() && event.get().isUsedBy(pod.name());
-    if (!isAttached && !mounts.isTerminating() && !Pod.hasMountedVolumes(json)) {
+    boolean holdsVolume =
+        isWaitingButNamedInEvent || mounts.isTerminating() || Pod.hasMountedVolumes(json);
+    if (!holdsVolume) {
       return Optional.empty();
     }
     return Optional.of(

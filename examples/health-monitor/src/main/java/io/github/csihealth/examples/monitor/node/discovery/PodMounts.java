@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  *
  * @param uses the mounts of the containers that are running or will run
  * @param completedUses the mounts of completed containers, such as init containers
- * @param firstStarts when each container first started; {@link #NEVER_STARTED} or {@link
- *     #STARTED_EARLIER} if its status has no such time
+ * @param firstStarts when each container first started, except ephemeral containers; {@link
+ *     #NEVER_STARTED} or {@link #STARTED_EARLIER} if its status has no such time
  * @param gracePeriodEnd present if the pod is terminating
  * @param waitingSince present while the kubelet has yet to mount the volumes or create the sandbox
  * @param readOnlySources the volumes whose source in the pod sets {@code readOnly}
