@@ -248,6 +248,10 @@ public final class StatusCommand implements Callable<Integer> {
         "--fail-on takes DataLoss, Inaccessible, Degraded or Unknown, not \"" + failOn + "\"");
   }
 
+  /**
+   * Returns the first code that applies: for a condition at the threshold of {@code --fail-on}, for
+   * input that could not be read, or for health that is unknown.
+   */
   private int exitCode(
       StatusReport report, Snapshot snapshot, Optional<VolumeHealthStatusType> threshold) {
     Set<VolumeHealthStatusType> found = report.severities();

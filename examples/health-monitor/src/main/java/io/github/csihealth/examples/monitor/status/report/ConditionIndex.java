@@ -183,7 +183,8 @@ final class ConditionIndex {
     if (waiting.isEmpty()) {
       return Conditions.reportedByAgent(pod, volume.name(), value);
     }
-    // Skip an Event about another pod that holds the volume: with a fault, that wait is over.
+    // Skip an Event that says that another pod holds the volume. The agent reports a fault, so it
+    // no longer regards the other pod as the cause.
     String message =
         mountFailures
             .latestOf(pod, volume)

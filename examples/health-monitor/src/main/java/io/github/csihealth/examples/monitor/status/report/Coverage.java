@@ -89,7 +89,7 @@ final class Coverage {
 
   private void addDriver(String driver, List<ClaimEntry> claims) {
     Sidecars sidecars = Sidecars.of(driver, claims, snapshot, scope);
-    Optional<Unverified> whyNoSidecar = whyNoSidecarVerifies(driver, sidecars);
+    Optional<Unverified> causeIfNotFresh = causeIfNotFresh(driver, sidecars);
     var unverified = new UnverifiedObjects<ClaimEntry>(Subject::of);
     var storedIn = new TreeSet<String>();
     int fresh = 0;
@@ -104,15 +104,10 @@ final class Coverage {
       if (whyNoAgent.isEmpty()) {
         checkedByAgents++;
       }
-      Optional<Unverified> why;
-      if (isMigrated) {
-        why = whyNoAgent.map(Coverage::forMigratedVolume);
-      } else if (isFresh) {
-        // A sidecar does not make up for a failed agent, because they see different faults.
-        why = whyNoAgent.filter(unchecked -> unchecked.cause().isAgentFailure());
-      } else {
-        why = whyUnverifiedIfNotFresh(sidecars, whyNoSidecar, whyNoAgent);
-      }
+      Optional<Unverified> why =
+          isMigrated
+              ? whyNoAgent.map(Coverage::forMigratedVolume)
+              : whyUnverified(isFresh, sidecars, causeIfNotFresh, whyNoAgent);
       why.ifPresent(reason -> unverified.add(entry, reason));
       storedIn.addAll(placesOf(entry));
     }
@@ -137,21 +132,28 @@ final class Coverage {
   }
 
   /**
-   * Returns why a PVC that no sidecar confirms is unverified. Returns empty if the driver has no
-   * sidecar, and node agents check the PVC. Agents do not make up for a sidecar that has failed.
+   * Returns why a PVC is unverified; empty if it is verified. Sidecars and node agents see
+   * different faults, so neither makes up for a failure of the other.
    *
-   * @param whyNoSidecar the result of {@link #whyNoSidecarVerifies}
+   * @param isFresh whether a sidecar confirms the PVC's health as fresh
+   * @param causeIfNotFresh the driver's cause for a PVC that is not fresh; empty to report the
+   *     cause of the node agents instead
    * @param whyNoAgent why node agents do not check the PVC; empty if they do
    */
-  private static Optional<Unverified> whyUnverifiedIfNotFresh(
-      Sidecars sidecars, Optional<Unverified> whyNoSidecar, Optional<Unverified> whyNoAgent) {
-    if (sidecars.state() == Sidecars.State.NOT_FOUND && whyNoAgent.isEmpty()) {
+  private static Optional<Unverified> whyUnverified(
+      boolean isFresh,
+      Sidecars sidecars,
+      Optional<Unverified> causeIfNotFresh,
+      Optional<Unverified> whyNoAgent) {
+    if (isFresh) {
+      return whyNoAgent.filter(unchecked -> unchecked.cause().isAgentFailure());
+    }
+    boolean hasNoSidecar = sidecars.state() == Sidecars.State.NOT_FOUND;
+    boolean isCheckedByAgents = whyNoAgent.isEmpty();
+    if (hasNoSidecar && isCheckedByAgents) {
       return Optional.empty();
     }
-    if (whyNoSidecar.isPresent()) {
-      return whyNoSidecar;
-    }
-    return whyNoAgent;
+    return causeIfNotFresh.isPresent() ? causeIfNotFresh : whyNoAgent;
   }
 
   /**
@@ -166,10 +168,10 @@ final class Coverage {
   }
 
   /**
-   * Returns the cause to report for each PVC of this driver that no sidecar confirms. Returns empty
-   * if only node agents monitor the driver, so that their cause is reported instead.
+   * Returns the cause to report for those PVCs of a driver that are not fresh. Even a running
+   * sidecar has such a cause. Returns empty if only node agents monitor the driver.
    */
-  private Optional<Unverified> whyNoSidecarVerifies(String driver, Sidecars sidecars) {
+  private Optional<Unverified> causeIfNotFresh(String driver, Sidecars sidecars) {
     if (driver.equals(DriverCoverage.NOT_CSI)) {
       return because(Cause.NOT_CSI);
     }
@@ -180,11 +182,12 @@ final class Coverage {
           because(sidecars.isUpstream() ? Cause.UPSTREAM_SIDECAR : Cause.NO_HEARTBEAT);
       case STOPPED -> because(Cause.SIDECAR_STOPPED);
       case UNKNOWN -> because(Cause.INCOMPLETE_INPUT);
-      case NOT_FOUND -> whyUnverifiedWithoutSidecar();
+      case NOT_FOUND -> causeWithoutSidecar();
     };
   }
 
-  private Optional<Unverified> whyUnverifiedWithoutSidecar() {
+  /** Returns empty if node agents monitor the driver, since each PVC then has its own cause. */
+  private Optional<Unverified> causeWithoutSidecar() {
     if (agents.isInstalled()) {
       boolean hasPods = snapshot.kinds().contains(Kind.POD);
       return hasPods ? Optional.empty() : because(Cause.INCOMPLETE_INPUT);

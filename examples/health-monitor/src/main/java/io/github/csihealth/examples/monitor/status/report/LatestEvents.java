@@ -22,9 +22,11 @@ final class LatestEvents {
   }
 
   /**
-   * Returns the latest Event of one subject. If another Event was seen after its {@code firstSeen},
-   * its health was interrupted, so its {@code lastSeen} is used as the start. That happens because
-   * a writer may reuse an Event when the same health returns, without saying when.
+   * Returns the latest Event of one subject, with the time since which its health has lasted.
+   *
+   * <p>A writer may reuse an Event when the same health returns, without saying when it returned.
+   * So if another Event was seen after the {@code firstSeen} of the latest Event, the health is
+   * certain only since the {@code lastSeen} of the latest Event.
    */
   private static OfHealth latestOf(List<OfHealth> events) {
     List<AnnouncedHealth> all = Lists.transform(events, OfHealth::health);

@@ -139,16 +139,20 @@ public record Sidecars(
   }
 
   /**
-   * Whether the heartbeats confirm a PVC's health as fresh. Unless the user names namespaces, all
-   * heartbeats must agree, so that a tenant's Lease cannot hide a dead monitor.
+   * Whether the heartbeats confirm a PVC's health as fresh. If the user has named trusted
+   * namespaces, a confirmation from one of them is enough. Otherwise each namespace with a
+   * heartbeat must confirm the PVC, so that a tenant's Lease cannot hide a dead monitor.
    */
   boolean confirmsFresh(Claim claim, PersistentVolume volume, Scope scope, Instant now) {
-    if (Freshness.of(claim, volume, heartbeats, scope.heartbeatNamespaces(), now)
-        == Freshness.STALE) {
+    // With an empty set of namespaces, Freshness.of returns STALE unless all namespaces confirm the
+    // PVC, but it never returns FRESH.
+    boolean isContradicted =
+        Freshness.of(claim, volume, heartbeats, scope.heartbeatNamespaces(), now)
+            == Freshness.STALE;
+    if (isContradicted) {
       return false;
     }
-    // If the user has named no namespaces, that call cannot return FRESH. So repeat it with the
-    // namespaces of this driver's Leases.
+    // To get a positive confirmation, pass the namespaces of this driver's Leases as trusted.
     return Freshness.of(claim, volume, heartbeats, namespaces, now) == Freshness.FRESH;
   }
 }

@@ -66,7 +66,7 @@ public final class DumpSource implements ObjectSink {
               + String.join(", ", Iterables.limit(source.otherKinds, MAX_NAMED_KINDS))
               + (source.otherKinds.size() > MAX_NAMED_KINDS ? " and other kinds" : ""));
     }
-    return source.snapshot(problems);
+    return source.toSnapshot(problems);
   }
 
   @Override
@@ -121,7 +121,7 @@ public final class DumpSource implements ObjectSink {
     return jvm.totalMemory() - jvm.freeMemory() > MAX_HEAP_USAGE * jvm.maxMemory();
   }
 
-  private Snapshot snapshot(DumpProblems problems) throws ExitException {
+  private Snapshot toSnapshot(DumpProblems problems) throws ExitException {
     List<String> errors =
         problems.lines(Level.UNREADABLE).stream().map(line -> "cannot read " + line).toList();
     if (kinds.isEmpty() && !errors.isEmpty()) {

@@ -90,6 +90,11 @@ final class JsonStream implements ValueStream {
     return container.node();
   }
 
+  /**
+   * Converts an error of the parser. A violated constraint is always the depth limit of {@link
+   * KubernetesJson#newMapper}, which equals {@link Limits#MAX_SKIPPED_DEPTH}. The mapper's limit on
+   * the length of a token is never reached, because {@link Limits#MAX_OBJECT_SIZE} is lower.
+   */
   private static UnreadableException invalid(JsonProcessingException cause) {
     return cause instanceof StreamConstraintsException
         ? Limits.tooDeep(Limits.MAX_SKIPPED_DEPTH)

@@ -4,9 +4,17 @@ import java.io.IOException;
 import java.io.Reader;
 
 /**
- * Rewrites the YAML 1.1 that kubectl writes for a YAML 1.2 parser. In YAML 1.1, the line separator
- * U+2028 and the paragraph separator U+2029 are line breaks, so they become newlines here. Their
- * short escapes {@code \L} and {@code \P} become {@code \U00002028} and {@code \U00002029}.
+ * Rewrites two features of the YAML 1.1 that kubectl writes, for the YAML 1.2 parser. Both concern
+ * the line separator U+2028 and the paragraph separator U+2029:
+ *
+ * <ul>
+ *   <li>Only YAML 1.1 treats these characters as line breaks, so they become newlines.
+ *   <li>SnakeYAML Engine 3.1 rejects their short escapes {@code \L} and {@code \P} as unknown, so
+ *       those become the long escapes {@code \U00002028} and {@code \U00002029}.
+ * </ul>
+ *
+ * <p>This reader cannot tell whether a backslash is within double quotes, and so starts an escape.
+ * It rewrites all short escapes, and {@link #restore} undoes that for the other scalars.
  */
 final class Yaml11Reader extends Reader {
 

@@ -184,6 +184,7 @@ final class YamlStream implements ValueStream {
   private JsonNode readContent(Token token, NodeEvent start, int depth) throws IOException {
     addToSize(1);
     if (depth == Limits.MAX_DEPTH && token != Token.SCALAR) {
+      // This leaves only the end event, so readObject or readArray returns an empty container.
       skipContent();
     }
     return switch (token) {
@@ -193,7 +194,7 @@ final class YamlStream implements ValueStream {
     };
   }
 
-  /** Skips to the end of the list or map that has just begun. */
+  /** Skips the content of the list or map that has just begun, but not its end event. */
   private void skipContent() throws IOException {
     int depth = 0;
     for (Token token = peek(); depth > 0 || token != Token.END; token = peek()) {
