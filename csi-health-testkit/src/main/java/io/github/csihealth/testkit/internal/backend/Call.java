@@ -7,6 +7,9 @@ package io.github.csihealth.testkit.internal.backend;
  * @param subject the volume of a Get, or the method of an {@link Type#OTHER} call. Otherwise empty
  */
 public record Call(Type type, String subject) {
+  static final Call FIRST_PAGE = new Call(Type.LIST, "");
+  static final Call LATER_PAGE = new Call(Type.LATER_PAGE, "");
+
   /** What a call requests. */
   public enum Type {
     /** The first page of a CSI list, or the listing of a vendor API. */

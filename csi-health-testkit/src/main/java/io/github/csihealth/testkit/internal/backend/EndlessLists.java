@@ -1,15 +1,26 @@
 package io.github.csihealth.testkit.internal.backend;
 
+import static io.github.csihealth.testkit.internal.backend.InjectedErrors.injected;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Stopwatch;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import io.grpc.Status;
 import java.time.Duration;
+import java.util.Optional;
 
-/** Makes a few lists return the same {@code next_token} for ever. Thread-safe. */
+/**
+ * Makes a few lists return empty pages with the same {@code next_token} for ever. It is
+ * thread-safe: the test thread begins and ends the fault, and gRPC threads request the pages.
+ */
 public final class EndlessLists {
-  static final String TOKEN = "endless";
+  private static final String TOKEN = "endless";
 
-  /** More than two, so that a controller that takes them for complete clears a volume. */
+  /**
+   * How many lists are endless. There are more than two, so that a controller that mistakes them
+   * for complete lists clears the health of a volume, and fails the test.
+   */
   private static final int LISTS = 3;
 
   private final Stopwatch sinceFirstPage = Stopwatch.createUnstarted();
@@ -18,7 +29,12 @@ public final class EndlessLists {
   private int listsBegun;
   private boolean wasFollowedForEver;
 
-  /** A list that is still followed after this time fails, or a stepped controller never returns. */
+  /**
+   * Makes the next lists endless.
+   *
+   * @param limit how long a controller may follow one list. Then the list fails, so that the
+   *     controller's poll returns to the test
+   */
   public synchronized void begin(Duration limit) {
     this.limit = limit;
     isActive = true;
@@ -34,25 +50,44 @@ public final class EndlessLists {
     return !isActive;
   }
 
+  /** Whether the controller has followed a list for longer than the limit. */
   public synchronized boolean wasFollowedForEver() {
     return wasFollowedForEver;
   }
 
-  /** Whether the page for this {@code starting_token} is an empty one with {@link #TOKEN}. */
-  synchronized boolean repeatsAfter(String token) {
-    if (!isActive) {
-      return false;
+  /**
+   * Serves a page of an endless list. Once the fault has ended, the endless token fails the RPC.
+   *
+   * @return empty if the request belongs to a list that is not endless
+   */
+  synchronized Optional<ControllerListVolumeHealthResponse> servePage(String token) {
+    if (isActive) {
+      recordRequest(token);
     }
+    if (isActive && (token.isEmpty() || token.equals(TOKEN))) {
+      return Optional.of(FakeDriver.page(TOKEN));
+    }
+    if (token.equals(TOKEN)) {
+      throw injected(Status.INTERNAL);
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Ends the fault when the controller begins one list too many, or follows a list for too long.
+   */
+  private void recordRequest(String token) {
     if (token.isEmpty()) {
       sinceFirstPage.reset().start();
-      isActive = ++listsBegun <= LISTS;
-      return isActive;
-    }
-    if (token.equals(TOKEN)
-        && Duration.ofNanos(sinceFirstPage.elapsed(NANOSECONDS)).compareTo(limit) > 0) {
+      listsBegun++;
+      isActive = listsBegun <= LISTS;
+    } else if (token.equals(TOKEN) && hasExceededLimit()) {
       wasFollowedForEver = true;
       isActive = false;
     }
-    return isActive && token.equals(TOKEN);
+  }
+
+  private boolean hasExceededLimit() {
+    return Duration.ofNanos(sinceFirstPage.elapsed(NANOSECONDS)).compareTo(limit) > 0;
   }
 }

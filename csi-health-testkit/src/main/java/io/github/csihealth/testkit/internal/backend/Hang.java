@@ -15,26 +15,36 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Lets one RPC or API request hang, and finds out whether the caller gives up on it. */
+/**
+ * Lets one RPC or API request hang, and finds out whether the caller gives up on it. It is
+ * thread-safe: the test thread arms it and reads its state, and server threads block in it.
+ */
 public final class Hang {
 
-  /** A longer deadline is as good as none. */
+  /** A deadline that is this far away, or further, counts as no deadline. */
   private static final Duration MAX_DEADLINE = Duration.ofMinutes(10);
 
-  /** How far the hanging request has come. */
+  private static final long CHECK_INTERVAL_MILLIS = 5;
+
+  /** The progress of the hang: IDLE, ARMED, HANGING, and then one of the two final states. */
   public enum State {
+    /** No request hangs. */
     IDLE,
+    /** The next request will hang. */
     ARMED,
+    /** A request is blocked. */
     HANGING,
-    /** The caller has a deadline, has cancelled the call, or has made it again. */
+    /** The caller has a deadline, has cancelled the request, or has sent it again. */
     GIVEN_UP,
+    /** The caller was still waiting when the time limit passed. */
     WAITED_FOR
   }
 
   private final AtomicReference<State> state = new AtomicReference<>(State.IDLE);
   private volatile Duration limit = Duration.ZERO;
-  private volatile @Nullable Object hanging;
+  private volatile @Nullable Object hangingRequest;
 
+  /** Makes the next request hang, for at most the given time. */
   public void arm(Duration limit) {
     this.limit = limit;
     state.set(State.ARMED);
@@ -49,40 +59,41 @@ public final class Hang {
   }
 
   public boolean isOver() {
-    return state().compareTo(State.HANGING) > 0;
+    State current = state();
+    return current == State.GIVEN_UP || current == State.WAITED_FOR;
   }
 
   /**
-   * Returns the request of an RPC that does not hang. One with a deadline fails at once as it would
-   * then, which saves the wait.
+   * If the hang is armed, blocks the current RPC, and then fails it with DEADLINE_EXCEEDED. An RPC
+   * with a deadline fails immediately, so that the test need not wait for the deadline.
    */
-  <Q extends Message> Q before(Q request) {
+  void hangRpcIfArmed(Message request) {
     Context call = Context.current();
     Deadline deadline = call.getDeadline();
     boolean hasDeadline =
         deadline != null && deadline.timeRemaining(TimeUnit.SECONDS) < MAX_DEADLINE.toSeconds();
-    if (hold(request, () -> hasDeadline || call.isCancelled())) {
-      throw Status.DEADLINE_EXCEEDED
-          .withDescription("injected by the contract")
-          .asRuntimeException();
+    boolean hasHung = hold(request, () -> hasDeadline || call.isCancelled());
+    if (hasHung) {
+      throw InjectedErrors.injected(Status.DEADLINE_EXCEEDED);
     }
-    return request;
   }
 
   /**
    * Blocks the first request after {@link #arm}, until the caller gives up or the limit has passed.
    *
-   * @param request equal for a repetition of the request
+   * @param request identifies the request; a retry must pass an equal object
+   * @param isAbandoned whether the caller has given up on the request
    * @return whether this was the request that hangs
    */
   public boolean hold(Object request, BooleanSupplier isAbandoned) {
     if (!state.compareAndSet(State.ARMED, State.HANGING)) {
-      if (request.equals(hanging)) {
+      boolean isRetry = request.equals(hangingRequest);
+      if (isRetry) {
         state.compareAndSet(State.HANGING, State.GIVEN_UP);
       }
       return false;
     }
-    hanging = request;
+    hangingRequest = request;
     var elapsed = Stopwatch.createStarted();
     while (state.get() == State.HANGING) {
       if (isAbandoned.getAsBoolean()) {
@@ -90,7 +101,7 @@ public final class Hang {
       } else if (Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(limit) > 0) {
         state.compareAndSet(State.HANGING, State.WAITED_FOR);
       } else {
-        Uninterruptibles.sleepUninterruptibly(5, MILLISECONDS);
+        Uninterruptibles.sleepUninterruptibly(CHECK_INTERVAL_MILLIS, MILLISECONDS);
       }
     }
     return true;

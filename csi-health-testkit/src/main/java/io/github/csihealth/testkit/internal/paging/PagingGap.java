@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A few consecutive lists that skip or repeat unhealthy volumes, as when pages shift.
+ * A few consecutive lists that skip or repeat unhealthy volumes, as when entries move between pages
+ * while a list is read.
  *
- * @param get how ControllerGetVolumeHealth responds meanwhile
+ * @param statusOfGet the status of ControllerGetVolumeHealth during these lists
  */
-public record PagingGap(Status.Code get, Pages pages, List<Listing> lists) {
+public record PagingGap(Status.Code statusOfGet, Pages pages, List<Listing> lists) {
   /** The PVCs of the volumes, in the order of {@link Listing#counts}. */
   public static final List<String> PVCS = List.of("a", "b", "c");
 
@@ -28,7 +29,10 @@ public record PagingGap(Status.Code get, Pages pages, List<Listing> lists) {
    * @param isComplete false if it fails after those entries
    */
   public record Listing(List<Integer> counts, boolean isComplete) {
+    /** A complete list that has each volume once. */
     static final Listing NORMAL = parse("111");
+
+    private static final List<String> VERBS_BY_COUNT = List.of("skips ", "names ", "repeats ");
 
     /** Reads one digit per volume, followed by "!" if the list breaks off. */
     static Listing parse(String text) {
@@ -40,22 +44,25 @@ public record PagingGap(Status.Code get, Pages pages, List<Listing> lists) {
     String describe(Status.Code error) {
       var parts = new ArrayList<String>();
       for (int i = 0; i < PVCS.size(); i++) {
-        parts.add(List.of("skips ", "names ", "repeats ").get(counts.get(i)) + PVCS.get(i));
+        parts.add(VERBS_BY_COUNT.get(counts.get(i)) + PVCS.get(i));
       }
       return String.join(", ", parts) + (isComplete ? "" : ", and then fails with " + error);
     }
   }
 
   /** Creates a gap from lists in the notation of {@link Listing#parse}. */
-  static PagingGap of(Status.Code get, Pages pages, String... lists) {
-    return new PagingGap(get, pages, Stream.of(lists).map(Listing::parse).toList());
+  static PagingGap of(Status.Code statusOfGet, Pages pages, String... lists) {
+    return new PagingGap(statusOfGet, pages, Stream.of(lists).map(Listing::parse).toList());
   }
 
-  /** The error of a list that breaks off. It is none that invites a retry of the same page. */
+  /**
+   * Returns the status of a list that fails midway: that of Get, or else INTERNAL. It is never
+   * UNAVAILABLE, because a controller may retry the same page after that.
+   */
   Status.Code listError() {
-    return switch (get) {
+    return switch (statusOfGet) {
       case OK, UNIMPLEMENTED, UNAVAILABLE -> Status.Code.INTERNAL;
-      default -> get;
+      default -> statusOfGet;
     };
   }
 
@@ -65,7 +72,8 @@ public record PagingGap(Status.Code get, Pages pages, List<Listing> lists) {
     if (pages == Pages.ONE_ENTRY) {
       text.append(", with one entry per page");
     }
-    text.append(", while Get returns " + (get == Status.Code.OK ? "the fault" : get) + ":");
+    String resultOfGet = statusOfGet == Status.Code.OK ? "the fault" : statusOfGet.toString();
+    text.append(", while Get returns " + resultOfGet + ":");
     lists.forEach(list -> text.append("\n  - ").append(list.describe(listError())));
     return text.toString();
   }

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The gaps that the contract plays. None proves a recovery.
+ * The paging gaps that the controller contract plays. No gap is proof that a volume has recovered,
+ * so the controller must keep the stored health.
  *
  * <p>A row has the status of ControllerGetVolumeHealth, the page size, and one string for each
  * consecutive list. The three digits say how often that list names the volumes of the PVCs a, b and
@@ -77,7 +78,7 @@ public final class PagingGaps {
   private PagingGaps() {}
 
   /** Returns the simplest gap: one list skips the first volume, and the next list the second. */
-  public static PagingGap inTurn(Status.Code get) {
-    return PagingGap.of(get, FULL, "011", "101");
+  public static PagingGap inTurn(Status.Code statusOfGet) {
+    return PagingGap.of(statusOfGet, FULL, "011", "101");
   }
 }

@@ -10,31 +10,48 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the lists of a {@link PagingGap}, and a normal one after them. It moves on only when a
- * list was read to its end, so an abandoned list cannot make two gaps consecutive. Thread-safe.
+ * Serves the lists of a {@link PagingGap}, followed by one normal list. It advances only when a
+ * list has been read to its end, so that a controller that abandons a list does not skip the normal
+ * one.
+ *
+ * <p>It is thread-safe: the test thread begins and ends gaps, and the controller's calls read them.
  */
 public final class ShiftingLists {
   /**
    * The unread pages of a list.
    *
-   * @param number the value of {@link #listNumber} when the list began
+   * @param generation the value of {@link ShiftingLists#generation} when the list began
+   * @param finalStatus OK, or the error that follows the last page
    */
-  private record Rest(int number, List<List<VolumeHealth>> pages, Status.Code end) {}
+  private record UnreadPages(
+      int generation, List<List<VolumeHealth>> pages, Status.Code finalStatus) {}
 
-  /** Tokens outlive their gap, because a list may be in progress when it ends. */
-  private final Map<String, Rest> byToken = new HashMap<>();
+  /** Tokens stay valid after their gap has ended, because a list may still be in progress. */
+  private final Map<String, UnreadPages> unreadByToken = new HashMap<>();
 
+  /** The gap that is being served; null if there is none. */
   private @Nullable PagingGap gap;
+
+  /** The volumes that the gap affects, in the order of {@link Listing#counts}. */
   private List<String> handles = List.of();
+
+  /** The lists of the gap, with the normal lists around them. */
   private List<Listing> lists = List.of();
-  private boolean repeats;
-  private int position;
-  private int listNumber;
-  private Status.Code get = Status.Code.OK;
+
+  private int listIndex;
+  private boolean isRepeating;
+
+  /**
+   * Increases whenever a list or the gap ends. A list of an older generation can still be read, but
+   * its end no longer advances {@link #listIndex}.
+   */
+  private int generation;
+
+  private Status.Code statusOfGet = Status.Code.OK;
   private boolean owesNormalList;
 
   /** Serves the gap once, for the volumes with these handles. */
@@ -49,6 +66,24 @@ public final class ShiftingLists {
     lists = all.addAll(next.lists()).add(Listing.NORMAL).build();
   }
 
+  /** Serves the gap again and again, until {@link #end}. */
+  public synchronized void serveRepeatedly(PagingGap next, List<String> volumeHandles) {
+    serve(next, volumeHandles);
+    isRepeating = true;
+  }
+
+  public synchronized void end() {
+    gap = null;
+    isRepeating = false;
+    listIndex = 0;
+    generation++;
+    statusOfGet = Status.Code.OK;
+  }
+
+  public synchronized boolean isActive() {
+    return gap != null;
+  }
+
   /**
    * Whether the controller must get a complete, normal list before the next gap begins. A
    * controller that lists rarely may not have read one since the last gap. It would then miss a
@@ -58,101 +93,120 @@ public final class ShiftingLists {
     return owesNormalList;
   }
 
-  /** Records a list that was served outside this class. */
-  public synchronized void setOwesNormalList(boolean owes) {
-    owesNormalList = owes;
+  /** Records that the caller has served a list that omits unhealthy volumes. */
+  public synchronized void recordGapList() {
+    owesNormalList = true;
   }
 
-  /** Serves the gap again and again, until {@link #end}. */
-  public synchronized void serveRepeatedly(PagingGap next, List<String> volumeHandles) {
-    serve(next, volumeHandles);
-    repeats = true;
+  /** Records that the caller has served the last page of a normal list. */
+  public synchronized void recordNormalList() {
+    owesNormalList = false;
   }
 
-  public synchronized void end() {
-    gap = null;
-    repeats = false;
-    position = 0;
-    listNumber++;
-    get = Status.Code.OK;
+  /**
+   * Returns the status that ControllerGetVolumeHealth should have now. It is OK until the first
+   * list begins, so Get keeps working for a controller that never lists.
+   */
+  public synchronized Status.Code statusOfGet() {
+    return statusOfGet;
   }
 
-  public synchronized boolean isActive() {
-    return gap != null;
-  }
-
-  /** How Get responds now. It keeps working for a controller that never lists. */
-  public synchronized Status.Code getCode() {
-    return get;
-  }
-
-  /** Ends a listing of a vendor API, which has no pages, and returns the handles that it skips. */
-  public synchronized List<String> nextSkipped() {
+  /**
+   * Uses up the current list for a call of the vendor API, which has no pages.
+   *
+   * @return the handles of the volumes that the call must omit
+   */
+  public synchronized List<String> advanceVendorList() {
     if (gap == null) {
       return List.of();
     }
-    List<String> skipped = handles.stream().filter(handle -> count(handle) == 0).toList();
-    moveOn();
+    List<String> skipped = handles.stream().filter(handle -> timesListed(handle) == 0).toList();
+    advance();
     return skipped;
   }
 
   /**
-   * Returns a page, or null if the request is for a list outside any gap.
+   * Serves a page, and advances to the next list after the last page.
    *
-   * @param entries what a normal list would have
+   * @param entries the entries that a normal list would have
+   * @return empty if the request belongs to a list outside any gap
+   * @throws io.grpc.StatusRuntimeException if the list fails at this page
    */
-  public synchronized @Nullable ControllerListVolumeHealthResponse page(
+  public synchronized Optional<ControllerListVolumeHealthResponse> servePage(
       String token, int maxEntries, List<VolumeHealth> entries) {
-    Rest rest = token.isEmpty() && gap != null ? begin(maxEntries, entries) : byToken.get(token);
-    if (rest == null) {
-      return null;
+    if (token.isEmpty() && gap != null) {
+      return Optional.of(serveNextPage(beginList(gap, maxEntries, entries)));
     }
+    return Optional.ofNullable(unreadByToken.get(token)).map(this::serveNextPage);
+  }
+
+  private ControllerListVolumeHealthResponse serveNextPage(UnreadPages unread) {
     var page = ControllerListVolumeHealthResponse.newBuilder();
-    if (!rest.pages.isEmpty()) {
-      page.addAllEntries(rest.pages.get(0));
-      List<List<VolumeHealth>> later = rest.pages.subList(1, rest.pages.size());
-      if (!later.isEmpty() || rest.end != Status.Code.OK) {
-        String nextToken = "shifted-" + byToken.size();
-        byToken.put(nextToken, new Rest(rest.number, later, rest.end));
+    boolean endsWithError = unread.finalStatus() != Status.Code.OK;
+    if (!unread.pages().isEmpty()) {
+      page.addAllEntries(unread.pages().get(0));
+      List<List<VolumeHealth>> later = unread.pages().subList(1, unread.pages().size());
+      // An error needs a request of its own, after the last page.
+      if (!later.isEmpty() || endsWithError) {
+        String nextToken = "shifted-" + unreadByToken.size();
+        unreadByToken.put(
+            nextToken, new UnreadPages(unread.generation(), later, unread.finalStatus()));
         return page.setNextToken(nextToken).build();
       }
     }
-    if (rest.number == listNumber) {
-      moveOn();
+    if (unread.generation() == generation) {
+      advance();
     }
-    if (rest.end != Status.Code.OK) {
-      throw rest.end.toStatus().withDescription("injected by the contract").asRuntimeException();
+    if (endsWithError) {
+      throw unread
+          .finalStatus()
+          .toStatus()
+          .withDescription("injected by the contract")
+          .asRuntimeException();
     }
     return page.build();
   }
 
-  private Rest begin(int maxEntries, List<VolumeHealth> entries) {
-    PagingGap current = Objects.requireNonNull(gap);
-    get = current.get();
+  /** Begins the current list. The second entries of repeated volumes get pages of their own. */
+  private UnreadPages beginList(PagingGap activeGap, int maxEntries, List<VolumeHealth> entries) {
+    statusOfGet = activeGap.statusOfGet();
     owesNormalList = true;
-    int size = maxEntries > 0 ? maxEntries : entries.size() + 1;
-    if (current.pages() == PagingGap.Pages.ONE_ENTRY) {
-      size = 1;
+    int size = pageSize(activeGap, maxEntries, entries.size());
+    var pages = new ArrayList<>(Lists.partition(listedAtLeast(1, entries), size));
+    pages.addAll(Lists.partition(listedAtLeast(2, entries), size));
+    Status.Code finalStatus =
+        lists.get(listIndex).isComplete() ? Status.Code.OK : activeGap.listError();
+    return new UnreadPages(generation, pages, finalStatus);
+  }
+
+  private static int pageSize(PagingGap activeGap, int maxEntries, int entryCount) {
+    if (activeGap.pages() == PagingGap.Pages.ONE_ENTRY) {
+      return 1;
     }
-    var pages = new ArrayList<>(Lists.partition(namedAtLeast(1, entries), size));
-    pages.addAll(Lists.partition(namedAtLeast(2, entries), size));
-    return new Rest(
-        listNumber, pages, lists.get(position).isComplete() ? Status.Code.OK : current.listError());
+    // Without a limit, all entries fit on one page. The size must be positive even if there are
+    // none.
+    return maxEntries > 0 ? maxEntries : entryCount + 1;
   }
 
-  private List<VolumeHealth> namedAtLeast(int times, List<VolumeHealth> entries) {
-    return entries.stream().filter(entry -> count(entry.getVolumeId()) >= times).toList();
+  private List<VolumeHealth> listedAtLeast(int times, List<VolumeHealth> entries) {
+    return entries.stream().filter(entry -> timesListed(entry.getVolumeId()) >= times).toList();
   }
 
-  private int count(String handle) {
-    int volume = handles.indexOf(handle);
-    return volume < 0 ? 1 : lists.get(position).counts().get(volume);
+  /**
+   * Returns how often the current list has a volume; once if the gap does not affect the volume.
+   */
+  private int timesListed(String handle) {
+    if (!handles.contains(handle)) {
+      return 1;
+    }
+    return lists.get(listIndex).counts().get(handles.indexOf(handle));
   }
 
-  private void moveOn() {
-    listNumber++;
-    position = (position + 1) % lists.size();
-    if (position == 0 && !repeats) {
+  /** Moves to the next list. After the final list, which is normal, the gap ends or starts over. */
+  private void advance() {
+    generation++;
+    listIndex = (listIndex + 1) % lists.size();
+    if (listIndex == 0 && !isRepeating) {
       owesNormalList = false;
       end();
     }

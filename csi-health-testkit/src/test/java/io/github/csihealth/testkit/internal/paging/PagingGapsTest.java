@@ -85,7 +85,7 @@ class PagingGapsTest {
     }
     return chosen.stream()
         .map(candidates::get)
-        .sorted(Comparator.comparingInt(gap -> GETS.indexOf(gap.get())))
+        .sorted(Comparator.comparingInt(gap -> GETS.indexOf(gap.statusOfGet())))
         .toList();
   }
 
@@ -144,7 +144,7 @@ class PagingGapsTest {
             last.counts().get(volume),
             last.isComplete(),
             now.isComplete()),
-        gap.get(),
+        gap.statusOfGet(),
         gap.pages(),
         List.of(Collections.frequency(now.counts(), 0), now.isComplete()),
         now.counts().contains(2),
@@ -169,7 +169,7 @@ class PagingGapsTest {
           gap.lists().stream()
               .map(list -> Joiner.on("").join(list.counts()) + (list.isComplete() ? "" : "!"))
               .collect(joining("\", \""));
-      calls.add("PagingGap.of(%s, %s, \"%s\")".formatted(gap.get(), gap.pages(), lists));
+      calls.add("PagingGap.of(%s, %s, \"%s\")".formatted(gap.statusOfGet(), gap.pages(), lists));
     }
     return String.join(", ", calls);
   }

@@ -1,0 +1,67 @@
+package io.github.csihealth.testkit.internal.backend;
+
+import static io.github.csihealth.testkit.internal.backend.InjectedErrors.injected;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import io.grpc.Status;
+
+/**
+ * Issues list tokens that fail with ABORTED, for {@link Backend.Mode#TOKENS_EXPIRE}. It is not
+ * thread-safe; the lock of the backend guards it.
+ */
+final class ExpiringTokens {
+  private static final String PREFIX = "expired-";
+
+  /** How many lists get an expired token before the mode ends. */
+  private static final int LISTS = 3;
+
+  /**
+   * How often a token is rejected. Then it works, so that the poll of a controller that retries the
+   * token for ever still returns to the test.
+   */
+  private static final int MAX_ABORTS = 50;
+
+  /** How often each expired token has been sent. */
+  private final Multiset<String> uses = HashMultiset.create();
+
+  private int listsBegun;
+
+  void restartListCount() {
+    listsBegun = 0;
+  }
+
+  void forgetUses() {
+    uses.clear();
+  }
+
+  void recordList() {
+    listsBegun++;
+  }
+
+  /** Returns whether all lists that should get an expired token have got one. */
+  boolean isFinished() {
+    return listsBegun > LISTS;
+  }
+
+  /** Returns an expired token. Its numbers only serve to set it apart from earlier tokens. */
+  String tokenForCurrentList() {
+    return PREFIX + uses.size() + "-" + listsBegun;
+  }
+
+  /** If the token is an expired one, counts its use and fails the RPC, up to the limit. */
+  void abortIfExpired(String token) {
+    if (!token.startsWith(PREFIX)) {
+      return;
+    }
+    uses.add(token);
+    if (uses.count(token) <= MAX_ABORTS) {
+      throw injected(Status.ABORTED);
+    }
+  }
+
+  /** Returns whether the controller has retried a token until it worked. */
+  boolean wasRetriedForEver() {
+    return uses.entrySet().stream().anyMatch(token -> token.getCount() > MAX_ABORTS);
+  }
+}
