@@ -48,7 +48,7 @@ public final class DriverFault {
    * connection fail with UNAVAILABLE; other connections are not affected.
    */
   public static DriverFault cut() {
-    return new DriverFault(reply -> reply.cut().run());
+    return new DriverFault(reply -> reply.dropConnection().run());
   }
 
   /**
@@ -58,19 +58,22 @@ public final class DriverFault {
    * @param bytes the bytes of the response, each from 0 to 255
    */
   public static DriverFault garbage(int... bytes) {
-    byte[] answer = Bytes.toArray(Ints.asList(bytes));
-    return new DriverFault(reply -> reply.send(new ByteArrayInputStream(answer)));
+    byte[] response = Bytes.toArray(Ints.asList(bytes));
+    return new DriverFault(reply -> reply.send(new ByteArrayInputStream(response)));
   }
 
   /**
    * Returns a fault that responds to a volume health RPC with a volume ID that is not valid UTF-8.
    */
   public static DriverFault invalidUtf8() {
-    // Field 1 holds the health of a volume, whose field 1 is the id.
-    return garbage(0x0a, 4, 0x0a, 2, 'x', 0xff);
+    // In protobuf's wire format, each field is a tag, a length and the content. Field 1 of the
+    // response is a VolumeHealth of 4 bytes. Its field 1 is an ID of 2 bytes, of which 0xff is
+    // invalid.
+    int tagOfField1 = 0x0a;
+    return garbage(tagOfField1, 4, tagOfField1, 2, 'x', 0xff);
   }
 
-  void happenTo(Reply reply) {
+  void applyTo(Reply reply) {
     effect.accept(reply);
   }
 }

@@ -4,12 +4,12 @@ import io.grpc.stub.StreamObserver;
 import java.io.InputStream;
 
 /**
- * The way back to the caller of one call.
+ * The ways to end one RPC: with a response, with an error, or by dropping the connection.
  *
- * @param response takes bytes, which need not be a message
- * @param cut breaks the connection
+ * @param response takes the raw bytes of the response, which need not be a valid message
+ * @param dropConnection closes the connection on which the RPC has arrived
  */
-record Reply(StreamObserver<InputStream> response, Runnable cut) {
+record Reply(StreamObserver<InputStream> response, Runnable dropConnection) {
 
   void send(InputStream message) {
     response.onNext(message);

@@ -29,23 +29,27 @@ import org.jspecify.annotations.Nullable;
  * The responses for health that a test has set as a report. A real {@link HealthService} builds
  * them.
  *
- * <p>That service repeats earlier conditions until it sees a volume healthy or gone. So once there
- * has been a report, the service gets every call, and sees whatever was set as CSI messages as
- * healthy. Its responses for those are discarded.
+ * <p>The service remembers the conditions of a volume until it sees the volume healthy or gone. To
+ * keep that memory current, every call goes to the service once the test has set any report. A
+ * volume whose health was set as CSI messages looks healthy to the service, and that response is
+ * discarded.
  *
  * <p>This class is not thread-safe. The lock of {@link DefaultResponses} guards it.
  */
 final class ReportResponses {
   /**
-   * The sources return at once, so only a breakpoint or a busy machine could make them time out.
+   * The service's timeout, which should never expire, not even at a breakpoint or on a busy
+   * machine.
    */
   private static final Duration TIMEOUT = Duration.ofDays(1);
 
   private final Predicate<String> volumeExists;
   private final Map<String, VolumeHealthReport> volumes = new HashMap<>();
+
+  /** Null unless the test has set the storage's health as a report. */
   private @Nullable StorageHealthReport storage;
 
-  /** Null until the first report, so that a fake without reports does not pay for it. */
+  /** Null until the first report, so that a driver without reports need not build the services. */
   private @Nullable Services services;
 
   private record Services(ServerServiceDefinition controller, ServerServiceDefinition node) {
@@ -102,19 +106,21 @@ final class ReportResponses {
   }
 
   /** Returns the response to an RPC for one volume, or empty if the volume has no report. */
-  <Q, R> Optional<R> forVolume(String volumeId, MethodDescriptor<Q, R> method, Q request) {
+  <Q, R> Optional<R> callForVolume(String volumeId, MethodDescriptor<Q, R> method, Q request) {
     if (services == null) {
       return Optional.empty();
     }
+    // Call the service even if its response is discarded; see the class comment.
     DirectCall<Q, R> call = services.call(method, request);
     return volumes.containsKey(volumeId) ? Optional.of(call.response()) : Optional.empty();
   }
 
   /** Returns the response about the storage, or empty if the storage has no report. */
-  Optional<NodeGetStorageHealthResponse> forStorage(NodeGetStorageHealthRequest request) {
+  Optional<NodeGetStorageHealthResponse> callForStorage(NodeGetStorageHealthRequest request) {
     if (services == null) {
       return Optional.empty();
     }
+    // Call the service even if its response is discarded; see the class comment.
     var call = services.call(CsiMethods.NODE_GET_STORAGE_HEALTH, request);
     return storage == null ? Optional.empty() : Optional.of(call.response());
   }

@@ -19,38 +19,41 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The scripted responses of one RPC of a fake driver, and the requests that it has received. A call
- * uses the oldest matching one-time rule, or else the newest matching permanent rule, or else the
- * default response.
+ * The stubs of one RPC of a fake driver, and the requests that it has received. A call uses the
+ * oldest matching one-time stub, or else the newest matching permanent stub, or else the default.
+ *
+ * <p>The test thread adds stubs while gRPC threads handle calls. The lock of this object guards all
+ * fields, but is not held while a reaction runs.
  */
 final class Script<Q, R> {
 
-  private record Rule<Q>(Predicate<? super Q> requests, BiConsumer<Q, Reply> reaction) {}
+  /** A reaction to the requests that match a predicate. It responds, fails the call, or hangs. */
+  private record Stub<Q>(Predicate<? super Q> matcher, BiConsumer<Q, Reply> reaction) {}
 
   private final MethodDescriptor<Q, R> method;
-  private BiConsumer<Q, Reply> normal =
+  private BiConsumer<Q, Reply> defaultReaction =
       (request, reply) -> reply.fail(Status.UNIMPLEMENTED.asException());
-  private final Deque<Rule<Q>> next = new ArrayDeque<>();
-  private final Deque<Rule<Q>> standing = new ArrayDeque<>();
-  private final Queue<Q> requests = EvictingQueue.create(FakeDriver.KEPT_CALLS);
+  private final Deque<Stub<Q>> oneTimeStubs = new ArrayDeque<>();
+  private final Deque<Stub<Q>> permanentStubs = new ArrayDeque<>();
+  private final Queue<Q> recentRequests = EvictingQueue.create(FakeDriver.KEPT_CALLS);
   private Duration delay = Duration.ZERO;
-  private int calls;
+  private int callCount;
 
   Script(MethodDescriptor<Q, R> method) {
     this.method = method;
   }
 
   /** Sets the default response. Without one, the RPC fails with UNIMPLEMENTED. */
-  synchronized void normally(Function<Q, R> answer) {
-    normal = answer(answer);
+  synchronized void setDefaultResponse(Function<Q, R> function) {
+    defaultReaction = respondingWith(function);
   }
 
   /** Returns a reaction that sends the function's result, or fails the RPC if it throws. */
-  BiConsumer<Q, Reply> answer(Function<Q, R> function) {
+  BiConsumer<Q, Reply> respondingWith(Function<Q, R> function) {
     return (request, reply) -> {
-      R answer;
+      R response;
       try {
-        answer = function.apply(request);
+        response = function.apply(request);
       } catch (StatusRuntimeException e) {
         reply.fail(e);
         return;
@@ -60,65 +63,67 @@ final class Script<Q, R> {
         reply.fail(Status.INTERNAL.withDescription(description).withCause(e).asException());
         return;
       }
-      reply.send(method.streamResponse(answer));
+      reply.send(method.streamResponse(response));
     };
   }
 
-  void play(Q request, Reply reply) {
+  /** Records a call and reacts to it: on this thread, or on another thread if there is a delay. */
+  void handle(Q request, Reply reply) {
     BiConsumer<Q, Reply> reaction;
-    Duration wait;
+    Duration currentDelay;
     synchronized (this) {
-      calls++;
-      requests.add(request);
-      reaction = reactionTo(request);
-      wait = delay;
+      callCount++;
+      recentRequests.add(request);
+      reaction = takeReactionFor(request);
+      currentDelay = delay;
     }
     Executor executor =
-        wait.isZero()
+        currentDelay.isZero()
             ? Runnable::run
-            : CompletableFuture.delayedExecutor(NANOSECONDS.convert(wait), NANOSECONDS);
+            : CompletableFuture.delayedExecutor(NANOSECONDS.convert(currentDelay), NANOSECONDS);
     executor.execute(() -> reaction.accept(request, reply));
   }
 
-  private BiConsumer<Q, Reply> reactionTo(Q request) {
-    for (Iterator<Rule<Q>> rules = next.iterator(); rules.hasNext(); ) {
-      Rule<Q> rule = rules.next();
-      if (rule.requests.test(request)) {
-        rules.remove();
-        return rule.reaction;
+  /** Returns the reaction to a request. If it is that of a one-time stub, removes the stub. */
+  private BiConsumer<Q, Reply> takeReactionFor(Q request) {
+    for (Iterator<Stub<Q>> stubs = oneTimeStubs.iterator(); stubs.hasNext(); ) {
+      Stub<Q> stub = stubs.next();
+      if (stub.matcher().test(request)) {
+        stubs.remove();
+        return stub.reaction();
       }
     }
-    for (Rule<Q> rule : standing) {
-      if (rule.requests.test(request)) {
-        return rule.reaction;
+    for (Stub<Q> stub : permanentStubs) {
+      if (stub.matcher().test(request)) {
+        return stub.reaction();
       }
     }
-    return normal;
+    return defaultReaction;
   }
 
-  synchronized void next(Predicate<? super Q> requests, BiConsumer<Q, Reply> reaction) {
-    next.addLast(new Rule<>(requests, reaction));
+  synchronized void addOneTimeStub(Predicate<? super Q> matcher, BiConsumer<Q, Reply> reaction) {
+    oneTimeStubs.addLast(new Stub<>(matcher, reaction));
   }
 
-  synchronized void always(Predicate<? super Q> requests, BiConsumer<Q, Reply> reaction) {
-    standing.addFirst(new Rule<>(requests, reaction));
+  synchronized void addPermanentStub(Predicate<? super Q> matcher, BiConsumer<Q, Reply> reaction) {
+    permanentStubs.addFirst(new Stub<>(matcher, reaction));
   }
 
-  synchronized void delay(Duration delay) {
+  synchronized void setDelay(Duration delay) {
     this.delay = delay;
   }
 
-  synchronized void recover() {
-    next.clear();
-    standing.clear();
+  synchronized void removeStubsAndDelay() {
+    oneTimeStubs.clear();
+    permanentStubs.clear();
     delay = Duration.ZERO;
   }
 
-  synchronized int calls() {
-    return calls;
+  synchronized int callCount() {
+    return callCount;
   }
 
   synchronized List<Q> requests() {
-    return List.copyOf(requests);
+    return List.copyOf(recentRequests);
   }
 }

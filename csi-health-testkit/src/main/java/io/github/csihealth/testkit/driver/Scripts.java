@@ -9,10 +9,12 @@ import io.github.csihealth.csi.v1.CsiProto;
 import io.github.csihealth.csi.v1.IdentityGrpc;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.grpc.Context;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import java.io.InputStream;
@@ -24,15 +26,22 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
-/** The scripts of all CSI methods, as gRPC services. */
+/**
+ * The gRPC services of a fake driver. They record each call, and pass it to the {@link Script} of
+ * its method. The test thread and gRPC threads share this object: the list of calls is guarded by
+ * its own lock, and the map of scripts does not change after construction.
+ */
 final class Scripts {
 
-  /** With its own type, it would select an overload that protobuf 4.27 to 4.29 lack. */
+  /**
+   * The option that marks a request field as holding secrets. It is declared as ExtensionLite,
+   * because with the generated type, {@code getExtension} resolves to an overload that protobuf
+   * 4.27 to 4.29 lack.
+   */
   private static final ExtensionLite<FieldOptions, Boolean> IS_SECRET = CsiProto.csiSecret;
 
-  /** Answers are bytes here, so that they need not be messages. */
+  /** Passes responses through as raw bytes, so that a fault can send an invalid message. */
   private static final MethodDescriptor.Marshaller<InputStream> BYTES =
       new MethodDescriptor.Marshaller<>() {
         @Override
@@ -46,44 +55,46 @@ final class Scripts {
         }
       };
 
-  private final Consumer<ServerCall<?, ?>> cut;
+  private final Consumer<ServerCall<?, ?>> dropConnection;
   private final Map<String, Script<?, ?>> scripts = new HashMap<>();
   private final List<ServerServiceDefinition> services;
   private final Queue<RecordedCall> calls = EvictingQueue.create(FakeDriver.KEPT_CALLS);
 
-  /**
-   * @param cut breaks the connection of a call
-   */
-  Scripts(Consumer<ServerCall<?, ?>> cut) {
-    this.cut = cut;
+  Scripts(Consumer<ServerCall<?, ?>> dropConnection) {
+    this.dropConnection = dropConnection;
     services =
-        Stream.of(
-                IdentityGrpc.getServiceDescriptor(),
-                ControllerGrpc.getServiceDescriptor(),
-                NodeGrpc.getServiceDescriptor())
-            .map(
-                service -> {
-                  var definition = ServerServiceDefinition.builder(service.getName());
-                  service.getMethods().forEach(method -> definition.addMethod(define(method)));
-                  return definition.build();
-                })
-            .toList();
+        List.of(
+            defineService(IdentityGrpc.getServiceDescriptor()),
+            defineService(ControllerGrpc.getServiceDescriptor()),
+            defineService(NodeGrpc.getServiceDescriptor()));
   }
 
-  private <Q, R> ServerMethodDefinition<Q, InputStream> define(MethodDescriptor<Q, R> method) {
+  /** Creates a script for each method of the service, and returns a service that runs them. */
+  private ServerServiceDefinition defineService(ServiceDescriptor service) {
+    var definition = ServerServiceDefinition.builder(service.getName());
+    service.getMethods().forEach(method -> definition.addMethod(defineMethod(method)));
+    return definition.build();
+  }
+
+  private <Q, R> ServerMethodDefinition<Q, InputStream> defineMethod(
+      MethodDescriptor<Q, R> method) {
     var script = new Script<>(method);
     scripts.put(method.getFullMethodName(), script);
     return ServerMethodDefinition.create(
         method.toBuilder(method.getRequestMarshaller(), BYTES).build(),
-        (call, headers) ->
-            ServerCalls.<Q, InputStream>asyncUnaryCall(
-                    (request, response) -> {
-                      // With a handler, an answer after the end of the call does not throw.
-                      ((ServerCallStreamObserver<?>) response).setOnCancelHandler(() -> {});
-                      record(call, (Message) request);
-                      script.play(request, new Reply(response, () -> cut.accept(call)));
-                    })
-                .startCall(call, headers));
+        (call, headers) -> startCall(script, call, headers));
+  }
+
+  private <Q> ServerCall.Listener<Q> startCall(
+      Script<Q, ?> script, ServerCall<Q, InputStream> call, Metadata headers) {
+    ServerCalls.UnaryMethod<Q, InputStream> handler =
+        (request, response) -> {
+          // Without a cancel handler, gRPC would throw if the script responds to a cancelled call.
+          ((ServerCallStreamObserver<?>) response).setOnCancelHandler(() -> {});
+          record(call, (Message) request);
+          script.handle(request, new Reply(response, () -> dropConnection.accept(call)));
+        };
+    return ServerCalls.asyncUnaryCall(handler).startCall(call, headers);
   }
 
   List<ServerServiceDefinition> services() {
@@ -103,7 +114,7 @@ final class Scripts {
     var timeLeft =
         Optional.ofNullable(Context.current().getDeadline())
             .map(deadline -> Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS)));
-    int secrets =
+    int secretCount =
         request.getDescriptorForType().getFields().stream()
             .filter(field -> field.getOptions().getExtension(IS_SECRET))
             .mapToInt(request::getRepeatedFieldCount)
@@ -114,11 +125,11 @@ final class Scripts {
               call.getMethodDescriptor().getFullMethodName(),
               String.valueOf(call.getAuthority()),
               timeLeft,
-              secrets));
+              secretCount));
     }
   }
 
-  List<RecordedCall> calls() {
+  List<RecordedCall> recordedCalls() {
     synchronized (calls) {
       return List.copyOf(calls);
     }

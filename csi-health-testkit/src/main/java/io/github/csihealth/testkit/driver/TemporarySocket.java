@@ -14,9 +14,16 @@ final class TemporarySocket {
   private static final boolean IS_MAC =
       Ascii.toLowerCase(System.getProperty("os.name")).startsWith("mac");
 
+  /**
+   * The longest socket path that Java accepts, as in {@code UnixServer}. It is two bytes less than
+   * {@code sun_path}, which has 104 bytes on macOS and 108 on Linux.
+   */
   private static final int MAX_SOCKET_BYTES = IS_MAC ? 102 : 106;
 
-  /** Leaves room for what {@link #newPath} appends, with the JDK's longest random number. */
+  /**
+   * The longest path of the parent directory. It leaves room for what {@link #newPath} appends,
+   * even if the JDK picks its longest random number for the directory's name.
+   */
   static final int MAX_PARENT_BYTES =
       MAX_SOCKET_BYTES - "/csi18446744073709551615/csi.sock".length();
 
@@ -30,6 +37,9 @@ final class TemporarySocket {
     return Files.createTempDirectory(parent, "csi").resolve("csi.sock");
   }
 
+  /**
+   * Returns the temporary directory if its path is short enough, or else the first usable fallback.
+   */
   static File chooseParent(File temporary, List<File> fallbacks) throws IOException {
     if (fits(temporary)) {
       return temporary;
