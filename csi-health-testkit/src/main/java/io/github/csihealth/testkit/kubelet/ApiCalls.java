@@ -2,94 +2,89 @@ package io.github.csihealth.testkit.kubelet;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.model.KubernetesVersion.V1_38;
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the API server, and reads its answers. */
+/**
+ * Sends the kubelet's requests to the API server, and parses the responses. It is not thread-safe;
+ * the lock of the {@link FakeKubelet} guards it.
+ */
 final class ApiCalls {
 
-  private static final JsonMapper JSON = new JsonMapper();
-
+  /** Matches the minor versions from 38 on, such as "38", or "38+" as some distributions report. */
   private static final Pattern V1_38_OR_LATER = Pattern.compile("(3[89]|[4-9]\\d)\\+?");
 
   private final FakeKubelet.ApiServer server;
+
+  /** The version of the server; null until it is known. */
   private @Nullable KubernetesVersion version;
 
   ApiCalls(FakeKubelet.ApiServer server) {
     this.server = server;
-    this.version = server instanceof HttpApiServer inMemory ? inMemory.version() : null;
+    // The version of an in-memory server is known without a request.
+    if (server instanceof HttpApiServer inMemory) {
+      version = inMemory.version();
+    }
   }
 
-  /** The version of the server, read once; v1.37 if it does not serve {@code /version}. */
-  KubernetesVersion version() throws RefusedException {
+  /** Returns the version of the server. The first call requests it, unless it is known. */
+  KubernetesVersion getOrFetchVersion() throws ApiCallException {
     if (version == null) {
-      version = V1_38_OR_LATER.matcher(minorVersion()).matches() ? V1_38 : V1_37;
+      version = fetchVersion();
     }
     return version;
   }
 
-  private String minorVersion() throws RefusedException {
+  /** Requests {@code /version}, and assumes v1.37 if that is forbidden or not found. */
+  private KubernetesVersion fetchVersion() throws ApiCallException {
     try {
-      return get("/version").path("minor").asText();
-    } catch (RefusedException e) {
-      if (e.status() == 403 || e.status() == 404) {
-        return "";
+      String minor = get("/version").path("minor").asText();
+      return V1_38_OR_LATER.matcher(minor).matches() ? V1_38 : V1_37;
+    } catch (ApiCallException e) {
+      if (e.status() == HTTP_FORBIDDEN || e.status() == HTTP_NOT_FOUND) {
+        return V1_37;
       }
       throw e;
     }
   }
 
-  JsonNode get(String path) throws RefusedException {
-    return send("GET", path, "application/json", "");
+  JsonNode get(String path) throws ApiCallException {
+    return send("GET", path, "application/json", /* body= */ "");
   }
 
-  JsonNode create(String path, String json) throws RefusedException {
+  JsonNode create(String path, String json) throws ApiCallException {
     return send("POST", path, "application/json", json);
   }
 
-  JsonNode patch(String path, JsonNode mergePatch) throws RefusedException {
+  JsonNode patch(String path, JsonNode mergePatch) throws ApiCallException {
     return send("PATCH", path, "application/merge-patch+json", mergePatch.toString());
   }
 
   private JsonNode send(String method, String path, String contentType, String body)
-      throws RefusedException {
-    ApiAnswer answer;
+      throws ApiCallException {
+    ApiAnswer response;
     try {
-      answer = server.send(new FakeKubelet.Request(method, path, contentType, body));
+      response = server.send(new FakeKubelet.Request(method, path, contentType, body));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new RefusedException(0, "the kubelet was interrupted");
+      throw ApiCallException.withoutResponse("the kubelet was interrupted");
     } catch (Exception e) {
-      throw new RefusedException(0, "no response from the API server: " + e);
+      throw ApiCallException.withoutResponse("no response from the API server: " + e);
     }
-    JsonNode json = read(answer.body());
-    if (answer.status() / 100 != 2) {
-      String message = json.path("message").asText(answer.body());
-      throw new RefusedException(
-          answer.status(), "the API server answered %d: %s".formatted(answer.status(), message));
+    JsonNode json = JsonValues.parseOrMissing(response.body());
+    boolean isSuccess = response.status() >= 200 && response.status() < 300;
+    if (!isSuccess) {
+      String message = json.path("message").asText(response.body());
+      throw new ApiCallException(
+          response.status(),
+          "the API server answered %d: %s".formatted(response.status(), message));
     }
     return json;
-  }
-
-  static JsonNode read(String json) {
-    try {
-      return JSON.readTree(json);
-    } catch (JsonProcessingException e) {
-      return JSON.missingNode();
-    }
-  }
-
-  static JsonNode tree(Object value) {
-    return JSON.valueToTree(value);
-  }
-
-  static <T> T value(JsonNode json, Class<T> type) {
-    return JSON.convertValue(json, type);
   }
 }

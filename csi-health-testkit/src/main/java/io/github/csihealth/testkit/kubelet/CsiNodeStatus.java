@@ -2,12 +2,14 @@ package io.github.csihealth.testkit.kubelet;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.testkit.internal.JsonTrees.objectAt;
+import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.testkit.kubelet.FakeKubelet.Problem;
@@ -17,18 +19,26 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
-/** The CSINode, where a kubelet stores the health of the storage as its node sees it. */
+/**
+ * Stores the storage health that a driver reports in the node's CSINode, as a kubelet does. It is
+ * not thread-safe; the lock of the {@link FakeKubelet} guards it.
+ */
 final class CsiNodeStatus {
 
   private static final String CSI_NODES = "/apis/storage.k8s.io/v1/csinodes";
 
-  /** The StorageHealthy condition, which the model represents as a flag. */
+  /**
+   * The StorageHealthy condition, without a time. The model represents it only as a flag, so it is
+   * read from the JSON of a healthy status.
+   */
   private static final StorageHealthCondition HEALTHY =
-      ApiCalls.value(
-          ApiCalls.tree(StorageHealthStatus.reportedHealthy(null)).at("/healthConditions/0"),
+      JsonValues.fromTree(
+          JsonValues.toTree(StorageHealthStatus.reportedHealthy(null)).at("/healthConditions/0"),
           StorageHealthCondition.class);
 
   private final String node;
@@ -42,59 +52,73 @@ final class CsiNodeStatus {
     this.clock = clock;
   }
 
-  /** Asks about the storage of the driver, and writes what has changed. */
-  void poll(String driver, NodeCalls calls, Collection<Problem> problems) throws RefusedException {
-    var conditions =
-        calls.storageHealth(api.version(), text -> problems.add(new Problem("", text)));
-    if (conditions.isEmpty()) {
-      return;
+  /** Polls the driver for the health of its storage, and writes it if it has changed. */
+  void poll(String driver, NodeCalls calls, Collection<Problem> problems) throws ApiCallException {
+    KubernetesVersion version = api.getOrFetchVersion();
+    Consumer<String> reportProblem = text -> problems.add(Problem.general(text));
+    Optional<List<StorageHealthCondition>> response =
+        calls.getStorageHealth(version, reportProblem);
+    if (response.isEmpty()) {
+      return; // The stored health stays as it is.
     }
-    JsonNode json = getOrCreate(driver);
-    var stored = health(json, driver);
-    var reported = sorted(conditions.get());
-    if (api.version() != V1_37) {
-      reported = withTimes(reported.isEmpty() ? List.of(HEALTHY) : reported, stored);
-    }
-    if (!identities(stored).equals(identities(reported))) {
-      var after = health(write(json, driver, reported), driver);
-      if (!after.equals(reported)) {
-        problems.add(
-            new Problem("", "the API server drops it: enable its feature gate CSIVolumeHealth"));
+    List<StorageHealthCondition> reported = sorted(response.get());
+    JsonNode csiNode = getOrCreate(driver);
+    List<StorageHealthCondition> stored = storedHealth(csiNode, driver);
+    List<StorageHealthCondition> desired = desiredHealth(reported, stored, version);
+    if (!ignoringMessagesAndTimes(stored).equals(ignoringMessagesAndTimes(desired))) {
+      JsonNode written = writeHealth(csiNode, driver, desired);
+      if (!storedHealth(written, driver).equals(desired)) {
+        reportProblem.accept("the API server drops it: enable its feature gate CSIVolumeHealth");
       }
-    } else if (!conditions.get().isEmpty() && !messages(stored).equals(messages(reported))) {
-      problems.add(new Problem("", "new messages are stored only with a new status or reason"));
+    } else if (!reported.isEmpty() && !messages(stored).equals(messages(desired))) {
+      reportProblem.accept("new messages are stored only with a new status or reason");
     }
   }
 
-  void deregister(String driver) throws RefusedException {
-    JsonNode json = getOrCreate(driver);
-    ObjectNode patch = patchOf(json);
+  /** Returns what to store. Since v1.38, that includes transition times and a healthy condition. */
+  private List<StorageHealthCondition> desiredHealth(
+      List<StorageHealthCondition> reported,
+      List<StorageHealthCondition> stored,
+      KubernetesVersion version) {
+    if (version == V1_37) {
+      return reported;
+    }
+    return withTimes(reported.isEmpty() ? List.of(HEALTHY) : reported, stored);
+  }
+
+  /** Removes the driver from the spec of the CSINode. Since v1.38, also removes its health. */
+  void deregister(String driver) throws ApiCallException {
+    JsonNode csiNode = getOrCreate(driver);
+    ObjectNode patch = newConditionalPatch(csiNode);
     for (String field : List.of("drivers", "driverRegistrations")) {
-      if (json.path("spec").has(field)) {
-        objectAt(patch, "/spec").set(field, without(json.path("spec").path(field), driver));
+      if (csiNode.path("spec").has(field)) {
+        objectAt(patch, "/spec")
+            .set(field, withoutDriver(csiNode.path("spec").path(field), driver));
       }
     }
-    json = api.patch(CSI_NODES + "/" + node, patch);
+    csiNode = api.patch(CSI_NODES + "/" + node, patch);
     isDeregistered = true;
-    if (api.version() != V1_37) {
-      write(json, driver, List.of());
+    if (api.getOrFetchVersion() != V1_37) {
+      writeHealth(csiNode, driver, List.of());
     }
   }
 
   /** Undoes {@link #deregister}, if that was called. */
-  void registerAgain(String driver) throws RefusedException {
+  void registerIfDeregistered(String driver) throws ApiCallException {
     if (isDeregistered) {
-      JsonNode json = getOrCreate(driver);
-      ArrayNode drivers = without(json.at("/spec/drivers"), driver);
+      JsonNode csiNode = getOrCreate(driver);
+      ArrayNode drivers = withoutDriver(csiNode.at("/spec/drivers"), driver);
       drivers.addObject().put("name", driver).put("nodeID", node);
-      ObjectNode patch = patchOf(json);
+      ObjectNode patch = newConditionalPatch(csiNode);
       patch.putObject("spec").set("drivers", drivers);
       api.patch(CSI_NODES + "/" + node, patch);
       isDeregistered = false;
     }
   }
 
-  /** A condition that is already stored keeps its time. */
+  /**
+   * Sets the transition time of each condition: its stored time if it is stored already, else now.
+   */
   private List<StorageHealthCondition> withTimes(
       List<StorageHealthCondition> reported, List<StorageHealthCondition> stored) {
     Instant now = clock.instant();
@@ -107,13 +131,14 @@ final class CsiNodeStatus {
   }
 
   /** Reads each condition, since a CSINode can hold duplicates that {@link CsiNode} omits. */
-  private static List<StorageHealthCondition> health(JsonNode csiNode, String driver) {
+  private static List<StorageHealthCondition> storedHealth(JsonNode csiNode, String driver) {
     var conditions = new ArrayList<StorageHealthCondition>();
     for (JsonNode entry : csiNode.path("status").path("storageHealth")) {
       if (entry.path("name").asText().equals(driver)) {
         entry
             .path("healthConditions")
-            .forEach(json -> conditions.add(ApiCalls.value(json, StorageHealthCondition.class)));
+            .forEach(
+                json -> conditions.add(JsonValues.fromTree(json, StorageHealthCondition.class)));
       }
     }
     return sorted(conditions);
@@ -131,16 +156,20 @@ final class CsiNodeStatus {
     return health.stream().map(StorageHealthCondition::message).toList();
   }
 
-  private static Set<StorageHealthCondition> identities(List<StorageHealthCondition> health) {
+  /**
+   * Returns a set that compares conditions by their natural order, which ignores message and time.
+   */
+  private static Set<StorageHealthCondition> ignoringMessagesAndTimes(
+      List<StorageHealthCondition> health) {
     return new TreeSet<>(health);
   }
 
-  /** A kubelet creates the object when the first driver registers. */
-  private JsonNode getOrCreate(String driver) throws RefusedException {
+  /** Reads the CSINode, or creates it, as a kubelet does when the first driver registers. */
+  private JsonNode getOrCreate(String driver) throws ApiCallException {
     try {
       return api.get(CSI_NODES + "/" + node);
-    } catch (RefusedException e) {
-      if (e.status() != 404) {
+    } catch (ApiCallException e) {
+      if (e.status() != HTTP_NOT_FOUND) {
         throw e;
       }
       ObjectNode created = JsonNodeFactory.instance.objectNode();
@@ -156,25 +185,31 @@ final class CsiNodeStatus {
     }
   }
 
-  /** Puts the health of this driver after that of the others. */
-  private JsonNode write(JsonNode csiNode, String driver, List<StorageHealthCondition> health)
-      throws RefusedException {
-    ObjectNode patch = patchOf(csiNode);
-    ArrayNode list = without(csiNode.at("/status/storageHealth"), driver);
+  /**
+   * Replaces the driver's health, and returns the stored CSINode. The driver's entry moves to the
+   * end of the list, or is removed if there are no conditions.
+   */
+  private JsonNode writeHealth(JsonNode csiNode, String driver, List<StorageHealthCondition> health)
+      throws ApiCallException {
+    ObjectNode patch = newConditionalPatch(csiNode);
+    ArrayNode list = withoutDriver(csiNode.at("/status/storageHealth"), driver);
     patch.putObject("status").set("storageHealth", list);
     if (!health.isEmpty()) {
-      list.addObject().put("name", driver).set("healthConditions", ApiCalls.tree(health));
+      list.addObject().put("name", driver).set("healthConditions", JsonValues.toTree(health));
     }
     return api.patch("%s/%s/status".formatted(CSI_NODES, node), patch);
   }
 
-  private static ObjectNode patchOf(JsonNode csiNode) {
+  /**
+   * Returns a merge patch that the API server rejects if the CSINode has changed since it was read.
+   */
+  private static ObjectNode newConditionalPatch(JsonNode csiNode) {
     ObjectNode patch = JsonNodeFactory.instance.objectNode();
     patch.putObject("metadata").set("resourceVersion", csiNode.at("/metadata/resourceVersion"));
     return patch;
   }
 
-  private static ArrayNode without(JsonNode entries, String driver) {
+  private static ArrayNode withoutDriver(JsonNode entries, String driver) {
     ArrayNode others = JsonNodeFactory.instance.arrayNode();
     for (JsonNode entry : entries) {
       if (!entry.path("name").asText().equals(driver)) {

@@ -50,7 +50,7 @@ import java.util.function.Function;
 @CheckReturnValue
 public final class FakeKubelet {
 
-  /** As long as a kubelet waits for a driver. */
+  /** The timeout of a real kubelet's CSI calls. */
   private static final Duration CSI_TIMEOUT = Duration.ofMinutes(2);
 
   private final String node;
@@ -62,6 +62,8 @@ public final class FakeKubelet {
   private final NodeCalls calls;
   private final PodStatuses pods;
   private final CsiNodeStatus csiNode;
+
+  /** The last name that GetPluginInfo has returned; empty while no driver is registered. */
   private Optional<String> driverName = Optional.empty();
 
   private FakeKubelet(
@@ -153,24 +155,24 @@ public final class FakeKubelet {
   @CanIgnoreReturnValue
   public synchronized List<Problem> poll() {
     if (driver instanceof ManagedChannel channel) {
-      // A kubelet connects anew, so it finds a driver that was away.
+      // Skip gRPC's reconnect backoff. A real kubelet opens a new connection, so it reaches a
+      // restarted driver immediately.
       Reconnects.forgetFailures(channel);
     }
     var problems = new ArrayList<Problem>();
     try {
-      driverName = calls.driverName().or(() -> driverName);
+      driverName = calls.getDriverName().or(() -> driverName);
       if (driverName.isEmpty()) {
         problems.add(
-            new Problem(
-                "",
+            Problem.general(
                 "GetPluginInfo failed or returned no name, so the kubelet does not poll the driver"));
         return List.copyOf(problems);
       }
-      csiNode.registerAgain(driverName.get());
+      csiNode.registerIfDeregistered(driverName.get());
       pods.poll(driverName.get(), calls, problems);
       csiNode.poll(driverName.get(), calls, problems);
-    } catch (RefusedException e) {
-      problems.add(new Problem("", e.getMessage()));
+    } catch (ApiCallException e) {
+      problems.add(Problem.general(e.getMessage()));
     }
     return List.copyOf(problems);
   }
@@ -191,7 +193,7 @@ public final class FakeKubelet {
                     "no driver is registered. A poll() registers the driver if GetPluginInfo returns its name"));
     try {
       csiNode.deregister(name);
-    } catch (RefusedException e) {
+    } catch (ApiCallException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
     driverName = Optional.empty();
@@ -206,6 +208,11 @@ public final class FakeKubelet {
    * @param text what happened, and what the driver should do instead
    */
   public record Problem(String volumeId, String text) {
+
+    /** Returns a problem that concerns storage health or all volumes. */
+    static Problem general(String text) {
+      return new Problem("", text);
+    }
 
     @Override
     public String toString() {

@@ -9,21 +9,21 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 
-/** An API server that asks for no credentials. */
+/** A connection to an {@code InMemoryApiServer}, which needs no credentials. */
 record HttpApiServer(String url, KubernetesVersion version) implements FakeKubelet.ApiServer {
 
-  /** One for all kubelets, since each client has threads. */
+  /** All kubelets share one client, because each client has its own threads. */
   private static final HttpClient HTTP = HttpClient.newHttpClient();
 
   @Override
   public ApiAnswer send(FakeKubelet.Request request) throws IOException, InterruptedException {
-    var answer =
+    var response =
         HTTP.send(
             HttpRequest.newBuilder(URI.create(url + request.path()))
                 .header("Content-Type", request.contentType())
                 .method(request.method(), BodyPublishers.ofString(request.body()))
                 .build(),
             BodyHandlers.ofString());
-    return new ApiAnswer(answer.statusCode(), answer.headers().map(), answer.body());
+    return new ApiAnswer(response.statusCode(), response.headers().map(), response.body());
   }
 }

@@ -1,57 +1,49 @@
 package io.github.csihealth.testkit.kubelet;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
-import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 
-import io.github.csihealth.csi.HealthMapping;
-import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
-import io.github.csihealth.csi.v1.StorageHealthErrorType;
-import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatusType;
-import io.github.csihealth.testkit.internal.HealthSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Maps the entries of a CSI response to conditions as a kubelet does. v1.37 passes invalid ones on
- * to the API server; v1.38 repairs them.
+ * Maps the entries of a CSI response to conditions, as a kubelet does.
  *
- * @param problems receives what is dropped or changed
+ * <p>The kubelet of v1.37 drops entries with an unknown status, and passes other invalid entries on
+ * to the API server. Later kubelets repair a response: they keep unknown statuses, fix invalid
+ * texts, remove a volume's duplicate conditions, and keep only the first 16 conditions.
+ *
+ * @param problems receives a description of everything that is dropped or changed
  */
 record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
 
   private static final int MAX_CONDITIONS = 16;
-  private static final String VALID_REASON = "A";
   private static final String INVALID_REASON = "InvalidDriverReason";
 
-  List<VolumeHealthCondition> volume(List<VolumeHealthEntry> entries) {
+  List<VolumeHealthCondition> toVolumeConditions(List<VolumeHealthEntry> entries) {
     var conditions = new ArrayList<VolumeHealthCondition>();
     for (VolumeHealthEntry entry : entries) {
-      if (isFull(conditions)) {
+      if (repairsResponses() && conditions.size() == MAX_CONDITIONS) {
+        reportTooManyConditions();
         break;
       }
-      var reported =
-          new VolumeHealthCondition(status(entry), entry.getReason(), entry.getMessage());
-      if (!acceptsStatus(reported, reported.statusText(), entry.getStatusValue())) {
-        continue;
+      var condition =
+          new VolumeHealthCondition(
+              CsiEntries.statusOf(entry, version), entry.getReason(), entry.getMessage());
+      if (!condition.isKnown()) {
+        reportUnknownStatus(condition.reason(), entry.getStatusValue(), condition.statusText());
       }
-      var condition = repaired(reported);
-      if (version != V1_37
-          && conditions.stream().anyMatch(other -> other.compareTo(condition) == 0)) {
-        problems.accept(
-            "only the first %s/%s is kept: report each status and reason once"
-                .formatted(condition.statusText(), condition.reason()));
-      } else {
+      if (repairsResponses()) {
+        addUnlessDuplicate(conditions, repairTexts(condition));
+      } else if (condition.isKnown()) {
         conditions.add(condition);
       }
     }
@@ -61,9 +53,25 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
     return conditions;
   }
 
-  /** Empty if the whole response is dropped. Duplicates stay in both versions. */
-  Optional<List<StorageHealthCondition>> storage(List<StorageBackendHealth> entries) {
-    if (version == V1_37 && entries.size() > MAX_CONDITIONS) {
+  private void addUnlessDuplicate(
+      List<VolumeHealthCondition> conditions, VolumeHealthCondition condition) {
+    boolean isDuplicate = conditions.stream().anyMatch(other -> other.compareTo(condition) == 0);
+    if (isDuplicate) {
+      problems.accept(
+          "only the first %s/%s is kept: report each status and reason once"
+              .formatted(condition.statusText(), condition.reason()));
+    } else {
+      conditions.add(condition);
+    }
+  }
+
+  /**
+   * Maps storage entries. All versions keep duplicates.
+   *
+   * @return empty if the kubelet drops the whole response
+   */
+  Optional<List<StorageHealthCondition>> toStorageConditions(List<StorageBackendHealth> entries) {
+    if (!repairsResponses() && entries.size() > MAX_CONDITIONS) {
       problems.accept(
           "a response with %d storage conditions is dropped: send %d at most"
               .formatted(entries.size(), MAX_CONDITIONS));
@@ -71,36 +79,33 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
     }
     var conditions = new ArrayList<StorageHealthCondition>();
     for (StorageBackendHealth entry : entries) {
-      if (isFull(conditions)) {
+      if (repairsResponses() && conditions.size() == MAX_CONDITIONS) {
+        reportTooManyConditions();
         break;
       }
-      var status =
-          known(entry.toBuilder().clearVolumeCapability())
-              .map(StorageHealthCondition::status)
-              .orElse(StorageHealthStatusType.UNKNOWN);
-      if (!acceptsStatus(
-          new StorageHealthCondition(status, entry.getReason(), ""),
-          status.value(),
-          entry.getStatusValue())) {
-        continue;
+      StorageHealthStatusType status = CsiEntries.statusOf(entry);
+      if (status == StorageHealthStatusType.UNKNOWN) {
+        reportUnknownStatus(entry.getReason(), entry.getStatusValue(), status.value());
+        if (!repairsResponses()) {
+          continue;
+        }
       }
-      var modes = known(entry.toBuilder().setStatus(StorageHealthErrorType.STORAGE_DEGRADED));
+      Optional<StorageHealthCondition> modes = CsiEntries.modesOf(entry);
       if (modes.isEmpty()) {
         problems.accept(
-            "the whole response is dropped for the volume_capability of %s: set access_type and a"
-                    .formatted(entry.getReason())
-                + " known access_mode, or leave it out");
+            "the whole response is dropped for the volume_capability of %s: set access_type and a known access_mode, or leave it out"
+                .formatted(entry.getReason()));
         return Optional.empty();
       }
-      conditions.add(
-          repaired(
-              new StorageHealthCondition(
-                  status,
-                  entry.getReason(),
-                  entry.getMessage(),
-                  modes.get().accessMode(),
-                  modes.get().volumeMode(),
-                  null)));
+      var condition =
+          new StorageHealthCondition(
+              status,
+              entry.getReason(),
+              entry.getMessage(),
+              modes.get().accessMode(),
+              modes.get().volumeMode(),
+              /* lastTransitionTime= */ null);
+      conditions.add(repairsResponses() ? repairTexts(condition) : condition);
     }
     if (conditions.isEmpty() && !entries.isEmpty()) {
       problems.accept("nothing else is reported, so the storage counts as healthy");
@@ -108,44 +113,31 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
     return Optional.of(conditions);
   }
 
-  private boolean isFull(List<?> conditions) {
-    boolean isFull = version != V1_37 && conditions.size() == MAX_CONDITIONS;
-    if (isFull) {
-      problems.accept(
-          "only the first %d conditions are kept: send the worst first".formatted(MAX_CONDITIONS));
-    }
-    return isFull;
-  }
-
-  private boolean acceptsStatus(HealthCondition<?> condition, String storedAs, int status) {
-    if (condition.isKnown()) {
-      return true;
-    }
-    // HealthService sends this marker on purpose.
-    boolean isFailedCheck = status == 0 && condition.reason().equals("HealthUnknown");
-    problems.accept(
-        "%s %s, since Kubernetes does not know the status %d: %s"
-            .formatted(
-                condition.reason(),
-                version == V1_37 ? "is dropped" : "becomes " + storedAs,
-                status,
-                isFailedCheck
-                    ? "this entry says that one of the driver's checks has failed"
-                    : "use one that csi.proto names"));
+  private boolean repairsResponses() {
     return version != V1_37;
   }
 
-  private <C extends HealthCondition<C>> C repaired(C condition) {
-    if (version == V1_37) {
-      return condition;
-    }
-    // A report has the same limits, and changes only a text that exceeds them.
-    var valid =
-        VolumeHealthReport.of(
-                List.of(
-                    new VolumeHealthCondition(DEGRADED, condition.reason(), condition.message())))
-            .conditions()
-            .get(0);
+  private void reportTooManyConditions() {
+    problems.accept(
+        "only the first %d conditions are kept: send the worst first".formatted(MAX_CONDITIONS));
+  }
+
+  private void reportUnknownStatus(String reason, int statusNumber, String storedAs) {
+    String outcome = repairsResponses() ? "becomes " + storedAs : "is dropped";
+    // HealthService sends an entry without a status on purpose, to mark a check that has failed.
+    boolean marksFailedCheck = statusNumber == 0 && reason.equals("HealthUnknown");
+    String advice =
+        marksFailedCheck
+            ? "this entry says that one of the driver's checks has failed"
+            : "use one that csi.proto names";
+    problems.accept(
+        "%s %s, since Kubernetes does not know the status %d: %s"
+            .formatted(reason, outcome, statusNumber, advice));
+  }
+
+  /** Replaces an invalid reason and truncates a long message, and reports each change. */
+  private <C extends HealthCondition<C>> C repairTexts(C condition) {
+    VolumeHealthCondition valid = CsiEntries.sanitizeTexts(condition.reason(), condition.message());
     String reason = condition.reason();
     if (!valid.reason().equals(reason)) {
       problems.accept(
@@ -157,22 +149,5 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
       problems.accept("the message of %s is truncated: send 1024 bytes at most".formatted(reason));
     }
     return condition.with(reason, valid.message());
-  }
-
-  private VolumeHealthStatusType status(VolumeHealthEntry entry) {
-    var health =
-        VolumeHealth.newBuilder().addHealthStatuses(entry.toBuilder().setReason(VALID_REASON));
-    return HealthMapping.toReport(health.build()).conditions().stream()
-        .map(VolumeHealthCondition::status)
-        .filter(status -> HealthSchema.hasStatus(version, status))
-        .findFirst()
-        .orElse(VolumeHealthStatusType.UNKNOWN);
-  }
-
-  /** The status and modes of an entry; empty if the kubelet does not know one of them. */
-  private static Optional<StorageHealthCondition> known(StorageBackendHealth.Builder entry) {
-    var response =
-        NodeGetStorageHealthResponse.newBuilder().addBackendHealth(entry.setReason(VALID_REASON));
-    return HealthMapping.toReport(response.build()).conditions().stream().findFirst();
   }
 }

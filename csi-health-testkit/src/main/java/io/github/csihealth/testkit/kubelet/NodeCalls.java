@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 record NodeCalls(Channel driver, Duration timeout) {
 
   /** Returns the driver's name; empty if GetPluginInfo fails or returns none. */
-  Optional<String> driverName() {
+  Optional<String> getDriverName() {
     try {
       var info =
           IdentityGrpc.newBlockingStub(driver)
@@ -43,7 +43,7 @@ record NodeCalls(Channel driver, Duration timeout) {
   }
 
   /** Returns the conditions that the kubelet would store for a volume. */
-  Optional<List<VolumeHealthCondition>> volumeHealth(
+  Optional<List<VolumeHealthCondition>> getVolumeHealth(
       NodeGetVolumeHealthRequest request, KubernetesVersion version, Consumer<String> problems) {
     VolumeHealth health;
     try {
@@ -52,25 +52,25 @@ record NodeCalls(Channel driver, Duration timeout) {
             "the kubelet does not poll: let NodeGetCapabilities offer GET_VOLUME_HEALTH");
         return Optional.empty();
       }
-      var answer = node().nodeGetVolumeHealth(request);
-      if (!answer.hasVolumeHealth()) {
+      var response = nodeStub().nodeGetVolumeHealth(request);
+      if (!response.hasVolumeHealth()) {
         problems.accept("a response without volume_health counts as healthy: set it");
-      } else if (!answer.getVolumeHealth().getVolumeId().equals(request.getVolumeId())) {
+      } else if (!response.getVolumeHealth().getVolumeId().equals(request.getVolumeId())) {
         problems.accept(
             "the response is about \"%s\", but counts for this volume: set its volume_id"
-                .formatted(answer.getVolumeHealth().getVolumeId()));
+                .formatted(response.getVolumeHealth().getVolumeId()));
       }
-      health = answer.getVolumeHealth();
+      health = response.getVolumeHealth();
     } catch (StatusRuntimeException e) {
-      problems.accept(failure("NodeGetVolumeHealth", e));
+      problems.accept(describeFailure("NodeGetVolumeHealth", e));
       return Optional.empty();
     }
     return Optional.of(
-        new KubeletMapping(version, problems).volume(health.getHealthStatusesList()));
+        new KubeletMapping(version, problems).toVolumeConditions(health.getHealthStatusesList()));
   }
 
   /** Returns the conditions that the kubelet would store for the storage backends. */
-  Optional<List<StorageHealthCondition>> storageHealth(
+  Optional<List<StorageHealthCondition>> getStorageHealth(
       KubernetesVersion version, Consumer<String> problems) {
     List<StorageBackendHealth> entries;
     try {
@@ -78,17 +78,17 @@ record NodeCalls(Channel driver, Duration timeout) {
         return Optional.empty();
       }
       entries =
-          node()
+          nodeStub()
               .nodeGetStorageHealth(NodeGetStorageHealthRequest.getDefaultInstance())
               .getBackendHealthList();
     } catch (StatusRuntimeException e) {
-      problems.accept(failure("NodeGetStorageHealth", e));
+      problems.accept(describeFailure("NodeGetStorageHealth", e));
       return Optional.empty();
     }
-    return new KubeletMapping(version, problems).storage(entries);
+    return new KubeletMapping(version, problems).toStorageConditions(entries);
   }
 
-  private static String failure(String call, StatusRuntimeException e) {
+  private static String describeFailure(String call, StatusRuntimeException e) {
     Status status = e.getStatus();
     String description = status.getDescription() == null ? "" : ": " + status.getDescription();
     return "%s failed, so nothing changes: %s%s".formatted(call, status.getCode(), description);
@@ -96,14 +96,14 @@ record NodeCalls(Channel driver, Duration timeout) {
 
   /** Whether the driver has a capability. The kubelet checks this before each health call. */
   private boolean offers(NodeServiceCapability.RPC.Type type) {
-    return node()
+    return nodeStub()
         .nodeGetCapabilities(NodeGetCapabilitiesRequest.getDefaultInstance())
         .getCapabilitiesList()
         .stream()
         .anyMatch(capability -> capability.getRpc().getType() == type);
   }
 
-  private NodeGrpc.NodeBlockingStub node() {
+  private NodeGrpc.NodeBlockingStub nodeStub() {
     return NodeGrpc.newBlockingStub(driver)
         .withDeadlineAfter(NANOSECONDS.convert(timeout), NANOSECONDS);
   }

@@ -12,7 +12,8 @@ import java.util.List;
 /**
  * The health that a kubelet sends for one volume of a pod.
  *
- * @param conditions those of the status, including the duplicates that a status cannot hold
+ * @param conditions the same conditions as in the status, and also the duplicates, which a {@link
+ *     VolumeHealthStatus} drops but a kubelet v1.37 sends
  */
 record PodVolumeHealth(VolumeHealthStatus status, List<VolumeHealthCondition> conditions) {
 
@@ -24,15 +25,18 @@ record PodVolumeHealth(VolumeHealthStatus status, List<VolumeHealthCondition> co
 
   static PodVolumeHealth reported(
       List<VolumeHealthCondition> conditions, Instant now, KubernetesVersion version) {
+    // Only since v1.38 does a kubelet store that a volume without conditions is healthy.
+    boolean isReportedHealthy = version != V1_37;
     return new PodVolumeHealth(
-        new VolumeHealthStatus(conditions, now, version != V1_37),
+        new VolumeHealthStatus(conditions, now, isReportedHealthy),
         conditions.stream().sorted().toList());
   }
 
   ObjectNode toJson(String volume, KubernetesVersion version) {
-    var entry = (ObjectNode) ApiCalls.read(status.toJson(volume, version));
+    var entry = (ObjectNode) JsonValues.parseOrMissing(status.toJson(volume, version));
     if (!conditions.isEmpty()) {
-      entry.findParent("healthConditions").set("healthConditions", ApiCalls.tree(conditions));
+      // Put the duplicates back. Where the list is in the entry depends on the version.
+      entry.findParent("healthConditions").set("healthConditions", JsonValues.toTree(conditions));
     }
     return entry;
   }

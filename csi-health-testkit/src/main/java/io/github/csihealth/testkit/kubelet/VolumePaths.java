@@ -9,6 +9,7 @@ import java.util.function.Function;
 /** Where the volumes of a node are published and staged. */
 record VolumePaths(BiFunction<Pod, String, Path> publish, Function<String, Path> staging) {
 
+  /** Gives empty paths, which a request omits. */
   static final VolumePaths NONE = new VolumePaths((pod, id) -> Path.of(""), id -> Path.of(""));
 
   NodeGetVolumeHealthRequest request(Pod pod, String volumeId) {
@@ -19,6 +20,9 @@ record VolumePaths(BiFunction<Pod, String, Path> publish, Function<String, Path>
         .build();
   }
 
+  /**
+   * Makes a path absolute. An empty path stays empty, instead of becoming the working directory.
+   */
   private static String absolute(Path path) {
     return path.toString().isEmpty() ? "" : path.toAbsolutePath().toString();
   }

@@ -77,7 +77,7 @@ class FakeKubeletV138Test {
   void otherFieldsOfVolumeStatusesStay(ManualClock clock) {
     kubelet.poll();
     server.setPodHealth("shop", "web", "data", clock.instant());
-    JsonNode pod = ApiCalls.read(server.get("pods", "shop", "web").orElseThrow());
+    JsonNode pod = JsonValues.parseOrMissing(server.get("pods", "shop", "web").orElseThrow());
     assertThat(pod.path("status").findValuesAsText("hostPhase"))
         .containsExactly("Mounted", "Mounted");
   }
