@@ -82,11 +82,13 @@ public final class CsiHealthExtension implements ParameterResolver {
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    return get(parameter.getParameter().getType(), context.getStore(NAMESPACE));
+    return getOrCreate(parameter.getParameter().getType(), context.getStore(NAMESPACE));
   }
 
-  private Object get(Class<?> type, Store store) {
-    return store.getOrComputeIfAbsent(type, key -> create(type, store), Resource.class).value();
+  private <T> T getOrCreate(Class<T> type, Store store) {
+    Resource resource =
+        store.getOrComputeIfAbsent(type, key -> create(type, store), Resource.class);
+    return type.cast(resource.value());
   }
 
   private Resource create(Class<?> type, Store store) {
@@ -95,31 +97,31 @@ public final class CsiHealthExtension implements ParameterResolver {
       return new Resource(driver, driver::close);
     }
     if (type == InMemoryApiServer.class) {
-      var server = InMemoryApiServer.start((ManualClock) get(ManualClock.class, store), version);
+      var server = InMemoryApiServer.start(getOrCreate(ManualClock.class, store), version);
       return new Resource(server, server::close);
     }
     if (type == FakeCluster.class) {
-      var cluster = FakeCluster.on((InMemoryApiServer) get(InMemoryApiServer.class, store));
+      var cluster = FakeCluster.on(getOrCreate(InMemoryApiServer.class, store));
       return new Resource(cluster, cluster::close);
     }
     if (type == FakeKubelet.class) {
-      var driver = (FakeDriver) get(FakeDriver.class, store);
-      var server = (InMemoryApiServer) get(InMemoryApiServer.class, store);
-      var clock = (ManualClock) get(ManualClock.class, store);
+      var driver = getOrCreate(FakeDriver.class, store);
+      var server = getOrCreate(InMemoryApiServer.class, store);
+      var clock = getOrCreate(ManualClock.class, store);
       var kubelet = FakeKubelet.of("node-a", driver.channel(), server).withClock(clock);
       return new Resource(kubelet, () -> {});
     }
     return new Resource(new ManualClock(Instant.parse(START)), () -> {});
   }
 
-  /** JUnit closes it at the end of the test or class. */
-  @SuppressWarnings("deprecation") // JUnit before 5.13 closes nothing else.
-  private record Resource(Object value, Runnable end)
+  /** An injected instance, which JUnit closes at the end of its test or class. */
+  @SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource.
+  private record Resource(Object value, Runnable closeAction)
       implements Store.CloseableResource, AutoCloseable {
 
     @Override
     public void close() {
-      end.run();
+      closeAction.run();
     }
   }
 }
