@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.conformance;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.base.Strings;
 import com.google.protobuf.Message;
@@ -13,6 +14,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,93 +22,117 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Calls a driver, and notices responses that repeat secrets or point to a wrong setup. */
+/**
+ * Calls a driver for one trial. It also inspects each result for secrets that the driver repeats,
+ * and for signs that the user's setup lacks secrets or real mounts.
+ */
 final class DriverClient {
 
-  /** Shorter secrets may be in an answer by chance. */
+  /** Shorter secrets are not searched for, because a response may contain them by chance. */
   private static final int MIN_SECRET_LENGTH = 8;
 
-  /** There is no status code for this. */
-  private static final Pattern ASKS_FOR_SECRETS = Pattern.compile("(?i)secret|credential");
+  /** Matches an error that says that secrets are missing, for which gRPC has no status code. */
+  private static final Pattern MENTIONS_SECRETS = Pattern.compile("(?i)secret|credential");
 
   /**
-   * What the mount checks report for a path without a mount. While the driver may still be mounting
-   * it, the health is unknown, and {@code HealthService} fails the RPC.
+   * Texts that the mount checks produce for a path without a mount. The first is the reason of the
+   * condition. The second is the error of {@code HealthService} while the health is still unknown,
+   * because the driver may be mounting the path.
    */
   private static final List<String> SIGNS_OF_NO_MOUNT =
       List.of(MountFault.MISSING.reason(), "the driver reports only unknown conditions for volume");
 
-  private final DriverConformance driver;
+  private final DriverConformance options;
   private final Map<String, String> secrets;
 
-  /** An answer that asks for secrets, if none are given. */
-  private @Nullable Answer<?> wantsSecrets;
+  /** The last error about missing secrets; null if there was none, or the user supplied secrets. */
+  private @Nullable RpcResult<?> missingSecretsError;
 
   private boolean mayLackMount;
 
-  DriverClient(DriverConformance driver) {
-    this.driver = driver;
-    this.secrets = new HashMap<>(driver.secrets);
+  DriverClient(DriverConformance options) {
+    this.options = options;
+    this.secrets = new HashMap<>(options.userSecrets());
   }
 
-  /** What the requests have to send. A rule may add more. */
+  /** Returns the secrets to send with each request that accepts them. */
   Map<String, String> secrets() {
-    return secrets;
+    return Collections.unmodifiableMap(secrets);
   }
 
-  <Q, R extends Message> Answer<R> ask(MethodDescriptor<Q, R> method, Q request) {
-    String call = String.valueOf(method.getBareMethodName());
-    var options =
-        CallOptions.DEFAULT.withDeadlineAfter(driver.timeout.toNanos(), TimeUnit.NANOSECONDS);
+  /** Adds a secret to those of the user, for the rest of the trial. */
+  void addSecret(String key, String value) {
+    secrets.put(key, value);
+  }
+
+  /** Returns the text without the values of the secrets. */
+  String redact(String text) {
+    return RedactedText.withoutValues(secrets).apply(text);
+  }
+
+  /** Makes one RPC. A failure is returned, not thrown. */
+  <Q, R extends Message> RpcResult<R> call(MethodDescriptor<Q, R> method, Q request) {
+    String name = String.valueOf(method.getBareMethodName());
+    var callOptions =
+        CallOptions.DEFAULT.withDeadlineAfter(options.rpcTimeout().toNanos(), TimeUnit.NANOSECONDS);
     try {
-      R response = ClientCalls.blockingUnaryCall(driver.channel, method, options, request);
-      // Not the text of the message, which has escapes.
-      boolean hasSecret = hasSecret(response.toByteArray());
-      noteMissingMount(response.toByteString().toString(ISO_8859_1));
-      return new Answer<>(call, response, hasSecret, Status.OK, new Metadata());
+      R response = ClientCalls.blockingUnaryCall(options.channel(), method, callOptions, request);
+      // Search the serialized bytes, because the message's toString() escapes some characters.
+      boolean hasSecret = containsSecret(response.toByteArray());
+      recordSignsOfNoMount(asSearchableText(response.toByteArray()));
+      return new RpcResult<>(name, response, hasSecret, Status.OK, new Metadata());
     } catch (StatusRuntimeException e) {
-      String description = Strings.nullToEmpty(e.getStatus().getDescription());
-      noteMissingMount(description);
-      Metadata trailers = e.getTrailers();
-      boolean hasSecret = hasSecret(description.getBytes(UTF_8));
-      var answer =
-          new Answer<R>(
-              call, null, hasSecret, e.getStatus(), trailers == null ? new Metadata() : trailers);
-      if (driver.secrets.isEmpty() && !hasSecret && ASKS_FOR_SECRETS.matcher(description).find()) {
-        wantsSecrets = answer;
-      }
-      return answer;
+      return recordFailure(name, e);
     }
   }
 
-  private boolean hasSecret(byte[] bytes) {
-    String text = new String(bytes, ISO_8859_1);
+  private <R> RpcResult<R> recordFailure(String method, StatusRuntimeException e) {
+    String description = Strings.nullToEmpty(e.getStatus().getDescription());
+    recordSignsOfNoMount(description);
+    Metadata trailers = requireNonNullElse(e.getTrailers(), new Metadata());
+    boolean hasSecret = containsSecret(description.getBytes(UTF_8));
+    var result = new RpcResult<R>(method, /* response= */ null, hasSecret, e.getStatus(), trailers);
+    boolean asksForSecrets = !hasSecret && MENTIONS_SECRETS.matcher(description).find();
+    if (asksForSecrets && options.userSecrets().isEmpty()) {
+      missingSecretsError = result;
+    }
+    return result;
+  }
+
+  private boolean containsSecret(byte[] bytes) {
+    String text = asSearchableText(bytes);
     return secrets.entrySet().stream()
         .filter(entry -> RedactedText.isCredential(entry.getKey(), entry.getValue()))
         .map(Map.Entry::getValue)
         .filter(secret -> secret.length() >= MIN_SECRET_LENGTH)
-        .anyMatch(secret -> text.contains(new String(secret.getBytes(UTF_8), ISO_8859_1)));
+        .anyMatch(secret -> text.contains(asSearchableText(secret.getBytes(UTF_8))));
   }
 
-  private void noteMissingMount(String text) {
+  /** Returns one character for each byte, so that {@link String#contains} finds byte sequences. */
+  private static String asSearchableText(byte[] bytes) {
+    return new String(bytes, ISO_8859_1);
+  }
+
+  private void recordSignsOfNoMount(String text) {
     mayLackMount |= SIGNS_OF_NO_MOUNT.stream().anyMatch(text::contains);
   }
 
-  /** Returns what to add to a failure if the driver may have checked a plain folder, else "". */
-  String mountHint() {
+  /** Returns a rule's detail, followed by advice if the driver may have checked a plain folder. */
+  String withMountHint(String detail) {
     if (!mayLackMount) {
-      return "";
+      return detail;
     }
-    return ". If the driver uses MountHealth: mount checks need real mounts, and a plain folder is"
+    return detail
+        + ". If the driver uses MountHealth: mount checks need real mounts, and a plain folder is"
         + " never healthy. Bind-mount the volume and run the test as root on Linux, or give the"
         + " driver another health source in this test";
   }
 
-  /** Ends the rule if the driver asked for secrets and none are given. */
-  void requireSecrets() throws RuleEndedException {
-    if (wantsSecrets != null) {
+  /** Ends the rule as inconclusive if the driver has asked for secrets, and the user gave none. */
+  void endRuleIfSecretsAreMissing() throws RuleEndedException {
+    if (missingSecretsError != null) {
       throw RuleEndedException.inconclusive(
-          wantsSecrets + " and requires secrets: pass them with --secrets");
+          missingSecretsError + " and requires secrets: pass them with --secrets");
     }
   }
 }

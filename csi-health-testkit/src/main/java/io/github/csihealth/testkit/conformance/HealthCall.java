@@ -3,7 +3,7 @@ package io.github.csihealth.testkit.conformance;
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.NodeServiceCapability;
 
-/** The calls that report health. */
+/** The RPCs that report health in CSI v1.13. */
 enum HealthCall {
   GET("ControllerGetVolumeHealth", ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH),
   LIST("ControllerListVolumeHealth", ControllerServiceCapability.RPC.Type.LIST_VOLUME_HEALTH),
@@ -18,7 +18,7 @@ enum HealthCall {
     this.capability = capability;
   }
 
-  /** The capability of a driver that offers the call. */
+  /** Returns the controller or node capability with which a driver offers this RPC. */
   Enum<?> capability() {
     return capability;
   }

@@ -3,14 +3,14 @@ package io.github.csihealth.testkit.conformance;
 import static io.github.csihealth.testkit.conformance.LegacyCall.NODE;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.failed;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.inconclusive;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.seenByNoRpc;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.seenOnlyBy;
-import static io.github.csihealth.testkit.conformance.RuleEndedException.unseen;
 
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the {@code VolumeCondition} in each legacy RPC has to contain. */
+/** The rules for the {@code VolumeCondition} in the responses of one legacy RPC. */
 record LegacyConditionRules(LegacyCall call) {
 
   private static final String ABNORMAL = "VolumeCondition.abnormal";
@@ -23,7 +23,7 @@ record LegacyConditionRules(LegacyCall call) {
         call.rule(
                 "reports a healthy volume as normal",
                 ABNORMAL,
-                trial -> requireNormal(trial, call.volume(trial)))
+                trial -> requireNormal(trial, call.takeVolume(trial)))
             .optional());
     if (call != NODE) { // A fault may be visible only to the controller.
       rules.add(call.rule("reports a fault as abnormal", ABNORMAL, this::reportsAFault));
@@ -33,13 +33,14 @@ record LegacyConditionRules(LegacyCall call) {
         call.rule(
             "describes an abnormal condition",
             MESSAGE,
-            trial -> requireMessage(degraded(trial, call.volume(trial)))));
-    // CSI lets a REQUIRED scalar have its default value, and here there is nothing to describe.
+            trial -> requireMessage(injectAndReadCondition(trial, call.takeVolume(trial)))));
+    // This rule is optional: CSI lets a REQUIRED string be empty, and a normal condition has
+    // nothing to describe.
     rules.add(
         call.rule(
                 "describes a normal condition",
                 MESSAGE,
-                trial -> requireMessage(normal(trial, call.volume(trial))))
+                trial -> requireMessage(assumeNormal(trial, call.takeVolume(trial))))
             .optional());
     rules.add(
         call.rule("reports messages of at most 128 bytes", "size limits", this::hasShortMessages));
@@ -47,48 +48,50 @@ record LegacyConditionRules(LegacyCall call) {
   }
 
   private void returnsACondition(Trial trial) throws Exception {
-    String volumeId = call.volume(trial);
-    call.ask(trial, volumeId).expect(Status.Code.OK);
-    if (call.condition(trial, volumeId).isEmpty()) {
+    String volumeId = call.takeVolume(trial);
+    call.send(trial, volumeId).expect(Status.Code.OK);
+    if (call.readCondition(trial, volumeId).isEmpty()) {
       throw failed("volume_condition is missing or malformed");
     }
   }
 
   private void reportsAFault(Trial trial) throws Exception {
-    if (seesAFault(trial)) {
+    if (injectAndCheckAbnormal(trial)) {
       return;
     }
-    // CSI has the controller and the node report from different perspectives.
-    if (isOfferedAndSeesAFault(NODE, trial)) {
+    // Only warn if the node sees the fault, because CSI lets the two services see different faults.
+    if (injectAndCheckIfOffered(NODE, trial)) {
       throw seenOnlyBy(NODE);
     }
     throw failed("the volume has a fault, but is reported as normal");
   }
 
-  private static boolean isOfferedAndSeesAFault(LegacyCall other, Trial trial) throws Exception {
-    return other.isOffered(trial) && new LegacyConditionRules(other).seesAFault(trial);
+  /** Runs {@link #injectAndCheckAbnormal} for another RPC. Returns false if it is not offered. */
+  private static boolean injectAndCheckIfOffered(LegacyCall other, Trial trial) throws Exception {
+    return other.isOffered(trial) && new LegacyConditionRules(other).injectAndCheckAbnormal(trial);
   }
 
-  private boolean seesAFault(Trial trial) throws Exception {
-    String volumeId = call.volume(trial);
-    normal(trial, volumeId);
+  /** Injects a fault into a further volume, and returns whether the RPC reports it as abnormal. */
+  private boolean injectAndCheckAbnormal(Trial trial) throws Exception {
+    String volumeId = call.takeVolume(trial);
+    assumeNormal(trial, volumeId);
     call.degrade(trial, volumeId);
-    return condition(trial, volumeId).abnormal();
+    return assumeValidCondition(trial, volumeId).abnormal();
   }
 
   private void reportsARecovery(Trial trial) throws Exception {
-    String volumeId = call.volume(trial);
-    normal(trial, volumeId);
+    String volumeId = call.takeVolume(trial);
+    assumeNormal(trial, volumeId);
     TrialFaults.Fault fault = call.degrade(trial, volumeId);
-    abnormal(trial, volumeId);
+    assumeAbnormal(trial, volumeId);
     fault.end();
     requireNormal(trial, volumeId);
   }
 
   private void hasShortMessages(Trial trial) throws Exception {
-    String volumeId = call.volume(trial);
-    Report.requireShort("message", condition(trial, volumeId).message());
-    Report.requireShort("message", degraded(trial, volumeId).message());
+    String volumeId = call.takeVolume(trial);
+    Report.requireShort("message", assumeValidCondition(trial, volumeId).message());
+    Report.requireShort("message", injectAndReadCondition(trial, volumeId).message());
   }
 
   private static void requireMessage(LegacyCondition condition) throws RuleEndedException {
@@ -98,7 +101,7 @@ record LegacyConditionRules(LegacyCall call) {
   }
 
   private void requireNormal(Trial trial, String volumeId) throws RuleEndedException {
-    LegacyCondition condition = condition(trial, volumeId);
+    LegacyCondition condition = assumeValidCondition(trial, volumeId);
     if (condition.abnormal()) {
       throw failed(
           "the volume has no fault, but is reported as abnormal: "
@@ -106,15 +109,17 @@ record LegacyConditionRules(LegacyCall call) {
     }
   }
 
-  // Preconditions. They never fail a rule, since other rules check them.
+  // Each assume method calls the driver and returns the condition. If the assumption does not hold,
+  // the rule ends without a failure, because another rule checks that.
 
-  private LegacyCondition condition(Trial trial, String volumeId) throws RuleEndedException {
-    return call.condition(trial, volumeId)
+  private LegacyCondition assumeValidCondition(Trial trial, String volumeId)
+      throws RuleEndedException {
+    return call.readCondition(trial, volumeId)
         .orElseThrow(() -> inconclusive(call + " returns no valid volume_condition"));
   }
 
-  private LegacyCondition normal(Trial trial, String volumeId) throws RuleEndedException {
-    LegacyCondition condition = condition(trial, volumeId);
+  private LegacyCondition assumeNormal(Trial trial, String volumeId) throws RuleEndedException {
+    LegacyCondition condition = assumeValidCondition(trial, volumeId);
     if (condition.abnormal()) {
       throw inconclusive(
           call + " reports abnormal before any fault: " + Report.quote(condition.message()));
@@ -122,25 +127,26 @@ record LegacyConditionRules(LegacyCall call) {
     return condition;
   }
 
-  private LegacyCondition abnormal(Trial trial, String volumeId) throws Exception {
-    LegacyCondition condition = condition(trial, volumeId);
+  private LegacyCondition assumeAbnormal(Trial trial, String volumeId) throws Exception {
+    LegacyCondition condition = assumeValidCondition(trial, volumeId);
     if (!condition.abnormal()) {
-      throw whyNotReported(trial);
+      throw diagnoseMissedFault(trial);
     }
     return condition;
   }
 
-  private RuleEndedException whyNotReported(Trial trial) throws Exception {
+  /** Finds out whether another RPC sees injected faults, and returns how the rule should end. */
+  private RuleEndedException diagnoseMissedFault(Trial trial) throws Exception {
     for (LegacyCall other : LegacyCall.values()) {
-      if (other != call && isOfferedAndSeesAFault(other, trial)) {
+      if (other != call && injectAndCheckIfOffered(other, trial)) {
         return seenOnlyBy(other);
       }
     }
-    return unseen();
+    return seenByNoRpc();
   }
 
-  private LegacyCondition degraded(Trial trial, String volumeId) throws Exception {
+  private LegacyCondition injectAndReadCondition(Trial trial, String volumeId) throws Exception {
     call.degrade(trial, volumeId);
-    return abnormal(trial, volumeId);
+    return assumeAbnormal(trial, volumeId);
   }
 }

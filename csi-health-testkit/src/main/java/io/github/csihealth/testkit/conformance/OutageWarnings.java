@@ -4,19 +4,17 @@ import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.testkit.conformance.HealthView.Sighting;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Compares the conditions during and after a backend outage with those before it. A driver that
- * cannot reach its backend knows neither that a fault has ended, nor that data is lost.
+ * Compares the conditions during and after a backend outage with those before it, and keeps a
+ * warning about the first suspicious change. A driver that cannot reach its backend knows neither
+ * that a fault has ended, nor that data is lost.
  */
 final class OutageWarnings {
   private final HealthCall call;
-  private final Map<String, Sighting> whileConnected = new HashMap<>();
   private Map<String, Sighting> beforeOutage = Map.of();
   private Optional<String> warning = Optional.empty();
 
@@ -24,12 +22,9 @@ final class OutageWarnings {
     this.call = call;
   }
 
-  void recordWhileConnected(List<Map<String, Sighting>> polls) {
-    polls.forEach(whileConnected::putAll);
-  }
-
-  void beginOutage() {
-    beforeOutage = Map.copyOf(whileConnected);
+  /** Remembers how the volumes look before an outage, by volume ID. */
+  void beginOutage(Map<String, Sighting> sightings) {
+    beforeOutage = Map.copyOf(sightings);
   }
 
   void recordDuringOutage(List<Map<String, Sighting>> polls) {
@@ -42,9 +37,12 @@ final class OutageWarnings {
     }
   }
 
-  /** Call it once the driver responds again, and before any fault is repaired. */
-  void endOutage() {
-    whileConnected.forEach(
+  /**
+   * Compares how the volumes look after the outage. Call this once the driver responds again, and
+   * before any fault is repaired.
+   */
+  void endOutage(Map<String, Sighting> sightings) {
+    sightings.forEach(
         (volumeId, sighting) -> keepFirst("after", compareSeverity(volumeId, sighting)));
   }
 
@@ -61,6 +59,7 @@ final class OutageWarnings {
     }
   }
 
+  /** Returns a warning if the volume has a milder status than before the outage. */
   private Optional<String> compareSeverity(String volumeId, Sighting sighting) {
     Sighting earlier = beforeOutage.get(volumeId);
     if (earlier == null || !sighting.isMilderThan(earlier)) {
@@ -71,10 +70,13 @@ final class OutageWarnings {
             .formatted(call.subject(volumeId), earlier.evidence(), sighting.evidence()));
   }
 
+  /** Returns a warning if the volume has gained a DataLoss or lost a condition in the outage. */
   private Optional<String> compareConditions(String volumeId, Sighting sighting) {
     Sighting earlier = beforeOutage.get(volumeId);
-    boolean isUnknownFromGet =
-        call == HealthCall.GET && sighting.state() == HealthView.State.UNKNOWN;
+    // Get may report a faulty volume as unknown, and the caller then keeps the last known health. A
+    // list entry must repeat the conditions: Kubernetes' own sidecar takes their absence for a
+    // recovery.
+    boolean isUnknownFromGet = call == HealthCall.GET && sighting.state() == Sighting.State.UNKNOWN;
     if (earlier == null || sighting.report().isEmpty() || isUnknownFromGet) {
       return Optional.empty();
     }
@@ -85,7 +87,9 @@ final class OutageWarnings {
           "volume %s gains a DataLoss: %s. Report that only if you are certain, because users may restore a backup"
               .formatted(volumeId, sighting.evidence()));
     }
-    if (!before.conditions().stream().allMatch(condition -> isKeptOrWorse(condition, now))) {
+    boolean hasLostACondition =
+        before.conditions().stream().anyMatch(condition -> !isKeptOrWorse(condition, now));
+    if (hasLostACondition) {
       return Optional.of(
           "volume %s loses a condition, which callers take for a recovery. Before the outage, %s. During the outage, %s. Fail the RPC, or repeat the last known conditions"
               .formatted(volumeId, earlier.evidence(), sighting.evidence()));
@@ -93,7 +97,10 @@ final class OutageWarnings {
     return Optional.empty();
   }
 
-  /** A degraded volume may well become inaccessible when its backend is cut off. */
+  /**
+   * Returns whether the report still has the earlier condition, or a more severe one. A degraded
+   * volume may well become inaccessible when its backend is cut off.
+   */
   private static boolean isKeptOrWorse(VolumeHealthCondition earlier, VolumeHealthReport now) {
     for (VolumeHealthCondition condition : now.conditions()) {
       boolean isKept =

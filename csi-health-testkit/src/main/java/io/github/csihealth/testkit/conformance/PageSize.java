@@ -10,64 +10,77 @@ import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 
 /**
- * The smallest {@code max_entries} that a driver accepts. It is 1, unless the driver passes on the
- * minimum page size of its storage API.
+ * Finds and remembers the smallest {@code max_entries} that a driver accepts. That is 1, unless the
+ * driver passes on the minimum page size of its storage API.
  */
 final class PageSize {
 
-  /** As a {@code maxEntries}, it stands for the smallest size that the driver accepts. */
-  static final int SMALLEST = 1;
+  /** The sizes to try, in this order, until the driver accepts one of them. */
+  private static final List<Integer> CANDIDATES = List.of(1, 2, 5, 10, 20, 50, 100);
 
-  private static final List<Integer> SIZES = List.of(SMALLEST, 2, 5, 10, 20, 50, 100);
   private static final Set<Status.Code> REJECTIONS =
       Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.OUT_OF_RANGE);
 
-  private int smallest = SMALLEST;
+  private int smallest = 1;
 
-  /** Once a size has worked, a rejection has another cause, such as an outage. */
-  private boolean isKnown;
+  /**
+   * Whether the driver has accepted {@link #smallest}. After that, no other size is tried, because
+   * a rejection must have another cause, such as an outage.
+   */
+  private boolean isSmallestKnown;
 
-  /** Returns the size that is sent for a {@code maxEntries}. */
-  int resolve(int maxEntries) {
-    return maxEntries == SMALLEST ? smallest : maxEntries;
+  /** Returns the {@code max_entries} that requests with this limit have. */
+  int maxEntriesFor(PageLimit limit) {
+    return switch (limit) {
+      case UNLIMITED -> 0;
+      case SMALLEST -> smallest;
+      case NEGATIVE -> -1;
+    };
   }
 
   /**
-   * Requests a page. If the driver rejects the smallest size for a first page, tries larger ones.
+   * Requests a page. If the smallest size is wanted but not known yet, tries ever larger sizes
+   * until the driver accepts one.
+   *
+   * @param callWithMaxEntries calls the list RPC with the given {@code max_entries}
    */
-  <P> Answer<P> request(int maxEntries, IntFunction<Answer<P>> callWithSize) {
-    if (maxEntries != SMALLEST || isKnown) {
-      return callWithSize.apply(resolve(maxEntries));
+  <P> RpcResult<P> requestPage(PageLimit limit, IntFunction<RpcResult<P>> callWithMaxEntries) {
+    if (limit != PageLimit.SMALLEST || isSmallestKnown) {
+      return callWithMaxEntries.apply(maxEntriesFor(limit));
     }
-    Iterator<Integer> sizes = SIZES.iterator();
+    Iterator<Integer> sizes = CANDIDATES.iterator();
     int size;
-    Answer<P> answer;
+    RpcResult<P> result;
     do {
       size = sizes.next();
-      answer = callWithSize.apply(size);
-    } while (isRejection(answer) && sizes.hasNext());
-    if (answer.status().isOk()) {
+      result = callWithMaxEntries.apply(size);
+    } while (isRejection(result) && sizes.hasNext());
+    if (result.status().isOk()) {
       smallest = size;
-      isKnown = true;
+      isSmallestKnown = true;
     }
-    return answer;
+    return result;
   }
 
-  private static boolean isRejection(Answer<?> answer) {
-    return REJECTIONS.contains(answer.status().getCode());
+  private static boolean isRejection(RpcResult<?> result) {
+    return REJECTIONS.contains(result.status().getCode());
   }
 
-  /** Fails the rule if a page that was requested with the smallest size exceeds it. */
-  <P> void requireWithinLimit(List<P> pages, ToIntFunction<P> size) throws RuleEndedException {
-    int largest = pages.stream().mapToInt(size).max().orElse(0);
+  /** Fails the rule if a page that was requested with the smallest size has more entries. */
+  <P> void requireWithinLimit(List<P> pages, ToIntFunction<P> entryCount)
+      throws RuleEndedException {
+    int largest = pages.stream().mapToInt(entryCount).max().orElse(0);
     if (largest > smallest) {
       throw failed("with max_entries %d, a page has %d entries".formatted(smallest, largest));
     }
   }
 
-  /** Ends a rule about paging if the driver's minimum size has put the whole list on one page. */
-  void warnIfUnpaged(List<?> pages) throws RuleEndedException {
-    if (smallest > SMALLEST && pages.size() == 1) {
+  /**
+   * Ends the rule with a warning if the driver's minimum size has put the whole list on one page.
+   */
+  void endRuleIfMinimumPreventsPaging(List<?> pages) throws RuleEndedException {
+    boolean driverHasMinimum = smallest > 1;
+    if (driverHasMinimum && pages.size() == 1) {
       throw RuleEndedException.noSecondPage(smallest);
     }
   }

@@ -8,26 +8,42 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** What ControllerListVolumeHealth and the legacy ListVolumes have in common. */
+/** The pagination that ControllerListVolumeHealth and the legacy ListVolumes have in common. */
 final class Paging {
 
+  /** The {@code starting_token} of the first page. */
+  static final String FIRST_PAGE = "";
+
+  /** A {@code starting_token} that no driver has issued. */
+  static final String UNKNOWN_TOKEN = "csi-health-conformance-no-such-token";
+
+  /** A list with more pages counts as endless. */
   static final int MAX_PAGES = 10_000;
 
   private Paging() {}
 
-  static <P> List<P> all(Function<String, Answer<P>> call, Function<P, String> nextToken)
+  /**
+   * Reads the pages of a list. Gives up if a token repeats, or after {@link #MAX_PAGES}; the last
+   * page then has a {@code next_token}, which the caller should check.
+   */
+  static <P> List<P> readPages(
+      Function<String, RpcResult<P>> requestPage, Function<P, String> nextToken)
       throws RuleEndedException {
     var pages = new ArrayList<P>();
-    Set<String> tokens = new HashSet<>();
-    String token = "";
-    do {
-      var page = call.apply(token).requireNoSecret();
+    Set<String> seenTokens = new HashSet<>();
+    String token = FIRST_PAGE;
+    while (true) {
+      P page = requestPage.apply(token).responseWithoutSecret();
       pages.add(page);
       token = nextToken.apply(page);
-    } while (!token.isEmpty() && tokens.add(token) && pages.size() < MAX_PAGES);
-    return pages;
+      boolean isRepeated = !seenTokens.add(token);
+      if (token.isEmpty() || isRepeated || pages.size() == MAX_PAGES) {
+        return pages;
+      }
+    }
   }
 
+  /** Fails the rule if the last page that was read still has a {@code next_token}. */
   static void requireEnd(int maxEntries, String lastToken) throws RuleEndedException {
     if (!lastToken.isEmpty()) {
       throw failed(

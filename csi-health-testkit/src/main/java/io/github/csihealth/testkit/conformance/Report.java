@@ -14,19 +14,33 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * What one call reports about a volume or about the storage backends.
+ * What one RPC reports about a volume or about the storage backends.
  *
- * @param entries as the driver sent them, sorted because their order has no meaning
- * @param problems what keeps Kubernetes from storing them as they are
+ * @param entries the conditions as the driver sent them, sorted because their order has no meaning
+ * @param problems the reasons why Kubernetes cannot store the conditions as they are
  */
 record Report(List<Entry> entries, List<String> problems) {
 
   private static final int MAX_TEXT_BYTES = 128;
-  private static final int MAX_QUOTE = 300;
-  private static final int MAX_BACKENDS = 16;
+  private static final int MAX_QUOTE_LENGTH = 300;
+  private static final int MAX_STORAGE_CONDITIONS = 16;
+  private static final String NO_MODES = "";
+
+  /** The status of a marker, which is an entry that describes the other entries of a response. */
+  private static final int MARKER_STATUS = 0;
+
+  /** The reason of the marker that says that the other entries may be incomplete. */
+  private static final String HEALTH_UNKNOWN = "HealthUnknown";
 
   /**
-   * @param status its name in csi.proto, or its number
+   * The reason of the marker that says that a volume's other entries repeat an earlier response.
+   */
+  private static final String LAST_KNOWN_HEALTH = "LastKnownHealth";
+
+  /**
+   * One condition in a response.
+   *
+   * @param status the name of the status in csi.proto, or its number if it has no name
    * @param modes the access mode and volume mode that a storage condition is limited to; empty if
    *     it has no volume capability
    */
@@ -49,62 +63,54 @@ record Report(List<Entry> entries, List<String> problems) {
   }
 
   static Report of(VolumeHealth health) {
-    return new Report(
-        health.getHealthStatusesList().stream()
-            .map(
-                each ->
-                    new Entry(
-                        nameOf(each.getStatus(), each.getStatusValue()),
-                        each.getReason(),
-                        each.getMessage(),
-                        ""))
-            .toList(),
-        problemsOf(health));
+    var entries = new ArrayList<Entry>();
+    for (var sent : health.getHealthStatusesList()) {
+      String status = nameOrNumber(sent.getStatus(), sent.getStatusValue());
+      entries.add(new Entry(status, sent.getReason(), sent.getMessage(), NO_MODES));
+    }
+    return new Report(entries, problemsOf(health));
   }
 
   static Report of(NodeGetStorageHealthResponse response) {
-    return new Report(
-        response.getBackendHealthList().stream()
-            .map(
-                each ->
-                    new Entry(
-                        nameOf(each.getStatus(), each.getStatusValue()),
-                        each.getReason(),
-                        each.getMessage(),
-                        each.hasVolumeCapability() ? modesOf(each.getVolumeCapability()) : ""))
-            .toList(),
-        problemsOf(response));
+    var entries = new ArrayList<Entry>();
+    for (var sent : response.getBackendHealthList()) {
+      String status = nameOrNumber(sent.getStatus(), sent.getStatusValue());
+      String modes = sent.hasVolumeCapability() ? modesOf(sent.getVolumeCapability()) : NO_MODES;
+      entries.add(new Entry(status, sent.getReason(), sent.getMessage(), modes));
+    }
+    return new Report(entries, problemsOf(response));
   }
 
   private static List<String> problemsOf(VolumeHealth health) {
-    var conditions =
-        withoutMarker(
-            health.getHealthStatusesList(),
-            each -> isMarker(each.getStatusValue(), each.getReason()));
-    conditions =
-        withoutMarker(
-            conditions,
-            each -> each.getStatusValue() == 0 && each.getReason().equals("LastKnownHealth"));
-    return HealthMapping.toReport(
-            health.toBuilder().clearHealthStatuses().addAllHealthStatuses(conditions).build())
-        .problems();
+    var conditions = health.getHealthStatusesList();
+    for (String marker : List.of(HEALTH_UNKNOWN, LAST_KNOWN_HEALTH)) {
+      conditions =
+          withoutMarker(
+              conditions, entry -> isMarker(marker, entry.getStatusValue(), entry.getReason()));
+    }
+    VolumeHealth unmarked =
+        health.toBuilder().clearHealthStatuses().addAllHealthStatuses(conditions).build();
+    return HealthMapping.toReport(unmarked).problems();
   }
 
   private static List<String> problemsOf(NodeGetStorageHealthResponse response) {
     var conditions = response.getBackendHealthList();
-    if (conditions.size() <= MAX_BACKENDS) { // The marker counts toward the kubelet's limit.
+    // Keep the marker in a response that is too long, because the kubelet counts it too.
+    if (conditions.size() <= MAX_STORAGE_CONDITIONS) {
       conditions =
-          withoutMarker(conditions, each -> isMarker(each.getStatusValue(), each.getReason()));
+          withoutMarker(
+              conditions,
+              entry -> isMarker(HEALTH_UNKNOWN, entry.getStatusValue(), entry.getReason()));
     }
-    return HealthMapping.toReport(
-            NodeGetStorageHealthResponse.newBuilder().addAllBackendHealth(conditions).build())
-        .problems();
+    var unmarked =
+        NodeGetStorageHealthResponse.newBuilder().addAllBackendHealth(conditions).build();
+    return HealthMapping.toReport(unmarked).problems();
   }
 
   /**
-   * Removes the entry that marks the other entries as incomplete or repeated. It is not meant to be
-   * stored, and CSI lets a caller ignore it. On its own it stays, because the kubelet would then
-   * clear the health.
+   * Removes the first matching marker, so that it does not count as a problem: it is not meant to
+   * be stored, and CSI lets a caller ignore it. A marker that is the only entry stays and is a
+   * problem, because the kubelet would clear the health.
    */
   private static <E> List<E> withoutMarker(List<E> entries, Predicate<E> isMarker) {
     var conditions = new ArrayList<>(entries);
@@ -114,29 +120,33 @@ record Report(List<Entry> entries, List<String> problems) {
     return conditions;
   }
 
-  private static boolean isMarker(int status, String reason) {
-    return status == 0 && reason.equals("HealthUnknown");
+  private static boolean isMarker(String markerReason, int status, String reason) {
+    return status == MARKER_STATUS && reason.equals(markerReason);
   }
 
-  /** Leaves out the rest of the capability, since mount flags may be sensitive. */
+  /**
+   * Describes the modes of a capability. The rest is left out, since mount flags may be sensitive.
+   */
   private static String modesOf(VolumeCapability capability) {
     VolumeCapability.AccessMode accessMode = capability.getAccessMode();
     return "access_mode: %s, access_type: %s"
         .formatted(
-            nameOf(accessMode.getMode(), accessMode.getModeValue()),
+            nameOrNumber(accessMode.getMode(), accessMode.getModeValue()),
             capability.getAccessTypeCase());
   }
 
-  private static String nameOf(Enum<?> status, int number) {
-    return status.name().equals("UNRECOGNIZED") ? String.valueOf(number) : status.name();
+  private static String nameOrNumber(Enum<?> value, int number) {
+    return value.name().equals("UNRECOGNIZED") ? String.valueOf(number) : value.name();
   }
 
   /**
-   * A text of the driver on one line. Nothing is escaped, so that secrets are still found in it.
+   * Returns a driver's text in quotes, truncated and on one line. Nothing is escaped, so that
+   * redaction still finds the secrets in it.
    */
   static String quote(String text) {
     return '"'
-        + CharMatcher.javaIsoControl().replaceFrom(Ascii.truncate(text, MAX_QUOTE, "..."), ' ')
+        + CharMatcher.javaIsoControl()
+            .replaceFrom(Ascii.truncate(text, MAX_QUOTE_LENGTH, "..."), ' ')
         + '"';
   }
 

@@ -2,8 +2,8 @@ package io.github.csihealth.testkit.conformance;
 
 import static io.github.csihealth.testkit.conformance.RuleEndedException.failed;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.inconclusive;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.seenByNoRpc;
 import static io.github.csihealth.testkit.conformance.RuleEndedException.seenOnlyBy;
-import static io.github.csihealth.testkit.conformance.RuleEndedException.unseen;
 
 import com.google.common.collect.ImmutableMap;
 import io.grpc.Status;
@@ -32,14 +32,17 @@ final class ReportRules {
           "reported more than once", "each status and reason only once",
           "only the worst", "at most 16 conditions");
 
+  /** How many responses {@link #reportsTheSame} compares. */
   private static final int REPETITIONS = 5;
 
   private final HealthCall call;
-  private final String conditions;
+
+  /** The response field that holds the conditions, which most of the rules cite. */
+  private final String source;
 
   private ReportRules(HealthCall call) {
     this.call = call;
-    this.conditions =
+    this.source =
         call == HealthCall.STORAGE
             ? "NodeGetStorageHealthResponse.backend_health"
             : "VolumeHealth.health_statuses";
@@ -52,61 +55,56 @@ final class ReportRules {
   private List<Rule> rules() {
     var rules = new ArrayList<Rule>();
     rules.add(
-        Rule.required(
+        Rule.of(
             call,
             "answers",
             call.toString(),
-            trial -> trial.ask(call, trial.volume(call)).expect(Status.Code.OK)));
-    if (call != HealthCall.NODE) { // Only the controller may see the fault of a volume.
-      rules.add(Rule.required(call, "reports a fault", conditions, this::reportsAFault));
+            trial ->
+                trial.health().call(call, trial.volumes().takeFor(call)).expect(Status.Code.OK)));
+    if (call != HealthCall.NODE) { // A fault may be visible only to the controller.
+      rules.add(Rule.of(call, "reports a fault", source, this::reportsAFault));
     }
     rules.add(
-        Rule.required(
-            call, "reports no conditions after a recovery", conditions, this::reportsARecovery));
+        Rule.of(call, "reports no conditions after a recovery", source, this::reportsARecovery));
     rules.add(
-        Rule.required(
+        Rule.of(
             call,
             "reports conditions that Kubernetes can store",
             "healthConditions in the Kubernetes API",
             this::reportsWhatKubernetesCanStore));
     rules.add(
-        Rule.required(
+        Rule.of(
             call,
             "reports reasons and messages of at most 128 bytes",
             "CSI size limits",
             this::reportsShortTexts));
     rules.add(
-        Rule.required(call, "reports reasons in CamelCase", conditions, this::reportsCamelCase)
-            .optional());
+        Rule.of(call, "reports reasons in CamelCase", source, this::reportsCamelCase).optional());
     rules.add(
-        Rule.required(
-                call,
-                "reports the same as long as nothing changes",
-                conditions,
-                this::reportsTheSame)
+        Rule.of(call, "reports the same as long as nothing changes", source, this::reportsTheSame)
             .optional());
     return rules;
   }
 
   private void reportsAFault(Trial trial) throws Exception {
-    String volumeId = trial.volume(call);
+    String volumeId = trial.volumes().takeFor(call);
     trial.faults().degrade(call, volumeId);
-    if (isHealthy(trial.reports(call, volumeId))) {
-      trial.stopWaitingFor(new HealthView(call, null));
+    if (isHealthy(trial.health().readReports(call, volumeId))) {
+      trial.stopWaitingFor(new CurrentView(call));
       throw failed("it reports no condition after a fault was injected; at least one is expected");
     }
   }
 
   private void reportsARecovery(Trial trial) throws Exception {
-    String volumeId = trial.volume(call);
+    String volumeId = trial.volumes().takeFor(call);
     TrialFaults.Fault fault = trial.faults().degrade(call, volumeId);
-    adverseReports(trial, volumeId); // Only a condition that was reported can be left over.
+    assumeFaultIsReported(trial, volumeId); // Otherwise, a recovery would prove nothing.
     fault.end();
-    requireHealthy(trial.reports(call, volumeId), "the fault has ended");
+    requireHealthy(trial.health().readReports(call, volumeId), "the fault has ended");
   }
 
   private void reportsWhatKubernetesCanStore(Trial trial) throws Exception {
-    for (Report report : adverseReports(trial)) {
+    for (Report report : injectAndReadReports(trial)) {
       if (!report.problems().isEmpty()) {
         throw failed(
             "it reports %s, but Kubernetes needs %s"
@@ -131,64 +129,76 @@ final class ReportRules {
   }
 
   private void reportsShortTexts(Trial trial) throws Exception {
-    for (Report.Entry entry : adverseEntries(trial)) {
+    for (Report.Entry entry : injectAndReadEntries(trial)) {
       Report.requireShort("reason", entry.reason());
       Report.requireShort("message", entry.message());
     }
   }
 
   private void reportsCamelCase(Trial trial) throws Exception {
-    for (Report.Entry entry : adverseEntries(trial)) {
+    for (Report.Entry entry : injectAndReadEntries(trial)) {
       if (!entry.reason().matches("[A-Z][A-Za-z0-9]*")) {
         throw failed("it reports " + entry + ", but a reason is one word such as PathDown");
       }
     }
   }
 
-  private List<Report.Entry> adverseEntries(Trial trial) throws Exception {
-    return adverseReports(trial).stream().flatMap(report -> report.entries().stream()).toList();
+  private List<Report.Entry> injectAndReadEntries(Trial trial) throws Exception {
+    return injectAndReadReports(trial).stream()
+        .flatMap(report -> report.entries().stream())
+        .toList();
   }
 
   private void reportsTheSame(Trial trial) throws Exception {
-    String volumeId = trial.volume(call);
+    String volumeId = trial.volumes().takeFor(call);
     trial.faults().degrade(call, volumeId);
-    List<Report> first = adverseReports(trial, volumeId);
+    List<Report> first = assumeFaultIsReported(trial, volumeId);
     for (int i = 1; i < REPETITIONS; i++) {
-      List<Report> next = trial.reports(call, volumeId);
+      List<Report> next = trial.health().readReports(call, volumeId);
       if (!next.equals(first)) {
         throw failed("it reports " + first + ", then " + next);
       }
     }
   }
 
-  private List<Report> adverseReports(Trial trial) throws Exception {
-    String volumeId = trial.volume(call);
+  private List<Report> injectAndReadReports(Trial trial) throws Exception {
+    String volumeId = trial.volumes().takeFor(call);
     trial.faults().degrade(call, volumeId);
-    return adverseReports(trial, volumeId);
+    return assumeFaultIsReported(trial, volumeId);
   }
 
-  /** What is reported about something with a fault. Another rule is about faults not reported. */
-  private List<Report> adverseReports(Trial trial, String volumeId) throws RuleEndedException {
-    List<Report> reports = trial.reports(call, volumeId);
+  /**
+   * Reads and returns the reports about a degraded volume or storage. If they are healthy, the rule
+   * ends without a failure, because {@link #reportsAFault} checks that.
+   */
+  private List<Report> assumeFaultIsReported(Trial trial, String volumeId)
+      throws RuleEndedException {
+    List<Report> reports = trial.health().readReports(call, volumeId);
     if (isHealthy(reports)) {
-      throw whyNotReported(trial, volumeId);
+      throw diagnoseMissedFault(trial, volumeId);
     }
     return reports;
   }
 
-  private RuleEndedException whyNotReported(Trial trial, String volumeId)
+  /**
+   * Returns how a rule ends whose fault is not reported. For the node's RPC, that depends on
+   * whether the controller reports the fault.
+   */
+  private RuleEndedException diagnoseMissedFault(Trial trial, String volumeId)
       throws RuleEndedException {
     if (call != HealthCall.NODE) {
       return inconclusive("the fault is not reported");
     }
     for (HealthCall other : List.of(HealthCall.GET, HealthCall.LIST)) {
-      if (trial.offers(other) && !isHealthy(trial.reports(other, volumeId))) {
+      if (trial.capabilities().offers(other)
+          && !isHealthy(trial.health().readReports(other, volumeId))) {
         return seenOnlyBy(other);
       }
     }
-    return unseen();
+    return seenByNoRpc();
   }
 
+  /** Fails the rule if a report has a condition. The reason says why there should be none. */
   static void requireHealthy(List<Report> reports, String reason) throws RuleEndedException {
     for (Report report : reports) {
       if (!report.isHealthy()) {

@@ -1,35 +1,39 @@
 package io.github.csihealth.testkit.conformance;
 
 /**
- * What is asked of a driver.
+ * One requirement for a driver, with the code that checks it.
  *
  * @param name the rule in words
- * @param source where it is written
+ * @param source where the rule is specified
+ * @param isRequired whether a violation is a failure, or only a warning
  */
 record Rule(String name, String source, boolean isRequired, Check check) {
 
-  /** Tries a rule. It returns if the driver passes. */
+  /**
+   * Checks a rule. It returns if the driver passes, and throws {@link RuleEndedException} if not.
+   */
   interface Check {
-    void on(Trial trial) throws Exception;
+    void run(Trial trial) throws Exception;
   }
 
-  static Rule required(String name, String source, Check check) {
-    return new Rule(name, source, true, check);
+  /** Returns a rule that is required, unless you call {@link #optional}. */
+  static Rule of(String name, String source, Check check) {
+    return new Rule(name, source, /* isRequired= */ true, check);
   }
 
-  /** A rule about a call. It is skipped if the driver does not offer the call. */
-  static Rule required(HealthCall call, String name, String source, Check check) {
-    return required(
+  /** Returns a rule about one RPC, which is skipped if the driver does not offer that RPC. */
+  static Rule of(HealthCall call, String name, String source, Check check) {
+    return of(
         call + " " + name,
         source,
         trial -> {
-          trial.requireOffered(call);
-          check.on(trial);
+          trial.capabilities().requireOffered(call);
+          check.run(trial);
         });
   }
 
   /** Returns a copy of this rule that only warns about a driver that breaks it. */
   Rule optional() {
-    return new Rule(name, source, false, check);
+    return new Rule(name, source, /* isRequired= */ false, check);
   }
 }

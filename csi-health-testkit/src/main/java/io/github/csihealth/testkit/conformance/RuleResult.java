@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.conformance;
 
+import com.google.common.base.Strings;
 import java.time.Duration;
 
 /**
@@ -14,7 +15,13 @@ import java.time.Duration;
 public record RuleResult(
     String rule, String source, Verdict verdict, String detail, Duration time) {
 
+  /**
+   * The start of the detail of a rule that is not enabled, as {@link Verdict#SKIPPED} documents.
+   */
   static final String NOT_ENABLED = "not enabled: ";
+
+  /** The width of the verdict's column in {@link #toString}, including the gap after it. */
+  private static final int VERDICT_WIDTH = "INCONCLUSIVE  ".length();
 
   /** Whether the rule was left out, because it needs an optional part of the setup. */
   boolean isNotEnabled() {
@@ -31,7 +38,7 @@ public record RuleResult(
   }
 
   private String format(String outcome, String explanation) {
-    String line = "%-12s  %s".formatted(outcome, rule);
-    return explanation.isEmpty() ? line : line + "\n" + " ".repeat(14) + explanation;
+    String line = Strings.padEnd(outcome, VERDICT_WIDTH, ' ') + rule;
+    return explanation.isEmpty() ? line : line + "\n" + " ".repeat(VERDICT_WIDTH) + explanation;
   }
 }

@@ -1,30 +1,49 @@
 package io.github.csihealth.testkit.conformance;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a run remembers from one rule to the next. */
+/** What a run remembers from one rule to the next. The rules run one after another. */
 final class RunState {
-  private final Map<String, String> firstByStep = new LinkedHashMap<>();
 
-  /** The RPCs that have missed a change. Later rules do not wait for them. */
-  final Set<HealthView> missedAChange = new HashSet<>();
+  /** The first error message of each clean-up step that has failed, by the name of the step. */
+  private final Map<String, String> cleanUpFailures = new LinkedHashMap<>();
 
-  /** Whether the faults of different volumes have affected each other. */
-  boolean faultsInterfere;
+  /** The RPCs that have missed a fault or a repair. Later rules do not wait for them. */
+  private final Set<HealthView> viewsThatMissedAChange = new HashSet<>();
+
+  private boolean haveFaultsInterfered;
+
+  void recordMissedChange(HealthView view) {
+    viewsThatMissedAChange.add(view);
+  }
+
+  Set<HealthView> viewsThatMissedAChange() {
+    return Collections.unmodifiableSet(viewsThatMissedAChange);
+  }
+
+  /** Records that the faults of different volumes have affected each other. */
+  void recordInterference() {
+    haveFaultsInterfered = true;
+  }
+
+  boolean haveFaultsInterfered() {
+    return haveFaultsInterfered;
+  }
 
   /** Records a failed clean-up, unless the same step has failed after an earlier rule. */
-  void addCleanUpFailure(String step, String detail) {
-    firstByStep.putIfAbsent(step, detail);
+  void recordCleanUpFailure(String step, String detail) {
+    cleanUpFailures.putIfAbsent(step, detail);
   }
 
   /** Returns a warning to show after the rules, if any step has failed. */
   Optional<RuleResult> cleanUpWarning() {
-    if (firstByStep.isEmpty()) {
+    if (cleanUpFailures.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -32,7 +51,7 @@ final class RunState {
             "The run leaves no volume, path or fault behind",
             "CSI v1.13, Volume Lifecycle",
             Verdict.WARN,
-            "could not clean up: " + String.join("; ", firstByStep.values()),
+            "could not clean up: " + String.join("; ", cleanUpFailures.values()),
             Duration.ZERO));
   }
 }

@@ -397,7 +397,7 @@ class BrokenDriversTest {
   private static Set<String> withChangeRules(HealthCall call, String... rules) {
     return Stream.concat(
             Stream.of(rules).map(rule -> call + " " + rule),
-            ChangeRules.of(List.of(new HealthView(call, null))).stream().map(Rule::name))
+            ChangeRules.of(List.of(new CurrentView(call))).stream().map(Rule::name))
         .collect(Collectors.toSet());
   }
 

@@ -32,7 +32,7 @@ class CoarseInjectorsTest {
     List<RuleResult> notPassed =
         conformance
             .selectedRules()
-            .map(rule -> Trial.of(rule, conformance, run).result())
+            .map(rule -> RuleRunner.run(rule, conformance, run).result())
             .filter(
                 result -> result.verdict() != Verdict.PASS && result.verdict() != Verdict.SKIPPED)
             .toList();
@@ -47,7 +47,9 @@ class CoarseInjectorsTest {
               assertThat(result.verdict()).isEqualTo(Verdict.WARN);
               assertThat(result.detail()).contains(cause, "FaultInjector");
             });
-    assertThat(run.missedAChange).as("later rules still wait for a slow driver").isEmpty();
+    assertThat(run.viewsThatMissedAChange())
+        .as("later rules still wait for a slow driver")
+        .isEmpty();
   }
 
   private final class Injector implements FaultInjector {

@@ -69,7 +69,7 @@ class FailedRepairsTest {
             .filter(each -> each.name().equals("ControllerGetVolumeHealth " + name))
             .findFirst()
             .orElseThrow();
-    return Trial.of(rule, conformance, run).result().verdict();
+    return RuleRunner.run(rule, conformance, run).result().verdict();
   }
 
   private void assertNothingIsLeft() {
@@ -117,7 +117,9 @@ class FailedRepairsTest {
   void aRepairThatFailsDuringAnOutageIsMadeRightAfterIt() {
     assertThat(check(OUTAGE, 3)).isEqualTo(Verdict.SKIPPED);
     assertNothingIsLeft();
-    assertThat(run.missedAChange).as("later rules still wait for a slow driver").isEmpty();
+    assertThat(run.viewsThatMissedAChange())
+        .as("later rules still wait for a slow driver")
+        .isEmpty();
   }
 
   @Test

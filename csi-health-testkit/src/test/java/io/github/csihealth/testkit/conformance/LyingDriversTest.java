@@ -62,7 +62,7 @@ class LyingDriversTest {
   private static final List<String> VOLUMES = List.of("a", "b", "c");
   private static final String STORAGE = "";
   private static final List<HealthView> VIEWS =
-      Stream.concat(HealthView.CURRENT.stream(), HealthView.LEGACY.stream()).toList();
+      Stream.concat(CurrentView.ALL.stream(), LegacyView.ALL.stream()).toList();
 
   @AutoClose private final FakeDriver fake = FakeDriver.start();
 
@@ -261,7 +261,7 @@ class LyingDriversTest {
     Source baselined = (b, id) -> !b.cache.merge(id, b.read(id), Boolean::logicalAnd) && b.read(id);
     for (HealthView view : VIEWS) {
       var conformance = driver(view, new Backend(), baselined);
-      if (view.equals(new HealthView(HealthCall.GET, null))) {
+      if (view.equals(new CurrentView(HealthCall.GET))) {
         conformance = creatingDriver(view, baselined);
       }
       // No earlier rule may use up the first poll.
@@ -368,7 +368,7 @@ class LyingDriversTest {
 
   @Test
   void aDriverMayShowAChangeLate() {
-    HealthView view = HealthView.CURRENT.get(0);
+    HealthView view = CurrentView.ALL.get(0);
     Source lagging =
         (b, id) -> b.readsSinceChange++ == 0 ? b.cache.getOrDefault(id, false) : b.readAndCache(id);
     for (String rule : List.of(FOLLOWS, APART, OUTAGE)) {
@@ -380,7 +380,7 @@ class LyingDriversTest {
 
   @Test
   void aPollThatOutlastsTheTimeForAChangeIsFollowedByAnother() {
-    HealthView view = HealthView.CURRENT.get(0);
+    HealthView view = CurrentView.ALL.get(0);
     Source lagging =
         (b, id) -> b.readsSinceChange++ == 0 ? b.cache.getOrDefault(id, false) : b.readAndCache(id);
     var conformance = driver(view, new Backend(), lagging);
@@ -390,7 +390,7 @@ class LyingDriversTest {
 
   @Test
   void aListMayNotEndEarlyIfTheOutageBeginsBetweenPages() {
-    HealthView view = new HealthView(HealthCall.LIST, null);
+    HealthView view = new CurrentView(HealthCall.LIST);
     var endsEarly =
         Lie.about(
             CsiMethods.LIST_VOLUME_HEALTH,
@@ -411,7 +411,7 @@ class LyingDriversTest {
 
   @Test
   void aListMayLoseNoneOfItsVolumes() {
-    var view = new HealthView(HealthCall.LIST, null);
+    var view = new CurrentView(HealthCall.LIST);
     for (String lost : VOLUMES) {
       Source losing = (b, id) -> b.faulty.contains(id) && !(b.isAway && id.equals(lost));
       assertVerdict(check(driver(view, new Backend(), losing), view, OUTAGE), Verdict.FAIL);
@@ -434,10 +434,10 @@ class LyingDriversTest {
             Status.Code.UNAVAILABLE,
             CsiMethods.NODE_GET_VOLUME_HEALTH,
             request -> NodeGetVolumeHealthResponse.newBuilder().setVolumeHealth(unknown).build());
-    var view = new HealthView(HealthCall.GET, null);
+    var view = new CurrentView(HealthCall.GET);
     assertVerdict(
         check(driver(view, new Backend(), Backend::read, get), view, OUTAGE), Verdict.PASS);
-    view = new HealthView(HealthCall.NODE, null);
+    view = new CurrentView(HealthCall.NODE);
     assertVerdict(
         check(driver(view, new Backend(), Backend::read, node), view, OUTAGE), Verdict.FAIL);
   }
@@ -469,7 +469,7 @@ class LyingDriversTest {
               }
               return page.build();
             });
-    var view = new HealthView(HealthCall.LIST, null);
+    var view = new CurrentView(HealthCall.LIST);
 
     RuleResult result = check(driver(view, backend, Backend::read, list), view, OUTAGE);
 
@@ -510,7 +510,7 @@ class LyingDriversTest {
   private DriverConformance driver(
       HealthView view, Backend backend, Source source, ClientInterceptor... more) {
     VOLUMES.forEach(fake::healthy);
-    if (view.legacy() != null) {
+    if (view instanceof LegacyView) {
       fake.playVolumeConditions().playNodeVolumeConditions();
     }
     var channel = ClientInterceptors.intercept(fake.channel(), serving(view, backend, source));

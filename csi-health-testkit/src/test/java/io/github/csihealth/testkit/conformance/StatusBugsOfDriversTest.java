@@ -102,7 +102,7 @@ class StatusBugsOfDriversTest {
 
   static List<Arguments> reports() {
     var rows = new ArrayList<Arguments>();
-    for (HealthView view : HealthView.CURRENT) {
+    for (HealthView view : CurrentView.ALL) {
       int worst = view.call() == HealthCall.STORAGE ? 2 : 3;
       for (Phase phase : Phase.values()) {
         for (int truth = 1; truth <= worst; truth++) {

@@ -1,0 +1,195 @@
+package io.github.csihealth.testkit.conformance;
+
+import static io.github.csihealth.testkit.conformance.RuleEndedException.failed;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.notEnabled;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import com.google.common.base.Stopwatch;
+import io.github.csihealth.testkit.conformance.Sighting.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The rules that poll an RPC while the driver cannot reach its storage backend, and after the
+ * backend has returned. An instance serves one trial.
+ */
+final class OutageRules {
+
+  /** How many polls an outage lasts, since a driver may give up only after several failures. */
+  private static final int OUTAGE_POLLS = 12;
+
+  /** Injects or repairs a fault. */
+  private interface Change {
+    void make() throws RuleEndedException;
+  }
+
+  private final Trial trial;
+  private final HealthView view;
+  private final WatchedVolumes watched;
+  private final ChangeSteps steps;
+  private final OutageWarnings warnings;
+
+  private OutageRules(Trial trial, HealthView view) {
+    this.trial = trial;
+    this.view = view;
+    watched = new WatchedVolumes(trial, view);
+    steps = new ChangeSteps(trial, view, watched);
+    warnings = new OutageWarnings(view.call());
+  }
+
+  /**
+   * Returns the rules for one RPC.
+   *
+   * @param source the fields of CSI that carry health, which the rules cite
+   */
+  static List<Rule> of(HealthView view, String source) {
+    return List.of(
+        view.rule(
+            "hides no fault during a backend outage, and works again after it",
+            source + ", CSI error scheme",
+            trial -> new OutageRules(trial, view).survivesOutages()),
+        view.rule(
+            "reports faults and repairs that happened during a backend outage",
+            source,
+            trial -> new OutageRules(trial, view).catchesUpAfterOutages()));
+  }
+
+  /** Plays one outage while all volumes have a fault, and one while all are healthy. */
+  private void survivesOutages() throws Exception {
+    addFaultyVolumes();
+    playOutage();
+    for (String volumeId : watched.ids()) {
+      steps.repair(volumeId, "after a backend outage and a repair");
+    }
+    playOutage();
+    steps.degrade(watched.firstId(), "after a backend outage and a new fault");
+    warnings.throwIfAny();
+  }
+
+  /** Adds volumes with a fault; only one if the faults of different volumes affect each other. */
+  private void addFaultyVolumes() throws Exception {
+    steps.addFirstVolume();
+    var neighbors = new ArrayList<String>();
+    if (view.call() == HealthCall.LIST && !trial.faults().haveInterfered()) {
+      // Use up to three volumes, because a list can lose any part of its entries.
+      neighbors.add(steps.addSecondVolume());
+      boolean userHasOnlyTwoVolumes = trial.volumes().userVolumeIds().size() == 2;
+      if (!userHasOnlyTwoVolumes) {
+        neighbors.add(steps.addVolume());
+      }
+    }
+    steps.beginWithAFault();
+    for (String neighbor : neighbors) {
+      steps.degrade(neighbor, "after a fault of " + neighbor);
+    }
+    boolean canAddNewVolume =
+        !trial.volumes().areUserSupplied() && !trial.faults().haveInterfered();
+    if (view.isPerVolume() && canAddNewVolume) {
+      // Only a new volume is certain to have no last known health that the driver may repeat.
+      steps.addFaultyVolume();
+    }
+  }
+
+  /**
+   * Disconnects the backend, polls, reconnects the backend, and waits until the RPC works again.
+   * For a list, the outage begins between two pages.
+   */
+  private void playOutage() throws RuleEndedException {
+    warnings.beginOutage(watched.lastAwaitedSightings());
+    HealthView.Poll interrupted = view.beginPoll(trial, watched.ids(), PageLimit.SMALLEST);
+    TrialFaults.Fault outage = trial.faults().disconnectBackend();
+    var time = Stopwatch.createStarted();
+    requireNoFaultHidden(List.of(interrupted.finish()));
+    int countedPolls = 0;
+    do {
+      var polls = watched.poll();
+      requireNoFaultHidden(polls);
+      if (watched.faultCount() > 0 && stillReportsKnownHealth(polls)) {
+        // Do not count this poll. The response may come from a cache, and the driver may hide the
+        // fault only after the next refresh.
+        WatchedVolumes.pauseBetweenPolls();
+      } else {
+        countedPolls++;
+      }
+    } while (countedPolls < OUTAGE_POLLS
+        && time.elapsed(NANOSECONDS) < trial.maxLag(view).toNanos());
+    outage.end();
+    watched.requireMatch(watched.ids(), "after the backend has returned", trial.recoveryTime(view));
+    warnings.endOutage(watched.lastAwaitedSightings());
+  }
+
+  private boolean stillReportsKnownHealth(List<Map<String, Sighting>> polls) {
+    return watched.describeFirst(polls, (id, state) -> state != State.UNKNOWN).isPresent();
+  }
+
+  /**
+   * Fails the rule if a volume looks gone, or looks healthy despite its fault. Lesser changes are
+   * recorded as warnings.
+   */
+  private void requireNoFaultHidden(List<Map<String, Sighting>> polls) throws RuleEndedException {
+    warnings.recordDuringOutage(polls);
+    Optional<String> hidden = watched.describeFirst(polls, this::hidesVolumeOrFault);
+    if (hidden.isPresent()) {
+      throw failed(
+          "during a backend outage, %s. Fail the RPC with a code such as UNAVAILABLE, or report the last known health if there is one"
+              .formatted(hidden.get()));
+    }
+  }
+
+  private boolean hidesVolumeOrFault(String volumeId, State state) {
+    return state == State.GONE || (state == State.HEALTHY && watched.hasFault(volumeId));
+  }
+
+  private void catchesUpAfterOutages() throws Exception {
+    String volumeId = steps.addFirstVolume();
+    steps.beginWithAFault();
+    steps.repair(volumeId, "after a repair");
+    changeDuringOutage(volumeId, "a fault", () -> watched.injectFault(volumeId));
+    changeDuringOutage(volumeId, "a repair", () -> watched.endFault(volumeId));
+  }
+
+  /** Changes a volume's health during an outage, and requires that the RPC shows it afterwards. */
+  private void changeDuringOutage(String volumeId, String description, Change change)
+      throws RuleEndedException {
+    Optional<TrialFaults.Fault> earlierFault = watched.faultOf(volumeId);
+    TrialFaults.Fault outage = trial.faults().disconnectBackend();
+    watched.poll(); // This lets the driver notice the outage.
+    try {
+      change.make();
+    } catch (RuleEndedException e) {
+      outage.end();
+      // Despite the error, the injector may have repaired the earlier fault, or injected a new one.
+      if (earlierFault.isPresent()) {
+        endUncertainFault(earlierFault.get());
+      } else {
+        endUncertainFault(trial.faults().track(view.call(), volumeId));
+      }
+      throw notEnabled(
+          "needs %s during a backend outage, but %s".formatted(description, e.getMessage()));
+    }
+    outage.end();
+    Optional<String> mismatch =
+        watched.awaitOrDescribeMismatch(watched.ids(), trial.recoveryTime(view));
+    if (mismatch.isPresent()) {
+      throw failed(
+          "after %s during a backend outage, %s. Read the current health again when the backend returns"
+              .formatted(description, mismatch.get()));
+    }
+  }
+
+  /**
+   * Tries to end a fault that may not exist. Even if the injector fails, the fault counts as over
+   * once the driver reports the volume as healthy.
+   */
+  private void endUncertainFault(TrialFaults.Fault fault) throws RuleEndedException {
+    fault.tryToEnd();
+    // The wait also gives the next rule a driver that works again.
+    Optional<String> mismatch =
+        watched.awaitOrDescribeMismatch(watched.ids(), trial.recoveryTime(view));
+    if (mismatch.isEmpty()) {
+      fault.markAsOver();
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.github.csihealth.testkit.conformance;
+
+import java.time.Duration;
+
+/** Checks one rule in a new {@link Trial}, cleans up, and turns the way it ended into a result. */
+final class RuleRunner {
+
+  /**
+   * The result of a rule, and how JUnit should count it.
+   *
+   * @param isExcused whether the rule was not checked, through no fault of the driver or the setup
+   */
+  record Outcome(RuleResult result, boolean isExcused) {}
+
+  private RuleRunner() {}
+
+  static Outcome run(Rule rule, DriverConformance options, RunState run) {
+    long start = System.nanoTime();
+    var trial = new Trial(options, run);
+    DriverClient driver = trial.driver();
+    Verdict verdict = Verdict.PASS;
+    String detail = "";
+    boolean isExcused = false;
+    try {
+      check(rule, trial);
+    } catch (RuleEndedException e) {
+      boolean violatesOptionalRule = e.verdict() == Verdict.FAIL && !rule.isRequired();
+      verdict = violatesOptionalRule ? Verdict.WARN : e.verdict();
+      detail = String.valueOf(e.getMessage());
+      if (verdict != Verdict.SKIPPED) {
+        detail = driver.withMountHint(detail);
+      }
+      isExcused = e.isExcused();
+    } catch (Exception e) {
+      verdict = Verdict.INCONCLUSIVE;
+      detail = "could not be tried: " + e;
+    }
+    // A failed clean-up does not change the verdict. The run reports it after the last rule.
+    trial.cleanUp((step, error) -> run.recordCleanUpFailure(step, driver.redact(error)));
+    Duration time = Duration.ofNanos(System.nanoTime() - start);
+    var result = new RuleResult(rule.name(), rule.source(), verdict, driver.redact(detail), time);
+    return new Outcome(result, isExcused);
+  }
+
+  /**
+   * Runs the rule's check. If the check ends early and the user's setup is the likely cause, throws
+   * an exception about the setup instead, so that the driver is not blamed.
+   */
+  private static void check(Rule rule, Trial trial) throws Exception {
+    try {
+      rule.check().run(trial);
+    } catch (RuleEndedException e) {
+      if (e.verdict() != Verdict.SKIPPED) {
+        trial.driver().endRuleIfSecretsAreMissing();
+      }
+      if (e.verdict() == Verdict.FAIL) {
+        // A volume of the user may have been deleted during the rule.
+        trial.volumes().requireUserVolumesExist();
+      }
+      throw e;
+    }
+  }
+}
