@@ -34,23 +34,26 @@ final class ChangeSteps {
   /**
    * Adds another healthy volume, and returns its ID.
    *
-   * <p>If the user has supplied no usable second volume, the rule normally ends as "not enabled",
-   * so that a setup with one volume can still pass. The exception is a setup in which the list
-   * rules lack that volume too: there the rule ends as they do.
+   * <p>If the user has supplied no usable second volume, the rule ends as "not enabled", so that a
+   * setup with one volume can still pass. But a driver that offers a list needs two volumes for its
+   * list rules anyway. If its second volume is missing, the rule therefore stays inconclusive.
    */
   String addSecondVolume() throws Exception {
     try {
       return addVolume();
     } catch (RuleEndedException e) {
-      if (!trial.volumes().areUserSupplied() || listRulesLackAVolume()) {
+      if (!trial.volumes().areUserSupplied() || offersListButLacksSecondVolume()) {
         throw e;
       }
       throw notEnabled("needs a second volume: " + e.getMessage());
     }
   }
 
-  /** Returns whether the driver offers a list, but the user's second volume is missing or gone. */
-  private boolean listRulesLackAVolume() throws RuleEndedException {
+  /**
+   * Returns whether the driver offers a list, and the user has supplied either only one volume, or
+   * a second volume that looks gone in that list.
+   */
+  private boolean offersListButLacksSecondVolume() throws RuleEndedException {
     HealthView list = view.listView();
     if (!list.isOffered(trial)) {
       return false;
@@ -95,6 +98,8 @@ final class ChangeSteps {
     if (beforeFault.isPresent()) {
       throw inconclusive("before any fault, " + beforeFault.get());
     }
+    // The RPC has just shown the volumes as healthy. From here on, a volume that it does not find
+    // is the driver's fault, and not a mistake in the user's setup.
     trial.volumes().stopCheckingUserVolumes();
     String first = watched.firstId();
     watched.injectFault(first);

@@ -42,6 +42,7 @@ record CurrentView(HealthCall call) implements HealthView {
     }
   }
 
+  /** Only the node's volume RPC may miss a fault, which may be visible only to the controller. */
   @Override
   public boolean mayMissFaults() {
     return call == HealthCall.NODE;

@@ -42,6 +42,10 @@ record LegacyView(LegacyCall legacyCall) implements HealthView {
     legacyCall.requireUsableIfUserSupplied(trial, volumeId);
   }
 
+  /**
+   * Any legacy RPC may miss a fault. In CSI v1.12, the controller and the node each report the
+   * condition from their own perspective, so a fault may be visible to only one of them.
+   */
   @Override
   public boolean mayMissFaults() {
     return true;

@@ -22,24 +22,26 @@ final class MissedFault {
   }
 
   /**
-   * Ends the rule as not checked if the RPC has an excuse, and returns if the driver is to blame.
+   * Ends the rule as not checked if the RPC has an excuse. Returns if the driver is to blame, and
+   * the caller then fails the rule.
    */
   void endRuleIfRpcCannotSeeIt() throws Exception {
-    if (!view.mayMissFaults() || !allVolumesLookHealthy()) {
+    if (!view.mayMissFaults()) {
+      return;
+    }
+    // An RPC that cannot see the fault reports healthy volumes. Any other response has no excuse.
+    if (WatchedVolumes.hasAnyState(watched.poll(), state -> state != State.HEALTHY)) {
       return;
     }
     if (injectAndCheckAnotherFault()) {
       return; // The RPC can see this kind of fault.
     }
     endRuleIfOtherServiceSeesIt();
-    // No RPC reports the fault. That fails a controller RPC, but the node need not see every fault.
+    // No RPC reports the fault. The verdict is FAIL for a controller RPC, but only INCONCLUSIVE for
+    // the node's RPC, because the node need not see every fault.
     if (view.call() == HealthCall.NODE) {
       throw seenByNoRpc();
     }
-  }
-
-  private boolean allVolumesLookHealthy() throws RuleEndedException {
-    return watched.describeFirst(watched.poll(), (id, state) -> state != State.HEALTHY).isEmpty();
   }
 
   /**

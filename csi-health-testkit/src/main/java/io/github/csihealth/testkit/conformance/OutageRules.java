@@ -17,7 +17,10 @@ import java.util.Optional;
  */
 final class OutageRules {
 
-  /** How many polls an outage lasts, since a driver may give up only after several failures. */
+  /**
+   * How many polls are enough for one outage. There are several, because a driver may hide a fault
+   * only after several failures.
+   */
   private static final int OUTAGE_POLLS = 12;
 
   /** Injects or repairs a fault. */
@@ -75,8 +78,7 @@ final class OutageRules {
     if (view.call() == HealthCall.LIST && !trial.faults().haveInterfered()) {
       // Use up to three volumes, because a list can lose any part of its entries.
       neighbors.add(steps.addSecondVolume());
-      boolean userHasOnlyTwoVolumes = trial.volumes().userVolumeIds().size() == 2;
-      if (!userHasOnlyTwoVolumes) {
+      if (trial.volumes().canTakeAnother()) {
         neighbors.add(steps.addVolume());
       }
     }
@@ -100,28 +102,40 @@ final class OutageRules {
     warnings.beginOutage(watched.lastAwaitedSightings());
     HealthView.Poll interrupted = view.beginPoll(trial, watched.ids(), PageLimit.SMALLEST);
     TrialFaults.Fault outage = trial.faults().disconnectBackend();
+    pollDuringOutage(interrupted);
+    outage.end();
+    watched.requireMatch(watched.ids(), "after the backend has returned", trial.recoveryTime(view));
+    warnings.endOutage(watched.lastAwaitedSightings());
+  }
+
+  /**
+   * Finishes the poll that the outage has interrupted, and polls on. Stops after {@link
+   * #OUTAGE_POLLS} polls without a cached fault, or when {@link Trial#maxLag} has passed, whichever
+   * is first.
+   */
+  private void pollDuringOutage(HealthView.Poll interrupted) throws RuleEndedException {
     var time = Stopwatch.createStarted();
     requireNoFaultHidden(List.of(interrupted.finish()));
     int countedPolls = 0;
     do {
       var polls = watched.poll();
       requireNoFaultHidden(polls);
-      if (watched.faultCount() > 0 && stillReportsKnownHealth(polls)) {
-        // Do not count this poll. The response may come from a cache, and the driver may hide the
-        // fault only after the next refresh.
+      if (mayShowCachedFault(polls)) {
+        // Do not count this poll. The driver may hide the fault only after it refreshes its cache.
         WatchedVolumes.pauseBetweenPolls();
       } else {
         countedPolls++;
       }
     } while (countedPolls < OUTAGE_POLLS
         && time.elapsed(NANOSECONDS) < trial.maxLag(view).toNanos());
-    outage.end();
-    watched.requireMatch(watched.ids(), "after the backend has returned", trial.recoveryTime(view));
-    warnings.endOutage(watched.lastAwaitedSightings());
   }
 
-  private boolean stillReportsKnownHealth(List<Map<String, Sighting>> polls) {
-    return watched.describeFirst(polls, (id, state) -> state != State.UNKNOWN).isPresent();
+  /**
+   * Returns whether a volume has a fault, and the driver reports known health despite the outage.
+   */
+  private boolean mayShowCachedFault(List<Map<String, Sighting>> polls) {
+    return watched.faultCount() > 0
+        && WatchedVolumes.hasAnyState(polls, state -> state != State.UNKNOWN);
   }
 
   /**

@@ -15,6 +15,10 @@ import java.util.Map;
 /** The rules for each health RPC: that it responds, and what it reports about a fault. */
 final class ReportRules {
 
+  /**
+   * Each entry needs a defined status other than 0. Two marker entries are exempt, as long as the
+   * response also has a fault: HealthUnknown, and in the health of a volume also LastKnownHealth.
+   */
   private static final String DEFINED_STATUSES =
       "statuses and modes that csi.proto defines, other than 0 (except for one entry with the reason HealthUnknown, and for a volume one with LastKnownHealth, beside a fault)";
 
@@ -90,6 +94,7 @@ final class ReportRules {
     String volumeId = trial.volumes().takeFor(call);
     trial.faults().degrade(call, volumeId);
     if (isHealthy(trial.health().readReports(call, volumeId))) {
+      // Later rules that poll this RPC would wait for a fault in vain, so let them fail quickly.
       trial.stopWaitingFor(new CurrentView(call));
       throw failed("it reports no condition after a fault was injected; at least one is expected");
     }

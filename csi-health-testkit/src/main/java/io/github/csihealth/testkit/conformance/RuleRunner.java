@@ -36,7 +36,7 @@ final class RuleRunner {
       detail = "could not be tried: " + e;
     }
     // A failed clean-up does not change the verdict. The run reports it after the last rule.
-    trial.cleanUp((step, error) -> run.recordCleanUpFailure(step, driver.redact(error)));
+    trial.cleanUp((key, error) -> run.recordCleanUpFailure(key, driver.redact(error)));
     Duration time = Duration.ofNanos(System.nanoTime() - start);
     var result = new RuleResult(rule.name(), rule.source(), verdict, driver.redact(detail), time);
     return new Outcome(result, isExcused);

@@ -11,7 +11,7 @@ import java.util.Set;
 /** What a run remembers from one rule to the next. The rules run one after another. */
 final class RunState {
 
-  /** The first error message of each clean-up step that has failed, by the name of the step. */
+  /** The first error message of the failed clean-up steps, by their {@link CleanUp} key. */
   private final Map<String, String> cleanUpFailures = new LinkedHashMap<>();
 
   /** The RPCs that have missed a fault or a repair. Later rules do not wait for them. */
@@ -36,9 +36,9 @@ final class RunState {
     return haveFaultsInterfered;
   }
 
-  /** Records a failed clean-up, unless the same step has failed after an earlier rule. */
-  void recordCleanUpFailure(String step, String detail) {
-    cleanUpFailures.putIfAbsent(step, detail);
+  /** Records a failed clean-up, unless a step with the same key has failed before. */
+  void recordCleanUpFailure(String failureKey, String detail) {
+    cleanUpFailures.putIfAbsent(failureKey, detail);
   }
 
   /** Returns a warning to show after the rules, if any step has failed. */

@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /**
  * The volumes that a rule polls through one RPC, with the faults that it has injected into them. A
@@ -88,7 +89,15 @@ final class WatchedVolumes {
    */
   boolean pollForState(State wanted, HealthView rpc, List<String> polledIds)
       throws RuleEndedException {
-    return describeFirst(rpc.poll(trial, polledIds), (id, state) -> state == wanted).isPresent();
+    return hasAnyState(rpc.poll(trial, polledIds), state -> state == wanted);
+  }
+
+  /** Returns whether any volume in any of the polls has a state that satisfies the predicate. */
+  static boolean hasAnyState(List<Map<String, Sighting>> polls, Predicate<State> predicate) {
+    return polls.stream()
+        .flatMap(poll -> poll.values().stream())
+        .map(Sighting::state)
+        .anyMatch(predicate);
   }
 
   /**

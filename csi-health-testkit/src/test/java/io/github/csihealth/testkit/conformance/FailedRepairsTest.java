@@ -63,7 +63,7 @@ class FailedRepairsTest {
     failingCalls = Set.of(failing);
     var conformance =
         driver.conformance(driver.fake.channel()).faults(new Injector()).volumes(given);
-    conformance.maxWait = Duration.ZERO;
+    conformance.overrideRecoveryTime(Duration.ZERO);
     Rule rule =
         DriverConformance.rules().stream()
             .filter(each -> each.name().equals("ControllerGetVolumeHealth " + name))

@@ -222,7 +222,8 @@ class LyingDriversTest {
                     var conformance = driver(view, new Backend(), bug.source);
                     // Without time to wait, an outage ends after its first poll.
                     boolean isLate = bug.name.matches("gives up.*|refreshes.*");
-                    conformance.maxWait = isLate ? Duration.ofMinutes(1) : Duration.ZERO;
+                    conformance.overrideRecoveryTime(
+                        isLate ? Duration.ofMinutes(1) : Duration.ZERO);
                     // An injector can cause the same, unless the faulty volume looks healthy.
                     boolean isAmbiguous = bug.rule.equals(APART) && !bug.name.startsWith("blames");
                     assertVerdict(
@@ -373,7 +374,7 @@ class LyingDriversTest {
         (b, id) -> b.readsSinceChange++ == 0 ? b.cache.getOrDefault(id, false) : b.readAndCache(id);
     for (String rule : List.of(FOLLOWS, APART, OUTAGE)) {
       var conformance = driver(view, new Backend(), lagging);
-      conformance.maxWait = Duration.ofMinutes(1);
+      conformance.overrideRecoveryTime(Duration.ofMinutes(1));
       assertVerdict(check(conformance, view, rule), Verdict.PASS);
     }
   }
@@ -384,7 +385,7 @@ class LyingDriversTest {
     Source lagging =
         (b, id) -> b.readsSinceChange++ == 0 ? b.cache.getOrDefault(id, false) : b.readAndCache(id);
     var conformance = driver(view, new Backend(), lagging);
-    conformance.maxWait = Duration.ofNanos(3);
+    conformance.overrideRecoveryTime(Duration.ofNanos(3));
     assertVerdict(check(conformance, view, FOLLOWS), Verdict.PASS);
   }
 
@@ -519,7 +520,7 @@ class LyingDriversTest {
             .faults(backend)
             .volumes(VOLUMES)
             .volumePaths(Map.of("a", "/a", "b", "/b", "c", "/c"));
-    conformance.maxWait = Duration.ZERO;
+    conformance.overrideRecoveryTime(Duration.ZERO);
     return conformance;
   }
 

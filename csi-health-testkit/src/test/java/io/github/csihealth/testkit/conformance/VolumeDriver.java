@@ -166,7 +166,7 @@ final class VolumeDriver implements FaultInjector, AutoCloseable {
   /** Returns a check of a driver that never lags, so that its failures take no time. */
   DriverConformance conformance(Channel channel) {
     var conformance = DriverConformance.of(channel).faults(this);
-    conformance.maxWait = Duration.ZERO;
+    conformance.overrideRecoveryTime(Duration.ZERO);
     return conformance;
   }
 
