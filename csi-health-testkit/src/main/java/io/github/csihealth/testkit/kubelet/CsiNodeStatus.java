@@ -38,7 +38,8 @@ final class CsiNodeStatus {
    */
   private static final StorageHealthCondition HEALTHY =
       JsonValues.fromTree(
-          JsonValues.toTree(StorageHealthStatus.reportedHealthy(null)).at("/healthConditions/0"),
+          JsonValues.toTree(StorageHealthStatus.reportedHealthy(/* lastTransitionTime= */ null))
+              .at("/healthConditions/0"),
           StorageHealthCondition.class);
 
   private final String node;
@@ -70,7 +71,12 @@ final class CsiNodeStatus {
       if (!storedHealth(written, driver).equals(desired)) {
         reportProblem.accept("the API server drops it: enable its feature gate CSIVolumeHealth");
       }
-    } else if (!reported.isEmpty() && !messages(stored).equals(messages(desired))) {
+      return;
+    }
+    // A healthy response has no messages that could be lost, even if the stored healthy condition
+    // has a message.
+    boolean reportsFaults = !reported.isEmpty();
+    if (reportsFaults && !messages(stored).equals(messages(desired))) {
       reportProblem.accept("new messages are stored only with a new status or reason");
     }
   }
@@ -124,6 +130,7 @@ final class CsiNodeStatus {
     Instant now = clock.instant();
     var timed = new ArrayList<StorageHealthCondition>();
     for (StorageHealthCondition condition : reported) {
+      // The natural order of conditions ignores their message and time.
       var old = stored.stream().filter(other -> other.compareTo(condition) == 0).findFirst();
       timed.add(condition.since(old.isPresent() ? old.get().lastTransitionTime() : now));
     }

@@ -29,32 +29,54 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
   private static final String INVALID_REASON = "InvalidDriverReason";
 
   List<VolumeHealthCondition> toVolumeConditions(List<VolumeHealthEntry> entries) {
-    var conditions = new ArrayList<VolumeHealthCondition>();
-    for (VolumeHealthEntry entry : entries) {
-      if (repairsResponses() && conditions.size() == MAX_CONDITIONS) {
-        reportTooManyConditions();
-        break;
-      }
-      var condition =
-          new VolumeHealthCondition(
-              CsiEntries.statusOf(entry, version), entry.getReason(), entry.getMessage());
-      if (!condition.isKnown()) {
-        reportUnknownStatus(condition.reason(), entry.getStatusValue(), condition.statusText());
-      }
-      if (repairsResponses()) {
-        addUnlessDuplicate(conditions, repairTexts(condition));
-      } else if (condition.isKnown()) {
-        conditions.add(condition);
-      }
-    }
+    List<VolumeHealthCondition> conditions =
+        version == V1_37 ? filterVolumeEntries(entries) : repairVolumeEntries(entries);
     if (conditions.isEmpty() && !entries.isEmpty()) {
       problems.accept("nothing else is reported, so the volume counts as healthy");
     }
     return conditions;
   }
 
+  /** Maps the entries of a volume as v1.37 does. */
+  private List<VolumeHealthCondition> filterVolumeEntries(List<VolumeHealthEntry> entries) {
+    var conditions = new ArrayList<VolumeHealthCondition>();
+    for (VolumeHealthEntry entry : entries) {
+      VolumeHealthCondition condition = toVolumeCondition(entry);
+      if (condition.isKnown()) {
+        conditions.add(condition);
+      } else {
+        reportUnknownStatus(condition.reason(), entry.getStatusValue(), "is dropped");
+      }
+    }
+    return conditions;
+  }
+
+  /** Maps the entries of a volume as v1.38 does. */
+  private List<VolumeHealthCondition> repairVolumeEntries(List<VolumeHealthEntry> entries) {
+    var conditions = new ArrayList<VolumeHealthCondition>();
+    for (VolumeHealthEntry entry : entries) {
+      if (conditions.size() == MAX_CONDITIONS) {
+        reportTooManyConditions();
+        break;
+      }
+      VolumeHealthCondition condition = toVolumeCondition(entry);
+      if (!condition.isKnown()) {
+        reportUnknownStatus(
+            condition.reason(), entry.getStatusValue(), "becomes " + condition.statusText());
+      }
+      addUnlessDuplicate(conditions, repairTexts(condition));
+    }
+    return conditions;
+  }
+
+  private VolumeHealthCondition toVolumeCondition(VolumeHealthEntry entry) {
+    return new VolumeHealthCondition(
+        CsiEntries.statusOf(entry, version), entry.getReason(), entry.getMessage());
+  }
+
   private void addUnlessDuplicate(
       List<VolumeHealthCondition> conditions, VolumeHealthCondition condition) {
+    // The natural order of conditions compares their status and reason, but not their message.
     boolean isDuplicate = conditions.stream().anyMatch(other -> other.compareTo(condition) == 0);
     if (isDuplicate) {
       problems.accept(
@@ -71,7 +93,19 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
    * @return empty if the kubelet drops the whole response
    */
   Optional<List<StorageHealthCondition>> toStorageConditions(List<StorageBackendHealth> entries) {
-    if (!repairsResponses() && entries.size() > MAX_CONDITIONS) {
+    Optional<List<StorageHealthCondition>> conditions =
+        version == V1_37 ? filterStorageEntries(entries) : repairStorageEntries(entries);
+    boolean countsAsHealthy = conditions.isPresent() && conditions.get().isEmpty();
+    if (countsAsHealthy && !entries.isEmpty()) {
+      problems.accept("nothing else is reported, so the storage counts as healthy");
+    }
+    return conditions;
+  }
+
+  /** Maps storage entries as v1.37 does. Returns empty if the whole response is dropped. */
+  private Optional<List<StorageHealthCondition>> filterStorageEntries(
+      List<StorageBackendHealth> entries) {
+    if (entries.size() > MAX_CONDITIONS) {
       problems.accept(
           "a response with %d storage conditions is dropped: send %d at most"
               .formatted(entries.size(), MAX_CONDITIONS));
@@ -79,42 +113,60 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
     }
     var conditions = new ArrayList<StorageHealthCondition>();
     for (StorageBackendHealth entry : entries) {
-      if (repairsResponses() && conditions.size() == MAX_CONDITIONS) {
+      StorageHealthStatusType status = CsiEntries.statusOf(entry);
+      if (status == StorageHealthStatusType.UNKNOWN) {
+        reportUnknownStatus(entry.getReason(), entry.getStatusValue(), "is dropped");
+        continue;
+      }
+      Optional<StorageHealthCondition> condition = toStorageCondition(entry, status);
+      if (condition.isEmpty()) {
+        return Optional.empty();
+      }
+      conditions.add(condition.get());
+    }
+    return Optional.of(conditions);
+  }
+
+  /** Maps storage entries as v1.38 does. Returns empty if the whole response is dropped. */
+  private Optional<List<StorageHealthCondition>> repairStorageEntries(
+      List<StorageBackendHealth> entries) {
+    var conditions = new ArrayList<StorageHealthCondition>();
+    for (StorageBackendHealth entry : entries) {
+      if (conditions.size() == MAX_CONDITIONS) {
         reportTooManyConditions();
         break;
       }
       StorageHealthStatusType status = CsiEntries.statusOf(entry);
       if (status == StorageHealthStatusType.UNKNOWN) {
-        reportUnknownStatus(entry.getReason(), entry.getStatusValue(), status.value());
-        if (!repairsResponses()) {
-          continue;
-        }
+        reportUnknownStatus(entry.getReason(), entry.getStatusValue(), "becomes " + status.value());
       }
-      Optional<StorageHealthCondition> modes = CsiEntries.modesOf(entry);
-      if (modes.isEmpty()) {
-        problems.accept(
-            "the whole response is dropped for the volume_capability of %s: set access_type and a known access_mode, or leave it out"
-                .formatted(entry.getReason()));
+      Optional<StorageHealthCondition> condition = toStorageCondition(entry, status);
+      if (condition.isEmpty()) {
         return Optional.empty();
       }
-      var condition =
-          new StorageHealthCondition(
-              status,
-              entry.getReason(),
-              entry.getMessage(),
-              modes.get().accessMode(),
-              modes.get().volumeMode(),
-              /* lastTransitionTime= */ null);
-      conditions.add(repairsResponses() ? repairTexts(condition) : condition);
-    }
-    if (conditions.isEmpty() && !entries.isEmpty()) {
-      problems.accept("nothing else is reported, so the storage counts as healthy");
+      conditions.add(repairTexts(condition.get()));
     }
     return Optional.of(conditions);
   }
 
-  private boolean repairsResponses() {
-    return version != V1_37;
+  /** Maps one entry. If its volume capability is invalid, reports a problem and returns empty. */
+  private Optional<StorageHealthCondition> toStorageCondition(
+      StorageBackendHealth entry, StorageHealthStatusType status) {
+    Optional<StorageHealthCondition> modes = CsiEntries.modesOf(entry);
+    if (modes.isEmpty()) {
+      problems.accept(
+          "the whole response is dropped for the volume_capability of %s: set access_type and a known access_mode, or leave it out"
+              .formatted(entry.getReason()));
+      return Optional.empty();
+    }
+    return Optional.of(
+        new StorageHealthCondition(
+            status,
+            entry.getReason(),
+            entry.getMessage(),
+            modes.get().accessMode(),
+            modes.get().volumeMode(),
+            /* lastTransitionTime= */ null));
   }
 
   private void reportTooManyConditions() {
@@ -122,8 +174,7 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
         "only the first %d conditions are kept: send the worst first".formatted(MAX_CONDITIONS));
   }
 
-  private void reportUnknownStatus(String reason, int statusNumber, String storedAs) {
-    String outcome = repairsResponses() ? "becomes " + storedAs : "is dropped";
+  private void reportUnknownStatus(String reason, int statusNumber, String outcome) {
     // HealthService sends an entry without a status on purpose, to mark a check that has failed.
     boolean marksFailedCheck = statusNumber == 0 && reason.equals("HealthUnknown");
     String advice =
