@@ -38,7 +38,7 @@ final class CsiNodeStatus {
    */
   private static final StorageHealthCondition HEALTHY =
       JsonValues.fromTree(
-          JsonValues.toTree(StorageHealthStatus.reportedHealthy(/* lastTransitionTime= */ null))
+          JsonValues.toTree(StorageHealthStatus.reportedHealthy(/* since= */ null))
               .at("/healthConditions/0"),
           StorageHealthCondition.class);
 
