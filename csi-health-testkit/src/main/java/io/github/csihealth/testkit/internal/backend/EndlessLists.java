@@ -35,7 +35,7 @@ public final class EndlessLists {
    * @param limit how long a controller may follow one list. Then the list fails, so that the
    *     controller's poll returns to the test
    */
-  public synchronized void begin(Duration limit) {
+  synchronized void begin(Duration limit) {
     this.limit = limit;
     isActive = true;
     listsBegun = 0;

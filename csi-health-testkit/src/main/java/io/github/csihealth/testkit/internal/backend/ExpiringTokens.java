@@ -13,7 +13,7 @@ import io.grpc.Status;
 final class ExpiringTokens {
   private static final String PREFIX = "expired-";
 
-  /** How many lists get an expired token before the mode ends. */
+  /** How many lists get an expired token before the fault ends. */
   private static final int LISTS = 3;
 
   /**
@@ -25,23 +25,35 @@ final class ExpiringTokens {
   /** How often each expired token has been sent. */
   private final Multiset<String> uses = HashMultiset.create();
 
+  private boolean isActive;
   private int listsBegun;
 
-  void restartListCount() {
+  /** Gives the next few lists an expired token. */
+  void begin() {
+    isActive = true;
     listsBegun = 0;
+  }
+
+  /** Gives no further list an expired token. The tokens that have been issued keep failing. */
+  void end() {
+    isActive = false;
   }
 
   void forgetUses() {
     uses.clear();
   }
 
+  /** Records that the controller has begun a list, and ends the fault after enough lists. */
   void recordList() {
-    listsBegun++;
+    if (isActive) {
+      listsBegun++;
+      isActive = listsBegun <= LISTS;
+    }
   }
 
-  /** Returns whether all lists that should get an expired token have got one. */
-  boolean isFinished() {
-    return listsBegun > LISTS;
+  /** Returns whether the current list gets an expired token. */
+  boolean isActive() {
+    return isActive;
   }
 
   /** Returns an expired token. Its numbers only serve to set it apart from earlier tokens. */

@@ -37,7 +37,7 @@ public final class Hang {
     /** The caller has a deadline, has cancelled the request, or has sent it again. */
     GIVEN_UP,
     /** The caller was still waiting when the time limit passed. */
-    WAITED_FOR
+    LIMIT_REACHED
   }
 
   private final AtomicReference<State> state = new AtomicReference<>(State.IDLE);
@@ -60,7 +60,7 @@ public final class Hang {
 
   public boolean isOver() {
     State current = state();
-    return current == State.GIVEN_UP || current == State.WAITED_FOR;
+    return current == State.GIVEN_UP || current == State.LIMIT_REACHED;
   }
 
   /**
@@ -99,7 +99,7 @@ public final class Hang {
       if (isAbandoned.getAsBoolean()) {
         state.compareAndSet(State.HANGING, State.GIVEN_UP);
       } else if (Duration.ofNanos(elapsed.elapsed(NANOSECONDS)).compareTo(limit) > 0) {
-        state.compareAndSet(State.HANGING, State.WAITED_FOR);
+        state.compareAndSet(State.HANGING, State.LIMIT_REACHED);
       } else {
         Uninterruptibles.sleepUninterruptibly(CHECK_INTERVAL_MILLIS, MILLISECONDS);
       }

@@ -10,4 +10,11 @@ final class InjectedErrors {
   static StatusRuntimeException injected(Status status) {
     return status.withDescription("injected by the contract").asRuntimeException();
   }
+
+  /** Fails the current RPC with the code, unless the code is OK. */
+  static void failUnlessOk(Status.Code code) {
+    if (code != Status.Code.OK) {
+      throw injected(code.toStatus());
+    }
+  }
 }

@@ -7,7 +7,6 @@ import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.driver.FakeDriver;
-import io.github.csihealth.testkit.internal.backend.Backend.Mode;
 import io.grpc.Status;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +16,7 @@ import java.util.Map;
  * Divides the volumes of a {@link Backend} into the pages of ControllerListVolumeHealth. It is not
  * thread-safe; the lock of the backend guards it.
  *
- * <p>The mode can change in the middle of a list, so each token remains valid in every mode:
+ * <p>The layout can change in the middle of a list, so each token remains valid in every layout:
  *
  * <ul>
  *   <li>{@code after:vol-a} continues with the volumes that follow {@code vol-a}.
@@ -27,6 +26,21 @@ import java.util.Map;
  * </ul>
  */
 final class ListPages {
+
+  /** Which entries a list has, and how they are spread over its pages. */
+  enum Layout {
+    /** The unhealthy volumes, on pages that are as full as the request allows. */
+    PLAIN,
+    /** Like {@link #PLAIN}, but with the healthy volumes too. */
+    WITH_HEALTHY,
+    /** A page with an unrelated volume, an empty page, and then the pages of {@link #PLAIN}. */
+    TWO_PAGES_FIRST,
+    /** Like {@link #TWO_PAGES_FIRST}, but the third page fails. */
+    THIRD_PAGE_FAILS,
+    /** One entry per page, and each entry on two pages. */
+    EACH_TWICE
+  }
+
   private static final String AFTER_PREFIX = "after:";
   private static final String AGAIN_SUFFIX = " again";
   private static final String SECOND_PAGE = "page-2";
@@ -50,23 +64,24 @@ final class ListPages {
     this.volumes = volumes;
   }
 
-  ControllerListVolumeHealthResponse serve(Mode mode, String token, int maxEntries) {
-    boolean hasThreePages = mode == Mode.PAGED || mode == Mode.LAST_PAGE_FAILS;
-    if (token.isEmpty() && hasThreePages) {
+  ControllerListVolumeHealthResponse serve(Layout layout, String token, int maxEntries) {
+    boolean hasTwoPagesFirst =
+        layout == Layout.TWO_PAGES_FIRST || layout == Layout.THIRD_PAGE_FAILS;
+    if (token.isEmpty() && hasTwoPagesFirst) {
       return FakeDriver.page(SECOND_PAGE, VOLUME_WITHOUT_PV);
     }
     if (token.equals(SECOND_PAGE)) {
       return FakeDriver.page(THIRD_PAGE);
     }
-    if (mode == Mode.LAST_PAGE_FAILS) {
+    if (layout == Layout.THIRD_PAGE_FAILS) {
       throw injected(Status.INTERNAL);
     }
     VolumeHealth repeated = entriesToRepeat.get(token);
     if (repeated != null) {
       return FakeDriver.page(tokenAfter(repeated), repeated);
     }
-    List<VolumeHealth> remaining = entriesFrom(mode, token);
-    if (mode == Mode.REPEATED && !remaining.isEmpty()) {
+    List<VolumeHealth> remaining = entriesFrom(layout, token);
+    if (layout == Layout.EACH_TWICE && !remaining.isEmpty()) {
       return serveFirstOfTwoCopies(remaining.get(0));
     }
     return normalPage(remaining, maxEntries);
@@ -94,18 +109,18 @@ final class ListPages {
   }
 
   /** Returns the entries of a whole list. */
-  List<VolumeHealth> allEntries(Mode mode) {
-    return entriesFrom(mode, /* token= */ "");
+  List<VolumeHealth> allEntries(Layout layout) {
+    return entriesFrom(layout, /* token= */ "");
   }
 
-  private List<VolumeHealth> entriesFrom(Mode mode, String token) {
+  private List<VolumeHealth> entriesFrom(Layout layout, String token) {
     // The empty string sorts before all handles.
     String lastHandle =
         token.startsWith(AFTER_PREFIX) ? token.substring(AFTER_PREFIX.length()) : "";
     return volumes.asMap().keySet().stream()
         .filter(handle -> handle.compareTo(lastHandle) > 0)
         .map(volumes::toMessage)
-        .filter(health -> health.getHealthStatusesCount() > 0 || mode == Mode.HEALTHY_LISTED)
+        .filter(health -> health.getHealthStatusesCount() > 0 || layout == Layout.WITH_HEALTHY)
         .toList();
   }
 }

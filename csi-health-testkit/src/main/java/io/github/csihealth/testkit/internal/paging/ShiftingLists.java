@@ -30,6 +30,8 @@ public final class ShiftingLists {
   private record UnreadPages(
       int generation, List<List<VolumeHealth>> pages, Status.Code finalStatus) {}
 
+  private final GapSpacing spacing;
+
   /** Tokens stay valid after their gap has ended, because a list may still be in progress. */
   private final Map<String, UnreadPages> unreadByToken = new HashMap<>();
 
@@ -52,7 +54,10 @@ public final class ShiftingLists {
   private int generation;
 
   private Status.Code statusOfGet = Status.Code.OK;
-  private boolean owesNormalList;
+
+  public ShiftingLists(GapSpacing spacing) {
+    this.spacing = spacing;
+  }
 
   /** Serves the gap once, for the volumes with these handles. */
   public synchronized void serve(PagingGap next, List<String> volumeHandles) {
@@ -60,7 +65,7 @@ public final class ShiftingLists {
     gap = next;
     handles = volumeHandles;
     var all = ImmutableList.<Listing>builder();
-    if (owesNormalList) {
+    if (spacing.needsNormalList()) {
       all.add(Listing.NORMAL);
     }
     lists = all.addAll(next.lists()).add(Listing.NORMAL).build();
@@ -82,25 +87,6 @@ public final class ShiftingLists {
 
   public synchronized boolean isActive() {
     return gap != null;
-  }
-
-  /**
-   * Whether the controller must get a complete, normal list before the next gap begins. A
-   * controller that lists rarely may not have read one since the last gap. It would then miss a
-   * volume in two lists in a row, and rightly take that for a recovery.
-   */
-  public synchronized boolean owesNormalList() {
-    return owesNormalList;
-  }
-
-  /** Records that the caller has served a list that omits unhealthy volumes. */
-  public synchronized void recordGapList() {
-    owesNormalList = true;
-  }
-
-  /** Records that the caller has served the last page of a normal list. */
-  public synchronized void recordNormalList() {
-    owesNormalList = false;
   }
 
   /**
@@ -169,8 +155,10 @@ public final class ShiftingLists {
 
   /** Begins the current list. The second entries of repeated volumes get pages of their own. */
   private UnreadPages beginList(PagingGap activeGap, int maxEntries, List<VolumeHealth> entries) {
+    // The normal lists around the gap count as part of it. So these two lines apply until the last
+    // normal list has been read to its end.
     statusOfGet = activeGap.statusOfGet();
-    owesNormalList = true;
+    spacing.recordGapList();
     int size = pageSize(activeGap, maxEntries, entries.size());
     var pages = new ArrayList<>(Lists.partition(listedAtLeast(1, entries), size));
     pages.addAll(Lists.partition(listedAtLeast(2, entries), size));
@@ -207,7 +195,7 @@ public final class ShiftingLists {
     generation++;
     listIndex = (listIndex + 1) % lists.size();
     if (listIndex == 0 && !isRepeating) {
-      owesNormalList = false;
+      spacing.recordNormalList();
       end();
     }
   }

@@ -20,15 +20,15 @@ class BackendTest {
   @Test
   void aRepeatedEntryKeepsItsHealthIfTheNextStepBeginsBetweenThePages() {
     var backend = new Backend("csi.example.com");
-    try (var driver = backend.driver) {
+    try (var driver = backend.driver()) {
       var stub = ControllerGrpc.newBlockingStub(driver.channel());
       var request = ControllerListVolumeHealthRequest.newBuilder();
-      backend.set(Backend.Mode.REPEATED);
-      backend.set("vol-a", List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")));
+      backend.setMode(Backend.Mode.REPEATED);
+      backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")));
       var first = stub.controllerListVolumeHealth(request.build());
 
-      backend.set(Backend.Mode.NORMAL);
-      backend.set("vol-a", List.of(new VolumeHealthCondition(DATA_LOSS, "Lost", "")));
+      backend.setMode(Backend.Mode.NORMAL);
+      backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DATA_LOSS, "Lost", "")));
       var second =
           stub.controllerListVolumeHealth(request.setStartingToken(first.getNextToken()).build());
 
@@ -53,15 +53,60 @@ class BackendTest {
   void eachModeServesItsListsAndGets(
       Backend.Mode mode, String firstList, String get, String secondList) {
     var backend = new Backend("csi.example.com");
-    try (var driver = backend.driver) {
+    try (var driver = backend.driver()) {
       var stub = ControllerGrpc.newBlockingStub(driver.channel());
-      backend.set("vol-a", List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")));
-      backend.set(mode);
+      backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")));
+      backend.setMode(mode);
 
       assertThat(readList(stub)).isEqualTo(firstList);
       assertThat(statusOfGet(stub)).isEqualTo(get);
       assertThat(readList(stub)).isEqualTo(secondList);
       assertThat(backend.polls()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aGapWaitsUntilANormalListHasFollowedThePreviousGap() {
+    var backend = new Backend("csi.example.com");
+    try (var driver = backend.driver()) {
+      var stub = ControllerGrpc.newBlockingStub(driver.channel());
+      backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")));
+      backend.setMode(Backend.Mode.GAP);
+      assertThat(readList(stub)).isEqualTo("[]");
+
+      backend.setMode(Backend.Mode.GAP);
+
+      assertThat(statusOfGet(stub)).isEqualTo("OK");
+      assertThat(readList(stub)).isEqualTo("[vol-a]");
+      assertThat(readList(stub)).isEqualTo("[]");
+      assertThat(readList(stub)).isEqualTo("[vol-a]");
+    }
+  }
+
+  @Test
+  void tokensExpireInThreeLists() {
+    var backend = new Backend("csi.example.com");
+    try (var driver = backend.driver()) {
+      var stub = ControllerGrpc.newBlockingStub(driver.channel());
+      backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")));
+      backend.setMode(Backend.Mode.TOKENS_EXPIRE);
+
+      assertThat(List.of(readList(stub), readList(stub), readList(stub), readList(stub)))
+          .containsExactly("[] ABORTED", "[] ABORTED", "[] ABORTED", "[vol-a]");
+    }
+  }
+
+  @Test
+  void aGapOmitsUnhealthyVolumesFromOneCallOfTheVendorApi() throws Exception {
+    var backend = new Backend("csi.example.com");
+    try {
+      backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")));
+      backend.setMode(Backend.Mode.GAP);
+
+      assertThat(backend.serveVendorApi()).containsOnlyKeys(Backend.IDLE_VOLUME);
+      assertThat(backend.serveVendorApi()).containsOnlyKeys("vol-a", Backend.IDLE_VOLUME);
+    } finally {
+      backend.driver().close();
     }
   }
 
