@@ -99,8 +99,9 @@ class StatusBugsTest {
       } catch (IOException e) {
         ifAbsent = Mistake.ERROR_CLEARS;
       }
-      List<Claim> claims = Claim.parseList(env.server.list(TestClaim.RESOURCE).toString());
-      for (var volume : PersistentVolume.parseList(env.server.list(TestClaim.VOLUMES).toString())) {
+      List<Claim> claims = Claim.parseList(env.server().list(TestClaim.PVC_RESOURCE).toString());
+      for (var volume :
+          PersistentVolume.parseList(env.server().list(TestClaim.PV_RESOURCE).toString())) {
         for (Claim claim : claims.stream().filter(volume::isBoundTo).toList()) {
           List<VolumeHealthCondition> conditions = health.get(volume.volumeHandle());
           if (conditions == null) {
@@ -241,9 +242,9 @@ class StatusBugsTest {
                   .flatMap(history -> history.steps().stream()))
           .allSatisfy(
               step ->
-                  assertThat(Laws.keys(step.report()))
+                  assertThat(Conditions.keys(step.report()))
                       .hasSizeLessThan(2)
-                      .isSubsetOf(Laws.keys(possible)));
+                      .isSubsetOf(Conditions.keys(possible)));
     }
   }
 }
