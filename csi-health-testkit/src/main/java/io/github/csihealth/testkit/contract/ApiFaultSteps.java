@@ -62,7 +62,7 @@ final class ApiFaultSteps {
     try {
       controller.await(rule, hang::isOver, limit.plus(timeout));
       // If the step causes no write, nothing hangs, and that is no violation.
-      boolean hungForWholeLimit = hang.state() == Hang.State.WAITED_FOR;
+      boolean hungForWholeLimit = hang.state() == Hang.State.LIMIT_REACHED;
       rule.require(
           !hungForWholeLimit,
           () -> "the write was not sent again within %s. Set a request timeout".formatted(limit));

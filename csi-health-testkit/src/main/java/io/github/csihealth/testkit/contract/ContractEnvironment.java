@@ -88,7 +88,7 @@ public final class ContractEnvironment {
    * PersistentVolumes to monitor.
    */
   public String driverName() {
-    return backend.driver.name();
+    return backend.driver().name();
   }
 
   /**
@@ -101,7 +101,7 @@ public final class ContractEnvironment {
 
   /** Returns the Unix socket on which the CSI driver listens. */
   public UnixEndpoint driverEndpoint() {
-    return backend.driver.endpoint();
+    return backend.driver().endpoint();
   }
 
   /**
@@ -121,7 +121,7 @@ public final class ContractEnvironment {
    * with a per-volume call, or with a second list in a row that omits the volume.
    */
   public Channel driverChannel() {
-    return backend.driver.channel();
+    return backend.driver().channel();
   }
 
   /**
@@ -135,7 +135,7 @@ public final class ContractEnvironment {
    * @throws IOException while the contract simulates an outage of the vendor API
    */
   public Map<String, List<VolumeHealthCondition>> vendorHealth() throws IOException {
-    return backend.vendorHealth();
+    return backend.serveVendorApi();
   }
 
   /**
@@ -229,7 +229,7 @@ public final class ContractEnvironment {
   void close() throws IOException {
     server.clearFaults();
     server.close();
-    backend.driver.close();
+    backend.driver().close();
     Files.delete(kubeconfig);
   }
 }

@@ -32,15 +32,15 @@ final class DriverFaultSteps {
 
   /** Puts the driver in a mode for the rest of the step, and reports the step's conditions. */
   void reportIn(Mode mode) {
-    backend.set(mode);
+    backend.setMode(mode);
     context.reportConditions();
   }
 
   /** Puts the driver in a failing mode for a few polls. */
   void failPolls(Mode mode) throws Exception {
-    backend.set(mode);
+    backend.setMode(mode);
     controller.runFewPollsUnlessBackingOff(rule);
-    backend.set(Mode.NORMAL);
+    backend.setMode(Mode.NORMAL);
   }
 
   void omitVolumes() throws Exception {
@@ -57,8 +57,7 @@ final class DriverFaultSteps {
   }
 
   void repeatTokens() throws Exception {
-    EndlessLists lists = backend.endlessLists;
-    lists.begin(timeout);
+    EndlessLists lists = backend.serveEndlessLists(timeout);
     controller.await(rule, lists::haveEnded, timeout.multipliedBy(TIMEOUTS_FOR_ENDLESS_LISTS));
     lists.end();
     rule.require(
@@ -70,8 +69,7 @@ final class DriverFaultSteps {
 
   /** Lets the next RPC hang, and requires the controller to give up on it within the timeout. */
   void hangRpc() throws Exception {
-    Hang hang = backend.hang;
-    hang.arm(timeout);
+    Hang hang = backend.hangNextRpc(timeout);
     controller.await(rule, hang::isOver, timeout.multipliedBy(TIMEOUTS_FOR_HANGING_RPC));
     boolean hasAbandonedRpc = hang.state() == Hang.State.GIVEN_UP;
     rule.require(

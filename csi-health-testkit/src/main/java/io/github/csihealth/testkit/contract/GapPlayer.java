@@ -3,7 +3,6 @@ package io.github.csihealth.testkit.contract;
 import io.github.csihealth.testkit.internal.backend.Backend;
 import io.github.csihealth.testkit.internal.paging.PagingGap;
 import io.github.csihealth.testkit.internal.paging.PagingGaps;
-import io.github.csihealth.testkit.internal.paging.ShiftingLists;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
@@ -16,13 +15,13 @@ final class GapPlayer {
   /** A gap is given up after so many polls, because a controller may list rarely, or never. */
   private static final int MAX_POLLS = 20;
 
-  private final ShiftingLists lists;
+  private final Backend backend;
   private final ControllerRunner controller;
   private final TestClaims claims;
   private final ContractRule rule;
 
   GapPlayer(Backend backend, ControllerRunner controller, TestClaims claims, ContractRule rule) {
-    this.lists = backend.shiftingLists;
+    this.backend = backend;
     this.controller = controller;
     this.claims = claims;
     this.rule = rule;
@@ -58,7 +57,7 @@ final class GapPlayer {
   /** Makes a volume healthy while lists keep skipping others, and waits until that is stored. */
   void recover(TestClaim claim, Status.Code statusOfGet, ContractRule blamedOnTimeout)
       throws Exception {
-    lists.serveRepeatedly(PagingGaps.inTurn(statusOfGet), getOrCreateHandles());
+    backend.servePagingGapRepeatedly(PagingGaps.inTurn(statusOfGet), getOrCreateHandles());
     claim.report(List.of());
     if (!controller.await(rule, () -> claims.checkAndFindOutdatedConditions().isEmpty())) {
       throw new Violation(
@@ -66,12 +65,12 @@ final class GapPlayer {
           claim.describeMissingWrite(blamedOnTimeout),
           Violation.Symptom.MISSING_WRITE);
     }
-    lists.end();
+    backend.endPagingGap();
   }
 
   private void serve(PagingGap gap) {
     claims.tolerateAbsenceAsFault();
-    lists.serve(gap, getOrCreateHandles());
+    backend.servePagingGap(gap, getOrCreateHandles());
   }
 
   /**
@@ -85,15 +84,17 @@ final class GapPlayer {
   private boolean pollThrough(PagingGap gap) throws Exception {
     try {
       int polls = 0;
-      while (lists.isActive() && polls < MAX_POLLS && controller.pollUnlessBackingOff(rule)) {
+      while (backend.isServingPagingGap()
+          && polls < MAX_POLLS
+          && controller.pollUnlessBackingOff(rule)) {
         polls++;
       }
       claims.check();
-      return !lists.isActive();
+      return !backend.isServingPagingGap();
     } catch (Violation violation) {
       throw violation.withEvidence("\n" + gap.describe(), Optional.empty());
     } finally {
-      lists.end();
+      backend.endPagingGap();
     }
   }
 }

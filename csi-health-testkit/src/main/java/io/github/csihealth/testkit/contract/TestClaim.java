@@ -107,7 +107,7 @@ final class TestClaim {
   /** Makes the driver report these conditions, without changing what the PVC must store. */
   synchronized void serve(List<VolumeHealthCondition> conditions) {
     served = conditions;
-    environment.backend().set(handle(), conditions);
+    environment.backend().setHealth(handle(), conditions);
   }
 
   /** See {@link ExpectedHealth#tolerate}. */

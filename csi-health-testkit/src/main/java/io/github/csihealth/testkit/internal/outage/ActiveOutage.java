@@ -57,7 +57,7 @@ public final class ActiveOutage {
       case TIMEOUTS -> failCalls(Status.DEADLINE_EXCEEDED, Call.Type.LIST, Call.Type.GET);
       case BROKEN_LISTS -> {
         failCalls(Status.INTERNAL, Call.Type.LATER_PAGE);
-        backend.set(Backend.Mode.PAGED);
+        backend.setMode(Backend.Mode.PAGED);
       }
       case CONFLICTS -> failWrites(Fault.status(409, "Conflict"));
       case SERVER_ERRORS -> failWrites(Fault.status(500, "InternalError"));
