@@ -62,7 +62,7 @@ class LyingDriversTest {
   private static final List<String> VOLUMES = List.of("a", "b", "c");
   private static final String STORAGE = "";
   private static final List<HealthView> VIEWS =
-      Stream.concat(HealthView.CURRENT.stream(), HealthView.LEGACY.stream()).toList();
+      Stream.concat(CurrentView.ALL.stream(), LegacyView.ALL.stream()).toList();
 
   @AutoClose private final FakeDriver fake = FakeDriver.start();
 
@@ -222,7 +222,8 @@ class LyingDriversTest {
                     var conformance = driver(view, new Backend(), bug.source);
                     // Without time to wait, an outage ends after its first poll.
                     boolean isLate = bug.name.matches("gives up.*|refreshes.*");
-                    conformance.maxWait = isLate ? Duration.ofMinutes(1) : Duration.ZERO;
+                    conformance.overrideRecoveryTime(
+                        isLate ? Duration.ofMinutes(1) : Duration.ZERO);
                     // An injector can cause the same, unless the faulty volume looks healthy.
                     boolean isAmbiguous = bug.rule.equals(APART) && !bug.name.startsWith("blames");
                     assertVerdict(
@@ -261,7 +262,7 @@ class LyingDriversTest {
     Source baselined = (b, id) -> !b.cache.merge(id, b.read(id), Boolean::logicalAnd) && b.read(id);
     for (HealthView view : VIEWS) {
       var conformance = driver(view, new Backend(), baselined);
-      if (view.equals(new HealthView(HealthCall.GET, null))) {
+      if (view.equals(new CurrentView(HealthCall.GET))) {
         conformance = creatingDriver(view, baselined);
       }
       // No earlier rule may use up the first poll.
@@ -368,29 +369,29 @@ class LyingDriversTest {
 
   @Test
   void aDriverMayShowAChangeLate() {
-    HealthView view = HealthView.CURRENT.get(0);
+    HealthView view = CurrentView.ALL.get(0);
     Source lagging =
         (b, id) -> b.readsSinceChange++ == 0 ? b.cache.getOrDefault(id, false) : b.readAndCache(id);
     for (String rule : List.of(FOLLOWS, APART, OUTAGE)) {
       var conformance = driver(view, new Backend(), lagging);
-      conformance.maxWait = Duration.ofMinutes(1);
+      conformance.overrideRecoveryTime(Duration.ofMinutes(1));
       assertVerdict(check(conformance, view, rule), Verdict.PASS);
     }
   }
 
   @Test
   void aPollThatOutlastsTheTimeForAChangeIsFollowedByAnother() {
-    HealthView view = HealthView.CURRENT.get(0);
+    HealthView view = CurrentView.ALL.get(0);
     Source lagging =
         (b, id) -> b.readsSinceChange++ == 0 ? b.cache.getOrDefault(id, false) : b.readAndCache(id);
     var conformance = driver(view, new Backend(), lagging);
-    conformance.maxWait = Duration.ofNanos(3);
+    conformance.overrideRecoveryTime(Duration.ofNanos(3));
     assertVerdict(check(conformance, view, FOLLOWS), Verdict.PASS);
   }
 
   @Test
   void aListMayNotEndEarlyIfTheOutageBeginsBetweenPages() {
-    HealthView view = new HealthView(HealthCall.LIST, null);
+    HealthView view = new CurrentView(HealthCall.LIST);
     var endsEarly =
         Lie.about(
             CsiMethods.LIST_VOLUME_HEALTH,
@@ -411,7 +412,7 @@ class LyingDriversTest {
 
   @Test
   void aListMayLoseNoneOfItsVolumes() {
-    var view = new HealthView(HealthCall.LIST, null);
+    var view = new CurrentView(HealthCall.LIST);
     for (String lost : VOLUMES) {
       Source losing = (b, id) -> b.faulty.contains(id) && !(b.isAway && id.equals(lost));
       assertVerdict(check(driver(view, new Backend(), losing), view, OUTAGE), Verdict.FAIL);
@@ -434,10 +435,10 @@ class LyingDriversTest {
             Status.Code.UNAVAILABLE,
             CsiMethods.NODE_GET_VOLUME_HEALTH,
             request -> NodeGetVolumeHealthResponse.newBuilder().setVolumeHealth(unknown).build());
-    var view = new HealthView(HealthCall.GET, null);
+    var view = new CurrentView(HealthCall.GET);
     assertVerdict(
         check(driver(view, new Backend(), Backend::read, get), view, OUTAGE), Verdict.PASS);
-    view = new HealthView(HealthCall.NODE, null);
+    view = new CurrentView(HealthCall.NODE);
     assertVerdict(
         check(driver(view, new Backend(), Backend::read, node), view, OUTAGE), Verdict.FAIL);
   }
@@ -469,7 +470,7 @@ class LyingDriversTest {
               }
               return page.build();
             });
-    var view = new HealthView(HealthCall.LIST, null);
+    var view = new CurrentView(HealthCall.LIST);
 
     RuleResult result = check(driver(view, backend, Backend::read, list), view, OUTAGE);
 
@@ -510,7 +511,7 @@ class LyingDriversTest {
   private DriverConformance driver(
       HealthView view, Backend backend, Source source, ClientInterceptor... more) {
     VOLUMES.forEach(fake::healthy);
-    if (view.legacy() != null) {
+    if (view instanceof LegacyView) {
       fake.playVolumeConditions().playNodeVolumeConditions();
     }
     var channel = ClientInterceptors.intercept(fake.channel(), serving(view, backend, source));
@@ -519,7 +520,7 @@ class LyingDriversTest {
             .faults(backend)
             .volumes(VOLUMES)
             .volumePaths(Map.of("a", "/a", "b", "/b", "c", "/c"));
-    conformance.maxWait = Duration.ZERO;
+    conformance.overrideRecoveryTime(Duration.ZERO);
     return conformance;
   }
 
