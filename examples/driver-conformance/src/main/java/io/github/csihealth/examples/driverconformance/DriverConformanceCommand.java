@@ -1,6 +1,5 @@
 package io.github.csihealth.examples.driverconformance;
 
-
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.testkit.conformance.DriverConformance;
