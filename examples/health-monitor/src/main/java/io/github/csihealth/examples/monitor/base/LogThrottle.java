@@ -36,8 +36,8 @@ public final class LogThrottle {
   }
 
   /** Returns whether to log this message now, and if so, counts it as logged. */
-  public boolean isDue(String message) {
-    return isDue(/* topic= */ message, message);
+  public boolean tryAcquire(String message) {
+    return tryAcquire(/* topic= */ message, message);
   }
 
   /**
@@ -48,7 +48,7 @@ public final class LogThrottle {
    * bucket, which allows five new messages at once and then one in each pause. Repeated messages
    * have a separate bucket, so that an old problem cannot hide a new problem.
    */
-  public synchronized boolean isDue(String topic, String message) {
+  public synchronized boolean tryAcquire(String topic, String message) {
     long now = clock.read();
     Long last = loggedAt.getIfPresent(message);
     if (last != null && now - last < pauseNanos) {

@@ -180,7 +180,7 @@ final class Credentials implements OAuthTokenProvider, Interceptor {
       nextRefresh = refreshTimeOf(fresh);
     } catch (ExitException | RuntimeException e) {
       nextRefresh = clock.instant().plus(REFRESH_INTERVAL);
-      if (logThrottle.isDue("failure")) {
+      if (logThrottle.tryAcquire("failure")) {
         // Only an ExitException's message is logged, because others may quote credentials.
         LOG.warn(
             "cannot refresh the credentials; keeping the current ones: {}",

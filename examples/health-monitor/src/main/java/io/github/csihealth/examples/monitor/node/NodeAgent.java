@@ -210,7 +210,7 @@ public final class NodeAgent implements AutoCloseable {
     checks.runRound(results);
     List<NodeMetrics.Volume> volumes = results.monitored();
     metrics.setWaitingVolumes(results.waiting());
-    metrics.checked(volumes);
+    metrics.recordRound(volumes);
     LOG.debug("checked {} volumes", volumes.size());
     ProbeResult next = readinessAfterRound();
     if (!next.equals(roundReadiness)) {

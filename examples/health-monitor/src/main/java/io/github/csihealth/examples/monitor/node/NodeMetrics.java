@@ -70,7 +70,7 @@ public final class NodeMetrics implements MultiCollector {
   }
 
   /** Counts a completed round, and sets the volumes that the round has monitored. */
-  public void checked(List<Volume> monitored) {
+  public void recordRound(List<Volume> monitored) {
     monitoredVolumes = List.copyOf(monitored);
     rounds.incrementAndGet();
   }

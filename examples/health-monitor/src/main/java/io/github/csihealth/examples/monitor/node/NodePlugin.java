@@ -117,7 +117,7 @@ final class NodePlugin implements AutoCloseable {
       LOG.info("polling driver {}", name);
     }
     Optional<String> problem = lastResult.problem();
-    if (problem.isPresent() && !thread.isShutdown() && logThrottle.isDue(name)) {
+    if (problem.isPresent() && !thread.isShutdown() && logThrottle.tryAcquire(name)) {
       LOG.warn("polling driver {} failed; keeping its last reports: {}", name, problem.get());
     }
   }

@@ -47,7 +47,7 @@ final class RoundResults implements VolumeDiscovery.Listener {
     List<VolumeHealthCondition> faults = controller.health(pod.uid(), name).conditions();
     report.add(pod, name, Stream.concat(faults.stream(), unknownForLease.stream()).toList());
     for (VolumeHealthCondition cause : unknownForLease) {
-      if (logThrottle.isDue(cause.reason(), cause.message())) {
+      if (logThrottle.tryAcquire(cause.reason(), cause.message())) {
         LOG.warn(
             "cannot check volume {} of Pod {}/{}: {}",
             name,
@@ -69,7 +69,7 @@ final class RoundResults implements VolumeDiscovery.Listener {
         "volume %s of Pod %s/%s"
             .formatted(volume.spec().name(), volume.pod().namespace(), volume.pod().name());
     String firstReason = volume.extraConditions().get(0).reason();
-    if (logThrottle.isDue(what + firstReason)) {
+    if (logThrottle.tryAcquire(what + firstReason)) {
       LOG.info("{}, which waits to start, has {}", what, volume.extraConditions());
     }
   }

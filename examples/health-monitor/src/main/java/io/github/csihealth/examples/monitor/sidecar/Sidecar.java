@@ -186,7 +186,7 @@ public final class Sidecar {
    */
   private void reportWaiting(String what, String reason) {
     waitMessage = "waiting for " + what + ": " + reason;
-    if (logThrottle.isDue(what, waitMessage)) {
+    if (logThrottle.tryAcquire(what, waitMessage)) {
       LOG.warn("{}", waitMessage);
     }
   }

@@ -34,15 +34,15 @@ class LogThrottleTest {
 
   @Test
   void theSameMessageIsLoggedOnceInEachPause() {
-    assertThat(loggedMinutes(now -> throttle.isDue("refused")))
+    assertThat(loggedMinutes(now -> throttle.tryAcquire("refused")))
         .containsExactly(0, 10, 20, 30, 40, 50, 60);
   }
 
   @Test
   void varyingMessagesAreLoggedFiveTimesAndThenOnceInEachPause() {
-    assertThat(loggedMinutes(now -> throttle.isDue("topic", "request " + now)))
+    assertThat(loggedMinutes(now -> throttle.tryAcquire("topic", "request " + now)))
         .containsExactly(0, 1, 2, 3, 4, 10, 20, 30, 40, 50, 60);
-    assertThat(throttle.isDue("another topic", "refused")).isTrue();
+    assertThat(throttle.tryAcquire("another topic", "refused")).isTrue();
   }
 
   @Test
@@ -50,8 +50,8 @@ class LogThrottleTest {
     List<Integer> minutes =
         loggedMinutes(
             now -> {
-              List.of("a", "b", "c", "d", "e").forEach(old -> throttle.isDue("topic", old));
-              return now >= 45 && throttle.isDue("topic", "new");
+              List.of("a", "b", "c", "d", "e").forEach(old -> throttle.tryAcquire("topic", old));
+              return now >= 45 && throttle.tryAcquire("topic", "new");
             });
     assertThat(minutes).startsWith(45);
   }

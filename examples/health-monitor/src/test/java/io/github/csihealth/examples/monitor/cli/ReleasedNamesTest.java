@@ -222,7 +222,7 @@ class ReleasedNamesTest {
               new StorageHealthCondition(StorageHealthStatusType.STORAGE_DEGRADED, "Slow", "")),
           Instant.EPOCH);
       var metrics = new NodeMetrics("node", controller, () -> Map.of("driver", true), () -> true);
-      metrics.checked(
+      metrics.recordRound(
           List.of(
               new NodeMetrics.Volume(
                   pod,

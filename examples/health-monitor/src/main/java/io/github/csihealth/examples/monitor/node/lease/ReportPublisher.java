@@ -120,7 +120,7 @@ public final class ReportPublisher {
   }
 
   private void logFailure(ApiException failure) {
-    if (logThrottle.isDue(String.valueOf(failure.status()))) {
+    if (logThrottle.tryAcquire(String.valueOf(failure.status()))) {
       String advice =
           failure.status() == HTTP_FORBIDDEN
               ? "; grant create and patch on leases in namespace " + place.namespace
