@@ -1,9 +1,6 @@
 package io.github.csihealth.csi.mount;
 
-import java.nio.file.FileStore;
-import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,8 +10,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The watchdog's threads and the callers of the checks use it concurrently, without a lock.
  */
 final class DirectoryHistory {
-
-  private record CachedFileStore(Path path, FileStore store) {}
 
   private volatile boolean hasStatWorked;
   private volatile boolean hasStatfsWorked;
@@ -30,7 +25,7 @@ final class DirectoryHistory {
   /** The {@link #permissions} at the last successful write probe; null if there was none. */
   private volatile @Nullable Map<String, Object> permissionsAtWrite;
 
-  private volatile @Nullable CachedFileStore fileStore;
+  private final CapacityReader capacityReader = new CapacityReader();
 
   /** Records a successful stat, with the owner and mode that it has returned. */
   void recordStat(Map<String, Object> currentPermissions) {
@@ -94,20 +89,7 @@ final class DirectoryHistory {
     return wasMountedWritable;
   }
 
-  /** Caches a {@link FileStore}, which is slow to get. It is valid only for this path. */
-  void cacheFileStore(Path path, FileStore store) {
-    fileStore = new CachedFileStore(path, store);
-  }
-
-  Optional<FileStore> cachedFileStore(Path path) {
-    CachedFileStore cached = fileStore;
-    if (cached == null || !cached.path().equals(path)) {
-      return Optional.empty();
-    }
-    return Optional.of(cached.store());
-  }
-
-  void forgetFileStore() {
-    fileStore = null;
+  CapacityReader capacityReader() {
+    return capacityReader;
   }
 }

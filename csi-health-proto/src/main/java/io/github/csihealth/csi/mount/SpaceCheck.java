@@ -8,18 +8,11 @@ import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * Calls statfs on a directory, and finds out whether its volume is full. While attributes are
  * cached, statfs is also the only call that reaches an NFS or SMB server.
- *
- * <p>Java has two ways to call statfs. {@link File} is fast, but returns 0 on errors. A {@link
- * FileStore} reports errors, but getting one parses the mount table. So a {@code FileStore} is used
- * only while the capacity reads as 0, and is cached for that time.
  */
 record SpaceCheck(Path path, Mount mount, DirectoryHistory history) {
 
@@ -42,51 +35,24 @@ record SpaceCheck(Path path, Mount mount, DirectoryHistory history) {
 
   /** Returns whether the volume is full. A volume with free space takes a single statfs. */
   private boolean checkWhetherFull() throws IOException {
-    File file = path.toFile();
-    Optional<FileStore> cached = history.cachedFileStore(path);
+    CapacityReader reader = history.capacityReader();
     if (mount.isObjectStore()) {
       // An object store is never full. It gets a statfs only to see that the call works.
-      var unused = readCapacity(file, cached);
+      var unused = reader.readAndUpdateMode(path, mount);
       return false;
     }
-    boolean lastCapacityWasZero = cached.isPresent();
-    if (!lastCapacityWasZero && file.getUsableSpace() >= FULL_BELOW_BYTES) {
+    File file = path.toFile();
+    // Ample free space settles the question, unless the last check could not get a capacity.
+    if (!reader.lacksCapacityOf(path) && file.getUsableSpace() >= FULL_BELOW_BYTES) {
       return false;
     }
-    long capacity = readCapacity(file, cached);
+    long capacity = reader.readAndUpdateMode(path, mount);
     if (capacity == 0) { // The file system reports no size.
       return false;
     }
     long onePercent = capacity / 100;
     // Read the usable space again, because an earlier 0 may have been an error.
     return file.getUsableSpace() < Math.min(FULL_BELOW_BYTES, onePercent);
-  }
-
-  /**
-   * Reads the capacity, and throws if statfs fails. A {@link FileStore} is cached when a 0 may hide
-   * an error, and stays cached until it shows a capacity.
-   */
-  private long readCapacity(File file, Optional<FileStore> cached) throws IOException {
-    if (cached.isPresent()) {
-      return readCapacityOfCached(cached.get());
-    }
-    long capacity = file.getTotalSpace();
-    boolean mayHaveFailed = capacity == 0 && (mount.hasServerOrDaemon() || mount.isOnDisk());
-    if (!mayHaveFailed) {
-      history.forgetFileStore(); // The history may hold the store of another pod's path.
-      return capacity;
-    }
-    FileStore store = Files.getFileStore(path);
-    history.cacheFileStore(path, store);
-    return readCapacityOfCached(store);
-  }
-
-  private long readCapacityOfCached(FileStore store) throws IOException {
-    long capacity = store.getTotalSpace();
-    if (capacity != 0) {
-      history.forgetFileStore();
-    }
-    return capacity;
   }
 
   private VolumeHealthReport reportFailure(IOException error) {
