@@ -33,7 +33,8 @@ record StatCheck(Path path, Mount mount, DirectoryHistory history) {
       MountFault.SOURCE_DELETED.report("the mounted directory or share no longer exists");
 
   Finding run() {
-    // The owner takes longer to read, and matters only when a server denies access.
+    // A local file system gets only the mode. The owner takes longer to read, and matters only when
+    // a server denies access.
     String names = mount.hasServerOrDaemon() ? "unix:mode,uid,gid,nlink" : "unix:mode";
     Map<String, Object> attributes;
     try {
@@ -41,7 +42,8 @@ record StatCheck(Path path, Mount mount, DirectoryHistory history) {
     } catch (IOException e) {
       return Finding.of(reportFailure(e));
     }
-    history.recordStat(Maps.filterKeys(attributes, name -> !name.equals("nlink")));
+    Map<String, Object> permissions = Maps.filterKeys(attributes, name -> !name.equals("nlink"));
+    history.recordStat(permissions);
     Content content = contentOf((int) requireNonNull(attributes.get("mode")));
     // The link count is null on a local file system, where it is not requested.
     boolean hasZeroLinks = Objects.equals(attributes.get("nlink"), 0);
@@ -91,18 +93,18 @@ record StatCheck(Path path, Mount mount, DirectoryHistory history) {
     Path parent = path.getParent();
     boolean cannotEnterParent = parent != null && !Files.isExecutable(parent);
     if (cannotEnterParent) {
-      return SystemError.report("stat", error);
+      // A denial then comes from the parent, so it never counts as lost access to the volume.
+      return SystemError.report("stat", error, /* workedBefore= */ false);
     }
     boolean mayBeDeleted = mount.isSourceUnlinked() || mount.hasServerOrDaemon();
     if (error instanceof NoSuchFileException && mayBeDeleted) {
       return DIRECTORY_DELETED;
     }
     boolean statWorkedBefore = mount.hasServerOrDaemon() && history.hasStatWorked();
-    // An unrecognized error, which includes every translated message, is always a fault of the
-    // volume. If stat worked before, SystemError.report reports it as lost access. Otherwise that
-    // method would report only a failed check, so the fault is reported here.
-    if (!statWorkedBefore && SystemError.of(error) == SystemError.OTHER) {
-      return MountFault.ERRORS.report("stat failed: " + SystemError.text(error));
+    if (SystemError.of(error) == SystemError.OTHER) {
+      // An unrecognized error, which includes every translated message, is a fault of the volume.
+      MountFault fault = statWorkedBefore ? MountFault.ACCESS_LOST : MountFault.ERRORS;
+      return fault.report("stat failed: " + SystemError.text(error));
     }
     return SystemError.report("stat", error, statWorkedBefore);
   }
