@@ -22,9 +22,12 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
- * Runs the checks of several paths concurrently, and waits for their findings. It remembers the
- * last report of each path, so that it can confirm a change against a fresh mount table.
- * Thread-safe.
+ * Runs the checks of several paths concurrently, and waits for their findings. Thread-safe.
+ *
+ * <p>It remembers the last report of a path on request, for two purposes. A report that differs
+ * from the remembered report is confirmed against a fresh mount table. And once a path has a
+ * remembered report, {@link RequestCheck} no longer excuses a missing mount there as "not published
+ * yet".
  */
 final class CheckRunner {
 
@@ -59,18 +62,20 @@ final class CheckRunner {
     lastReports.put(path, report);
   }
 
+  /** Drops the report of a path, so that the path counts as new again. */
   void forget(Path path) {
     lastReports.invalidate(path);
   }
 
+  /** Whether a report was remembered for the path, and has not been forgotten or evicted. */
   boolean remembers(Path path) {
     return lastReports.getIfPresent(path) != null;
   }
 
   /**
-   * Checks the paths. A path whose health has changed is checked again, unless a fresh mount table
-   * shows its mount unchanged. The volume may have been mounted or unmounted after the first table
-   * was read.
+   * Checks the paths, without remembering their reports. A path whose health has changed is checked
+   * again, unless a fresh mount table shows its mount unchanged. The volume may have been mounted
+   * or unmounted after the first table was read.
    *
    * @return a mutable map with a finding for each path, in the given order
    */
