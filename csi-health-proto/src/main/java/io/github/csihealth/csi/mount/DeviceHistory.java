@@ -1,58 +1,35 @@
 package io.github.csihealth.csi.mount;
 
-import com.google.common.base.Ticker;
-import io.github.csihealth.csi.mount.internal.device.Activity;
-import io.github.csihealth.csi.mount.internal.device.Stall;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What earlier checks and samples of a block device have shown.
  *
- * <p>Checks and timers use it concurrently, without a lock. Only {@link #recordSample} must not run
- * concurrently with itself, which the {@link Watchdog} ensures.
+ * <p>Checks and timers use it concurrently, without a lock. Each sample builds on the previous one,
+ * so the {@link Watchdog} takes the samples of a device one at a time.
  */
 final class DeviceHistory {
 
-  private volatile Finding lastSample = Finding.NOTHING;
-  private volatile @Nullable Activity activity;
-  private volatile @Nullable Stall stall;
-  private volatile boolean hasFailedRead;
+  private volatile DeviceSample lastSample = DeviceSample.EMPTY;
+  private volatile boolean hasReadContradictedSysfs;
   private volatile long lastCheckNanos;
   private final AtomicBoolean hasBackgroundSample = new AtomicBoolean();
 
-  /**
-   * Records a sample of the device in sysfs, and starts, continues or ends the stall.
-   *
-   * @param counters the device's I/O counters, or null if the sample found no device
-   */
-  void recordSample(Finding sample, @Nullable Activity counters, Ticker ticker) {
-    activity = counters;
-    stall = counters == null ? null : Stall.afterSample(stall, counters, ticker.read());
+  void recordSample(DeviceSample sample) {
     lastSample = sample;
   }
 
-  Finding lastSample() {
+  DeviceSample lastSample() {
     return lastSample;
   }
 
-  /** The I/O counters of the last sample, or null if that sample found no device. */
-  @Nullable Activity activity() {
-    return activity;
+  void recordRead(boolean contradictsSysfs) {
+    hasReadContradictedSysfs = contradictsSysfs;
   }
 
-  /** The current stall, or null if no I/O was pending in the last sample. */
-  @Nullable Stall stall() {
-    return stall;
-  }
-
-  void recordRead(boolean hasFailed) {
-    hasFailedRead = hasFailed;
-  }
-
-  /** Whether the last direct read found a problem that sysfs did not show. */
-  boolean hasFailedRead() {
-    return hasFailedRead;
+  /** Whether the last direct read gave another report than sysfs, as after an error or a hang. */
+  boolean hasReadContradictedSysfs() {
+    return hasReadContradictedSysfs;
   }
 
   void recordCheck(long nowNanos) {

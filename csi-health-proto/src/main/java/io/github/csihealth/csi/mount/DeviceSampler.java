@@ -1,6 +1,5 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.csihealth.csi.mount.Watchdog.Kind;
@@ -18,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Takes samples of one device in sysfs, under the watchdog, and records each in the device's
- * history. A sample consists of the state of the device stack and its I/O counters. Thread-safe.
+ * history. Thread-safe.
  */
 final class DeviceSampler {
 
@@ -54,40 +53,39 @@ final class DeviceSampler {
   }
 
   /** Takes a sample, with the states that the stack may have cached already. */
-  CompletableFuture<Finding> sample(DeviceStack stack) {
-    return watchdog.run(step, table, () -> completedFuture(readAndRecord(stack)));
+  CompletableFuture<DeviceSample> sample(DeviceStack stack) {
+    // The watchdog passes on only the observation, or its own finding if the read hangs or throws.
+    // The counters and the stall are the newest in the history, which concurrent checks share.
+    return watchdog
+        .run(step, table, () -> completedFuture(readAndRecord(stack).observation()))
+        .thenApply(observation -> history.lastSample().withObservation(observation));
   }
 
   /** Takes a sample in which all states are read anew. */
-  CompletableFuture<Finding> sampleAgain() {
+  CompletableFuture<DeviceSample> sampleAgain() {
     return sample(new DeviceStack(options.root(), table));
   }
 
-  /**
-   * Reads the device and updates its history. The finding has the device, but does not report its
-   * state yet: its reports show only what could not be read.
-   *
-   * <p>If the device was found, the {@link DeviceWatch} later replaces the device report, so a
-   * failure to read the counters goes into the mount report. If the device cannot be found, nothing
-   * replaces the device report, which then holds that failure.
-   */
-  private Finding readAndRecord(DeviceStack stack) {
-    Finding sample = Finding.NOTHING;
-    Activity activity = null;
-    try {
-      Optional<Device> device = lookup.readFrom(stack);
-      if (device.isPresent()) {
-        activity = Activity.read(device.get());
-        sample = Finding.of(activity.report()).withDevice(device.get(), HEALTHY);
-      }
-    } catch (IOException e) {
-      String problem = "cannot follow the device in /sys: " + SystemError.text(e);
-      sample =
-          Finding.NOTHING.withDevice(
-              /* newDevice= */ null, MountFault.CHECK_FAILED.report(problem));
-    }
-    history.recordSample(sample, activity, options.time());
+  private DeviceSample readAndRecord(DeviceStack stack) {
+    DeviceSample sample = read(stack);
+    history.recordSample(sample);
     return sample;
+  }
+
+  private DeviceSample read(DeviceStack stack) {
+    Optional<Device> device;
+    try {
+      device = lookup.readFrom(stack);
+    } catch (IOException e) {
+      return DeviceSample.ofFailedLookup(
+          "cannot follow the device in /sys: " + SystemError.text(e));
+    }
+    if (device.isEmpty()) {
+      return DeviceSample.EMPTY;
+    }
+    Activity activity = Activity.read(device.get());
+    Stall stall = Stall.afterSample(history.lastSample().stall(), activity, options.time().read());
+    return DeviceSample.of(device.get(), activity, stall);
   }
 
   /**
@@ -95,7 +93,7 @@ final class DeviceSampler {
    * nothing else could show that it stayed in that state. Each device has at most one such timer.
    */
   void sampleInBackgroundWhileQueuing() {
-    Activity activity = history.activity();
+    Activity activity = history.lastSample().activity();
     if (activity == null || !activity.isQueuing()) {
       return;
     }

@@ -13,15 +13,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of some or all checks of a path. It keeps the report on the mount apart from the
- * report on the device, so that an inspection can show which layer has failed.
+ * The result of some or all checks of a path. It has two reports, so that an inspection can show
+ * which layer has failed. A verdict on the device belongs in the device report. Every other
+ * condition belongs in the mount report, including a call of any check that timed out or failed.
  *
- * @param mountReport what the calls on the path have found. It also holds what a check of the
- *     device reports besides the device's state, such as a timeout or unreadable counters
+ * @param mountReport the conditions that an inspection attributes to the file system
  * @param mount the mount through which the checks ran, which may be that of another pod; null if
  *     they have reached none
- * @param deviceReport what sysfs and direct reads have shown of the device, or why the device could
- *     not be found in sysfs
+ * @param deviceReport the verdict on the device: its faults, or that it could not be found in sysfs
  * @param device the device under the path; null if there is none, or it was not found
  * @param isStuck whether a system call of the checks has not returned
  */
@@ -55,6 +54,16 @@ record Finding(
   static Finding of(VolumeHealthReport mountReport, Content content) {
     return new Finding(
         mountReport, content, /* mount= */ null, HEALTHY, /* device= */ null, /* isStuck= */ false);
+  }
+
+  /** Returns a finding with only a verdict on a device. */
+  static Finding ofDevice(Device device, VolumeHealthReport deviceReport) {
+    return NOTHING.withDevice(device, deviceReport);
+  }
+
+  /** Returns a finding with only the reason why the device could not be found. */
+  static Finding ofUnknownDevice(VolumeHealthReport deviceReport) {
+    return NOTHING.withDevice(/* newDevice= */ null, deviceReport);
   }
 
   Finding withContent(Content newContent) {

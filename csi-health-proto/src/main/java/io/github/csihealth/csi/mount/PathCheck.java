@@ -91,6 +91,7 @@ final class PathCheck {
         .thenApply(
             found -> {
               boolean hasOwnDevice = found.device() != null; // The path is a raw block volume.
+              // All that the device check has reported becomes the verdict on the device.
               return hasOwnDevice ? found : found.withDevice(ofDevice.device(), ofDevice.report());
             });
   }

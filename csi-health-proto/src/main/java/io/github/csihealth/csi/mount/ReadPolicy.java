@@ -23,9 +23,9 @@ final class ReadPolicy {
     this.queuingDevices = queuingDevices;
   }
 
-  /** Records that a device, or each member of a pool, is completing requests. */
+  /** Records that a device, or each member of a btrfs pool, is completing requests. */
   void markBusy(Device device) {
-    device.members().forEach(member -> busyDevices.add(member.kernelName()));
+    device.openedDevices().forEach(opened -> busyDevices.add(opened.kernelName()));
   }
 
   /** Whether a check may cause I/O on this device. It may read the device's timeouts in sysfs. */

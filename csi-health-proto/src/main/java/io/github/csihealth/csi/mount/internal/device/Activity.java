@@ -22,12 +22,17 @@ public final class Activity {
 
   private final boolean isQueuing;
 
-  /** The counters that represent the volume's own requests, by kernel name. */
-  private final Map<String, Counters> ownCounters = new HashMap<>(INITIAL_CAPACITY);
+  /**
+   * The counters that show whether the volume has I/O pending or has completed any, by kernel name.
+   * They are those of the {@linkplain Device#openedDevices opened devices}, and of their parts
+   * where a device keeps no statistics. While the device is {@code WAITING} for a connection, they
+   * are those of the disks at the bottom instead.
+   */
+  private final Map<String, Counters> volumeCounters = new HashMap<>(INITIAL_CAPACITY);
 
   /**
    * The counters of the disks at the bottom, which other volumes may share. They are read only if
-   * requests are pending.
+   * requests are pending on a device that is neither suspended nor waiting.
    */
   private final Map<String, Counters> diskCounters = new HashMap<>(INITIAL_CAPACITY);
 
@@ -45,16 +50,17 @@ public final class Activity {
       // Only the disks at the bottom show progress, because a device without a connection may fail
       // each request at once, and counts that as completed.
       case WAITING ->
-          activity.readOwn(device.selfAndDescendants().filter(Device::isBottom).toList());
-      case SUSPENDED -> activity.readOwn(device.members());
-      case UP, FAILED, DETACHED -> activity.readMembersAndDisks(device);
+          activity.readVolumeCounters(
+              device.selfAndDescendants().filter(Device::isBottom).toList());
+      case SUSPENDED -> activity.readVolumeCounters(device.openedDevices());
+      case UP, FAILED, DETACHED -> activity.readOpenedDevicesAndDisks(device);
     }
     return activity;
   }
 
-  private void readMembersAndDisks(Device device) {
-    for (Device member : device.members()) {
-      Counters counters = readOwnOrParts(member);
+  private void readOpenedDevicesAndDisks(Device device) {
+    for (Device opened : device.openedDevices()) {
+      Counters counters = readDeviceOrParts(opened);
       hasRequestsAtTop |= counters.hasRequestsInFlight();
     }
     if (isPending()) {
@@ -64,14 +70,14 @@ public final class Activity {
 
   /**
    * Reads and returns the counters of a device. If the device keeps no statistics, which can happen
-   * with NVMe multipath, the counters of its parts are recorded as the volume's own too.
+   * with NVMe multipath, the counters of its parts are recorded in {@link #volumeCounters} too.
    */
-  private Counters readOwnOrParts(Device device) {
+  private Counters readDeviceOrParts(Device device) {
     Counters counters = readCounters(device);
-    ownCounters.put(device.kernelName(), counters);
+    volumeCounters.put(device.kernelName(), counters);
     try {
       if (!device.isBottom() && !counters.areUpdatedFor(device)) {
-        device.parts().forEach(this::readOwnOrParts);
+        device.parts().forEach(this::readDeviceOrParts);
       }
     } catch (IOException e) {
       recordFailure(device, e);
@@ -79,9 +85,9 @@ public final class Activity {
     return counters;
   }
 
-  /** Reads the counters of these devices, and records them as those of the volume. */
-  private void readOwn(List<Device> devices) {
-    devices.forEach(device -> ownCounters.put(device.kernelName(), readCounters(device)));
+  /** Reads the counters of these devices into {@link #volumeCounters}. */
+  private void readVolumeCounters(List<Device> devices) {
+    devices.forEach(device -> volumeCounters.put(device.kernelName(), readCounters(device)));
   }
 
   /**
@@ -92,7 +98,7 @@ public final class Activity {
     if (device.isBottom() || device.isMultipath()) {
       diskCounters.computeIfAbsent(
           device.kernelName(),
-          name -> requireNonNullElseGet(ownCounters.get(name), () -> readCounters(device)));
+          name -> requireNonNullElseGet(volumeCounters.get(name), () -> readCounters(device)));
     }
     device.parts().forEach(this::readDisks);
   }
@@ -126,18 +132,21 @@ public final class Activity {
     return isQueuing;
   }
 
-  /** Whether the volume's device itself counts requests in flight. */
+  /**
+   * Whether the volume's device itself counts requests in flight. It is always false while the
+   * device {@linkplain #isQueuing queues I/O}.
+   */
   public boolean hasRequestsAtTop() {
     return hasRequestsAtTop;
   }
 
   /** Whether the volume has requests in flight, or would queue a new request. */
   boolean isPending() {
-    return isQueuing || ownCounters.values().stream().anyMatch(Counters::hasRequestsInFlight);
+    return isQueuing || volumeCounters.values().stream().anyMatch(Counters::hasRequestsInFlight);
   }
 
   public boolean isOnlyWriting() {
-    return !isQueuing && ownCounters.values().stream().allMatch(Counters::isOnlyWriting);
+    return !isQueuing && volumeCounters.values().stream().allMatch(Counters::isOnlyWriting);
   }
 
   /**
@@ -159,7 +168,7 @@ public final class Activity {
    * of them is stuck.
    */
   public boolean hasProgressedSince(Activity earlier) {
-    if (anyDevice(ownCounters, Counters::hasCompletedSince, earlier)) {
+    if (anyDevice(volumeCounters, Counters::hasCompletedSince, earlier)) {
       return true;
     }
     return anyDevice(diskCounters, Counters::hasCompletedSince, earlier)
@@ -168,7 +177,7 @@ public final class Activity {
 
   /** Whether a request has been in flight ever since the earlier sample. */
   boolean hasWaitedSince(Activity earlier) {
-    return anyDevice(ownCounters, Counters::isStuckSince, earlier);
+    return anyDevice(volumeCounters, Counters::isStuckSince, earlier);
   }
 
   /**
@@ -179,7 +188,7 @@ public final class Activity {
       Map<String, Counters> devices, BiPredicate<Counters, Counters> test, Activity earlier) {
     for (Map.Entry<String, Counters> device : devices.entrySet()) {
       String name = device.getKey();
-      Counters before = earlier.ownCounters.getOrDefault(name, earlier.diskCounters.get(name));
+      Counters before = earlier.volumeCounters.getOrDefault(name, earlier.diskCounters.get(name));
       if (before != null && test.test(device.getValue(), before)) {
         return true;
       }

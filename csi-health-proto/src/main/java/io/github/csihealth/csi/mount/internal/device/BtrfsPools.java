@@ -6,7 +6,6 @@ import static io.github.csihealth.csi.mount.internal.device.Sysfs.readNumber;
 import static io.github.csihealth.csi.mount.internal.device.Sysfs.readOptional;
 import static java.util.Map.entry;
 
-import com.google.common.math.IntMath;
 import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
 import java.io.IOException;
@@ -85,13 +84,13 @@ final class BtrfsPools {
     List<Device> down = Device.filterDown(members);
     int absent = countAbsentMembers(pool);
     int tolerance = readTolerance(pool);
+    // Absent members do not count against the tolerance, because a file system that was mounted
+    // degraded works without them.
     boolean hasAllData = down.size() < members.size() && down.size() <= tolerance;
     if (!hasAllData) {
       return device.withStateFromParts();
     }
-    // A file system that was mounted degraded works without its absent members.
-    int toleranceWithAbsent = IntMath.saturatedAdd(tolerance, absent);
-    return device.withRaidState(down, absent, members.size() + absent, toleranceWithAbsent);
+    return device.withLostRaidMembers(down, absent, /* size= */ members.size() + absent);
   }
 
   private static int countAbsentMembers(Path pool) throws IOException {

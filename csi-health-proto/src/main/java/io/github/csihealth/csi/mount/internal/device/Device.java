@@ -13,33 +13,71 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node in the tree of storage under a volume, with the rules by which its state follows from its
- * parts. It is a block device, a btrfs pool, an NVMe controller or a file server.
+ * parts.
  *
- * @param kernelName the kernel's name for a block device, such as {@code dm-3}, or its {@code
- *     major:minor} if it is gone and its name is unknown. An NVMe controller has the name of the
- *     block device that counts the requests through that controller, such as {@code nvme0c1n1}. A
- *     file server has its share, and a btrfs pool the empty string
- * @param sysfsDir the directory of that block device in sysfs; empty for a block device that is
- *     gone, for a file server and for a btrfs pool
- * @param name what users call it
- * @param type the kind of device that users see, such as {@code LVM} or {@code iSCSI}. Three values
- *     also decide how the device is checked: {@link #MULTIPATH}, {@link #PARTITION} and {@link
- *     #POOL}
- * @param problem why it is not up, or what it has lost; otherwise empty
- * @param loss the fault of a device that works although it has lost a part, or {@code CHECK_FAILED}
- *     if its state {@linkplain #isUnknown could not be read}; otherwise null
+ * @param kernelName the name that identifies the node to the kernel; see each {@link Kind}
+ * @param sysfsDir the directory of the node's block device in sysfs; empty if it has no block
+ *     device, or that device is gone
+ * @param name what users call the node
+ * @param label the type that users see, such as {@code LVM} or {@code iSCSI}; only for display
  * @param parts the devices directly below it: its members, its paths, or the disk of a partition
  */
 public record Device(
+    Kind kind,
     String kernelName,
     Optional<Path> sysfsDir,
     String name,
-    String type,
-    State state,
-    String problem,
-    @Nullable MountFault loss,
+    String label,
+    Status status,
     Link link,
     List<Device> parts) {
+
+  /** The kinds of nodes. */
+  public enum Kind {
+    /**
+     * A block device of none of the other kinds. Its kernel name is like {@code dm-3}, or is its
+     * {@code major:minor} if the device is gone and its name is unknown.
+     */
+    BLOCK_DEVICE,
+    /** A block device that is a partition of a disk. */
+    PARTITION,
+    /** A multipath block device of device-mapper. */
+    MULTIPATH,
+    /**
+     * A controller through which an NVMe namespace is reached. It has the kernel name of the block
+     * device that counts the requests through it, such as {@code nvme0c1n1}.
+     */
+    NVME_CONTROLLER,
+    /** All block devices of a btrfs file system. Its kernel name is the file system's UUID. */
+    BTRFS_POOL,
+    /** The server of a network file system. Its kernel name is the share. */
+    FILE_SERVER
+  }
+
+  /**
+   * The health of one node. It is always replaced as a whole, so a device that gets a new state no
+   * longer has its earlier loss.
+   *
+   * @param problem what an inspection shows as wrong with the device; empty if nothing is
+   * @param loss the fault of a device that is up although it has lost a part; otherwise null
+   * @param isUnknown whether the state could not be read. Such a device counts as up
+   */
+  public record Status(State state, String problem, @Nullable MountFault loss, boolean isUnknown) {
+
+    private static final Status HEALTHY = of(State.UP, /* problem= */ "");
+
+    private static Status of(State state, String problem) {
+      return new Status(state, problem, /* loss= */ null, /* isUnknown= */ false);
+    }
+
+    /** Reports what is wrong with a device although it is up: a loss, or an unknown state. */
+    private VolumeHealthReport reportWhileUp() {
+      if (isUnknown) {
+        return MountFault.CHECK_FAILED.report(problem);
+      }
+      return loss == null ? VolumeHealthReport.HEALTHY : loss.report(problem);
+    }
+  }
 
   /** The state of a device, from best to worst. */
   public enum State {
@@ -60,66 +98,73 @@ public record Device(
     DOWN
   }
 
-  // The types that are both labels and tags, for isMultipath, isPartition and isPool.
-  static final String MULTIPATH = "multipath";
-  static final String PARTITION = "partition";
-  private static final String POOL = "btrfs pool";
-
   private static final int NAMES_IN_A_MESSAGE = 4;
 
-  static Device of(Path sysfsDir, String name, String type, List<Device> parts) {
-    return newWorkingDevice(Sysfs.nameOf(sysfsDir), Optional.of(sysfsDir), name, type, parts);
+  /** Returns a healthy node that has a block device in sysfs. */
+  static Device of(Kind kind, Path sysfsDir, String name, String label, List<Device> parts) {
+    String kernelName = Sysfs.nameOf(sysfsDir);
+    return new Device(
+        kind, kernelName, Optional.of(sysfsDir), name, label, Status.HEALTHY, Link.NONE, parts);
   }
 
-  static Device of(Path sysfsDir, String type, List<Device> parts) {
-    return of(sysfsDir, Sysfs.nameOf(sysfsDir), type, parts);
+  /** Returns a healthy {@link Kind#BLOCK_DEVICE} that users know by its kernel name. */
+  static Device of(Path sysfsDir, String label, List<Device> parts) {
+    return of(Kind.BLOCK_DEVICE, sysfsDir, Sysfs.nameOf(sysfsDir), label, parts);
   }
 
-  static Device pool(String name, List<Device> members) {
-    return newWorkingDevice(/* kernelName= */ "", Optional.empty(), name, POOL, members);
+  static Device pool(String uuid, List<Device> members) {
+    return withoutSysfsDir(Kind.BTRFS_POOL, uuid, "btrfs pool", members);
   }
 
-  public static Device server(String share, String type) {
-    return newWorkingDevice(share, Optional.empty(), share, type, List.of());
+  public static Device server(String share, String label) {
+    return withoutSysfsDir(Kind.FILE_SERVER, share, label, List.of());
   }
 
   static Device detached(String name) {
-    return newWorkingDevice(name, Optional.empty(), name, "disk", List.of())
+    return withoutSysfsDir(Kind.BLOCK_DEVICE, name, "disk", List.of())
         .withState(State.DETACHED, "device " + name + " is detached");
   }
 
-  private static Device newWorkingDevice(
-      String kernelName, Optional<Path> sysfsDir, String name, String type, List<Device> parts) {
+  private static Device withoutSysfsDir(Kind kind, String name, String label, List<Device> parts) {
     return new Device(
-        kernelName,
-        sysfsDir,
+        kind,
+        /* kernelName= */ name,
+        Optional.empty(),
         name,
-        type,
-        State.UP,
-        /* problem= */ "",
-        /* loss= */ null,
+        label,
+        Status.HEALTHY,
         Link.NONE,
         parts);
   }
 
-  /** Sets the state and the problem, and clears any loss. */
-  public Device withState(State state, String problem) {
-    return new Device(
-        kernelName, sysfsDir, name, type, state, problem, /* loss= */ null, link, parts);
+  private Device withStatus(Status newStatus) {
+    return new Device(kind, kernelName, sysfsDir, name, label, newStatus, link, parts);
   }
 
-  /**
-   * Returns a suspended device as up, without a problem or loss of its own. Any other device is
-   * unchanged.
-   */
+  /** Replaces the whole {@link Status} with this state and problem. */
+  public Device withState(State state, String problem) {
+    return withStatus(Status.of(state, problem));
+  }
+
+  /** Marks a device whose state could not be read. It counts as up, and reports unknown health. */
+  Device withUnknownState(String problem) {
+    return withStatus(new Status(State.UP, problem, /* loss= */ null, /* isUnknown= */ true));
+  }
+
+  /** Marks a device that works although it has lost a part. */
+  Device withLoss(MountFault loss, String problem) {
+    return withStatus(new Status(state(), problem, loss, /* isUnknown= */ false));
+  }
+
+  /** Returns a suspended device with a healthy status. Any other device is unchanged. */
   public Device ifResumed() {
-    return state == State.SUSPENDED ? withState(State.UP, /* problem= */ "") : this;
+    return state() == State.SUSPENDED ? withStatus(Status.HEALTHY) : this;
   }
 
   /** Marks this device as a storage path, whose connection is up or down. */
   public Device withLink(boolean isUp) {
-    return new Device(
-        kernelName, sysfsDir, name, type, state, problem, loss, isUp ? Link.UP : Link.DOWN, parts);
+    Link newLink = isUp ? Link.UP : Link.DOWN;
+    return new Device(kind, kernelName, sysfsDir, name, label, status, newLink, parts);
   }
 
   /**
@@ -145,8 +190,8 @@ public record Device(
    * down, the rest can still be read.
    */
   Device withStateFromParts() {
-    if (!parts.isEmpty() && parts.stream().allMatch(part -> part.state == State.SUSPENDED)) {
-      return withState(State.SUSPENDED, parts.get(0).problem);
+    if (!parts.isEmpty() && parts.stream().allMatch(part -> part.state() == State.SUSPENDED)) {
+      return withState(State.SUSPENDED, parts.get(0).problem());
     }
     List<Device> down = filterDown(parts);
     if (down.isEmpty()) {
@@ -154,7 +199,7 @@ public record Device(
     }
     String text =
         parts.size() == 1
-            ? down.get(0).problem
+            ? down.get(0).problem()
             : describeDown(down.size(), parts.size(), "device", down);
     return down.size() == parts.size()
         ? withState(bestStateOf(down), text)
@@ -174,36 +219,43 @@ public record Device(
     if (lost == 0) {
       return this;
     }
-    String text = describeDown(lost, size, "RAID member", down);
-    return lost <= tolerance
-        ? withLoss(MountFault.RAID_DEGRADED, text)
-        : withState(bestStateOf(down), text);
-  }
-
-  /** Marks a device whose state could not be read. It counts as up, and reports unknown health. */
-  Device withUnknownState(String problem) {
-    return withLoss(MountFault.CHECK_FAILED, problem);
-  }
-
-  /** Marks a device that works although it has lost a part. */
-  Device withLoss(MountFault fault, String text) {
-    return new Device(kernelName, sysfsDir, name, type, state, text, fault, link, parts);
+    if (lost <= tolerance) {
+      return withLostRaidMembers(down, absent, size);
+    }
+    return withState(bestStateOf(down), describeDown(lost, size, "RAID member", down));
   }
 
   /**
-   * Sets the problem that the device's {@link StorageLayer} shows, and clears any loss. The state
-   * is unchanged.
+   * Marks a RAID array that still works as degraded, if it has lost any member. The parameters are
+   * those of {@link #withRaidState}.
    */
-  public Device withProblem(String text) {
-    return withState(state, text);
+  Device withLostRaidMembers(List<Device> down, int absent, int size) {
+    int lost = down.size() + absent;
+    if (lost == 0) {
+      return this;
+    }
+    return withLoss(MountFault.RAID_DEGRADED, describeDown(lost, size, "RAID member", down));
+  }
+
+  public State state() {
+    return status.state();
+  }
+
+  String problem() {
+    return status.problem();
+  }
+
+  /** Whether the device is up, but has lost a part with this fault. */
+  boolean hasLoss(MountFault fault) {
+    return status.loss() == fault;
   }
 
   public boolean isPool() {
-    return type.equals(POOL);
+    return kind == Kind.BTRFS_POOL;
   }
 
   public boolean isUp() {
-    return state == State.UP;
+    return state() == State.UP;
   }
 
   /**
@@ -211,20 +263,20 @@ public record Device(
    * not down, because routine maintenance suspends devices.
    */
   public boolean isDown() {
-    return state != State.UP && state != State.SUSPENDED;
+    return state() != State.UP && state() != State.SUSPENDED;
   }
 
   /** Whether the device's state could not be read. */
   public boolean isUnknown() {
-    return loss == MountFault.CHECK_FAILED;
+    return status.isUnknown();
   }
 
   boolean isMultipath() {
-    return type.equals(MULTIPATH);
+    return kind == Kind.MULTIPATH;
   }
 
   boolean isPartition() {
-    return type.equals(PARTITION);
+    return kind == Kind.PARTITION;
   }
 
   /** Whether this device is at the bottom of the stack. */
@@ -233,15 +285,16 @@ public record Device(
   }
 
   /**
-   * Returns the block devices that a file system opens: the parts of a pool, or else this device.
+   * Returns the block devices that a file system opens: the parts of a btrfs pool, or else only
+   * this device.
    */
-  public List<Device> members() {
+  public List<Device> openedDevices() {
     return isPool() ? parts : List.of(this);
   }
 
   /** Whether the device is suspended or disconnected, so that it would queue a new request. */
   boolean isQueuing() {
-    return state == State.SUSPENDED || state == State.WAITING;
+    return state() == State.SUSPENDED || state() == State.WAITING;
   }
 
   public Stream<Device> selfAndDescendants() {
@@ -250,10 +303,10 @@ public record Device(
 
   /** Reports the state of this device. If it queues I/O, it is unresponsive, like a hung call. */
   public VolumeHealthReport report() {
-    return switch (state) {
-      case DETACHED -> MountFault.DEVICE_MISSING.report(problem);
-      case FAILED -> MountFault.DEVICE_UNREADABLE.report(problem);
-      case SUSPENDED, WAITING -> MountFault.UNRESPONSIVE.report(problem);
+    return switch (state()) {
+      case DETACHED -> MountFault.DEVICE_MISSING.report(problem());
+      case FAILED -> MountFault.DEVICE_UNREADABLE.report(problem());
+      case SUSPENDED, WAITING -> MountFault.UNRESPONSIVE.report(problem());
       case UP -> reportLosses();
     };
   }
@@ -263,7 +316,7 @@ public record Device(
    */
   public VolumeHealthReport reportAfterLongStall() {
     if (isQueuing()) {
-      return MountFault.HUNG.report(problem + "; no I/O for more than a minute");
+      return MountFault.HUNG.report(problem() + "; no I/O for more than a minute");
     }
     return report();
   }
@@ -273,7 +326,7 @@ public record Device(
    * because the device's own state or loss already accounts for them.
    */
   private VolumeHealthReport reportLosses() {
-    VolumeHealthReport all = loss == null ? VolumeHealthReport.HEALTHY : loss.report(problem);
+    VolumeHealthReport all = status.reportWhileUp();
     for (Device part : parts) {
       if (part.isDown()) {
         continue;
@@ -288,9 +341,9 @@ public record Device(
 
   /** Converts this tree for display. A problem appears only on the layer where it originates. */
   public StorageLayer toLayer() {
-    boolean isInherited = parts.stream().anyMatch(part -> part.problem.equals(problem));
+    boolean isInherited = parts.stream().anyMatch(part -> part.problem().equals(problem()));
     return new StorageLayer(
-        name, type, isInherited ? "" : problem, parts.stream().map(Device::toLayer).toList());
+        name, label, isInherited ? "" : problem(), parts.stream().map(Device::toLayer).toList());
   }
 
   static List<Device> filterDown(List<Device> devices) {

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.math.LongMath;
 import com.google.common.primitives.Longs;
+import io.github.csihealth.csi.mount.internal.device.Device.Kind;
 import io.github.csihealth.csi.mount.internal.device.Device.State;
 import java.io.IOException;
 import java.math.RoundingMode;
@@ -43,8 +44,9 @@ final class DeviceMapper {
     Device device =
         isMultipath(sysfsDir, uuid)
             ? multipathOf(sysfsDir, name, parts)
-            : readOtherTarget(sysfsDir, name, typeOf(uuid), parts);
+            : readOtherTarget(sysfsDir, name, labelOf(uuid), parts);
     if (device.isUp() && readExpected(sysfsDir, "dm/suspended").equals("1")) {
+      // The suspension replaces any lost path or member in the status.
       return device.withState(State.SUSPENDED, name + " is suspended");
     }
     return device;
@@ -58,7 +60,7 @@ final class DeviceMapper {
     return !uuid.startsWith("LVM-") && sysfsDir.resolve("mq").toFile().exists();
   }
 
-  private static String typeOf(String uuid) {
+  private static String labelOf(String uuid) {
     if (uuid.startsWith("LVM-")) {
       return "LVM";
     }
@@ -67,7 +69,7 @@ final class DeviceMapper {
 
   private static Device multipathOf(Path sysfsDir, String name, List<Device> parts) {
     List<Device> paths = parts.stream().map(DeviceMapper::asPath).toList();
-    return Device.of(sysfsDir, name, Device.MULTIPATH, paths).withStateFromPaths();
+    return Device.of(Kind.MULTIPATH, sysfsDir, name, "multipath", paths).withStateFromPaths();
   }
 
   /** Marks a part of a multipath device as a storage path, unless its transport has done so. */
@@ -79,9 +81,9 @@ final class DeviceMapper {
   }
 
   /** Reads a device-mapper device other than multipath. */
-  private static Device readOtherTarget(Path sysfsDir, String name, String type, List<Device> parts)
-      throws IOException {
-    Device device = Device.of(sysfsDir, name, type, parts);
+  private static Device readOtherTarget(
+      Path sysfsDir, String name, String label, List<Device> parts) throws IOException {
+    Device device = Device.of(Kind.BLOCK_DEVICE, sysfsDir, name, label, parts);
     if (isErrorTarget(sysfsDir, name, parts)) {
       return device.withState(State.FAILED, name + " maps to no device");
     }

@@ -7,6 +7,7 @@ import static io.github.csihealth.csi.mount.internal.device.Sysfs.readOptional;
 import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.github.csihealth.csi.mount.internal.device.Device.Kind;
 import io.github.csihealth.csi.mount.internal.device.Device.State;
 import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import io.github.csihealth.csi.mount.internal.table.Mount;
@@ -189,7 +190,8 @@ public final class DeviceStack {
     boolean isDeviceMapper = kernelName.startsWith("dm-");
     if (!isDeviceMapper && sysfsDir.resolve("partition").toFile().exists()) {
       Device disk = readCached(requireNonNull(sysfsDir.getParent()));
-      return Device.of(sysfsDir, Device.PARTITION, List.of(disk)).withStateFromParts();
+      return Device.of(Kind.PARTITION, sysfsDir, kernelName, "partition", List.of(disk))
+          .withStateFromParts();
     }
     String size = readExpected(sysfsDir, "size");
     if (isDeviceMapper && size.equals("0")) {
@@ -216,9 +218,9 @@ public final class DeviceStack {
     if (parts.isEmpty()) {
       return readDisk(sysfsDir);
     }
-    // The type is the name without its number. For example, bcache0 has the type bcache.
-    String type = kernelName.replaceFirst("[0-9]+$", "");
-    return Device.of(sysfsDir, type, parts).withStateFromParts();
+    // The label is the name without its number. For example, bcache0 has the label bcache.
+    String label = kernelName.replaceFirst("[0-9]+$", "");
+    return Device.of(sysfsDir, label, parts).withStateFromParts();
   }
 
   /**

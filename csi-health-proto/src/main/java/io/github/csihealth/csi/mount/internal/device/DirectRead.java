@@ -112,7 +112,7 @@ public final class DirectRead {
   private static Device probeStartAfterError(Device device, FileChannel channel, IOException error)
       throws IOException {
     readBlock(channel::read, /* position= */ 0);
-    if (device.loss() == MountFault.MEMBER_FAILED) {
+    if (device.hasLoss(MountFault.MEMBER_FAILED)) {
       return device; // Sysfs has already shown which member has failed.
     }
     return device.withLoss(

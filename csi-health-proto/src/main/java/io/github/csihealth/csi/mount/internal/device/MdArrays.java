@@ -13,40 +13,35 @@ import java.util.List;
 /** Reads MD arrays, the software RAID of Linux, in sysfs. */
 final class MdArrays {
 
+  /**
+   * The devices that an array lists.
+   *
+   * @param down the members that the array has marked as faulty, and those that are down although
+   *     the array shows them as in sync
+   * @param unnoticedCount how many members are down although the array shows them as in sync. An
+   *     idle array does not notice that a member is gone
+   */
+  private record Members(List<Device> all, List<Device> down, int unnoticedCount) {}
+
   private MdArrays() {}
 
-  /**
-   * Reads an array. The state of each part counts too, because an idle array does not notice that a
-   * member is gone, and still shows that member as in sync.
-   */
+  /** Reads an array, and derives its state from its own records and the state of its parts. */
   static Device read(Path sysfsDir, List<Device> parts) throws IOException {
-    var members = new ArrayList<Device>();
-    var downMembers = new ArrayList<Device>();
-    int downButInSync = 0;
-    for (Device part : parts) {
-      String role = readOptional(sysfsDir, "md/dev-" + part.kernelName() + "/state");
-      boolean isFaulty = role.contains("faulty");
-      Device member = isFaulty ? asFaulty(part) : part;
-      members.add(member);
-      if (isFaulty) {
-        downMembers.add(member);
-      } else if (role.contains("in_sync") && member.isDown()) {
-        downMembers.add(member);
-        downButInSync++;
-      }
-    }
+    Members members = readMembers(sysfsDir, parts);
     String level = readOptional(sysfsDir, "md/level");
-    Device array = Device.of(sysfsDir, "MD " + level, members);
+    Device array = Device.of(sysfsDir, "MD " + level, members.all());
     if (!level.startsWith("raid")) {
       return array.withStateFromParts();
     }
     int size = readNumber(sysfsDir, "md/raid_disks");
-    int lostCount = downButInSync + readNumber(sysfsDir, "md/degraded");
+    // "degraded" counts the losses that the array knows of: faulty, missing and rebuilding members.
+    int lostCount = readNumber(sysfsDir, "md/degraded") + members.unnoticedCount();
     // Name no more members than are lost: a faulty member stays listed after a spare replaced it.
-    List<Device> membersToReport = downMembers.subList(0, Math.min(lostCount, downMembers.size()));
-    int absent = lostCount - membersToReport.size();
-    Device evaluated = array.withRaidState(membersToReport, absent, size, toleranceOf(level, size));
-    boolean isDegradedWithoutDownMember = evaluated.loss() != null && membersToReport.isEmpty();
+    List<Device> named = members.down().subList(0, Math.min(lostCount, members.down().size()));
+    int unnamedCount = lostCount - named.size();
+    Device evaluated = array.withRaidState(named, unnamedCount, size, toleranceOf(level, size));
+    boolean isDegradedWithoutDownMember =
+        evaluated.hasLoss(MountFault.RAID_DEGRADED) && named.isEmpty();
     if (isDegradedWithoutDownMember && isRebuilding(sysfsDir)) {
       return array.withLoss(
           MountFault.RAID_DEGRADED,
@@ -54,6 +49,25 @@ final class MdArrays {
               .formatted(array.name(), size - lostCount, size));
     }
     return evaluated;
+  }
+
+  private static Members readMembers(Path sysfsDir, List<Device> parts) throws IOException {
+    var all = new ArrayList<Device>();
+    var down = new ArrayList<Device>();
+    int unnoticedCount = 0;
+    for (Device part : parts) {
+      String role = readOptional(sysfsDir, "md/dev-" + part.kernelName() + "/state");
+      boolean isFaulty = role.contains("faulty");
+      Device member = isFaulty ? asFaulty(part) : part;
+      all.add(member);
+      if (isFaulty) {
+        down.add(member);
+      } else if (role.contains("in_sync") && member.isDown()) {
+        down.add(member);
+        unnoticedCount++;
+      }
+    }
+    return new Members(all, down, unnoticedCount);
   }
 
   /** Marks a member as failed. A member that is already down keeps its own state and problem. */

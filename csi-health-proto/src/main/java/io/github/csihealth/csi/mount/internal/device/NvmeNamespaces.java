@@ -5,6 +5,7 @@ import static io.github.csihealth.csi.mount.internal.device.Sysfs.nameOf;
 import static io.github.csihealth.csi.mount.internal.device.Sysfs.readExpected;
 import static io.github.csihealth.csi.mount.internal.device.Sysfs.readOptional;
 
+import io.github.csihealth.csi.mount.internal.device.Device.Kind;
 import io.github.csihealth.csi.mount.internal.device.Device.State;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -126,7 +127,8 @@ final class NvmeNamespaces {
     String name = nameOf(controllerDir);
     String state = readExpected(controllerDir, "state");
     String transport = readExpected(controllerDir, "transport");
-    Device controller = Device.of(pathDir, name, "NVMe controller, " + transport, List.of());
+    Device controller =
+        Device.of(Kind.NVME_CONTROLLER, pathDir, name, "NVMe controller, " + transport, List.of());
     if (!transport.equals("pcie")) {
       controller = controller.withLink(/* isUp= */ state.equals("live"));
     }

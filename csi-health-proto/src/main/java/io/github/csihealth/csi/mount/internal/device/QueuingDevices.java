@@ -109,6 +109,6 @@ public final class QueuingDevices {
     if (device.isEmpty()) { // The device could be any of several btrfs pools.
       return true;
     }
-    return mayAnyQueue(device.get().members());
+    return mayAnyQueue(device.get().openedDevices());
   }
 }

@@ -72,7 +72,7 @@ final class ScsiDisks {
     var states = new States(deviceState, sessionState, aluaState);
 
     boolean isFibreChannel = sysfsDir.toString().contains("/rport-");
-    Device disk = Device.of(sysfsDir, typeOf(isIscsi, isFibreChannel), List.of());
+    Device disk = Device.of(sysfsDir, labelOf(isIscsi, isFibreChannel), List.of());
     if (isIscsi || isFibreChannel) {
       disk = disk.withLink(states.isLinkUp());
     }
@@ -128,7 +128,7 @@ final class ScsiDisks {
     return lacksHandler ? "" : readOptional(sysfsDir, "device/access_state");
   }
 
-  private static String typeOf(boolean isIscsi, boolean isFibreChannel) {
+  private static String labelOf(boolean isIscsi, boolean isFibreChannel) {
     if (isIscsi) {
       return "iSCSI";
     }

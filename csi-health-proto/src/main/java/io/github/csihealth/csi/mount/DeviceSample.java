@@ -1,0 +1,119 @@
+package io.github.csihealth.csi.mount;
+
+import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
+
+import com.google.common.collect.Comparators;
+import io.github.csihealth.csi.mount.internal.device.Activity;
+import io.github.csihealth.csi.mount.internal.device.Device;
+import io.github.csihealth.csi.mount.internal.device.Device.State;
+import io.github.csihealth.csi.mount.internal.device.Stall;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What sysfs showed of a device at one moment, with the rules that derive the device's health from
+ * that. A sample is no verdict yet, because a fault may be transient; see {@link #toVerdict}.
+ *
+ * @param observation the device, if it was found. Its reports show only what could not be read
+ * @param activity the I/O counters; null if no device was found
+ * @param stall the period without progress that this sample is part of; null if no I/O is pending
+ */
+record DeviceSample(Finding observation, @Nullable Activity activity, @Nullable Stall stall) {
+
+  /** A sample with neither a device nor a failure. */
+  static final DeviceSample EMPTY = withoutDevice(Finding.NOTHING);
+
+  static DeviceSample of(Device device, Activity activity, @Nullable Stall stall) {
+    VolumeHealthReport unreadableCounters = activity.report();
+    Finding observation = Finding.ofDevice(device, HEALTHY).plusMountReport(unreadableCounters);
+    return new DeviceSample(observation, activity, stall);
+  }
+
+  static DeviceSample ofFailedLookup(String problem) {
+    return withoutDevice(Finding.ofUnknownDevice(MountFault.CHECK_FAILED.report(problem)));
+  }
+
+  private static DeviceSample withoutDevice(Finding observation) {
+    return new DeviceSample(observation, /* activity= */ null, /* stall= */ null);
+  }
+
+  DeviceSample withObservation(Finding newObservation) {
+    return new DeviceSample(newObservation, activity, stall);
+  }
+
+  @Nullable Device device() {
+    return observation.device();
+  }
+
+  /** Whether the reading of sysfs has itself timed out. */
+  boolean isStuck() {
+    return observation.isStuck();
+  }
+
+  /** Whether the sample shows a fault or a failed check. A suspension alone does not count. */
+  boolean isFaulty() {
+    if (!observation.report().isHealthy()) {
+      return true;
+    }
+    Device device = device();
+    return device != null && !device.ifResumed().report().isHealthy();
+  }
+
+  /** Whether both samples show the same state of the device, whatever their counters are. */
+  boolean hasSameStateAs(DeviceSample other) {
+    return observation.equals(other.observation);
+  }
+
+  /**
+   * Returns the observation together with the device's health, which follows from its state and its
+   * stall.
+   *
+   * @param timeout how long pending I/O may make no progress
+   */
+  Finding toVerdict(Duration timeout) {
+    Device device = device();
+    if (device == null) {
+      return observation;
+    }
+    if (device.isDown()) {
+      return observation.withDevice(device, reportOn(device));
+    }
+    // A suspension counts only once it has timed out. Until then, only the lost paths and members
+    // that the device still shows are reported.
+    VolumeHealthReport lostParts = device.ifResumed().report();
+    if (stall == null || !hasTimedOut(stall, timeout)) {
+      return observation.withDevice(device, lostParts);
+    }
+    Device stalled = asStalled(device, stall);
+    return observation.withDevice(
+        stalled, VolumeHealthReport.combine(List.of(reportOn(stalled), lostParts)));
+  }
+
+  private VolumeHealthReport reportOn(Device device) {
+    if (stall != null && stall.hasBlockedReadsFor(Watchdog.HUNG_AFTER)) {
+      return device.reportAfterLongStall();
+    }
+    return device.report();
+  }
+
+  /**
+   * Returns whether a stall has exceeded the timeout. I/O that blocks no read gets at least a
+   * minute.
+   */
+  private static boolean hasTimedOut(Stall stall, Duration timeout) {
+    return stall.hasBlockedReadsFor(timeout)
+        || stall.hasLasted(Comparators.max(timeout, Watchdog.HUNG_AFTER));
+  }
+
+  /** Marks a device as waiting for its I/O. A suspended device keeps its state and its problem. */
+  private static Device asStalled(Device device, Stall stall) {
+    if (device.state() == State.SUSPENDED) {
+      return device;
+    }
+    String what = stall.lastSample().isOnlyWriting() ? "writes" : "requests";
+    return device.withState(
+        State.WAITING, what + " to " + device.name() + " are in flight, but none completes");
+  }
+}
