@@ -87,14 +87,22 @@ final class KubectlYaml {
    */
   static JsonNode parse(String source, String text) {
     String content = text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
-    JsonNode tree;
-    try {
-      tree = JSON.readTree(content); // The YAML parser rejects JSON that has tabs.
-    } catch (JsonProcessingException e) {
-      tree = new KubectlYaml(source).parseYaml(content);
-    }
+    // Try JSON first, because the YAML parser rejects JSON that has tabs.
+    JsonNode tree = parseJson(content).orElseGet(() -> new KubectlYaml(source).parseYaml(content));
     removeNulls(tree);
     return tree;
+  }
+
+  /**
+   * Returns empty if the text is not JSON. A scalar does not count, because Jackson stops after the
+   * first value, which may be a quoted key of YAML.
+   */
+  private static Optional<JsonNode> parseJson(String text) {
+    try {
+      return Optional.of(JSON.readTree(text)).filter(tree -> !tree.isValueNode());
+    } catch (JsonProcessingException e) {
+      return Optional.empty();
+    }
   }
 
   private static void removeNulls(JsonNode node) {

@@ -70,6 +70,13 @@ class KubeconfigTextTest {
     assertThat(tokenIn(file(withUser(user), UTF_8))).isEqualTo(token);
   }
 
+  /** Terraform's yamlencode quotes every key. */
+  @ParameterizedTest
+  @ValueSource(strings = {"\"apiVersion\": \"v1\"", "1 : one", "true : value"})
+  void yamlMayBeginLikeAJsonValue(String firstLine) throws Exception {
+    assertThat(tokenIn(file(firstLine + "\n" + withUser("{token: t}"), UTF_8))).isEqualTo("t");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void aByteOrderMarkGivesTheEncoding(Charset charset) throws Exception {
