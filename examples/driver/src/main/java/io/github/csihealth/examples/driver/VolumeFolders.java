@@ -64,12 +64,14 @@ final class VolumeFolders {
   }
 
   /**
-   * Returns the folder of a volume; empty if there is none, or if the ID, such as {@code ../x}, is
-   * not directly below the root.
+   * Returns the folder of a volume; empty if there is none, or if the ID is a path, such as {@code
+   * ../x}, and not the name of a folder.
    */
   Optional<Path> find(String volumeId) {
     Path folder = root.resolve(volumeId).normalize();
-    if (root.equals(folder.getParent()) && Files.isDirectory(folder)) {
+    boolean isPlainName =
+        root.equals(folder.getParent()) && folder.getFileName().toString().equals(volumeId);
+    if (isPlainName && Files.isDirectory(folder)) {
       return Optional.of(folder);
     }
     requireReachable();

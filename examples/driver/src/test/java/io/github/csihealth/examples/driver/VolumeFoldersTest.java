@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,17 @@ class VolumeFoldersTest {
       volumes.delete(id);
 
       assertThat(volumes.all()).isEmpty();
+    }
+  }
+
+  @Test
+  void aPathToAVolumeIsNotItsId(@TempDir Path root) throws IOException {
+    var volumes = new VolumeFolders(root);
+    String id = volumes.create("data", 1);
+
+    for (String path : List.of("x/../" + id, id + "/", "./" + id, root.resolve(id).toString())) {
+      volumes.delete(path);
+      assertThat(volumes.all()).as(path).hasSize(1);
     }
   }
 }
