@@ -66,6 +66,7 @@ record FaultCommand(String command, boolean supportsOutages, Duration timeout)
     words.addAll(List.of(arguments));
     Process process = new ProcessBuilder(words).redirectError(Redirect.INHERIT).start();
     try {
+      process.getOutputStream().close(); // A command that reads its input would wait for more.
       if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new IOException("--inject " + arguments[0] + " took longer than " + timeout);
       }

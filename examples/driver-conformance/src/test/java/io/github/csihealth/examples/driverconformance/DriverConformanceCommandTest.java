@@ -73,6 +73,16 @@ class DriverConformanceCommandTest {
     assertThat(console.run(endpoint, "--volume-id=a", "--inject=true")).isEqualTo(1);
   }
 
+  /** As {@code kubectl exec -i} and {@code ssh} do. */
+  @Test
+  @EnabledOnOs(
+      value = {OS.LINUX, OS.MAC},
+      disabledReason = "--inject runs /bin/sh")
+  void theCommandMayReadItsInputToTheEnd() {
+    assertThat(console.run(endpoint, "--volume-id=a", "--inject=cat; exit 7; :")).isEqualTo(3);
+    assertThat(console.out.toString()).contains("--inject degrade exited with 7");
+  }
+
   @Test
   @EnabledOnOs(
       value = {OS.LINUX, OS.MAC},
