@@ -70,18 +70,18 @@ final class VolumeRules {
 
   private static void respondsAboutTheVolume(Trial trial, HealthCall call) throws Exception {
     String volumeId = trial.volumes().takeFor(call);
-    Optional<VolumeHealth> health = trial.health().get(call, volumeId).responseOrInconclusive();
+    RpcResult<Optional<VolumeHealth>> result = trial.health().get(call, volumeId);
+    Optional<VolumeHealth> health = result.responseOrInconclusive();
     if (health.isEmpty()) {
       throw failed(
           "volume_health is not set; a healthy volume needs one with its volume_id and no conditions");
     }
     String returnedId = health.get().getVolumeId();
     if (!returnedId.equals(volumeId)) {
-      throw failed(
-          "it returned volume_id "
-              + Report.quote(returnedId)
-              + " instead of "
-              + Report.quote(volumeId));
+      // A truncated quote could reveal part of a secret.
+      String shown =
+          result.hasSecret() ? "another volume_id" : "volume_id " + Report.quote(returnedId);
+      throw failed("it returned " + shown + " instead of " + Report.quote(volumeId));
     }
   }
 

@@ -3,7 +3,9 @@ package io.github.csihealth.testkit.conformance;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerGrpc;
+import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.grpc.Status;
@@ -105,6 +107,21 @@ class SecretsTest {
         .filteredOn(result -> result.verdict() == Verdict.FAIL)
         .extracting(RuleResult::rule)
         .contains("Health calls do not repeat secrets");
+  }
+
+  @Test
+  void aWrongVolumeIdIsNotQuotedIfItHasASecret() {
+    // A quote is truncated within the secret, and the rest would be too short to be redacted.
+    var wrong = VolumeHealth.newBuilder().setVolumeId("x".repeat(292) + " open sesame");
+    driver.fake.answer(
+        CsiMethods.GET_VOLUME_HEALTH,
+        request -> ControllerGetVolumeHealthResponse.newBuilder().setVolumeHealth(wrong).build());
+
+    var conformance = DriverConformance.of(driver.fake.channel());
+
+    assertThat(conformance.secrets(Map.of("password", "open sesame")).run())
+        .extracting(RuleResult::detail)
+        .noneMatch(detail -> detail.contains("x open"));
   }
 
   @Test
