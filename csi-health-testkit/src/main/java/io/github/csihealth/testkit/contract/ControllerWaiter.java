@@ -11,7 +11,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Lets the controller work until a condition holds, and decides how much simulated and real time it
  * gets for that. Here, a step is one call of a stepped controller. Each wait begins with a fixed
- * number of steps, at growing simulated intervals. What follows depends on the controller:
+ * number of rounds. In each round, a stepped controller takes a step after a growing simulated
+ * interval, and any other controller gets a few milliseconds. What follows depends on the
+ * controller:
  *
  * <ul>
  *   <li>A stepped controller with <em>idle</em> steps, which neither poll nor read the clock, may
@@ -26,13 +28,14 @@ import java.util.function.BooleanSupplier;
 final class ControllerWaiter {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
-  /** The simulated interval doubles with each step, up to this limit of about 11 minutes. */
+  /** The simulated interval doubles with each round, up to this limit of about 11 minutes. */
   private static final Duration LONGEST_INTERVAL = POLL_INTERVAL.multipliedBy(64);
 
   /**
-   * The intervals of this many steps add up to over two hours, which outlasts any sensible backoff.
+   * The intervals of this many rounds add up to over two hours, which outlasts any sensible
+   * backoff.
    */
-  private static final int MAX_SIMULATED_STEPS = 20;
+  private static final int INITIAL_ROUNDS = 20;
 
   /** The real time between two checks of the condition. */
   private static final Duration REAL_PAUSE = Duration.ofMillis(5);
@@ -71,7 +74,7 @@ final class ControllerWaiter {
   boolean await(ContractRule rule, BooleanSupplier condition, Duration limit) throws Exception {
     var elapsed = Stopwatch.createStarted();
     long idleBefore = idleSteps;
-    if (awaitInSimulatedTime(rule, condition)) {
+    if (awaitForInitialRounds(rule, condition)) {
       return true;
     }
     long newIdleSteps = idleSteps - idleBefore;
@@ -83,7 +86,7 @@ final class ControllerWaiter {
     }
     long activityBefore = environment.activity();
     Duration timeLeft = limit.minusNanos(elapsed.elapsed(NANOSECONDS));
-    if (awaitInRealTime(rule, condition, timeLeft, newIdleSteps)) {
+    if (awaitUntilLimit(rule, condition, timeLeft, newIdleSteps)) {
       return true;
     }
     recordIfStoodStill(activityBefore, limit);
@@ -116,11 +119,11 @@ final class ControllerWaiter {
     }
   }
 
-  private boolean awaitInSimulatedTime(ContractRule rule, BooleanSupplier condition)
+  private boolean awaitForInitialRounds(ContractRule rule, BooleanSupplier condition)
       throws Exception {
     Duration interval = POLL_INTERVAL;
-    for (int steps = 0; !condition.getAsBoolean(); steps++) {
-      if (steps == MAX_SIMULATED_STEPS) {
+    for (int round = 0; !condition.getAsBoolean(); round++) {
+      if (round == INITIAL_ROUNDS) {
         return false;
       }
       work(rule, interval);
@@ -130,12 +133,12 @@ final class ControllerWaiter {
   }
 
   /**
-   * Lets the controller work until the condition holds or the limit has passed.
+   * Lets the controller work until the condition holds or the limit has passed in real time.
    *
-   * @param lostSteps how many of the preceding simulated steps were idle. Once the controller is
-   *     active again, it gets one long interval for each
+   * @param lostSteps how many steps of the initial rounds were idle. Once the controller is active
+   *     again, it gets one long simulated interval for each
    */
-  private boolean awaitInRealTime(
+  private boolean awaitUntilLimit(
       ContractRule rule, BooleanSupplier condition, Duration limit, long lostSteps)
       throws Exception {
     var elapsed = Stopwatch.createStarted();
@@ -145,25 +148,39 @@ final class ControllerWaiter {
         return false;
       }
       if (needsRealTime()) {
-        // The simulated clock runs on without a limit here, which excuses any backoff. The lag of
-        // an informer cannot be measured on that clock, and a controller in real time does not use
-        // it.
-        work(rule, LONGEST_INTERVAL);
-        continue;
-      }
-      // The controller gets real time only for its idle steps. The simulated clock advances as
-      // slowly as the real clock, because thousands of long intervals would excuse a backoff of
-      // weeks.
-      long idleBefore = idleSteps;
-      Thread.sleep(REAL_PAUSE.toMillis());
-      work(rule, REAL_PAUSE);
-      boolean wasActive = idleSteps == idleBefore;
-      if (wasActive && stepsToMakeUp > 0) {
-        stepsToMakeUp--;
-        environment.time().advance(LONGEST_INTERVAL);
+        workWithFastClock(rule);
+      } else {
+        boolean wasActive = workWithSlowClock(rule);
+        if (wasActive && stepsToMakeUp > 0) {
+          stepsToMakeUp--;
+          environment.time().advance(LONGEST_INTERVAL);
+        }
       }
     }
     return true;
+  }
+
+  /**
+   * Runs one round for a controller that {@linkplain #needsRealTime needs real time}. Simulated
+   * time says nothing about the lag of such a controller, so the simulated clock may advance
+   * freely, even though that excuses any backoff.
+   */
+  private void workWithFastClock(ContractRule rule) throws Exception {
+    work(rule, LONGEST_INTERVAL);
+  }
+
+  /**
+   * Runs one round for a controller that gets real time only because of its idle steps. The
+   * simulated clock advances as slowly as the real clock, because thousands of long intervals would
+   * excuse a backoff of weeks.
+   *
+   * @return whether the controller polled or read the clock
+   */
+  private boolean workWithSlowClock(ContractRule rule) throws Exception {
+    long idleBefore = idleSteps;
+    Thread.sleep(REAL_PAUSE.toMillis());
+    work(rule, REAL_PAUSE);
+    return idleSteps == idleBefore;
   }
 
   /**

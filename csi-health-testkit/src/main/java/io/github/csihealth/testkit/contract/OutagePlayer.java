@@ -65,7 +65,7 @@ final class OutagePlayer {
   private final List<VolumeHealthCondition> mild;
   private final List<Course> courses = new ArrayList<>();
 
-  /** The simulated time before the next poll of {@link #waitFor}. It doubles each time. */
+  /** The simulated time before the next poll of {@link #letPollsPass}. It doubles each time. */
   private Duration interval = FIRST_INTERVAL;
 
   OutagePlayer(StepContext context) {
@@ -101,7 +101,7 @@ final class OutagePlayer {
       if (outage.reportsChange()) {
         // A delayed retry must not overwrite the newer reports.
         interval = FIRST_INTERVAL;
-        waitFor(POLLS_FOR_OLD_RETRIES);
+        letPollsPass(POLLS_FOR_OLD_RETRIES);
       }
       convergence.awaitNoMoreWrites();
       convergence.awaitStoredHealth();
@@ -142,9 +142,9 @@ final class OutagePlayer {
       report(Course::halfway);
       return; // The outage stays active, so a request that has not failed yet still fails once.
     }
-    waitFor(LASTING_POLLS / 2);
+    letPollsPass(LASTING_POLLS / 2);
     report(Course::halfway);
-    waitFor(LASTING_POLLS / 2);
+    letPollsPass(LASTING_POLLS / 2);
     active.end();
   }
 
@@ -153,7 +153,7 @@ final class OutagePlayer {
    * outage, this keeps the outage going. Once the outage has ended, no request fails, so only time
    * passes.
    */
-  private void waitFor(int polls) throws Exception {
+  private void letPollsPass(int polls) throws Exception {
     int enoughAttempts = active.attempts() + polls;
     var elapsed = Stopwatch.createStarted();
     stepThrough(polls);
