@@ -60,14 +60,15 @@ public final class ContractOptions {
   Duration timeout = Duration.ofSeconds(15);
 
   /**
-   * How much longer a controller in real time may pause after an outage, without failing. Only the
-   * testkit's own tests change it.
+   * The extra wait for a controller in real time that has not resumed after an outage. If it
+   * resumes within this time, the test is skipped instead of failing. Only the testkit's own tests
+   * change it.
    */
   Duration longPause = Duration.ofMinutes(2);
 
   /**
-   * How long a random history is shrunk. A busy machine may therefore report a longer history. Only
-   * the testkit's own tests change it.
+   * The time limit for shrinking a random history that has failed. A busy machine shrinks less in
+   * this time, and so may report a longer history. Only the testkit's own tests change it.
    */
   Duration timeToShrink = Duration.ofSeconds(45);
 
@@ -143,7 +144,10 @@ public final class ContractOptions {
   /**
    * Sets the seed of the first random history, to reproduce a failure. The seed chooses the steps
    * and the kinds of objects. Run the whole class with the same rules, because a {@link
-   * ControllerContract} varies its PVCs only after the test of that rule has passed.
+   * ControllerContract} varies its PVCs only after the tests of {@link
+   * ContractRule#ALL_VOLUMES_IN_USE_ARE_MONITORED} and {@link
+   * ContractRule#ANY_VOLUME_HANDLE_IS_SUPPORTED} have passed. The first rule varies their states,
+   * and the second their volume handles.
    */
   public ContractOptions seed(long first) {
     seed = first;

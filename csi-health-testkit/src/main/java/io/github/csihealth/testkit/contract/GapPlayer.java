@@ -42,12 +42,12 @@ final class GapPlayer {
 
   /** Plays the simplest gap. Get is unimplemented, so that a controller has to count absences. */
   void playWithoutGet() throws Exception {
-    play(List.of(PagingGaps.inTurn(Status.Code.UNIMPLEMENTED)));
+    play(List.of(PagingGaps.inTurn(/* statusOfGet= */ Status.Code.UNIMPLEMENTED)));
   }
 
   /** Restarts the controller, so that the first list that it ever sees skips a volume. */
   void playAfterRestart() throws Exception {
-    PagingGap gap = PagingGaps.inTurn(Status.Code.UNIMPLEMENTED);
+    PagingGap gap = PagingGaps.inTurn(/* statusOfGet= */ Status.Code.UNIMPLEMENTED);
     controller.stop();
     serve(gap);
     controller.start(rule);

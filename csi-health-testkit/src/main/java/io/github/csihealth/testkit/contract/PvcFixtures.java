@@ -20,8 +20,8 @@ import java.util.Set;
  */
 final class PvcFixtures {
   /**
-   * Names with these prefixes sort before and after all others, whichever a controller visits
-   * first.
+   * Names with these prefixes sort before and after all other names. A controller that visits PVCs
+   * in sorted order thus meets a fixture first, in either direction.
    */
   private static final List<String> FIRST_AND_LAST = List.of("0-", "z-");
 

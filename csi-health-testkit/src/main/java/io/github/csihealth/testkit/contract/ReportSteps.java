@@ -21,16 +21,16 @@ final class ReportSteps {
   private static final int MAX_CONDITIONS = 16;
 
   /**
-   * Has 1,200 bytes in UTF-8, which exceeds the limit of 1,024, although it has fewer characters.
+   * A message of 400 characters but 1,200 bytes in UTF-8. The API server's limit is 1,024 bytes.
    */
   private static final String TOO_LONG_MESSAGE = "€".repeat(400);
 
-  /**
-   * A condition whose status the backend serves as 0, which means unset. The backend does that for
-   * each unknown condition but {@link Backend#UNKNOWN_CONDITION}, which gets a future number.
-   */
-  private static final VolumeHealthCondition UNSET_CONDITION =
-      Backend.UNKNOWN_CONDITION.with("NotSet", "");
+  /** The driver serves this condition with an enum value that CSI has not defined yet. */
+  private static final VolumeHealthCondition WITH_UNDEFINED_STATUS = Backend.UNKNOWN_CONDITION;
+
+  /** The driver serves this condition with the enum value 0, which in protobuf means unset. */
+  private static final VolumeHealthCondition WITH_UNSET_STATUS =
+      new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "NotSet", "");
 
   /** The messages change with each of this many polls. */
   private static final int CHATTER_POLLS = 8;
@@ -72,7 +72,7 @@ final class ReportSteps {
   void reportUnknown() throws Exception {
     boolean wasHealthy = context.getOrCreateClaim().expectedConditions().isEmpty();
     context.getOrCreateClaim().tolerate(stored -> wasHealthy || !stored.isHealthy());
-    for (var unknown : List.of(Backend.UNKNOWN_CONDITION, UNSET_CONDITION)) {
+    for (var unknown : List.of(WITH_UNDEFINED_STATUS, WITH_UNSET_STATUS)) {
       context.getOrCreateClaim().serve(List.of(unknown));
       context.runPolls(POLLS_TO_MAKE_A_MISTAKE);
       claims.check();
@@ -83,7 +83,7 @@ final class ReportSteps {
   /** Reports an unrecognized status beside the step's conditions, which must still be stored. */
   void reportMixed() throws Exception {
     serveUntil(
-        Stream.concat(Stream.of(Backend.UNKNOWN_CONDITION), step.report().stream()).toList(),
+        Stream.concat(Stream.of(WITH_UNDEFINED_STATUS), step.report().stream()).toList(),
         stored -> Conditions.keys(stored.conditions()).containsAll(Conditions.keys(step.report())));
     context.reportConditions();
   }

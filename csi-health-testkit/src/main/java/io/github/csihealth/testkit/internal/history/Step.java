@@ -44,12 +44,18 @@ import java.util.Optional;
 /**
  * One event of a history. Any sequence of steps is valid, so that shrinking can drop any of them.
  *
- * <p>Most steps concern one PVC. A step that {@link #of} creates for an outage hits several PVCs.
+ * <p>There are three sorts of steps:
  *
- * @param pvc the name of the PVC, which is created healthy when it is first used. An outage uses it
- *     only for its {@link SimplerSteps}
- * @param report the conditions in the driver's order, or those from which an outage chooses. A kind
- *     whose text does not show them ignores them
+ * <ul>
+ *   <li>In most steps, the volume of {@code pvc} has the conditions of {@code report}, in that
+ *       order.
+ *   <li>Some steps only inject a fault, such as {@link Kind#CALLS_FAIL}, and do not serve {@code
+ *       report}.
+ *   <li>An {@linkplain #ofOutage outage} hits several PVCs of its own. Their volumes report the
+ *       mildest or the worst condition of {@code report}.
+ * </ul>
+ *
+ * @param pvc the name of the PVC, which is created healthy when it is first used
  * @param outage present if the kind is {@link Kind#DRIVER_OUTAGE} or {@link Kind#API_OUTAGE}
  */
 public record Step(
@@ -66,8 +72,11 @@ public record Step(
     this(kind, pvc, report, Optional.empty());
   }
 
-  /** Returns a step in which volumes report the mildest and the worst of the given conditions. */
-  static Step of(Outage outage, List<VolumeHealthCondition> conditions) {
+  /**
+   * Returns a step in which volumes report the mildest and the worst of the given conditions. The
+   * step names a PVC only because its {@link SimplerSteps} need a name.
+   */
+  static Step ofOutage(Outage outage, List<VolumeHealthCondition> conditions) {
     Kind kind = outage.cause().isInDriver() ? Kind.DRIVER_OUTAGE : Kind.API_OUTAGE;
     return new Step(kind, FIRST_PVC, conditions, Optional.of(outage));
   }
@@ -80,8 +89,9 @@ public record Step(
   }
 
   /**
-   * What happens in a step. Each kind has the rule that it tests, and a text for failure messages.
-   * The text is a format string whose first argument is the PVC, and whose second is the report.
+   * What happens in a step. Each kind has the rule that it tests, and a description for failure
+   * messages. The description is a format string whose first argument is the PVC, and whose second
+   * is the report.
    *
    * <p>Random histories pick kinds by position, so a new order changes the meaning of each seed.
    */
@@ -286,12 +296,12 @@ public record Step(
         Trait.NEEDS_MANY_VOLUMES);
 
     private final ContractRule rule;
-    private final String text;
+    private final String description;
     private final ImmutableSet<Trait> traits;
 
-    Kind(ContractRule rule, String text, Trait... traits) {
+    Kind(ContractRule rule, String description, Trait... traits) {
       this.rule = rule;
-      this.text = text;
+      this.description = description;
       this.traits = ImmutableSet.copyOf(traits);
     }
 
@@ -365,6 +375,6 @@ public record Step(
     if (outage.isPresent()) {
       return outage.get().toString();
     }
-    return kind.text.formatted(pvc, report.isEmpty() ? "no conditions" : report);
+    return kind.description.formatted(pvc, report.isEmpty() ? "no conditions" : report);
   }
 }
