@@ -55,6 +55,16 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #sameKeys} and the natural order compare only keys, including those names.
  *   <li>{@link #keysIgnoringUnrecognizedNames} compares keys without those names.
  * </ul>
+ *
+ * <p>"Healthy" occurs in three senses:
+ *
+ * <ul>
+ *   <li>{@code isHealthy()} means that a status or a report has no conditions, and is not unknown.
+ *   <li>{@link #isReportedHealthy} means that a status also says {@code Healthy} explicitly, which
+ *       only Kubernetes v1.38 can store.
+ *   <li>{@code functionStoresHealthy} means that the function under test writes that explicit
+ *       {@code Healthy} for a healthy volume.
+ * </ul>
  */
 public final class ReconcilerRules<C extends HealthCondition<C>> {
   /** The rules that apply to a reconcile function. */
@@ -82,24 +92,24 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   private final Health<C> stored;
   private final HealthReport<C> report;
   private final Health<C> next;
-  private final boolean storesHealthy;
+  private final boolean functionStoresHealthy;
   private final Map<ContractRule, Supplier<String>> broken = new LinkedHashMap<>();
 
   /**
    * Prepares to judge a call and its result.
    *
-   * @param storesHealthy the result of {@link #probeStoresHealthy}
+   * @param functionStoresHealthy the result of {@link #probeStoresHealthy}
    * @param next the status that the function returned for the call
    */
   public ReconcilerRules(
       Function<Reconciliation<C>, Health<C>> function,
-      boolean storesHealthy,
+      boolean functionStoresHealthy,
       Reconciliation<C> call,
       Health<C> next) {
     this.function = function;
     this.call = call;
     this.next = next;
-    this.storesHealthy = storesHealthy;
+    this.functionStoresHealthy = functionStoresHealthy;
     kind = call.kind();
     stored = call.stored();
     report = call.report();
@@ -178,7 +188,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   private void checkKnownReport() {
     checkConditions(kind.conditionsOf(stored), kind.conditionsOf(next), report.conditions());
     if (report.isHealthy() && next.isHealthy()) {
-      boolean mustStoreHealthy = storesHealthy || isReportedHealthy(stored);
+      boolean mustStoreHealthy = functionStoresHealthy || isReportedHealthy(stored);
       boolean healthyMatchesVersion = isReportedHealthy(next) == mustStoreHealthy;
       boolean rewritesSameState = next.state() == stored.state() && !next.equals(stored);
       require(
@@ -250,7 +260,8 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   }
 
   private void checkUnknownReport() {
-    require(mainRuleOf(call), !looksHealthier(), "unknown health must not look healthy");
+    boolean looksHealthy = becomesHealthy() || keepsOutdatedHealthy();
+    require(mainRuleOf(call), !looksHealthy, "unknown health must not look healthy");
     if (call.isFailedCheck()) {
       require(
           FAILED_RPCS_CLEAR_NOTHING,
@@ -264,27 +275,31 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
           "the stored conditions must stay as they are");
       return;
     }
-    List<C> expected = storesHealthy ? storableUnknownConditions() : kind.conditionsOf(stored);
+    List<C> expected =
+        functionStoresHealthy ? storableUnknownConditions() : kind.conditionsOf(stored);
     // Unlike equals, sameKeys also detects a stored status that kept its unrecognized name.
     boolean hasExpectedConditions =
         kind.conditionsOf(next).equals(expected) && sameKeys(next.conditions(), expected);
     require(
         HEALTHY_AND_UNKNOWN_MATCH_A_VERSION,
         !isReportedHealthy(next) && hasExpectedConditions,
-        storesHealthy
+        functionStoresHealthy
             ? "a function that stores Healthy must store the reported reasons with the status Unknown"
             : "a function that does not store Healthy must remove it, and neither add nor remove Unknown");
   }
 
-  /** Whether the result presents a volume as healthy, although its health is unknown. */
-  private boolean looksHealthier() {
-    if (!isReportedHealthy(stored)) {
-      boolean hasClearedConditions = next.isHealthy() && !stored.isHealthy();
-      return isReportedHealthy(next) || hasClearedConditions;
-    }
+  /** Whether the result adds an explicit {@code Healthy}, or clears all stored conditions. */
+  private boolean becomesHealthy() {
+    boolean addsHealthy = isReportedHealthy(next) && !isReportedHealthy(stored);
+    boolean clearsConditions = next.isHealthy() && !stored.isHealthy();
+    return addsHealthy || clearsConditions;
+  }
+
+  /** Whether the result keeps an explicit {@code Healthy} that the unknown report must remove. */
+  private boolean keepsOutdatedHealthy() {
     // The KEP lets a failed call leave everything in place, and only v1.38 knows Healthy.
-    boolean mustRemoveHealthy = storesHealthy && !call.isFailedCheck();
-    return mustRemoveHealthy && isReportedHealthy(next);
+    boolean mustRemoveHealthy = functionStoresHealthy && !call.isFailedCheck();
+    return mustRemoveHealthy && isReportedHealthy(stored) && isReportedHealthy(next);
   }
 
   /**
@@ -335,6 +350,11 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
         && keysIgnoringUnrecognizedNames(stored).equals(keysIgnoringUnrecognizedNames(next))) {
       return; // Only the name of an unrecognized status differs, which a function may ignore.
     }
+    checkSharedTimeAfterTransition(storedTime, nextTime);
+  }
+
+  private void checkSharedTimeAfterTransition(
+      @Nullable Instant storedTime, @Nullable Instant nextTime) {
     Instant now = call.now().truncatedTo(ChronoUnit.SECONDS);
     // If the stored time is in the future, any time from now until then is accepted.
     Instant latest = storedTime == null ? now : Comparators.max(now, storedTime);
@@ -343,11 +363,12 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
         next.isHealthy() ? RECOVERIES_MOVE_THE_TIME : TRANSITIONS_MOVE_THE_TIME,
         hasMoved,
         "the health has changed, so the time must be now");
-    if (hasMoved && latest.isAfter(now)) {
-      Instant expected = latest.isAfter(now.plus(ReconcilerInputs.MAX_CLOCK_SKEW)) ? now : latest;
+    boolean isStoredInFuture = latest.isAfter(now);
+    if (hasMoved && isStoredInFuture) {
+      boolean isTooFarAhead = latest.isAfter(now.plus(ReconcilerInputs.MAX_CLOCK_SKEW));
       require(
           CLOCK_SKEW_IS_TOLERATED,
-          isBetween(nextTime, expected, expected),
+          isAbout(nextTime, isTooFarAhead ? now : latest),
           "a stored time must stay if it is up to 5 minutes ahead, and otherwise become now");
     }
   }
@@ -361,7 +382,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
       if (index < 0) {
         require(
             TRANSITIONS_MOVE_THE_TIME,
-            isBetween(time, now, now),
+            isAbout(time, now),
             condition + " is new, so its time must be now");
       } else {
         Instant storedTime = before.conditions().get(index).lastTransitionTime();
@@ -374,9 +395,14 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
     if (after.isReportedHealthy() && !before.isReportedHealthy()) {
       require(
           RECOVERIES_MOVE_THE_TIME,
-          isBetween(after.healthySince(), now, now),
+          isAbout(after.healthySince(), now),
           "the health has changed, so the time must be now");
     }
+  }
+
+  /** Whether the time is the expected time, or up to a second later. */
+  private static boolean isAbout(@Nullable Instant time, Instant expected) {
+    return isBetween(time, expected, expected);
   }
 
   /**

@@ -133,6 +133,7 @@ record HealthEntries<C extends HealthCondition<C>>(Target<C> target) {
             .remove(List.of("healthStatus", "healthConditions", "lastTransitionTime"));
       }
       entry.findValues("healthConditions").forEach(HealthEntries::sort);
+      // An entry with only a name means the same as no entry, so a writer may add or remove it.
       boolean hasOnlyAName = entry.size() == 1;
       if (!hasOnlyAName) {
         byName.set(entry.path("name").asText(), entry);
