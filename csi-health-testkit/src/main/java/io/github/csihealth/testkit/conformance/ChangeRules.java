@@ -91,9 +91,9 @@ final class ChangeRules {
     steps.beginWithAFault();
     steps.degrade(second, "after a fault of both volumes");
     watched.endFault(first);
-    watched.requireNoInterference("after the repair of only " + first);
+    watched.awaitAllOrWarnOfInterference("after the repair of only " + first);
     steps.degrade(first, "after a fault of both volumes");
     watched.endFault(second);
-    watched.requireNoInterference("after the repair of only " + second);
+    watched.awaitAllOrWarnOfInterference("after the repair of only " + second);
   }
 }

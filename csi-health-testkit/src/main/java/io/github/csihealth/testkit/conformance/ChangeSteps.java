@@ -32,21 +32,26 @@ final class ChangeSteps {
   }
 
   /**
-   * Adds another healthy volume, and returns its ID.
-   *
-   * <p>If the user has supplied no usable second volume, the rule ends as "not enabled", so that a
-   * setup with one volume can still pass. But a driver that offers a list needs two volumes for its
-   * list rules anyway. If its second volume is missing, the rule therefore stays inconclusive.
+   * Adds another healthy volume, and returns its ID. If that fails, and a second volume is optional
+   * in this setup, the rule ends as "not enabled", so that a setup with one volume can still pass.
    */
   String addSecondVolume() throws Exception {
     try {
       return addVolume();
     } catch (RuleEndedException e) {
-      if (!trial.volumes().areUserSupplied() || offersListButLacksSecondVolume()) {
-        throw e;
+      if (isSecondVolumeOptional()) {
+        throw notEnabled("needs a second volume: " + e.getMessage());
       }
-      throw notEnabled("needs a second volume: " + e.getMessage());
+      throw e;
     }
+  }
+
+  private boolean isSecondVolumeOptional() throws RuleEndedException {
+    if (!trial.volumes().areUserSupplied()) {
+      return false; // The suite creates the volumes, so the user has left nothing out.
+    }
+    // The rules for a list need two volumes anyway, so a setup that lacks them is incomplete.
+    return !offersListButLacksSecondVolume();
   }
 
   /**
@@ -109,24 +114,27 @@ final class ChangeSteps {
       new MissedFault(trial, view, watched).endRuleIfRpcCannotSeeIt();
       throw failed("after healthy polls and then a fault, " + afterFault.get());
     }
-    watched.requireNoInterference("after a fault of only " + first);
+    watched.awaitAllOrWarnOfInterference("after a fault of only " + first);
   }
 
-  /** Injects a fault into a volume, and waits until the RPC shows it. */
+  /**
+   * Injects a fault into a volume, and waits until the RPC shows it. If the RPC misses the fault,
+   * the rule fails. But if another volume has a fault already, the rule ends with only a warning,
+   * because the injector may hold one fault at a time.
+   */
   void degrade(String volumeId, String when) throws RuleEndedException {
     watched.injectFault(volumeId);
-    // A missed second fault is only a warning, because the injector may hold one fault at a time.
     boolean isOnlyFault = watched.faultCount() == 1;
     if (isOnlyFault) {
       watched.requireMatch(List.of(volumeId), when, trial.maxLag(view));
     }
-    watched.requireNoInterference(when);
+    watched.awaitAllOrWarnOfInterference(when);
   }
 
   /** Ends the fault of a volume, and waits until the RPC shows the volume as healthy. */
   void repair(String volumeId, String when) throws RuleEndedException {
     watched.endFault(volumeId);
     watched.requireMatch(List.of(volumeId), when, trial.maxLag(view));
-    watched.requireNoInterference(when);
+    watched.awaitAllOrWarnOfInterference(when);
   }
 }

@@ -28,6 +28,11 @@ final class OutageRules {
     void make() throws RuleEndedException;
   }
 
+  /** Provides the fault that a volume may or may not have after a {@link Change} has failed. */
+  private interface UncertainFault {
+    TrialFaults.Fault get() throws RuleEndedException;
+  }
+
   private final Trial trial;
   private final HealthView view;
   private final WatchedVolumes watched;
@@ -89,7 +94,9 @@ final class OutageRules {
     boolean canAddNewVolume =
         !trial.volumes().areUserSupplied() && !trial.faults().haveInterfered();
     if (view.isPerVolume() && canAddNewVolume) {
-      // Only a new volume is certain to have no last known health that the driver may repeat.
+      // Add a volume whose fault the driver has never reported. During the outage, the driver then
+      // has no last known health to repeat for that volume, and still must not report it as
+      // healthy.
       steps.addFaultyVolume();
     }
   }
@@ -160,26 +167,37 @@ final class OutageRules {
     String volumeId = steps.addFirstVolume();
     steps.beginWithAFault();
     steps.repair(volumeId, "after a repair");
-    changeDuringOutage(volumeId, "a fault", () -> watched.injectFault(volumeId));
-    changeDuringOutage(volumeId, "a repair", () -> watched.endFault(volumeId));
+    injectDuringOutage(volumeId);
+    repairDuringOutage(volumeId);
   }
 
-  /** Changes a volume's health during an outage, and requires that the RPC shows it afterwards. */
-  private void changeDuringOutage(String volumeId, String description, Change change)
+  private void injectDuringOutage(String volumeId) throws RuleEndedException {
+    changeDuringOutage(
+        "a fault",
+        () -> watched.injectFault(volumeId),
+        () -> trial.faults().track(view.call(), volumeId));
+  }
+
+  private void repairDuringOutage(String volumeId) throws RuleEndedException {
+    // Read the fault first, because endFault forgets the fault even if the repair fails.
+    TrialFaults.Fault fault = watched.faultOf(volumeId);
+    changeDuringOutage("a repair", () -> watched.endFault(volumeId), () -> fault);
+  }
+
+  /**
+   * Changes a volume's health during an outage, and requires that the RPC shows it afterwards. If
+   * the injector cannot make the change during an outage, the rule ends as "not enabled".
+   */
+  private void changeDuringOutage(String description, Change change, UncertainFault uncertainFault)
       throws RuleEndedException {
-    Optional<TrialFaults.Fault> earlierFault = watched.faultOf(volumeId);
     TrialFaults.Fault outage = trial.faults().disconnectBackend();
     watched.poll(); // This lets the driver notice the outage.
     try {
       change.make();
     } catch (RuleEndedException e) {
       outage.end();
-      // Despite the error, the injector may have repaired the earlier fault, or injected a new one.
-      if (earlierFault.isPresent()) {
-        endUncertainFault(earlierFault.get());
-      } else {
-        endUncertainFault(trial.faults().track(view.call(), volumeId));
-      }
+      // Despite the error, the injector may have made the change.
+      endUncertainFault(uncertainFault.get());
       throw notEnabled(
           "needs %s during a backend outage, but %s".formatted(description, e.getMessage()));
     }

@@ -25,8 +25,9 @@ final class RuleEndedException extends Exception {
   }
 
   /**
-   * The rule is inconclusive but excused, because it needs something that the user may leave out,
-   * such as a fault injector.
+   * The rule lacks a basic part of the setup, such as a fault injector. JUnit only aborts the test,
+   * but {@link DriverConformance#run} returns the result as INCONCLUSIVE, so that the user sees
+   * what was not checked. For an extra that a complete setup may lack, use {@link #notEnabled}.
    */
   static RuleEndedException notSetUp(String detail) {
     return new RuleEndedException(Verdict.INCONCLUSIVE, /* isExcused= */ true, detail);
@@ -79,7 +80,9 @@ final class RuleEndedException extends Exception {
   }
 
   /**
-   * The rule is skipped, because it needs an optional part of the setup, such as backend outages.
+   * The rule is skipped, because it needs an extra that a complete setup may lack, such as backend
+   * outages. Unlike with {@link #notSetUp}, {@link DriverConformance#run} leaves the result out, so
+   * a new rule that ends this way does not break users who require that every result is a pass.
    */
   static RuleEndedException notEnabled(String howToEnable) {
     return skipped(RuleResult.NOT_ENABLED + howToEnable);
@@ -90,8 +93,9 @@ final class RuleEndedException extends Exception {
   }
 
   /**
-   * Returns whether the rule was not checked, through no fault of the driver or the setup. JUnit
-   * then aborts the test instead of failing it.
+   * Returns whether the rule was not checked for an accepted reason, such as a capability that the
+   * driver lacks, or a fault injector that the user has not given. JUnit then aborts the test
+   * instead of failing it.
    */
   boolean isExcused() {
     return isExcused;

@@ -62,8 +62,9 @@ final class WatchedVolumes {
     requireNonNull(faults.remove(volumeId)).end();
   }
 
-  Optional<TrialFaults.Fault> faultOf(String volumeId) {
-    return Optional.ofNullable(faults.get(volumeId));
+  /** Returns the fault of a volume, which must have a fault. */
+  TrialFaults.Fault faultOf(String volumeId) {
+    return requireNonNull(faults.get(volumeId));
   }
 
   boolean hasFault(String volumeId) {
@@ -118,7 +119,7 @@ final class WatchedVolumes {
    *
    * @param when the start of the warning, such as "after a repair"
    */
-  void requireNoInterference(String when) throws RuleEndedException {
+  void awaitAllOrWarnOfInterference(String when) throws RuleEndedException {
     if (volumeIds.size() == 1) {
       return;
     }
