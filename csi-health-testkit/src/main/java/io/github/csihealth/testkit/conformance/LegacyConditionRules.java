@@ -56,23 +56,26 @@ record LegacyConditionRules(LegacyCall call) {
   }
 
   private void reportsAFault(Trial trial) throws Exception {
-    if (injectAndCheckAbnormal(trial)) {
+    if (injectAndSeeIfReported(trial)) {
       return;
     }
     // Only warn if the node sees the fault, because CSI lets the two services see different faults.
-    if (injectAndCheckIfOffered(NODE, trial)) {
+    if (injectAndSeeIfReportedBy(NODE, trial)) {
       throw seenOnlyBy(NODE);
     }
     throw failed("the volume has a fault, but is reported as normal");
   }
 
-  /** Runs {@link #injectAndCheckAbnormal} for another RPC. Returns false if it is not offered. */
-  private static boolean injectAndCheckIfOffered(LegacyCall other, Trial trial) throws Exception {
-    return other.isOffered(trial) && new LegacyConditionRules(other).injectAndCheckAbnormal(trial);
+  /**
+   * Injects a fault into a further volume, and returns whether another RPC reports it as abnormal.
+   * If the driver does not offer that RPC, injects nothing and returns false.
+   */
+  private static boolean injectAndSeeIfReportedBy(LegacyCall other, Trial trial) throws Exception {
+    return other.isOffered(trial) && new LegacyConditionRules(other).injectAndSeeIfReported(trial);
   }
 
   /** Injects a fault into a further volume, and returns whether the RPC reports it as abnormal. */
-  private boolean injectAndCheckAbnormal(Trial trial) throws Exception {
+  private boolean injectAndSeeIfReported(Trial trial) throws Exception {
     String volumeId = call.takeVolume(trial);
     assumeNormal(trial, volumeId);
     call.degrade(trial, volumeId);
@@ -90,8 +93,8 @@ record LegacyConditionRules(LegacyCall call) {
 
   private void hasShortMessages(Trial trial) throws Exception {
     String volumeId = call.takeVolume(trial);
-    Report.requireShort("message", assumeValidCondition(trial, volumeId).message());
-    Report.requireShort("message", injectAndReadCondition(trial, volumeId).message());
+    DriverTexts.requireShort("message", assumeValidCondition(trial, volumeId).message());
+    DriverTexts.requireShort("message", injectAndReadCondition(trial, volumeId).message());
   }
 
   private static void requireMessage(LegacyCondition condition) throws RuleEndedException {
@@ -105,7 +108,7 @@ record LegacyConditionRules(LegacyCall call) {
     if (condition.abnormal()) {
       throw failed(
           "the volume has no fault, but is reported as abnormal: "
-              + Report.quote(condition.message()));
+              + DriverTexts.quote(condition.message()));
     }
   }
 
@@ -122,7 +125,7 @@ record LegacyConditionRules(LegacyCall call) {
     LegacyCondition condition = assumeValidCondition(trial, volumeId);
     if (condition.abnormal()) {
       throw inconclusive(
-          call + " reports abnormal before any fault: " + Report.quote(condition.message()));
+          call + " reports abnormal before any fault: " + DriverTexts.quote(condition.message()));
     }
     return condition;
   }
@@ -138,7 +141,7 @@ record LegacyConditionRules(LegacyCall call) {
   /** Finds out whether another RPC sees injected faults, and returns how the rule should end. */
   private RuleEndedException diagnoseMissedFault(Trial trial) throws Exception {
     for (LegacyCall other : LegacyCall.values()) {
-      if (other != call && injectAndCheckIfOffered(other, trial)) {
+      if (other != call && injectAndSeeIfReportedBy(other, trial)) {
         return seenOnlyBy(other);
       }
     }

@@ -97,7 +97,8 @@ record LegacyView(LegacyCall legacyCall) implements HealthView {
     if (abnormal.isEmpty()) {
       return new Sighting(State.HEALTHY, "it has no abnormal volume_condition");
     }
-    return new Sighting(State.FAULTY, "it is abnormal: " + Report.quote(abnormal.get().message()));
+    return new Sighting(
+        State.FAULTY, "it is abnormal: " + DriverTexts.quote(abnormal.get().message()));
   }
 
   @Override

@@ -48,7 +48,7 @@ final class Paging {
     if (!lastToken.isEmpty()) {
       throw failed(
           "with max_entries %d, the list does not end: the next_token %s repeats or never gets empty"
-              .formatted(maxEntries, Report.quote(lastToken)));
+              .formatted(maxEntries, DriverTexts.quote(lastToken)));
     }
   }
 }

@@ -1,9 +1,5 @@
 package io.github.csihealth.testkit.conformance;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.common.base.Ascii;
-import com.google.common.base.CharMatcher;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.VolumeCapability;
@@ -21,8 +17,6 @@ import java.util.function.Predicate;
  */
 record Report(List<Entry> entries, List<String> problems) {
 
-  private static final int MAX_TEXT_BYTES = 128;
-  private static final int MAX_QUOTE_LENGTH = 300;
   private static final int MAX_STORAGE_CONDITIONS = 16;
   private static final String NO_MODES = "";
 
@@ -54,7 +48,11 @@ record Report(List<Entry> entries, List<String> problems) {
     @Override
     public String toString() {
       return "{status: %s, reason: %s, message: %s%s}"
-          .formatted(status, quote(reason), quote(message), modes.isEmpty() ? "" : ", " + modes);
+          .formatted(
+              status,
+              DriverTexts.quote(reason),
+              DriverTexts.quote(message),
+              modes.isEmpty() ? "" : ", " + modes);
     }
   }
 
@@ -139,25 +137,8 @@ record Report(List<Entry> entries, List<String> problems) {
     return value.name().equals("UNRECOGNIZED") ? String.valueOf(number) : value.name();
   }
 
-  /**
-   * Returns a driver's text in quotes, truncated and on one line. Nothing is escaped, so that
-   * redaction still finds the secrets in it.
-   */
   static String quote(String text) {
-    return '"'
-        + CharMatcher.javaIsoControl()
-            .replaceFrom(Ascii.truncate(text, MAX_QUOTE_LENGTH, "..."), ' ')
-        + '"';
-  }
-
-  /** Fails the rule if a text exceeds the size limit of CSI. */
-  static void requireShort(String field, String text) throws RuleEndedException {
-    int bytes = text.getBytes(UTF_8).length;
-    if (bytes > MAX_TEXT_BYTES) {
-      throw RuleEndedException.failed(
-          "the %s %s has %d bytes, but CSI allows %d"
-              .formatted(field, quote(text), bytes, MAX_TEXT_BYTES));
-    }
+    return DriverTexts.quote(text);
   }
 
   boolean isHealthy() {

@@ -135,8 +135,8 @@ final class ReportRules {
 
   private void reportsShortTexts(Trial trial) throws Exception {
     for (Report.Entry entry : injectAndReadEntries(trial)) {
-      Report.requireShort("reason", entry.reason());
-      Report.requireShort("message", entry.message());
+      DriverTexts.requireShort("reason", entry.reason());
+      DriverTexts.requireShort("message", entry.message());
     }
   }
 

@@ -83,6 +83,6 @@ record RpcResult<R>(
     if (hasSecret || description == null) {
       return summary;
     }
-    return summary + " " + Report.quote(description);
+    return summary + " " + DriverTexts.quote(description);
   }
 }
