@@ -8,15 +8,18 @@ import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHea
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.testkit.internal.HealthSchema;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes single fields of CSI health entries.
@@ -28,6 +31,11 @@ import java.util.Optional;
 final class CsiEntries {
 
   private static final String PLACEHOLDER_REASON = "A";
+
+  /** The modes that a storage condition is limited to. A null mode sets no limit. */
+  record Modes(@Nullable AccessMode accessMode, @Nullable VolumeMode volumeMode) {}
+
+  record Texts(String reason, String message) {}
 
   private CsiEntries() {}
 
@@ -53,12 +61,13 @@ final class CsiEntries {
   }
 
   /**
-   * Returns a condition with the access mode and volume mode of an entry. Ignore its other fields.
+   * Returns the access mode and volume mode of an entry.
    *
    * @return empty if the entry has a volume capability that the kubelet cannot map
    */
-  static Optional<StorageHealthCondition> modesOf(StorageBackendHealth entry) {
-    return decode(entry.toBuilder().setStatus(StorageHealthErrorType.STORAGE_DEGRADED));
+  static Optional<Modes> modesOf(StorageBackendHealth entry) {
+    return decode(entry.toBuilder().setStatus(StorageHealthErrorType.STORAGE_DEGRADED))
+        .map(condition -> new Modes(condition.accessMode(), condition.volumeMode()));
   }
 
   private static Optional<StorageHealthCondition> decode(StorageBackendHealth.Builder entry) {
@@ -69,11 +78,12 @@ final class CsiEntries {
   }
 
   /**
-   * Returns a condition whose reason and message are within the limits of Kubernetes. A text that
-   * is valid already stays the same. Ignore the status of the result.
+   * Returns a reason and a message that are within the limits of Kubernetes. A text that is valid
+   * already stays the same.
    */
-  static VolumeHealthCondition sanitizeTexts(String reason, String message) {
+  static Texts sanitizeTexts(String reason, String message) {
     var condition = new VolumeHealthCondition(DEGRADED, reason, message);
-    return VolumeHealthReport.of(List.of(condition)).conditions().get(0);
+    VolumeHealthCondition valid = VolumeHealthReport.of(List.of(condition)).conditions().get(0);
+    return new Texts(valid.reason(), valid.message());
   }
 }

@@ -152,7 +152,7 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
   /** Maps one entry. If its volume capability is invalid, reports a problem and returns empty. */
   private Optional<StorageHealthCondition> toStorageCondition(
       StorageBackendHealth entry, StorageHealthStatusType status) {
-    Optional<StorageHealthCondition> modes = CsiEntries.modesOf(entry);
+    Optional<CsiEntries.Modes> modes = CsiEntries.modesOf(entry);
     if (modes.isEmpty()) {
       problems.accept(
           "the whole response is dropped for the volume_capability of %s: set access_type and a known access_mode, or leave it out"
@@ -188,7 +188,7 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
 
   /** Replaces an invalid reason and truncates a long message, and reports each change. */
   private <C extends HealthCondition<C>> C repairTexts(C condition) {
-    VolumeHealthCondition valid = CsiEntries.sanitizeTexts(condition.reason(), condition.message());
+    CsiEntries.Texts valid = CsiEntries.sanitizeTexts(condition.reason(), condition.message());
     String reason = condition.reason();
     if (!valid.reason().equals(reason)) {
       problems.accept(

@@ -26,7 +26,7 @@ record PodVolumeHealth(VolumeHealthStatus status, List<VolumeHealthCondition> co
   static PodVolumeHealth reported(
       List<VolumeHealthCondition> conditions, Instant now, KubernetesVersion version) {
     // Only since v1.38 does a kubelet store that a volume without conditions is healthy.
-    boolean isReportedHealthy = version != V1_37;
+    boolean isReportedHealthy = conditions.isEmpty() && version != V1_37;
     return new PodVolumeHealth(
         new VolumeHealthStatus(conditions, now, isReportedHealthy),
         conditions.stream().sorted().toList());
