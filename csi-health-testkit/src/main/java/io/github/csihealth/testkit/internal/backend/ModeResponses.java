@@ -8,6 +8,7 @@ import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.internal.backend.Backend.Mode;
+import io.github.csihealth.testkit.internal.backend.ListPages.Layout;
 import io.github.csihealth.testkit.internal.paging.GapSpacing;
 import io.grpc.Status;
 import java.util.List;
@@ -22,26 +23,63 @@ final class ModeResponses {
   private final ListPages pages;
   private final EmptyListGap gap;
   private final ExpiringTokens expiringTokens = new ExpiringTokens();
-  private Mode mode = Mode.NORMAL;
+
+  // The settings of the current mode. "Get" is ControllerGetVolumeHealth.
+  private Layout layout;
+  private Status.Code statusOfList;
+  private Status.Code statusOfGet;
+  private boolean getOmitsHealth;
+  private boolean isVendorApiDown;
+  private boolean gapAffectsVendorApi;
 
   ModeResponses(BackendVolumes volumes, GapSpacing spacing) {
     this.volumes = volumes;
     this.spacing = spacing;
     pages = new ListPages(volumes);
     gap = new EmptyListGap(spacing);
+    useNormalSettings();
   }
 
-  /** Changes the mode, and arms its fault if that lasts only for a certain number of lists. */
-  void setMode(Mode next) {
-    mode = next;
+  /** Changes the mode. Each case sets what differs from the normal mode. */
+  void setMode(Mode mode) {
+    useNormalSettings();
     gap.end();
     expiringTokens.end();
-    switch (next) {
-      case GAP -> gap.arm(Status.Code.UNAVAILABLE);
+    switch (mode) {
+      case NORMAL -> {}
+      case PAGED -> layout = Layout.TWO_PAGES_FIRST;
+      case LAST_PAGE_FAILS -> layout = Layout.THIRD_PAGE_FAILS;
+      case HEALTHY_LISTED -> layout = Layout.WITH_HEALTHY;
+      case REPEATED -> layout = Layout.EACH_TWICE;
+      case UNAVAILABLE -> {
+        statusOfList = Status.Code.UNAVAILABLE;
+        statusOfGet = Status.Code.UNAVAILABLE;
+        isVendorApiDown = true;
+      }
+      case NOT_FOUND -> {
+        statusOfList = Status.Code.UNAVAILABLE;
+        statusOfGet = Status.Code.NOT_FOUND;
+      }
+      case EMPTY_GET -> {
+        statusOfList = Status.Code.UNAVAILABLE;
+        getOmitsHealth = true;
+      }
+      case GAP -> {
+        gap.arm(Status.Code.UNAVAILABLE);
+        gapAffectsVendorApi = true;
+      }
       case GAP_NOT_FOUND -> gap.arm(Status.Code.NOT_FOUND);
       case TOKENS_EXPIRE -> expiringTokens.begin();
-      default -> {}
     }
+  }
+
+  private void useNormalSettings() {
+    layout = Layout.PLAIN;
+    statusOfList = Status.Code.OK;
+    statusOfGet = Status.Code.OK;
+    getOmitsHealth = false;
+    isVendorApiDown = false;
+    gapAffectsVendorApi = false;
   }
 
   /** Returns to the normal mode, and forgets how often expired tokens have been sent. */
@@ -58,12 +96,12 @@ final class ModeResponses {
 
   ControllerGetVolumeHealthResponse serveGet(String handle) {
     failUnlessOk(gap.statusOfGet());
-    failUnlessOk(mode.statusOfGet());
+    failUnlessOk(statusOfGet);
     if (!volumes.contains(handle)) {
       throw injected(Status.NOT_FOUND);
     }
     var response = ControllerGetVolumeHealthResponse.newBuilder();
-    if (mode != Mode.EMPTY_GET) {
+    if (!getOmitsHealth) {
       response.setVolumeHealth(volumes.toMessage(handle));
     }
     return response.build();
@@ -79,24 +117,24 @@ final class ModeResponses {
 
   /** Fails the current RPC if all lists fail in this mode. */
   void failIfListsFail() {
-    failUnlessOk(mode.statusOfList());
+    failUnlessOk(statusOfList);
   }
 
   /** Returns the entries of a whole list without a fault. */
   List<VolumeHealth> allEntries() {
-    return pages.allEntries(mode.layout());
+    return pages.allEntries(layout);
   }
 
   ControllerListVolumeHealthResponse servePage(String token, int maxEntries) {
     if (gap.isOpen()) {
-      spacing.recordGapList();
+      spacing.recordGapInProgress();
       return ControllerListVolumeHealthResponse.getDefaultInstance();
     }
     if (token.isEmpty() && expiringTokens.isActive()) {
       return FakeDriver.page(expiringTokens.tokenForCurrentList());
     }
     expiringTokens.abortIfExpired(token);
-    ControllerListVolumeHealthResponse page = pages.serve(mode.layout(), token, maxEntries);
+    ControllerListVolumeHealthResponse page = pages.serve(layout, token, maxEntries);
     boolean isLastPage = page.getNextToken().isEmpty();
     if (isLastPage) {
       spacing.recordNormalList();
@@ -107,7 +145,7 @@ final class ModeResponses {
   // The vendor API
 
   boolean isVendorApiDown() {
-    return mode == Mode.UNAVAILABLE;
+    return isVendorApiDown;
   }
 
   /**
@@ -117,7 +155,7 @@ final class ModeResponses {
    * @return whether the call must omit the unhealthy volumes
    */
   boolean takeVendorGap() {
-    if (mode != Mode.GAP || !gap.isWaiting()) {
+    if (!gapAffectsVendorApi || !gap.isWaiting()) {
       return false;
     }
     gap.end();

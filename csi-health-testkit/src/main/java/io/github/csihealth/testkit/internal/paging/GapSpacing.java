@@ -19,8 +19,8 @@ public final class GapSpacing {
     return needsNormalList;
   }
 
-  /** Records that the controller has begun to read a list of a gap. */
-  public synchronized void recordGapList() {
+  /** Records that the controller has begun a list while a gap is being served. */
+  public synchronized void recordGapInProgress() {
     needsNormalList = true;
   }
 
