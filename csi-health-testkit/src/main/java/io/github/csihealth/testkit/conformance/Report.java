@@ -137,10 +137,6 @@ record Report(List<Entry> entries, List<String> problems) {
     return value.name().equals("UNRECOGNIZED") ? String.valueOf(number) : value.name();
   }
 
-  static String quote(String text) {
-    return DriverTexts.quote(text);
-  }
-
   boolean isHealthy() {
     return entries.isEmpty();
   }

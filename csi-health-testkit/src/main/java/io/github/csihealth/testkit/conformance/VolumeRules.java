@@ -80,8 +80,8 @@ final class VolumeRules {
     if (!returnedId.equals(volumeId)) {
       // A truncated quote could reveal part of a secret.
       String shown =
-          result.hasSecret() ? "another volume_id" : "volume_id " + Report.quote(returnedId);
-      throw failed("it returned " + shown + " instead of " + Report.quote(volumeId));
+          result.hasSecret() ? "another volume_id" : "volume_id " + DriverTexts.quote(returnedId);
+      throw failed("it returned " + shown + " instead of " + DriverTexts.quote(volumeId));
     }
   }
 
