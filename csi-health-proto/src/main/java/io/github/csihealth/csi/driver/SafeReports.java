@@ -22,6 +22,10 @@ import java.util.regex.Pattern;
  * Sanitizes the reports for one request: it redacts the request's secrets, and logs the changes
  * that make a report valid for CSI.
  *
+ * <p>A report's {@code problems()} describe its <em>repairs</em>: what the model has changed to
+ * make the report valid. They also mark a failed check. A report with a failed check is <em>wholly
+ * unknown</em> if it holds nothing else, and <em>partly unknown</em> if other checks found faults.
+ *
  * <p>Only a report's {@code conditions()} are redacted. Its {@code unknownConditions()} are never
  * sent.
  */
@@ -34,12 +38,24 @@ final class SafeReports {
   private static final String REDACTED = "Redacted";
 
   /**
-   * Matches a reason that the model has repaired, as "not valid" becomes {@code notValid_769bd23d}.
-   * That is, a whole word that ends with an underscore and a hash of eight hex digits. Its letters
-   * or its hash may reveal a secret in the original.
+   * Matches one character of a reason. Kubernetes allows letters, digits, underscores, commas and
+   * colons. The asterisk is included because the redactor replaces a secret with {@code ***}.
+   */
+  private static final String REASON_CHARACTER = "[\\w,:*]";
+
+  /**
+   * Matches the whole of a reason that the model has repaired, as "not valid" becomes {@code
+   * notValid_769bd23d}. Such a reason ends with an underscore and a hash of eight hex digits. Its
+   * letters or its hash may reveal a secret in the original.
    */
   private static final Pattern REPAIRED_REASON =
-      Pattern.compile("(?<![\\w,:*])[\\w,:*]*_[0-9a-f]{8}\\b");
+      Pattern.compile("(?<!" + REASON_CHARACTER + ")" + REASON_CHARACTER + "*_[0-9a-f]{8}\\b");
+
+  /** The problem with which a volume's report only marks a failed check. It is not a repair. */
+  private static final List<String> VOLUME_FAILURE_MARKER = VolumeHealthReport.UNKNOWN.problems();
+
+  /** The problem with which the storage's report only marks a failed check. */
+  private static final List<String> STORAGE_FAILURE_MARKER = StorageHealthReport.UNKNOWN.problems();
 
   private static final String NO_ID = "a report without a volume ID was left out of the list";
 
@@ -87,7 +103,8 @@ final class SafeReports {
     // problem. But a failed check does not show that the problem is gone.
     boolean isWhollyUnknown = report.equals(VolumeHealthReport.UNKNOWN);
     if (!isWhollyUnknown) {
-      logChanges(volumeId, repairsOf(report, VolumeHealthReport.UNKNOWN), conditions);
+      List<String> repairs = problemsExcept(VOLUME_FAILURE_MARKER, report);
+      logChanges(volumeId, repairs, conditions);
     }
     if (conditions.equals(report.conditions())) {
       return report;
@@ -101,7 +118,8 @@ final class SafeReports {
     var conditions = redactConditions(report.conditions(), report.problems());
     boolean isWhollyUnknown = report.equals(StorageHealthReport.UNKNOWN);
     if (!isWhollyUnknown) {
-      logChanges(ProblemLog.NO_VOLUME, repairsOf(report, StorageHealthReport.UNKNOWN), conditions);
+      List<String> repairs = problemsExcept(STORAGE_FAILURE_MARKER, report);
+      logChanges(ProblemLog.NO_VOLUME, repairs, conditions);
     }
     if (conditions.equals(report.conditions())) {
       return report;
@@ -112,16 +130,8 @@ final class SafeReports {
         : StorageHealthReport.of(conditions);
   }
 
-  /**
-   * Returns the descriptions of what the model has changed to make a report valid. These are the
-   * report's problems, except the one that only marks a failed check.
-   *
-   * @param failedCheck the {@code UNKNOWN} report of the same type, which has only that marker
-   */
-  private static List<String> repairsOf(HealthReport<?> report, HealthReport<?> failedCheck) {
-    return report.problems().stream()
-        .filter(problem -> !failedCheck.problems().contains(problem))
-        .toList();
+  private static List<String> problemsExcept(List<String> excluded, HealthReport<?> report) {
+    return report.problems().stream().filter(problem -> !excluded.contains(problem)).toList();
   }
 
   /**
