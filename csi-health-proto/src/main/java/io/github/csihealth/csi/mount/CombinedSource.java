@@ -10,6 +10,7 @@ import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.driver.HealthSource;
 import io.github.csihealth.csi.internal.calls.CurrentCall;
 import io.github.csihealth.csi.internal.calls.SharedCalls;
+import io.github.csihealth.csi.internal.calls.SharedCalls.Completion;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.internal.calls.TaskOffer;
 import io.github.csihealth.csi.internal.causes.Causes;
@@ -31,7 +32,7 @@ import java.util.function.Function;
  * <p>The mount checks run on the calling thread. The driver's check gets another thread, so that
  * this source returns even if that check ignores its interrupt, and the next request checks the
  * mount again. Within a {@code HealthService}, the other thread comes from the service's executor,
- * because the check may rely on its thread-local state.
+ * because the check may rely on thread-local state that this executor sets up, such as the MDC.
  */
 final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>> {
 
@@ -76,10 +77,7 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
       SourceThreads driverThreads) {
     this.driverChecks =
         new SharedCalls<>(
-            request -> {
-              Optional<VolumeHealthReport> report = requireNonNull(driverSource.get(request));
-              return () -> report;
-            },
+            request -> Completion.of(requireNonNull(driverSource.get(request))),
             request ->
                 new SourceThreads.Subject(/* source= */ "MountHealth.and", request.volumeId()),
             driverThreads);
@@ -90,15 +88,38 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
   @Override
   public Optional<VolumeHealthReport> get(HealthRequest request) throws Exception {
     Optional<CurrentCall> serviceCall = CurrentCall.get();
-    Duration timeout = serviceCall.map(CurrentCall::timeout).orElse(DEFAULT_TIMEOUT);
-    // A service's executor may be full, so the check goes there through an offer, which can be
-    // withdrawn. The fallback executor is never full, so it gets the check directly. The offer then
-    // stays empty, as it does if this request joins a call or starts a retry, and withdrawing an
-    // empty offer does nothing.
-    var offer = new TaskOffer(serviceCall.map(CurrentCall::executor).orElse(FALLBACK_EXECUTOR));
-    Executor checkExecutor = serviceCall.isPresent() ? offer : FALLBACK_EXECUTOR;
+    if (serviceCall.isPresent()) {
+      return checkWithinService(request, serviceCall.get());
+    }
+    return checkOutsideService(request);
+  }
+
+  /** Runs the driver's check on the fallback executor, which always has a thread for it. */
+  private Optional<VolumeHealthReport> checkOutsideService(HealthRequest request) throws Exception {
     Future<Optional<VolumeHealthReport>> driverCheck =
-        driverChecks.call(request, timeout, checkExecutor);
+        driverChecks.call(request, DEFAULT_TIMEOUT, FALLBACK_EXECUTOR);
+    try {
+      VolumeHealthReport mountReport = mountChecks.apply(request);
+      if (mountReport.conditions().isEmpty()) {
+        return resultOf(driverCheck).map(report -> combine(report, mountReport));
+      }
+      return Optional.of(combine(reportWithin(mountTimeout, driverCheck), mountReport));
+    } catch (InterruptedException e) {
+      driverChecks.timeOut(request); // Interrupts the driver's check too.
+      throw e;
+    }
+  }
+
+  /**
+   * Offers the driver's check to the service's executor. That executor may be full, so the offer is
+   * withdrawn if no thread accepts it in time. If this request joins a running check or starts a
+   * retry, nothing is offered, and withdrawing does nothing.
+   */
+  private Optional<VolumeHealthReport> checkWithinService(
+      HealthRequest request, CurrentCall serviceCall) throws Exception {
+    var offer = new TaskOffer(serviceCall.executor());
+    Future<Optional<VolumeHealthReport>> driverCheck =
+        driverChecks.call(request, serviceCall.timeout(), offer);
     try {
       VolumeHealthReport mountReport = mountChecks.apply(request);
       if (mountReport.conditions().isEmpty()) {
@@ -133,10 +154,8 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
    * Waits for the driver's check of a mount with a fault. This thread never runs the check, because
    * it must stay free to report the fault if the check hangs.
    */
-  private VolumeHealthReport awaitDriverCheckWhileTimeIsLeft(
-      Future<Optional<VolumeHealthReport>> driverCheck,
-      TaskOffer offer,
-      Optional<CurrentCall> serviceCall)
+  private static VolumeHealthReport awaitDriverCheckWhileTimeIsLeft(
+      Future<Optional<VolumeHealthReport>> driverCheck, TaskOffer offer, CurrentCall serviceCall)
       throws InterruptedException {
     // At least half of the time that is left goes to the check itself.
     Duration timeToStart =
@@ -146,14 +165,10 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
   }
 
   /**
-   * Returns how long the report of a mount's fault may wait for the driver's check. Within a
-   * service, a tenth of the timeout is reserved for responding.
+   * Returns how long the report of a mount's fault may wait for the driver's check. A tenth of the
+   * service's timeout is reserved for responding.
    */
-  private Duration timeLeft(Optional<CurrentCall> serviceCall) {
-    if (serviceCall.isEmpty()) {
-      return mountTimeout;
-    }
-    CurrentCall call = serviceCall.get();
+  private static Duration timeLeft(CurrentCall call) {
     return call.remaining().minus(call.timeout().dividedBy(10));
   }
 

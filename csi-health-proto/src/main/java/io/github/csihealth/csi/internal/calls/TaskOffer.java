@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
  * Offers one task to another thread of an executor, and lets the caller withdraw it if no thread is
  * free. A caller that runs on that executor itself could otherwise wait for its own thread.
  *
+ * <p>The executor may be a wrapper that sets thread-local variables before each task, and clears
+ * them afterwards. For example, it may propagate a logging MDC or a security context. This class
+ * calls those variables the <em>executor's state</em>. A withdrawn task may still need that state;
+ * see {@link #runWithExecutorState}.
+ *
  * <p>The offering thread calls all public methods. A thread of the executor races with it to take
  * the task, and only one of them gets it.
  */
@@ -32,9 +37,9 @@ public final class TaskOffer implements Executor {
   private final CountDownLatch accepted = new CountDownLatch(1);
 
   /**
-   * Whether the offering thread may have lost the executor's thread-local state. That happens if a
-   * full executor runs the submission on that thread, as {@code CallerRunsPolicy} does, and clears
-   * the state afterwards.
+   * Whether the offering thread may have lost the executor's state. A full executor with {@code
+   * CallerRunsPolicy} runs a submission on the submitting thread. The wrapper then clears that
+   * thread's variables when the submission ends, although the thread's own task is still running.
    */
   private volatile boolean mayHaveLostExecutorState;
 
@@ -82,8 +87,8 @@ public final class TaskOffer implements Executor {
   }
 
   /**
-   * Runs a withdrawn task with the executor's thread-local state. The caller must be a thread of
-   * the executor. It usually runs the task itself, and so blocks until the task ends.
+   * Runs a withdrawn task with the executor's state. The caller must be a thread of the executor.
+   * It usually runs the task itself, and so blocks until the task ends.
    */
   public void runWithExecutorState(Runnable task) {
     if (mayHaveLostExecutorState) {
