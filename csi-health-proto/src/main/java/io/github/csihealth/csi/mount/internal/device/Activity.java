@@ -1,122 +1,49 @@
 package io.github.csihealth.csi.mount.internal.device;
 
-import static java.util.Objects.requireNonNullElseGet;
-
-import io.github.csihealth.csi.mount.MountFault;
-import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import io.github.csihealth.model.VolumeHealthReport;
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
 /**
- * The {@link Counters} of a volume's devices at one moment. Reading them needs no privilege and
- * does no I/O. An instance does not change once {@link #read} has returned it.
+ * The I/O {@link Counters} of a volume's devices at one moment. Two instances together show whether
+ * the volume makes progress. Immutable.
+ *
+ * <p>There are two sets of counters, each by kernel name. Take an LVM volume {@code dm-3} on the
+ * disk {@code sda}:
+ *
+ * <ul>
+ *   <li>The <em>volume counters</em> are those of {@code dm-3}. They show whether the volume has
+ *       requests in flight, and whether it has completed any.
+ *   <li>The <em>disk counters</em> are those of {@code sda}, which other volumes may share. They
+ *       show whether pending requests have reached the storage, and whether the storage responds.
+ * </ul>
+ *
+ * <p>{@link ActivityReader} chooses the devices of each set.
  */
 public final class Activity {
 
-  /** The initial capacity of the maps, which usually hold one device. */
-  private static final int INITIAL_CAPACITY = 2;
-
+  private final Map<String, Counters> volumeCounters;
+  private final Map<String, Counters> diskCounters;
   private final boolean isQueuing;
+  private final boolean hasRequestsAtTop;
+  private final VolumeHealthReport report;
 
-  /**
-   * The counters that show whether the volume has I/O pending or has completed any, by kernel name.
-   * They are those of the {@linkplain Device#openedDevices opened devices}, and of their parts
-   * where a device keeps no statistics. While the device is {@code WAITING} for a connection, they
-   * are those of the disks at the bottom instead.
-   */
-  private final Map<String, Counters> volumeCounters = new HashMap<>(INITIAL_CAPACITY);
-
-  /**
-   * The counters of the disks at the bottom, which other volumes may share. They are read only if
-   * requests are pending on a device that is neither suspended nor waiting.
-   */
-  private final Map<String, Counters> diskCounters = new HashMap<>(INITIAL_CAPACITY);
-
-  private boolean hasRequestsAtTop;
-  private VolumeHealthReport report = VolumeHealthReport.HEALTHY;
-
-  private Activity(boolean isQueuing) {
+  Activity(
+      Map<String, Counters> volumeCounters,
+      Map<String, Counters> diskCounters,
+      boolean isQueuing,
+      boolean hasRequestsAtTop,
+      VolumeHealthReport report) {
+    this.volumeCounters = volumeCounters;
+    this.diskCounters = diskCounters;
     this.isQueuing = isQueuing;
+    this.hasRequestsAtTop = hasRequestsAtTop;
+    this.report = report;
   }
 
-  /** Reads the counters of a volume's device, and of the devices below it where they are needed. */
+  /** Reads the counters of a volume's devices in sysfs. That needs no privilege and does no I/O. */
   public static Activity read(Device device) {
-    var activity = new Activity(device.isQueuing());
-    switch (device.state()) {
-      // Only the disks at the bottom show progress, because a device without a connection may fail
-      // each request at once, and counts that as completed.
-      case WAITING ->
-          activity.readVolumeCounters(
-              device.selfAndDescendants().filter(Device::isBottom).toList());
-      case SUSPENDED -> activity.readVolumeCounters(device.openedDevices());
-      case UP, FAILED, DETACHED -> activity.readOpenedDevicesAndDisks(device);
-    }
-    return activity;
-  }
-
-  private void readOpenedDevicesAndDisks(Device device) {
-    for (Device opened : device.openedDevices()) {
-      Counters counters = readDeviceOrParts(opened);
-      hasRequestsAtTop |= counters.hasRequestsInFlight();
-    }
-    if (isPending()) {
-      readDisks(device);
-    }
-  }
-
-  /**
-   * Reads and returns the counters of a device. If the device keeps no statistics, which can happen
-   * with NVMe multipath, the counters of its parts are recorded in {@link #volumeCounters} too.
-   */
-  private Counters readDeviceOrParts(Device device) {
-    Counters counters = readCounters(device);
-    volumeCounters.put(device.kernelName(), counters);
-    try {
-      if (!device.isBottom() && !counters.areUpdatedFor(device)) {
-        device.parts().forEach(this::readDeviceOrParts);
-      }
-    } catch (IOException e) {
-      recordFailure(device, e);
-    }
-    return counters;
-  }
-
-  /** Reads the counters of these devices into {@link #volumeCounters}. */
-  private void readVolumeCounters(List<Device> devices) {
-    devices.forEach(device -> volumeCounters.put(device.kernelName(), readCounters(device)));
-  }
-
-  /**
-   * Reads the counters of the disks under a device. A multipath device counts as a disk, because it
-   * holds the requests that no path accepts.
-   */
-  private void readDisks(Device device) {
-    if (device.isBottom() || device.isMultipath()) {
-      diskCounters.computeIfAbsent(
-          device.kernelName(),
-          name -> requireNonNullElseGet(volumeCounters.get(name), () -> readCounters(device)));
-    }
-    device.parts().forEach(this::readDisks);
-  }
-
-  private Counters readCounters(Device device) {
-    try {
-      return Counters.read(device);
-    } catch (IOException e) {
-      recordFailure(device, e);
-      return Counters.NONE;
-    }
-  }
-
-  private void recordFailure(Device device, IOException error) {
-    report =
-        MountFault.CHECK_FAILED.report(
-            "cannot read the counters of %s in /sys: %s"
-                .formatted(device.name(), SystemError.text(error)));
+    return new ActivityReader().read(device);
   }
 
   /**
@@ -145,6 +72,7 @@ public final class Activity {
     return isQueuing || volumeCounters.values().stream().anyMatch(Counters::hasRequestsInFlight);
   }
 
+  /** Whether the device accepts I/O, and none of the volume's requests in flight is a read. */
   public boolean isOnlyWriting() {
     return !isQueuing && volumeCounters.values().stream().allMatch(Counters::isOnlyWriting);
   }
@@ -163,9 +91,9 @@ public final class Activity {
   }
 
   /**
-   * Whether the volume has completed a request since the earlier sample. A request that is split on
-   * its way down takes long, so it also counts as progress if the disks complete requests and none
-   * of them is stuck.
+   * Whether the volume has made progress since the earlier sample. Usually that means that it has
+   * completed a request. But a large request is split on its way down, and completes only with its
+   * last piece. So it is also progress if the disks complete requests, and no disk is stuck.
    */
   public boolean hasProgressedSince(Activity earlier) {
     if (anyDevice(volumeCounters, Counters::hasCompletedSince, earlier)) {

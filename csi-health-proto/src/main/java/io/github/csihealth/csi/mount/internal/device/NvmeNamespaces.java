@@ -66,14 +66,22 @@ final class NvmeNamespaces {
       }
       hasActivePath |= controller.isUp() && isActive(anaState);
     }
-    Device namespace = Device.of(sysfsDir, "NVMe", paths);
-    Device evaluated =
-        paths.size() == 1 ? namespace.withStateFromParts() : namespace.withStateFromPaths();
+    Device evaluated = deriveState(Device.of(sysfsDir, "NVMe", paths));
     // A standby path is no fault, as long as another path is active.
     if (evaluated.isUp() && !hasActivePath) {
       return evaluated.withState(State.WAITING, nameOf(sysfsDir) + " has only standby paths left");
     }
     return evaluated;
+  }
+
+  /** Derives the state of a multipath namespace from the states of its paths. */
+  private static Device deriveState(Device namespace) {
+    if (namespace.parts().size() == 1) {
+      // A lone path passes on its own state and message. So if its controller has failed, the
+      // namespace is FAILED too, and not WAITING for another path.
+      return namespace.withStateFromParts();
+    }
+    return namespace.withStateFromPaths();
   }
 
   /**
