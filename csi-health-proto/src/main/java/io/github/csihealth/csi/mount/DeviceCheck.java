@@ -18,8 +18,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Checks the devices under a volume: first in sysfs with a {@link DeviceWatch}, then with a {@link
- * DeviceReader}. Nothing is written. Thread-safe.
+ * Checks the block devices under a volume, in two steps. Nothing is written. Thread-safe.
+ *
+ * <ol>
+ *   <li>The <em>watch</em> ({@link DeviceWatch}) looks at the device's state and I/O counters in
+ *       sysfs. It finds the faults that the kernel knows of, such as an iSCSI session that is down.
+ *   <li>The <em>read</em> ({@link DeviceReader}) reads from the device itself, if the watch has
+ *       found the device up. It finds the faults that sysfs does not show, such as an idle disk
+ *       that would fail every request.
+ * </ol>
+ *
+ * <p>The read is skipped by default if the device is <em>busy</em>: it is completing the requests
+ * of the workload, which already shows that it works.
  */
 final class DeviceCheck {
 
@@ -34,7 +44,10 @@ final class DeviceCheck {
     this.watchdog = watchdog;
   }
 
-  /** Checks the devices under a file system, which does not notice their loss while it is idle. */
+  /**
+   * Checks the devices under a file system. They need their own check, because an idle file system
+   * does not notice that its device is gone.
+   */
   CompletableFuture<Finding> checkUnder(Mount mount, DeviceHistory history, Round round) {
     return round.checkDeviceOnce(
         mount.device(),
@@ -69,13 +82,18 @@ final class DeviceCheck {
     return new Run(history, round, sampler);
   }
 
+  /**
+   * Runs both steps.
+   *
+   * @param read starts the read of the device that the watch has found
+   */
   private CompletableFuture<Finding> watchAndRead(
       Run run, Function<Device, CompletableFuture<Finding>> read) {
-    DeviceSample known = run.history().lastSample();
+    DeviceSample beforeThisCheck = run.history().lastSample();
     run.history().recordCheck(options.time().read());
     return run.sampler()
         .sample(run.round().devices())
-        .thenCompose(first -> DeviceWatch.start(options, run.sampler(), known, first))
+        .thenCompose(first -> DeviceWatch.start(options, run.sampler(), beforeThisCheck, first))
         .thenCompose(watched -> readIfUp(run, watched, read));
   }
 
@@ -87,47 +105,66 @@ final class DeviceCheck {
     if (device == null || !device.isUp()) {
       return completedFuture(ofSysfs);
     }
-    // Completed requests show that a device works, unless the last read has contradicted sysfs: the
-    // kernel also counts failed requests as completed.
+    // The kernel also counts failed requests as completed, so a disk that fails every request looks
+    // busy. If the last read has found a fault, the device is therefore read again.
     if (watched.isBusy() && !run.history().hasReadContradictedSysfs()) {
-      // By default, the policy now makes the reader skip the device. The decision is left to the
-      // policy, because Ext4Check consults it too.
+      // The reader asks the policy, and by default skips a device that is marked as busy. The mark
+      // is kept in the policy, because Ext4Check must leave a busy device alone too.
       run.round().readPolicy().markBusy(device);
     }
     return read.apply(device)
-        .thenCompose(
-            ofRead ->
-                ofRead.isStuck()
-                    ? reportTimeout(run, watched, device, ofRead)
-                    : completedFuture(ofRead))
+        .thenCompose(ofReader -> judgeRead(run, watched, device, ofReader))
+        .thenApply(ofRead -> recordAndMerge(run.history(), ofSysfs, ofRead));
+  }
+
+  /**
+   * Decides what the result of a read means. Only a read that has timed out needs a decision.
+   *
+   * @param ofReader the finding of the {@link DeviceReader}
+   */
+  private static CompletableFuture<Finding> judgeRead(
+      Run run, Outcome watched, Device device, Finding ofReader) {
+    boolean hasTimedOut = ofReader.isStuck();
+    if (!hasTimedOut) {
+      return completedFuture(ofReader);
+    }
+    if (hasLateReadFoundDeviceDown(ofReader)) {
+      return completedFuture(ofReader);
+    }
+    return checkForProgress(run.sampler(), watched)
         .thenApply(
-            ofRead -> {
-              // A read that is skipped or finds nothing new repeats the report from sysfs.
-              boolean contradictsSysfs = !ofRead.report().equals(ofSysfs.deviceReport());
-              run.history().recordRead(contradictsSysfs);
-              return ofRead.plusMountReport(ofSysfs.mountReport());
+            hasProgressed -> {
+              if (hasProgressed) {
+                // The device works, and the read only waits in its queue behind other requests.
+                return Finding.ofDevice(device, device.report()).asStuck();
+              }
+              return findingOfHang(device, ofReader);
             });
   }
 
   /**
-   * Reports a read that timed out as a hang. There are two exceptions: an earlier read found, after
-   * its own timeout, that the device is down; or the read only waits in the queue of a device that
-   * completes other requests.
-   *
-   * @param timedOut the watchdog's finding, which includes the late result of an earlier read
+   * Whether an earlier read returned after its timeout, and found the device down. For example, a
+   * disk may take 30 seconds to fail each read. The watchdog keeps such a late result, and includes
+   * it in the finding of the next timeout. Without a late result, that finding has no device.
    */
-  private static CompletableFuture<Finding> reportTimeout(
-      Run run, Outcome watched, Device device, Finding timedOut) {
-    Device ofEarlierRead = timedOut.device();
-    if (ofEarlierRead != null && !ofEarlierRead.isUp()) {
-      return completedFuture(timedOut);
-    }
-    return checkForProgress(run.sampler(), watched)
-        .thenApply(
-            hasProgressed ->
-                hasProgressed
-                    ? Finding.ofDevice(device, device.report()).asStuck()
-                    : findingOfHang(device, timedOut));
+  private static boolean hasLateReadFoundDeviceDown(Finding timedOut) {
+    Device ofLateRead = timedOut.device();
+    return ofLateRead != null && !ofLateRead.isUp();
+  }
+
+  /**
+   * Records in the history whether the read has found more than the watch, and returns the finding
+   * of both steps.
+   */
+  private static Finding recordAndMerge(DeviceHistory history, Finding ofSysfs, Finding ofRead) {
+    // The watch's finding has two parts: the state of the device, and the failures of the watch
+    // itself, such as an unreadable counter. The read starts from the first part only.
+    VolumeHealthReport stateInSysfs = ofSysfs.deviceReport();
+    VolumeHealthReport failuresOfWatch = ofSysfs.mountReport();
+    // A read that is skipped or finds nothing new reports exactly that state again.
+    boolean contradictsSysfs = !ofRead.report().equals(stateInSysfs);
+    history.recordRead(contradictsSysfs);
+    return ofRead.plusMountReport(failuresOfWatch);
   }
 
   private static Finding findingOfHang(Device device, Finding timedOut) {

@@ -19,8 +19,20 @@ import java.util.function.Supplier;
 
 /**
  * Runs a {@link DirectRead} of a volume's device under the watchdog, where the round's {@link
- * ReadPolicy} allows it. If the read is skipped, the finding reports the device as it was passed
- * in. If the read times out, the finding is that of the watchdog.
+ * ReadPolicy} allows it. The finding depends on how the read ends:
+ *
+ * <ul>
+ *   <li>If the read is skipped, the finding reports the device as it was passed in.
+ *   <li>If the read works or shows a fault, the finding reports the device in its new state.
+ *   <li>If the read times out, the finding is that of the watchdog.
+ *   <li>If the read fails for a reason that says nothing about the device, the finding has a failed
+ *       check.
+ * </ul>
+ *
+ * <p>A denied read is a special case. Under a file system, it counts as skipped: a container may
+ * see a device that it cannot open, and the checks of the file system still follow. A raw block
+ * volume has no such checks, so there a denial is a failed check, unless the process is declared
+ * {@linkplain MountHealth#unprivileged unprivileged}.
  *
  * @param deviceNumber the {@code major:minor} of the device
  */
@@ -105,7 +117,6 @@ record DeviceReader(CheckOptions options, Watchdog watchdog, Round round, String
     return findingOf(device).plusMountReport(MountFault.CHECK_FAILED.report(message));
   }
 
-  /** Ignores a denied read, because a container may see a device that it cannot open. */
   private static Finding failedCheckUnlessDenied(Device device, IOException error) {
     return SystemError.of(error) == SystemError.DENIED
         ? findingOf(device)

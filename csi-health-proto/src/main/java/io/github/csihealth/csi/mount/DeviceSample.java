@@ -13,10 +13,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What sysfs showed of a device at one moment, with the rules that derive the device's health from
- * that. A sample is no verdict yet, because a fault may be transient; see {@link #toVerdict}.
+ * What sysfs showed of a device at one moment. A sample is no verdict yet, because a fault may be
+ * transient. {@link DeviceWatch} takes samples until it can trust the latest, and then calls {@link
+ * #toVerdict}.
  *
- * @param observation the device, if it was found. Its reports show only what could not be read
+ * <p>A device is <em>suspended</em> while device-mapper holds back its I/O, as it does for a moment
+ * in each LVM resize or snapshot. A <em>stall</em> is a period in which I/O is pending, but no
+ * request completes. Neither is a fault until it has lasted too long.
+ *
+ * @param observation the device, if it was found. The reports of this finding hold only failures to
+ *     read sysfs, and not the health of the device
  * @param activity the I/O counters; null if no device was found
  * @param stall the period without progress that this sample is part of; null if no I/O is pending
  */
@@ -80,17 +86,19 @@ record DeviceSample(Finding observation, @Nullable Activity activity, @Nullable 
     if (device.isDown()) {
       return observation.withDevice(device, reportOn(device));
     }
-    // A suspension counts only once it has timed out. Until then, only the lost paths and members
-    // that the device still shows are reported.
-    VolumeHealthReport lostParts = device.ifResumed().report();
+    // The device is up or suspended, so this report has only losses, such as a path that is down.
+    // A suspension hides the device's own loss, and leaves only the losses within lower devices.
+    VolumeHealthReport losses = device.ifResumed().report();
     if (stall == null || !hasTimedOut(stall, timeout)) {
-      return observation.withDevice(device, lostParts);
+      return observation.withDevice(device, losses);
     }
+    // The stall has lasted too long. A suspension gets here too, because it counts as pending I/O.
     Device stalled = asStalled(device, stall);
     return observation.withDevice(
-        stalled, VolumeHealthReport.combine(List.of(reportOn(stalled), lostParts)));
+        stalled, VolumeHealthReport.combine(List.of(reportOn(stalled), losses)));
   }
 
+  /** Reports a device that is down or stalled. After a minute of blocked reads, it may be hung. */
   private VolumeHealthReport reportOn(Device device) {
     if (stall != null && stall.hasBlockedReadsFor(Watchdog.HUNG_AFTER)) {
       return device.reportAfterLongStall();

@@ -13,14 +13,27 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of some or all checks of a path. It has two reports, so that an inspection can show
- * which layer has failed. A verdict on the device belongs in the device report. Every other
- * condition belongs in the mount report, including a call of any check that timed out or failed.
+ * The result of some or all checks of a path. Each check returns a finding, or adds to that of the
+ * checks before it.
  *
- * @param mountReport the conditions that an inspection attributes to the file system
+ * <p>A finding has two reports, so that an inspection can show which layer has failed. The
+ * <em>mount report</em> is for the file system, and holds conditions such as a stale NFS handle.
+ * The <em>device report</em> is for the block devices below, and holds conditions such as a lost
+ * path of a multipath device. The health of the path is the {@linkplain #report sum of both}.
+ *
+ * <p>A system call that fails or times out is first recorded in the mount report, even if the call
+ * was made on a device. Two later steps move such a condition to the device report:
+ *
+ * <ul>
+ *   <li>{@link DeviceCheck} moves the timeout of a read from a device that hangs.
+ *   <li>{@link #onTopOf} moves all that the device check has left in the mount report.
+ * </ul>
+ *
+ * @param mountReport the conditions that an inspection shows on the file system
+ * @param content what is at the path
  * @param mount the mount through which the checks ran, which may be that of another pod; null if
- *     they have reached none
- * @param deviceReport the verdict on the device: its faults, or that it could not be found in sysfs
+ *     the checks have not reached a mount
+ * @param deviceReport the conditions of the device, or the reason why it was not found in sysfs
  * @param device the device under the path; null if there is none, or it was not found
  * @param isStuck whether a system call of the checks has not returned
  */
@@ -44,7 +57,7 @@ record Finding(
     FILE
   }
 
-  /** A finding with no fault, in which nothing was inspected. */
+  /** The empty finding: both reports are healthy, and it has no mount and no device. */
   static final Finding NOTHING = of(HEALTHY);
 
   static Finding of(VolumeHealthReport mountReport) {
@@ -56,7 +69,7 @@ record Finding(
         mountReport, content, /* mount= */ null, HEALTHY, /* device= */ null, /* isStuck= */ false);
   }
 
-  /** Returns a finding with only a verdict on a device. */
+  /** Returns a finding with only a device and its device report. */
   static Finding ofDevice(Device device, VolumeHealthReport deviceReport) {
     return NOTHING.withDevice(device, deviceReport);
   }
@@ -79,6 +92,15 @@ record Finding(
     return new Finding(mountReport, content, mount, newReport, newDevice, isStuck);
   }
 
+  /**
+   * Joins this finding of a file system with the finding of the device check below it. The result
+   * gets that check's device, and both reports of that check together become the device report. All
+   * other components, including {@link #isStuck}, remain those of this finding.
+   */
+  Finding onTopOf(Finding ofDeviceCheck) {
+    return withDevice(ofDeviceCheck.device(), ofDeviceCheck.report());
+  }
+
   /** Adds the conditions of a report to the mount report. */
   Finding plusMountReport(VolumeHealthReport more) {
     return new Finding(combine(mountReport, more), content, mount, deviceReport, device, isStuck);
@@ -99,6 +121,7 @@ record Finding(
     return report.has(VolumeHealthStatusType.INACCESSIBLE) || MountFault.UNRESPONSIVE.isIn(report);
   }
 
+  /** Converts this finding to a tree of layers, with the file system on top of its device. */
   MountInspection toInspection(Path path) {
     List<StorageLayer> deviceLayers = device == null ? List.of() : List.of(device.toLayer());
     if (mount == null || !hasFileSystemLayer(mount)) {

@@ -11,8 +11,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a resolved path from the bottom up: its devices, then reads, then writes. Paths that show
- * the same directory share the results of the first two steps. Thread-safe.
+ * Checks a resolved path from the bottom up, in three steps:
+ *
+ * <ol>
+ *   <li>{@link DeviceCheck} checks the devices under the file system, if it is on a disk.
+ *   <li>{@link FilesystemCheck} checks that the file system can be read.
+ *   <li>{@link WritabilityCheck} checks that it can be written.
+ * </ol>
+ *
+ * <p>Several paths may show the same directory, as when two pods mount one volume. Such paths share
+ * the results of the first two steps. Thread-safe.
  */
 final class PathCheck {
 
@@ -76,7 +84,16 @@ final class PathCheck {
     } else {
       result = checkMount(target, /* device= */ null, round);
     }
-    return result.thenApply(found -> found.mount() == null ? found.withMount(mount) : found);
+    return result.thenApply(found -> withMountIfAbsent(found, mount));
+  }
+
+  /**
+   * Gives a mount to a finding that has none: that of an unreadable device, or of a call that threw
+   * or timed out. Any other finding keeps the mount that {@link #checkMount} has recorded. That may
+   * be another pod's mount, because the watchdog lets concurrent checks share a call.
+   */
+  private static Finding withMountIfAbsent(Finding found, Mount mount) {
+    return found.mount() == null ? found.withMount(mount) : found;
   }
 
   /**
@@ -90,9 +107,9 @@ final class PathCheck {
     return checkMount(target, ofDevice.device(), round)
         .thenApply(
             found -> {
-              boolean hasOwnDevice = found.device() != null; // The path is a raw block volume.
-              // All that the device check has reported becomes the verdict on the device.
-              return hasOwnDevice ? found : found.withDevice(ofDevice.device(), ofDevice.report());
+              // A raw block volume has a device of its own, which is the device that matters.
+              boolean isRawBlockVolume = found.device() != null;
+              return isRawBlockVolume ? found : found.onTopOf(ofDevice);
             });
   }
 
