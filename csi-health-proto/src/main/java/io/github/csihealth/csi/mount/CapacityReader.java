@@ -26,13 +26,22 @@ final class CapacityReader {
   /** Null in fast mode. */
   private volatile @Nullable StrictMode strictMode;
 
-  /** Whether this path is in strict mode: its store has so far shown only 0, or failed. */
-  boolean lacksCapacityOf(Path path) {
-    return storeOf(path) != null;
+  /**
+   * Returns true if one fast statfs shows at least this much usable space. False proves nothing:
+   * the call may have failed, and in strict mode it is not made at all.
+   */
+  boolean canConfirmUsableSpace(Path path, long bytes) {
+    boolean isStrict = storeOf(path) != null;
+    return !isStrict && path.toFile().getUsableSpace() >= bytes;
   }
 
-  /** Reads the capacity, and chooses the mode of the next read. Throws if statfs fails. */
-  long readAndUpdateMode(Path path, Mount mount) throws IOException {
+  /**
+   * Reads the capacity in bytes, and enters or leaves strict mode as the class comment describes.
+   *
+   * @return the capacity, or 0 if the file system reports no size
+   * @throws IOException if statfs fails
+   */
+  long readCapacity(Path path, Mount mount) throws IOException {
     FileStore store = storeOf(path);
     if (store == null) {
       long fastCapacity = path.toFile().getTotalSpace();
@@ -51,6 +60,7 @@ final class CapacityReader {
     return capacity;
   }
 
+  /** Returns the store of strict mode, or null if this path is in fast mode. */
   private @Nullable FileStore storeOf(Path path) {
     StrictMode mode = strictMode;
     return mode != null && mode.path().equals(path) ? mode.store() : null;

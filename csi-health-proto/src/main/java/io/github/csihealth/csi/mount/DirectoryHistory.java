@@ -41,7 +41,7 @@ final class DirectoryHistory {
     hadLinks = hasLinks;
   }
 
-  /** Whether the last recorded link count was above 0. It is meaningful only for FUSE. */
+  /** Whether the last recorded link count was above 0. It is recorded only on FUSE. */
   boolean hadLinks() {
     return hadLinks;
   }

@@ -19,7 +19,18 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 
-/** Calls stat on a path in a mount, and finds out what is there. It blocks if the mount hangs. */
+/**
+ * Calls stat on a path in a mount, and finds out what is there. It blocks if the mount hangs.
+ *
+ * <p>The check also detects that the mounted file or directory was deleted, in two ways:
+ *
+ * <ul>
+ *   <li>Stat fails with "No such file or directory", although the path is still mounted.
+ *   <li>On FUSE, stat works, but the <em>link count</em> has dropped to 0. That count is the number
+ *       of names that the file has. For example, a daemon that passes a host directory through
+ *       keeps serving the directory after someone has removed it on the host.
+ * </ul>
+ */
 record StatCheck(Path path, Mount mount, DirectoryHistory history) {
 
   static final VolumeHealthReport FILE_REPLACED =
@@ -33,8 +44,8 @@ record StatCheck(Path path, Mount mount, DirectoryHistory history) {
       MountFault.SOURCE_DELETED.report("the mounted directory or share no longer exists");
 
   Finding run() {
-    // A local file system gets only the mode. The owner takes longer to read, and matters only when
-    // a server denies access.
+    // On a local file system, request only the mode. The owner takes longer to read, and matters
+    // only when a server denies access.
     String names = mount.hasServerOrDaemon() ? "unix:mode,uid,gid,nlink" : "unix:mode";
     Map<String, Object> attributes;
     try {
@@ -45,19 +56,32 @@ record StatCheck(Path path, Mount mount, DirectoryHistory history) {
     Map<String, Object> permissions = Maps.filterKeys(attributes, name -> !name.equals("nlink"));
     history.recordStat(permissions);
     Content content = contentOf((int) requireNonNull(attributes.get("mode")));
-    // The link count is null on a local file system, where it is not requested.
-    boolean hasZeroLinks = Objects.equals(attributes.get("nlink"), 0);
-    if (hasZeroLinks && zeroLinksMeanDeleted()) {
-      if (content != Content.DIRECTORY) {
-        return Finding.of(FILE_REPLACED, content);
-      }
-      // Only an empty directory can be deleted, so a directory with an entry still exists.
-      if (!canListAnEntry()) {
-        return Finding.of(DIRECTORY_DELETED);
-      }
+    if (!mount.isFuse()) {
+      return Finding.of(HEALTHY, content);
     }
-    history.recordLinks(/* hasLinks= */ !hasZeroLinks);
-    return Finding.of(HEALTHY, content);
+    boolean hasLinks = !Objects.equals(attributes.get("nlink"), 0);
+    return checkLinks(hasLinks, content);
+  }
+
+  /**
+   * Decides from the link count whether a path on FUSE was deleted. After a deletion, the history
+   * is deliberately left unchanged. It then still shows that the path once had links, so that later
+   * checks report the deletion too.
+   */
+  private Finding checkLinks(boolean hasLinks, Content content) {
+    if (hasLinks || !zeroLinksMeanDeleted()) {
+      history.recordLinks(hasLinks);
+      return Finding.of(HEALTHY, content);
+    }
+    if (content != Content.DIRECTORY) {
+      return Finding.of(FILE_REPLACED, content);
+    }
+    if (canListAnEntry()) {
+      // Only an empty directory can be deleted, so this directory exists, and its count is wrong.
+      history.recordLinks(/* hasLinks= */ false);
+      return Finding.of(HEALTHY, content);
+    }
+    return Finding.of(DIRECTORY_DELETED);
   }
 
   private static Content contentOf(int mode) {
@@ -69,12 +93,12 @@ record StatCheck(Path path, Mount mount, DirectoryHistory history) {
   }
 
   /**
-   * Whether a link count of 0 suggests that the path was deleted. A passthrough FUSE daemon keeps
-   * serving a deleted file or directory with that count. Some other daemons always report 0, so the
-   * count must have been higher before, or the mount table must show the source as deleted.
+   * Whether a link count of 0 suggests that the path was deleted. Some FUSE daemons always report
+   * 0. So the count must have been higher before, or the mount table must show the source as
+   * deleted.
    */
   private boolean zeroLinksMeanDeleted() {
-    return mount.isFuse() && (history.hadLinks() || mount.isSourceUnlinked());
+    return history.hadLinks() || mount.isSourceUnlinked();
   }
 
   private boolean canListAnEntry() {
@@ -100,12 +124,14 @@ record StatCheck(Path path, Mount mount, DirectoryHistory history) {
     if (error instanceof NoSuchFileException && mayBeDeleted) {
       return DIRECTORY_DELETED;
     }
-    boolean statWorkedBefore = mount.hasServerOrDaemon() && history.hasStatWorked();
+    // Only a server or a daemon can withdraw access that it has granted before.
+    boolean serverAllowedStatBefore = mount.hasServerOrDaemon() && history.hasStatWorked();
     if (SystemError.of(error) == SystemError.OTHER) {
-      // An unrecognized error, which includes every translated message, is a fault of the volume.
-      MountFault fault = statWorkedBefore ? MountFault.ACCESS_LOST : MountFault.ERRORS;
+      // An error that SystemError does not recognize counts as a fault of the volume. In a locale
+      // with translated error messages, most errors are of this kind.
+      MountFault fault = serverAllowedStatBefore ? MountFault.ACCESS_LOST : MountFault.ERRORS;
       return fault.report("stat failed: " + SystemError.text(error));
     }
-    return SystemError.report("stat", error, statWorkedBefore);
+    return SystemError.report("stat", error, serverAllowedStatBefore);
   }
 }

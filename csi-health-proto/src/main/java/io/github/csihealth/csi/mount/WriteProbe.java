@@ -54,9 +54,12 @@ record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeA
   }
 
   /**
-   * Returns the identity of the directory, whose hash is in the probe file's name. Unlike in {@link
-   * Mount#placeOf}, its path may have a slash too many or too few. That spelling must not change,
-   * because a probe has to find the file that an earlier release has left.
+   * Returns the identity of the directory, whose hash is in the probe file's name.
+   *
+   * <p>Unlike {@link Mount#placeOf}, this method does not normalize slashes. A subdirectory {@code
+   * sub} becomes {@code //sub} if the mount's root is {@code /}. It becomes {@code /datasub} if the
+   * root {@code /data} is mounted at {@code /}. That spelling must not change, because a probe has
+   * to find the file that an earlier release has left.
    */
   private Mount.Place placeInName() {
     String path = mount.root() + directory.toString().substring(mount.point().length());
@@ -81,11 +84,12 @@ record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeA
       case READ_ONLY -> reportReadOnly(message);
       case DENIED -> reportDenial(message);
       case OF_THIS_PROCESS -> MountFault.CHECK_FAILED.report(message);
+      case IO, NO_SPACE, NO_DEVICE, STALE, DISCONNECTED -> MountFault.WRITE_FAILED.report(message);
+      // These errors may be normal for a volume, so they are a fault only if a write has worked.
       case AMBIGUOUS, RESERVED, UNSUPPORTED, OTHER ->
           history.hasWriteWorked()
               ? MountFault.WRITE_FAILED.report(message)
               : MountFault.CHECK_FAILED.report(message);
-      default -> MountFault.WRITE_FAILED.report(message);
     };
   }
 
@@ -104,7 +108,8 @@ record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeA
     if (!mount.hasServerOrDaemon()) { // This process lacks the permission.
       return MountFault.CHECK_FAILED.report(message);
     }
-    if (mount.isNfs()) { // On NFS, a denial indicates only root squash.
+    if (mount.isNfs()) {
+      // A denial indicates only root squash: the server treats root as an unprivileged user.
       return VolumeHealthReport.HEALTHY;
     }
     // An SMB share that has become read-only denies writes. So a denial is a fault if a write has

@@ -183,7 +183,11 @@ public record Mount(
     return ON_NETWORK.contains(type);
   }
 
-  /** Whether a file server or a FUSE daemon decides what is allowed, and not only this kernel. */
+  /**
+   * Whether a file server or a FUSE daemon decides what is allowed, and not only this kernel. That
+   * is assumed of every type that is not known to be local. The type {@code fuseblk} counts as
+   * local although it has a daemon, because it is {@linkplain #isOnDisk on a disk}.
+   */
   public boolean hasServerOrDaemon() {
     return !isOnDisk() && !OTHERWISE_LOCAL.contains(type);
   }
@@ -211,7 +215,11 @@ public record Mount(
     return source.replaceFirst("^(/*).*@", "$1");
   }
 
-  public boolean isExt() {
+  /**
+   * Whether the kernel's ext4 driver serves this mount, as it also does for ext3. Ext2 is left out,
+   * because it may have a driver of its own, which has no entry in {@code /sys/fs/ext4}.
+   */
+  public boolean usesExt4Driver() {
     return type.equals("ext4") || type.equals("ext3");
   }
 
