@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * How volumes look to the caller of one RPC, so that a rule can treat all RPCs alike. The storage
- * backend counts as a volume. {@link #toString} returns the name of the RPC.
+ * backend counts as a volume. {@code toString()} returns the name of the RPC.
  */
 sealed interface HealthView permits CurrentView, LegacyView {
 
