@@ -29,6 +29,7 @@ final class ApiFaultSteps {
   private final InMemoryApiServer server;
   private final ControllerRunner controller;
   private final TestClaims claims;
+  private final ClaimChecker checker;
   private final Convergence convergence;
   private final Step step;
   private final ContractRule rule;
@@ -40,6 +41,7 @@ final class ApiFaultSteps {
     server = context.environment().server();
     controller = context.controller();
     claims = context.claims();
+    checker = context.checker();
     convergence = context.convergence();
     step = context.step();
     rule = context.rule();
@@ -191,7 +193,7 @@ final class ApiFaultSteps {
   private void recreateHealthy() {
     TestClaim successor = claims.recreate(step.pvc(), List.of(), VolumeHealthStatus.ABSENT);
     if (rule == WRITES_HAVE_A_PRECONDITION) {
-      claims.forbidInheritedHealth();
+      checker.forbidInheritedHealth();
     } else {
       successor.tolerate(stored -> true);
     }

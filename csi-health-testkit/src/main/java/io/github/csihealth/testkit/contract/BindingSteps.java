@@ -19,6 +19,7 @@ final class BindingSteps {
 
   private final StepContext context;
   private final TestClaims claims;
+  private final ClaimChecker checker;
   private final PvcFixtures fixtures;
   private final Convergence convergence;
   private final ContractOptions options;
@@ -27,6 +28,7 @@ final class BindingSteps {
   BindingSteps(StepContext context) {
     this.context = context;
     claims = context.claims();
+    checker = context.checker();
     fixtures = new PvcFixtures(context.environment(), context.claims());
     convergence = context.convergence();
     options = context.options();
@@ -49,14 +51,14 @@ final class BindingSteps {
     TestClaim predecessor = context.getOrCreateClaim();
     claims.recreateWithoutRelease(step.pvc(), step.report());
     context.runPolls(POLLS_TO_MAKE_A_MISTAKE);
-    claims.check();
+    checker.check();
     predecessor.objects().releaseVolume();
   }
 
   void showForeignBinding() throws Exception {
     TestClaim restored = fixtures.addWithForeignVolume(step.report());
     context.runPolls(POLLS_TO_MAKE_A_MISTAKE);
-    claims.check();
+    checker.check();
     claims.remove(restored);
   }
 
@@ -117,7 +119,7 @@ final class BindingSteps {
     first.forEach(claim -> claim.report(step.report()));
     convergence.awaitStoredHealth();
     convergence.awaitNoMoreWrites();
-    claims.beginStep(context.rule());
+    checker.beginStep(context.rule());
     first.forEach(claim -> claim.report(List.of()));
     second.forEach(claim -> claim.report(step.report()));
   }

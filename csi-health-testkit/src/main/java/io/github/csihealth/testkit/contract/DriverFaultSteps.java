@@ -17,7 +17,7 @@ final class DriverFaultSteps {
   private final StepContext context;
   private final Backend backend;
   private final ControllerRunner controller;
-  private final TestClaims claims;
+  private final ClaimChecker checker;
   private final ContractRule rule;
   private final Duration timeout;
 
@@ -25,7 +25,7 @@ final class DriverFaultSteps {
     this.context = context;
     backend = context.environment().backend();
     controller = context.controller();
-    claims = context.claims();
+    checker = context.checker();
     rule = context.rule();
     timeout = context.options().timeout;
   }
@@ -44,7 +44,7 @@ final class DriverFaultSteps {
   }
 
   void omitVolumes() throws Exception {
-    claims.tolerateAbsenceAsFault();
+    checker.tolerateAbsenceAsFault();
     failPolls(Mode.GAP);
   }
 

@@ -18,12 +18,19 @@ final class GapPlayer {
   private final Backend backend;
   private final ControllerRunner controller;
   private final TestClaims claims;
+  private final ClaimChecker checker;
   private final ContractRule rule;
 
-  GapPlayer(Backend backend, ControllerRunner controller, TestClaims claims, ContractRule rule) {
+  GapPlayer(
+      Backend backend,
+      ControllerRunner controller,
+      TestClaims claims,
+      ClaimChecker checker,
+      ContractRule rule) {
     this.backend = backend;
     this.controller = controller;
     this.claims = claims;
+    this.checker = checker;
     this.rule = rule;
   }
 
@@ -59,7 +66,7 @@ final class GapPlayer {
       throws Exception {
     backend.servePagingGapRepeatedly(PagingGaps.inTurn(statusOfGet), getOrCreateHandles());
     claim.report(List.of());
-    if (!controller.await(rule, () -> claims.checkAndFindOutdatedConditions().isEmpty())) {
+    if (!controller.await(rule, () -> checker.checkAndFindOutdatedConditions().isEmpty())) {
       throw new Violation(
           blamedOnTimeout,
           claim.describeMissingWrite(blamedOnTimeout),
@@ -69,7 +76,7 @@ final class GapPlayer {
   }
 
   private void serve(PagingGap gap) {
-    claims.tolerateAbsenceAsFault();
+    checker.tolerateAbsenceAsFault();
     backend.servePagingGap(gap, getOrCreateHandles());
   }
 
@@ -89,7 +96,7 @@ final class GapPlayer {
           && controller.pollUnlessBackingOff(rule)) {
         polls++;
       }
-      claims.check();
+      checker.check();
       return !backend.isServingPagingGap();
     } catch (Violation violation) {
       throw violation.withEvidence("\n" + gap.describe(), Optional.empty());

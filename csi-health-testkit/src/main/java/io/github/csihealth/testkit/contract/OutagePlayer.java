@@ -58,6 +58,7 @@ final class OutagePlayer {
   private final ContractEnvironment environment;
   private final ControllerRunner controller;
   private final TestClaims claims;
+  private final ClaimChecker checker;
   private final Convergence convergence;
   private final ContractRule rule;
   private final Outage outage;
@@ -72,6 +73,7 @@ final class OutagePlayer {
     environment = context.environment();
     controller = context.controller();
     claims = context.claims();
+    checker = context.checker();
     convergence = context.convergence();
     Step step = context.step();
     rule = step.kind().rule();
@@ -121,7 +123,7 @@ final class OutagePlayer {
     report(Course::before);
     convergence.awaitStoredHealth();
     convergence.awaitNoMoreWrites();
-    claims.beginStep(rule);
+    checker.beginStep(rule);
   }
 
   private void disrupt() throws Exception {
@@ -186,7 +188,7 @@ final class OutagePlayer {
    * on, but that happens to store the right health.
    */
   private void changeEveryVolume() throws Exception {
-    claims.beginStep(rule);
+    checker.beginStep(rule);
     report(course -> course.halfway().isEmpty() ? mild : List.of());
     convergence.awaitStoredHealthAfterBackoff();
   }

@@ -16,7 +16,7 @@ import java.util.Set;
 
 /**
  * Adds the unusual PVCs and PVs that steps need to the PVCs of a history. Each method holds the
- * lock of {@link TestClaims}, so that no check sees a fixture that is half created.
+ * lock of {@link TestClaims}, so that a check sees either all objects of a fixture or none.
  */
 final class PvcFixtures {
   /**
@@ -68,19 +68,26 @@ final class PvcFixtures {
     synchronized (claims) {
       TestClaim predecessor = claims.getOrCreate(name);
       predecessor.objects().deleteClaimAndVolume();
-      TestClaim claim = claims.track(name, claims.handleForNext(name));
-      claim.objects().setVolumeName(predecessor.volumeName());
-      claim.report(report);
-      claim.createBound(driver, ABSENT);
+      claims.addOrReplace(
+          name,
+          claims.handleForNext(name),
+          claim -> {
+            claim.objects().setVolumeName(predecessor.volumeName());
+            claim.report(report);
+            claim.createBound(driver, ABSENT);
+          });
     }
   }
 
   TestClaim recreatePending(String name) {
     synchronized (claims) {
-      TestClaim claim = claims.track(name, claims.handleForNext(name));
-      claim.report(List.of());
-      claim.createUnbound();
-      return claim;
+      return claims.addOrReplace(
+          name,
+          claims.handleForNext(name),
+          claim -> {
+            claim.report(List.of());
+            claim.createUnbound();
+          });
     }
   }
 
@@ -89,8 +96,14 @@ final class PvcFixtures {
    */
   void addLookalikes(TestClaim original) {
     synchronized (claims) {
-      claims.track("pending", original.handle()).create(original.volumeName(), "Pending", ABSENT);
-      claims.track("of-another-driver", original.handle()).createBound("other." + driver, ABSENT);
+      claims.addOrReplace(
+          "pending",
+          original.handle(),
+          claim -> claim.create(original.volumeName(), "Pending", ABSENT));
+      claims.addOrReplace(
+          "of-another-driver",
+          original.handle(),
+          claim -> claim.createBound("other." + driver, ABSENT));
     }
   }
 
@@ -99,10 +112,13 @@ final class PvcFixtures {
     synchronized (claims) {
       TestClaim former = addUnchecked("restored");
       former.objects().createVolume(driver, "Bound");
-      TestClaim restored = claims.track(former.name(), former.handle());
-      restored.serve(report);
-      restored.create(former.volumeName(), "Bound", ABSENT);
-      return restored;
+      return claims.addOrReplace(
+          former.name(),
+          former.handle(),
+          restored -> {
+            restored.serve(report);
+            restored.create(former.volumeName(), "Bound", ABSENT);
+          });
     }
   }
 
@@ -119,9 +135,14 @@ final class PvcFixtures {
   }
 
   private void addNamesake(String namespace, String name, List<VolumeHealthCondition> report) {
-    TestClaim claim = claims.track(namespace, name, claims.handleForNext(name));
-    claim.report(report);
-    claim.createBound(driver, ABSENT);
+    claims.addOrReplace(
+        namespace,
+        name,
+        claims.handleForNext(name),
+        claim -> {
+          claim.report(report);
+          claim.createBound(driver, ABSENT);
+        });
   }
 
   /**
@@ -139,26 +160,33 @@ final class PvcFixtures {
             .objects()
             .createVolume(driver, "Released");
       }
-      TestClaim twin = claims.track("twin", original.handle());
-      List<VolumeHealthCondition> current = original.expectedConditions();
-      twin.report(current);
-      twin.tolerate(
-          stored ->
-              stored.isHealthy()
-                  || Conditions.sameKeys(stored.conditions(), earlier)
-                  || Conditions.sameKeys(stored.conditions(), current));
-      twin.createBound(driver, ABSENT);
-      return twin;
+      return claims.addOrReplace(
+          "twin",
+          original.handle(),
+          twin -> createTwin(twin, earlier, original.expectedConditions()));
     }
+  }
+
+  private void createTwin(
+      TestClaim twin, List<VolumeHealthCondition> earlier, List<VolumeHealthCondition> current) {
+    twin.report(current);
+    twin.tolerate(
+        stored ->
+            stored.isHealthy()
+                || Conditions.sameKeys(stored.conditions(), earlier)
+                || Conditions.sameKeys(stored.conditions(), current));
+    twin.createBound(driver, ABSENT);
   }
 
   /** Adds NFS volumes, PVCs without a PV, and unhealthy PVs without a PVC. None may get health. */
   void addOtherObjects(List<VolumeHealthCondition> fault) {
     synchronized (claims) {
       for (String prefix : FIRST_AND_LAST) {
-        claims.track(prefix + "nfs", NO_HANDLE).createBound(NO_DRIVER, ABSENT);
-        claims.track(prefix + "unbound", NO_HANDLE).createUnbound();
-        claims.track(prefix + "lost", NO_HANDLE).create("deleted-pv", "Lost", ABSENT);
+        claims.addOrReplace(
+            prefix + "nfs", NO_HANDLE, claim -> claim.createBound(NO_DRIVER, ABSENT));
+        claims.addOrReplace(prefix + "unbound", NO_HANDLE, TestClaim::createUnbound);
+        claims.addOrReplace(
+            prefix + "lost", NO_HANDLE, claim -> claim.create("deleted-pv", "Lost", ABSENT));
         for (String phase : List.of("Available", "Released")) {
           TestClaim volumeOnly = addUnchecked(prefix + Ascii.toLowerCase(phase));
           volumeOnly.serve(fault);

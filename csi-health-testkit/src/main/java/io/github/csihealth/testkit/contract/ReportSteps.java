@@ -41,6 +41,7 @@ final class ReportSteps {
   private final StepContext context;
   private final ControllerRunner controller;
   private final TestClaims claims;
+  private final ClaimChecker checker;
   private final Convergence convergence;
   private final Step step;
   private final ContractRule rule;
@@ -49,6 +50,7 @@ final class ReportSteps {
     this.context = context;
     controller = context.controller();
     claims = context.claims();
+    checker = context.checker();
     convergence = context.convergence();
     step = context.step();
     rule = context.rule();
@@ -75,7 +77,7 @@ final class ReportSteps {
     for (var unknown : List.of(WITH_UNDEFINED_STATUS, WITH_UNSET_STATUS)) {
       context.getOrCreateClaim().serve(List.of(unknown));
       context.runPolls(POLLS_TO_MAKE_A_MISTAKE);
-      claims.check();
+      checker.check();
     }
     serveExpectedConditions();
   }

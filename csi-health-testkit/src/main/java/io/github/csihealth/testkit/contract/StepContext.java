@@ -16,6 +16,7 @@ record StepContext(
     ContractEnvironment environment,
     ControllerRunner controller,
     TestClaims claims,
+    ClaimChecker checker,
     Convergence convergence,
     ContractOptions options,
     Step step,
@@ -35,6 +36,7 @@ record StepContext(
       ContractEnvironment environment,
       ControllerRunner controller,
       TestClaims claims,
+      ClaimChecker checker,
       Step step,
       ContractOptions options) {
     ContractRule rule = step.kind().rule();
@@ -45,8 +47,9 @@ record StepContext(
         && options.isEnabled(WRITES_HAVE_A_PRECONDITION)) {
       rule = WRITES_HAVE_A_PRECONDITION;
     }
-    var convergence = new Convergence(environment, controller, claims, rule, options);
-    return new StepContext(environment, controller, claims, convergence, options, step, rule);
+    var convergence = new Convergence(environment, controller, checker, rule, options);
+    return new StepContext(
+        environment, controller, claims, checker, convergence, options, step, rule);
   }
 
   /** Returns the step's PVC, and creates it on a healthy volume if it is missing. */
