@@ -9,19 +9,20 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * Lets the controller work until a condition holds, and decides how much simulated and real time it
- * gets for that. Here, a step is one call of a stepped controller. Each wait begins with a fixed
- * number of rounds. In each round, a stepped controller takes a step after a growing simulated
- * interval, and any other controller gets a few milliseconds. What follows depends on the
- * controller:
+ * Lets the controller work until a condition holds, and decides how much time it gets for that. A
+ * <em>step</em> is one call of a stepped controller, and is <em>idle</em> if the controller neither
+ * polls nor reads the clock. A <em>round</em> is one step after a simulated interval, or a few real
+ * milliseconds for a controller that is not stepped.
  *
- * <ul>
- *   <li>A stepped controller with <em>idle</em> steps, which neither poll nor read the clock, may
- *       be backing off by another clock. It gets the rest of a limit in real time.
- *   <li>A controller that runs in real time, or that has an informer, also gets the rest of the
- *       limit.
- *   <li>Any other controller runs wholly on the simulated clock, and gets no real time.
- * </ul>
+ * <p>Each wait begins with {@link #INITIAL_ROUNDS} rounds. If the condition does not hold by then,
+ * the first case that applies decides whether the wait continues, up to a limit in real time:
+ *
+ * <ol>
+ *   <li>Some steps were idle, so the controller may be backing off by another clock. The wait
+ *       continues, unless {@link #stopWaitingIfStoodStill} has taken effect.
+ *   <li>The controller runs in real time, or has an informer. The wait continues.
+ *   <li>The controller runs wholly on the simulated clock. The wait fails.
+ * </ol>
  *
  * <p>Only the test's thread uses this class.
  */
@@ -77,25 +78,26 @@ final class ControllerWaiter {
     if (awaitForInitialRounds(rule, condition)) {
       return true;
     }
-    long newIdleSteps = idleSteps - idleBefore;
-    if (newIdleSteps == 0 && environment.time().isSimulated()) {
+    long initialIdleSteps = idleSteps - idleBefore;
+    if (initialIdleSteps == 0 && environment.time().isSimulated()) {
       informer.awaitFirstWatch(); // The steps may have ended before an informer could connect.
     }
-    if (!getsRealTime(newIdleSteps)) {
+    if (!getsRealTime(initialIdleSteps)) {
       return false;
     }
     long activityBefore = environment.activity();
     Duration timeLeft = limit.minusNanos(elapsed.elapsed(NANOSECONDS));
-    if (awaitUntilLimit(rule, condition, timeLeft, newIdleSteps)) {
+    if (awaitUntilLimit(rule, condition, timeLeft, initialIdleSteps)) {
       return true;
     }
     recordIfStoodStill(activityBefore, limit);
     return false;
   }
 
-  private boolean getsRealTime(long newIdleSteps) {
-    if (newIdleSteps > 0) {
-      return waitsForIdleSteps; // The controller may be backing off by another clock.
+  /** Decides between the three cases of the class comment. */
+  private boolean getsRealTime(long initialIdleSteps) {
+    if (initialIdleSteps > 0) {
+      return waitsForIdleSteps; // This case wins, even if the controller needs real time.
     }
     return needsRealTime();
   }
@@ -135,26 +137,28 @@ final class ControllerWaiter {
   /**
    * Lets the controller work until the condition holds or the limit has passed in real time.
    *
-   * @param lostSteps how many steps of the initial rounds were idle. Once the controller is active
-   *     again, it gets one long simulated interval for each
+   * <p>For each idle step of the initial rounds, a later active step is followed by a long
+   * simulated interval. A controller that was backing off by another clock may next wait on the
+   * simulated clock, as for a rate limit. The intervals of the idle steps passed before that wait
+   * began, and the slow clock alone would not end it in time.
    */
   private boolean awaitUntilLimit(
-      ContractRule rule, BooleanSupplier condition, Duration limit, long lostSteps)
+      ContractRule rule, BooleanSupplier condition, Duration limit, long initialIdleSteps)
       throws Exception {
     var elapsed = Stopwatch.createStarted();
-    long stepsToMakeUp = lostSteps;
+    long longIntervalsGiven = 0;
     while (!condition.getAsBoolean()) {
       if (elapsed.elapsed(NANOSECONDS) > NANOSECONDS.convert(limit)) {
         return false;
       }
       if (needsRealTime()) {
         workWithFastClock(rule);
-      } else {
-        boolean wasActive = workWithSlowClock(rule);
-        if (wasActive && stepsToMakeUp > 0) {
-          stepsToMakeUp--;
-          environment.time().advance(LONGEST_INTERVAL);
-        }
+        continue;
+      }
+      boolean wasActive = workWithSlowClock(rule);
+      if (wasActive && longIntervalsGiven < initialIdleSteps) {
+        longIntervalsGiven++;
+        environment.time().advance(LONGEST_INTERVAL);
       }
     }
     return true;

@@ -90,7 +90,9 @@ final class ExpectedHealth {
 
   /** Expects new conditions, but allows those expected so far until the new ones are stored. */
   void supersede(List<VolumeHealthCondition> conditions) {
-    if (expectsNewKeys() && !sameKeys(expected, conditions)) {
+    // The keys of the baseline and of the new conditions are allowed anyway.
+    boolean isAllowedAnyway = !expectsNewKeys() || sameKeys(expected, conditions);
+    if (!isAllowedAnyway) {
       superseded.add(expected);
     }
     expect(conditions);
@@ -142,8 +144,12 @@ final class ExpectedHealth {
       return Optional.empty();
     }
     boolean isExpected = sameKeys(stored.conditions(), expected);
-    if (isExpected && expectsNewKeys()) {
-      superseded.clear(); // The latest report has arrived, so no older report may follow it.
+    // If a fault has come and gone, the untouched baseline looks like the latest report. So only
+    // new
+    // keys prove that the latest report has arrived.
+    boolean hasLatestReportArrived = isExpected && expectsNewKeys();
+    if (hasLatestReportArrived) {
+      superseded.clear(); // No older report may follow the latest.
     }
     if (isSuperseded(stored)) {
       return Optional.empty();

@@ -28,6 +28,9 @@ final class OutagePlayer {
    */
   private static final int POLLS_FOR_OLD_RETRIES = 8;
 
+  /** How long those polls take if the controller retries in real time. */
+  private static final Duration REAL_TIME_FOR_OLD_RETRIES = Duration.ofMillis(600);
+
   /**
    * The outage proceeds after more than this many polls without a failure, because a controller
    * need not send the kind of request that fails.
@@ -66,7 +69,7 @@ final class OutagePlayer {
   private final List<VolumeHealthCondition> mild;
   private final List<Course> courses = new ArrayList<>();
 
-  /** The simulated time before the next poll of {@link #letPollsPass}. It doubles each time. */
+  /** The simulated time before the next poll of {@link #stepThrough}. It doubles each time. */
   private Duration interval = FIRST_INTERVAL;
 
   OutagePlayer(StepContext context) {
@@ -101,9 +104,7 @@ final class OutagePlayer {
       convergence.awaitStoredHealthAfterBackoff();
       active.end(); // An outage that happens once is still active here.
       if (outage.reportsChange()) {
-        // A delayed retry must not overwrite the newer reports.
-        interval = FIRST_INTERVAL;
-        letPollsPass(POLLS_FOR_OLD_RETRIES);
+        letOldRetriesBecomeDue();
       }
       convergence.awaitNoMoreWrites();
       convergence.awaitStoredHealth();
@@ -133,33 +134,37 @@ final class OutagePlayer {
     active.begin();
     report(Course::atOnset);
     claims.recreate("is-new", mild, VolumeHealthStatus.ABSENT);
+    launchAndAwaitFirstFailure();
+
+    if (outage.length() == Outage.Length.ONCE) {
+      report(Course::halfway);
+      return; // The outage stays active, so a request that has not failed yet still fails once.
+    }
+    sustainOutage(LASTING_POLLS / 2);
+    report(Course::halfway);
+    sustainOutage(LASTING_POLLS / 2);
+    active.end();
+  }
+
+  /**
+   * Launches the controller if it is stopped, and waits until the outage has failed a request. This
+   * requires neither a poll nor a failure, because the outage may keep a controller from polling.
+   */
+  private void launchAndAwaitFirstFailure() throws Exception {
     environment.backend().resetPolls();
     controller.launch();
     controller.await(
         rule,
         () ->
             active.attempts() > 0 || environment.backend().polls() > POLLS_WITHOUT_FAILED_REQUEST);
-
-    if (outage.length() == Outage.Length.ONCE) {
-      report(Course::halfway);
-      return; // The outage stays active, so a request that has not failed yet still fails once.
-    }
-    letPollsPass(LASTING_POLLS / 2);
-    report(Course::halfway);
-    letPollsPass(LASTING_POLLS / 2);
-    active.end();
   }
 
-  /**
-   * Lets the time of this many polls pass, whether the controller polls or backs off. During the
-   * outage, this keeps the outage going. Once the outage has ended, no request fails, so only time
-   * passes.
-   */
-  private void letPollsPass(int polls) throws Exception {
+  /** Keeps the outage going for the time of this many polls, even if the controller backs off. */
+  private void sustainOutage(int polls) throws Exception {
     int enoughAttempts = active.attempts() + polls;
     var elapsed = Stopwatch.createStarted();
     stepThrough(polls);
-    if (!environment.time().isSimulated() || hitsAnInformer()) {
+    if (retriesInRealTime()) {
       // In real time, wait for one failure per poll, or for these polls' share of REAL_LENGTH.
       long enoughMillis = REAL_LENGTH.toMillis() * polls / LASTING_POLLS;
       controller.await(
@@ -167,6 +172,21 @@ final class OutagePlayer {
           () ->
               active.attempts() >= enoughAttempts || elapsed.elapsed(MILLISECONDS) > enoughMillis);
     }
+  }
+
+  /** Lets time pass after the outage, to detect a delayed retry that overwrites a newer report. */
+  private void letOldRetriesBecomeDue() throws Exception {
+    interval = FIRST_INTERVAL;
+    var elapsed = Stopwatch.createStarted();
+    stepThrough(POLLS_FOR_OLD_RETRIES);
+    if (retriesInRealTime()) {
+      controller.await(
+          rule, () -> elapsed.elapsed(MILLISECONDS) > REAL_TIME_FOR_OLD_RETRIES.toMillis());
+    }
+  }
+
+  private boolean retriesInRealTime() {
+    return !environment.time().isSimulated() || hitsAnInformer();
   }
 
   /** Whether the outage fails the reads of an informer, which retries in real time. */
