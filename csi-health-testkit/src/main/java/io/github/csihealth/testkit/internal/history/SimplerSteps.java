@@ -26,8 +26,13 @@ final class SimplerSteps {
       case ALL_HANDLES, ALL_STATES -> plainReports(step);
       // A plain report stores the fault, which the controller must then clear.
       case OUTDATED -> List.of(simpler, recovery);
-      // Shifted lists have several pages and repeat volumes, so each is tried alone.
-      case SHIFTED -> List.of(new Step(Kind.PAGED, pvc, step.report()), recovery, simpler);
+      // Shifted lists have several pages and repeat volumes, so each is tried alone. The recovery
+      // in between clears the fault, so that the controller has to store it a second time.
+      case SHIFTED ->
+          List.of(
+              new Step(Kind.PAGED, pvc, step.report()),
+              recovery,
+              new Step(Kind.REPEATED, pvc, step.report()));
       default -> List.of(simpler);
     };
   }
@@ -36,7 +41,6 @@ final class SimplerSteps {
     return switch (kind) {
       case BROKEN_LIST, EXPIRED_TOKEN -> Kind.PAGED;
       case GAP_NOT_FOUND -> Kind.GAP;
-      case SHIFTED -> Kind.REPEATED;
       case SHIFTED_AND_BROKEN -> Kind.SHIFTED;
       case SKIPPED_AROUND_BROKEN -> Kind.SHIFTED_AND_BROKEN;
       case SKIPPED_AT_START -> Kind.RESTART;

@@ -46,8 +46,19 @@ import org.jspecify.annotations.Nullable;
  * Judges one call of a reconcile function. It does not use the SDK's own reconciler, because the
  * contracts also test that reconciler.
  *
- * <p>The key of a condition is all that identifies it, which excludes its message and time. A fault
- * is a condition with a known status. Conditions are compared in three ways:
+ * <p>The function gets the {@code stored} status and a {@code report}, and returns the {@code next}
+ * status. A <em>fault</em> is a condition with a known status. An <em>unrecognized</em> status is
+ * one that no Kubernetes version defines yet. The report decides which checks apply:
+ *
+ * <ul>
+ *   <li>A report with an unrecognized status to ignore must have the same result as without it.
+ *   <li>A wholly unknown report must keep the stored faults, and must not look healthy.
+ *   <li>A partly unknown report adds its faults to the stored faults.
+ *   <li>A known report replaces the stored conditions.
+ * </ul>
+ *
+ * <p>The key of a condition is all that identifies it, which excludes its message and time.
+ * Conditions are compared in three ways:
  *
  * <ul>
  *   <li>{@code equals} compares keys, messages and times, but treats all unrecognized statuses
@@ -273,19 +284,32 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
           UNKNOWN_REPORTS_KEEP_FAULTS,
           kind.conditionsOf(next).equals(kind.conditionsOf(stored)),
           "the stored conditions must stay as they are");
-      return;
+    } else {
+      checkUnknownReportWithoutStoredFault();
     }
-    List<C> expected =
-        functionStoresHealthy ? storableUnknownConditions() : kind.conditionsOf(stored);
+  }
+
+  private void checkUnknownReportWithoutStoredFault() {
+    if (functionStoresHealthy) {
+      requireOnlyConditions(
+          storableUnknownConditions(),
+          "a function that stores Healthy must store the reported reasons with the status Unknown");
+    } else {
+      requireOnlyConditions(
+          kind.conditionsOf(stored),
+          "a function that does not store Healthy must remove it, and neither add nor remove Unknown");
+    }
+  }
+
+  /** Requires that the result has these conditions, and no explicit {@code Healthy}. */
+  private void requireOnlyConditions(List<C> expected, String expectation) {
     // Unlike equals, sameKeys also detects a stored status that kept its unrecognized name.
     boolean hasExpectedConditions =
         kind.conditionsOf(next).equals(expected) && sameKeys(next.conditions(), expected);
     require(
         HEALTHY_AND_UNKNOWN_MATCH_A_VERSION,
         !isReportedHealthy(next) && hasExpectedConditions,
-        functionStoresHealthy
-            ? "a function that stores Healthy must store the reported reasons with the status Unknown"
-            : "a function that does not store Healthy must remove it, and neither add nor remove Unknown");
+        expectation);
   }
 
   /** Whether the result adds an explicit {@code Healthy}, or clears all stored conditions. */
@@ -346,11 +370,18 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
           "no condition was added or removed, so the time must stay");
       return;
     }
-    if (!next.isHealthy()
-        && keysIgnoringUnrecognizedNames(stored).equals(keysIgnoringUnrecognizedNames(next))) {
-      return; // Only the name of an unrecognized status differs, which a function may ignore.
+    if (onlyRenamesAnUnrecognizedStatus()) {
+      return; // A function may ignore that name, so any time is accepted.
     }
     checkSharedTimeAfterTransition(storedTime, nextTime);
+  }
+
+  /** Whether a transition changes nothing but the name of an unrecognized status. */
+  private boolean onlyRenamesAnUnrecognizedStatus() {
+    if (next.isHealthy()) {
+      return false; // From no status to Healthy is a real transition, although neither has keys.
+    }
+    return keysIgnoringUnrecognizedNames(stored).equals(keysIgnoringUnrecognizedNames(next));
   }
 
   private void checkSharedTimeAfterTransition(

@@ -54,7 +54,8 @@ public interface Target<C extends HealthCondition<C>> {
       return status.state() != HealthState.REPORTED_HEALTHY
           && status.conditions().stream().allMatch(C::isKnown);
     }
-    // Later versions also accept Healthy and Unknown, but no unrecognized status.
+    // Later versions also accept Healthy and Unknown, but no unrecognized status. The only
+    // unrecognized condition that the inputs store is the sample of the kind.
     return status.conditions().stream()
         .noneMatch(each -> each.compareTo(kind().unrecognized()) == 0);
   }
