@@ -55,7 +55,7 @@ public interface Target<C extends HealthCondition<C>> {
           && status.conditions().stream().allMatch(C::isKnown);
     }
     // Later versions also accept Healthy and Unknown, but no unrecognized status. The only
-    // unrecognized condition that the inputs store is the sample of the kind.
+    // unrecognized condition that the inputs store is kind().unrecognized().
     return status.conditions().stream()
         .noneMatch(each -> each.compareTo(kind().unrecognized()) == 0);
   }
