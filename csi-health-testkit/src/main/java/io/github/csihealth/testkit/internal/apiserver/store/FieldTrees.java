@@ -18,11 +18,11 @@ import java.util.Map;
  * list that is merged by key becomes an object with one {@code k:} member per entry. A merge patch
  * can therefore merge such lists. A <em>field set</em> is a field tree without its values.
  *
- * <pre>{@code
+ * <pre>
  * object:     {"storageHealth": [{"name": "a", "x": 1}]}
  * field tree: {"f:storageHealth": {"k:{\"name\":\"a\"}": {"f:x": 1}}}
  * field set:  {"f:storageHealth": {"k:{\"name\":\"a\"}": {"f:x": {}}}}
- * }</pre>
+ * </pre>
  */
 final class FieldTrees {
   private static final String FIELD_PREFIX = "f:";
