@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +29,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Inside an unreadable value, strings read as empty and times as null, without further problems.
  * A list reads as one unreadable item, so that damaged health becomes unknown instead of healthy.
  *
- * @param path the JSON path of the value, such as {@code spec.volumes[0]}; empty for the root
+ * @param path builds the JSON path of the value, such as {@code spec.volumes[0]}; empty for the
+ *     root. It is built on demand, because only a problem needs it
  * @param sharedProblems the mutable problems of the whole object. All of its parts share them, and
  *     their getters add to them, so the order of the reads is the order of the problems
  */
-record JsonPart(JsonNode node, String path, JsonProblems sharedProblems) {
+record JsonPart(JsonNode node, Supplier<String> path, JsonProblems sharedProblems) {
 
   /** Stands in for an unreadable value. It is a POJO node, because parsed JSON never has one. */
   private static final JsonNode UNREADABLE = new POJONode("");
@@ -48,7 +50,7 @@ record JsonPart(JsonNode node, String path, JsonProblems sharedProblems) {
 
   /** Returns the root part of an object, which has no problems yet. */
   static JsonPart root(JsonNode node) {
-    return new JsonPart(node, /* path= */ "", new JsonProblems());
+    return new JsonPart(node, /* path= */ () -> "", new JsonProblems());
   }
 
   /** Returns the JSON path of a field of the value at {@code parentPath}. */
@@ -83,7 +85,7 @@ record JsonPart(JsonNode node, String path, JsonProblems sharedProblems) {
   /** Returns the value in a field, of any type. If this part is unreadable, so is the result. */
   JsonPart part(String field) {
     JsonNode value = isUnreadable() ? node : node.path(field);
-    return new JsonPart(value, childPath(path, field), sharedProblems);
+    return new JsonPart(value, () -> childPath(path.get(), field), sharedProblems);
   }
 
   /** Returns the object in a field. An absent object reads like one without fields. */
@@ -239,7 +241,8 @@ record JsonPart(JsonNode node, String path, JsonProblems sharedProblems) {
     var items = new ArrayList<JsonPart>();
     if (list.node.isArray()) {
       for (JsonNode item : list.node) {
-        items.add(new JsonPart(item, list.path + "[" + items.size() + "]", sharedProblems));
+        int index = items.size();
+        items.add(new JsonPart(item, () -> list.path.get() + "[" + index + "]", sharedProblems));
       }
     } else if (list.isPresent()) {
       list.addWrongTypeProblem("a list");
@@ -299,6 +302,7 @@ record JsonPart(JsonNode node, String path, JsonProblems sharedProblems) {
   /** Records a problem at the path of this part. */
   void addProblem(String problem) {
     String truncated = Ascii.truncate(problem, MAX_PROBLEM_LENGTH, "...");
-    sharedProblems.add(path.isEmpty() ? truncated : path + ": " + truncated);
+    String place = path.get();
+    sharedProblems.add(place.isEmpty() ? truncated : place + ": " + truncated);
   }
 }

@@ -77,7 +77,7 @@ record ObjectsOfKind(String kind) {
   }
 
   private JsonPart object(JsonNode node, String path) {
-    var part = new JsonPart(node, path, new JsonProblems());
+    var part = new JsonPart(node, () -> path, new JsonProblems());
     if (isThisKind(node)) {
       return part;
     }
