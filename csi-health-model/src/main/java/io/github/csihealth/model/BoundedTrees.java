@@ -27,6 +27,12 @@ final class BoundedTrees extends JsonDeserializer<JsonNode> {
    */
   private static final int MAX_DEPTH_OF_MANAGED_FIELDS = 100;
 
+  /**
+   * If a reader has an attribute with this name, its trees have empty {@code managedFields}. The
+   * engine and the runtime set it. It is not part of the API, so each of them repeats the name.
+   */
+  private static final String SKIP_MANAGED_FIELDS = "csihealth.skipManagedFields";
+
   /** A longer number is read as a string, because converting it would take quadratic time. */
   private static final int MAX_NUMBER_LENGTH = 1000;
 
@@ -55,7 +61,7 @@ final class BoundedTrees extends JsonDeserializer<JsonNode> {
     while (!open.isEmpty()) {
       OpenContainer parent = open.element();
       if (parent.levelsLeft == 0) {
-        parser.skipChildren(); // The container is too deep, and stays empty.
+        parser.skipChildren(); // The container stays empty.
         open.pop();
       } else if (parser.nextValue().isStructEnd()) {
         open.pop();
@@ -67,7 +73,7 @@ final class BoundedTrees extends JsonDeserializer<JsonNode> {
           ((ArrayNode) parent.node).add(value);
         }
         if (value.isContainerNode()) {
-          open.push(new OpenContainer(value, levelsBelow(parent, parser)));
+          open.push(new OpenContainer(value, levelsBelow(parent, parser, context)));
         }
       }
     }
@@ -75,8 +81,13 @@ final class BoundedTrees extends JsonDeserializer<JsonNode> {
   }
 
   /** Returns how many levels may follow below the container that the parser has just entered. */
-  private static int levelsBelow(OpenContainer parent, JsonParser parser) throws IOException {
-    if ("fieldsV1".equals(parser.currentName())) {
+  private static int levelsBelow(
+      OpenContainer parent, JsonParser parser, DeserializationContext context) throws IOException {
+    String name = parser.currentName();
+    if ("managedFields".equals(name) && context.getAttribute(SKIP_MANAGED_FIELDS) != null) {
+      return 0;
+    }
+    if ("fieldsV1".equals(name)) {
       return Math.min(parent.levelsLeft - 1, MAX_DEPTH_OF_MANAGED_FIELDS);
     }
     return parent.levelsLeft - 1;

@@ -111,6 +111,7 @@ final class ClusterWatches {
     }
     ListWatcher informer =
         options
+            .withoutManagedFields()
             .onList(
                 () -> view.listStarted(resource, namespace),
                 () -> view.listEnded(resource, namespace, clock.instant()))

@@ -124,7 +124,7 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time, 
   /** Whether the response shows that this occurrence is stored. */
   boolean isAcceptedBy(Response response) {
     if (response.isSuccess()) {
-      return ObjectFields.name(response.object()).equals(name);
+      return ObjectFields.name(response.objectWithoutManagedFields()).equals(name);
     }
     // AlreadyExists means that an earlier attempt succeeded, and its response was lost.
     return isFirst() && response.json().path("reason").asText().equals("AlreadyExists");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.Ascii;
 import io.github.csihealth.model.KubernetesJson;
@@ -41,6 +42,10 @@ public record Response(int status, Map<String, List<String>> headers, String bod
   private static final Pattern RBAC = Pattern.compile("cannot \\w+ resource");
   private static final ObjectMapper JSON =
       KubernetesJson.newMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+  /** The model's {@code BoundedTrees} defines this attribute. */
+  private static final ObjectReader WITHOUT_MANAGED_FIELDS =
+      JSON.reader().withAttribute("csihealth.skipManagedFields", true);
 
   public static Response of(ApiAnswer answer) {
     return new Response(answer.status(), answer.headers(), answer.body());
@@ -83,7 +88,22 @@ public record Response(int status, Map<String, List<String>> headers, String bod
 
   /** Returns the object or list that the API server sent; a missing node for any other response. */
   public JsonNode object() {
-    JsonNode json = json();
+    return objectOrMissing(json());
+  }
+
+  /**
+   * Returns the {@link #object} with empty {@code managedFields}, which is cheaper to parse. Do not
+   * use it for an object that is written back or passed to a user.
+   */
+  public JsonNode objectWithoutManagedFields() {
+    try {
+      return objectOrMissing(WITHOUT_MANAGED_FIELDS.readTree(body));
+    } catch (JsonProcessingException e) {
+      return MissingNode.getInstance();
+    }
+  }
+
+  private JsonNode objectOrMissing(JsonNode json) {
     boolean isObjectOrList = json.has("metadata") || json.has("items");
     boolean isStatus = json.path("kind").asText().equals("Status");
     return isSuccess() && isObjectOrList && !isStatus ? json : MissingNode.getInstance();

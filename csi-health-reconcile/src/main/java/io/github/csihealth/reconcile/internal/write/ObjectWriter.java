@@ -105,7 +105,7 @@ public abstract class ObjectWriter<T, W extends Write> {
 
   protected abstract ObjectId id();
 
-  /** Parses the object from the JSON that the API server sent. */
+  /** Parses the object from a response of the API server, without its {@code managedFields}. */
   protected abstract T read(JsonNode json);
 
   /**
@@ -239,7 +239,7 @@ public abstract class ObjectWriter<T, W extends Write> {
     boolean isLatestWrite = write == inFlight;
     release(write);
     hasConflict = response.status() == 409;
-    JsonNode json = response.object();
+    JsonNode json = response.objectWithoutManagedFields();
     boolean isAccepted = !json.isMissingNode() && ObjectFields.uid(json).equals(copies.uid());
     if (!isAccepted) {
       Reason reason = id().reasonOf(response);

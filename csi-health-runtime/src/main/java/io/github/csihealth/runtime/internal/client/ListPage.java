@@ -3,6 +3,7 @@ package io.github.csihealth.runtime.internal.client;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -17,10 +18,12 @@ record ListPage(String resourceVersion, String continueToken) {
   /**
    * Parses a page, and passes on its items one by one, so that the whole page is never in memory.
    *
+   * @param trees builds the tree of each item
    * @param beforeItem runs before each item is read, which may block
    * @throws IOException if the response is not a list
    */
-  static ListPage read(JsonParser parser, Runnable beforeItem, Consumer<JsonNode> onItem)
+  static ListPage read(
+      JsonParser parser, ObjectReader trees, Runnable beforeItem, Consumer<JsonNode> onItem)
       throws IOException {
     JsonNode metadata = MissingNode.getInstance();
     boolean hasItems = false;
@@ -28,7 +31,7 @@ record ListPage(String resourceVersion, String continueToken) {
     for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
       boolean isArray = parser.nextToken() == JsonToken.START_ARRAY;
       if (field.equals("items") && isArray) {
-        readItems(parser, beforeItem, onItem);
+        readItems(parser, trees, beforeItem, onItem);
         hasItems = true;
       } else {
         JsonNode value = Json.MAPPER.readTree(parser);
@@ -47,11 +50,12 @@ record ListPage(String resourceVersion, String continueToken) {
     return new ListPage(resourceVersion, metadata.path("continue").asText());
   }
 
-  private static void readItems(JsonParser parser, Runnable beforeItem, Consumer<JsonNode> onItem)
+  private static void readItems(
+      JsonParser parser, ObjectReader trees, Runnable beforeItem, Consumer<JsonNode> onItem)
       throws IOException {
     while (parser.nextToken() != JsonToken.END_ARRAY) {
       beforeItem.run();
-      JsonNode item = Json.MAPPER.readTree(parser);
+      JsonNode item = trees.readTree(parser);
       onItem.accept(item);
     }
   }

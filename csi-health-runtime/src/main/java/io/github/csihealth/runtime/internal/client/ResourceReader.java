@@ -8,6 +8,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.google.common.base.Stopwatch;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
@@ -47,6 +48,7 @@ final class ResourceReader {
   record ListCallbacks(Runnable onStart, Runnable onEnd) {}
 
   private final ResourceRequests requests;
+  private final ObjectReader trees;
   private final KnownObjects objects;
   private final ListCallbacks listCallbacks;
   private final WatchState watchState;
@@ -61,12 +63,14 @@ final class ResourceReader {
 
   ResourceReader(
       ResourceRequests requests,
+      ObjectReader trees,
       KnownObjects objects,
       ListCallbacks listCallbacks,
       WatchState watchState,
       LoopTask task,
       BooleanSupplier isClosed) {
     this.requests = requests;
+    this.trees = trees;
     this.objects = objects;
     this.listCallbacks = listCallbacks;
     this.watchState = watchState;
@@ -137,6 +141,7 @@ final class ResourceReader {
         JsonParser parser = Json.MAPPER.createParser(body)) {
       return ListPage.read(
           parser,
+          trees,
           () -> task.expectProgressWithin(requests.idleLimit()),
           item -> applyItem(item, unlisted));
     } catch (IOException e) {
@@ -219,7 +224,7 @@ final class ResourceReader {
     var waiting = Stopwatch.createStarted();
     while (!isClosed.getAsBoolean() && events.nextToken() != null) {
       boolean hasWaited = waiting.elapsed(MILLISECONDS) > 0;
-      applyEvent(Json.MAPPER.readTree(events));
+      applyEvent(trees.readTree(events));
       watchState.recordEvent();
       task.expectProgressWithin(maxSilence);
       if (hasWaited) {
