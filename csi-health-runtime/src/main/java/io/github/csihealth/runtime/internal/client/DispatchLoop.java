@@ -25,10 +25,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Sends the requests of a {@link HealthController} when they are due, and passes the responses back
@@ -39,7 +38,21 @@ import java.util.function.Consumer;
  * calls the controller. Any thread may call the public methods.
  */
 public final class DispatchLoop implements AutoCloseable {
-  private static final Duration MAX_SLEEP = Duration.ofSeconds(1);
+  /**
+   * How a loop keeps time.
+   *
+   * @param clock supplies the times that the loop passes to its controller
+   * @param maxSleep the longest time between two rounds, even if nothing is due or wakes the loop
+   */
+  public record Timing(Supplier<Instant> clock, Duration maxSleep) {}
+
+  /** For callers that may pass input to the controller without waking the loop. */
+  private static final Timing EVERY_SECOND = new Timing(Instant::now, Duration.ofSeconds(1));
+
+  private static final Duration FAILED_ROUND_PAUSE = Duration.ofSeconds(1);
+
+  /** How long a round may take before the stall timeout begins. */
+  private static final Duration MAX_ROUND = Duration.ofSeconds(1);
 
   /** How long a round waits for its responses. A later round handles those that take longer. */
   private static final Duration RESPONSE_WAIT = Duration.ofMillis(100);
@@ -58,7 +71,9 @@ public final class DispatchLoop implements AutoCloseable {
   private final Supervisor supervisor;
   private final Log log;
   private final Thread thread;
-  private final Semaphore wakeUps = new Semaphore(0);
+  private final Supplier<Instant> clock;
+  private final Duration maxSleep;
+  private final Sleeper sleeper;
 
   /** The actions that pass a response or a failure to the controller. */
   private final Queue<Runnable> outcomes = new ConcurrentLinkedQueue<>();
@@ -66,6 +81,15 @@ public final class DispatchLoop implements AutoCloseable {
   private final ExecutorService senders = Executors.newCachedThreadPool(Threads.daemons("sender"));
 
   private volatile boolean isClosed;
+
+  /** Creates a loop that checks its controller at least once a second. */
+  public DispatchLoop(
+      HealthController controller,
+      KubernetesApi api,
+      BooleanSupplier mayWrite,
+      Supervisor supervisor) {
+    this(controller, api, mayWrite, supervisor, EVERY_SECOND);
+  }
 
   /**
    * Creates a loop that sends nothing yet.
@@ -77,12 +101,16 @@ public final class DispatchLoop implements AutoCloseable {
       HealthController controller,
       KubernetesApi api,
       BooleanSupplier mayWrite,
-      Supervisor supervisor) {
+      Supervisor supervisor,
+      Timing timing) {
     this.controller = controller;
     this.api = api;
     this.mayWrite = mayWrite;
     this.supervisor = supervisor;
     log = supervisor.log();
+    clock = timing.clock();
+    maxSleep = timing.maxSleep();
+    sleeper = new Sleeper(clock);
     thread = Threads.foreground("dispatcher", supervisor.crashOnThrowable(this::run));
   }
 
@@ -93,23 +121,18 @@ public final class DispatchLoop implements AutoCloseable {
 
   /** Makes the loop check the controller for due requests. */
   public void wake() {
-    wakeUps.release();
-  }
-
-  /** Wraps a callback, so that {@link #wake} is called after it. */
-  public <T> Consumer<T> waking(Consumer<T> callback) {
-    return callback.andThen(value -> wake());
+    sleeper.wake();
   }
 
   private void run() {
     try (var task = supervisor.begin("the dispatcher")) {
       while (!isClosed) {
-        task.expectProgressWithin(MAX_SLEEP);
         try {
-          Duration pause = sendDueRequests();
-          if (wakeUps.tryAcquire(pause.toNanos(), NANOSECONDS)) {
-            wakeUps.drainPermits();
-          }
+          task.expectProgressWithin(MAX_ROUND);
+          Instant roundStart = clock.get();
+          Optional<Instant> nextDue = sendDueRequests();
+          task.expectProgressWithin(maxSleep);
+          sleepUntilDue(nextDue, roundStart);
         } catch (InterruptedException e) {
           // Only isClosed ends the loop, because a logger may have set the interrupt flag.
         }
@@ -117,8 +140,19 @@ public final class DispatchLoop implements AutoCloseable {
     }
   }
 
-  /** Runs one round, and returns how long to sleep unless the loop is woken. */
-  private Duration sendDueRequests() throws InterruptedException {
+  private void sleepUntilDue(Optional<Instant> due, Instant roundStart)
+      throws InterruptedException {
+    if (due.isEmpty()) {
+      sleeper.sleep(maxSleep);
+      return;
+    }
+    // This limit holds even if the clock was set back during the round.
+    Duration limit = Duration.between(roundStart, due.get());
+    sleeper.sleepUntil(due.get(), Comparators.min(limit, maxSleep));
+  }
+
+  /** Runs one round, and returns when the next is due; empty if nothing is scheduled. */
+  private Optional<Instant> sendDueRequests() throws InterruptedException {
     try {
       passOutcomes();
       List<ControllerRequest> due = takeDueRequests();
@@ -130,22 +164,19 @@ public final class DispatchLoop implements AutoCloseable {
         senders.execute(supervisor.crashOnThrowable(() -> sendAndCount(request, sent)));
       }
       var unused = sent.await(RESPONSE_WAIT.toMillis(), TimeUnit.MILLISECONDS);
-      return controller
-          .nextWakeUp()
-          .map(time -> Comparators.min(Duration.between(Instant.now(), time), MAX_SLEEP))
-          .orElse(MAX_SLEEP);
+      return controller.nextWakeUp();
     } catch (RuntimeException e) {
       log.errorThrottled("a request could not be planned", e);
-      return MAX_SLEEP;
+      return Optional.of(clock.get().plus(FAILED_ROUND_PAUSE));
     }
   }
 
   private List<ControllerRequest> takeDueRequests() {
     var due = new ArrayList<ControllerRequest>();
-    Optional<ControllerRequest> next = controller.next(Instant.now());
+    Optional<ControllerRequest> next = controller.next(clock.get());
     while (next.isPresent()) {
       due.add(next.get());
-      next = controller.next(Instant.now());
+      next = controller.next(clock.get());
     }
     return due;
   }
@@ -173,14 +204,14 @@ public final class DispatchLoop implements AutoCloseable {
     }
     try {
       ApiAnswer response = call(request);
-      return () -> controller.completed(request, response, Instant.now());
+      return () -> controller.completed(request, response, clock.get());
     } catch (IOException | InterruptedException | RuntimeException e) {
       return failureOutcome(request, String.valueOf(ApiException.of(e).getMessage()));
     }
   }
 
   private Runnable failureOutcome(ControllerRequest request, String problem) {
-    return () -> controller.failed(request, new IOException(problem), Instant.now());
+    return () -> controller.failed(request, new IOException(problem), clock.get());
   }
 
   private ApiAnswer call(ControllerRequest request) throws IOException, InterruptedException {
@@ -191,6 +222,7 @@ public final class DispatchLoop implements AutoCloseable {
   public void stop() {
     isClosed = true;
     thread.interrupt();
+    wake(); // A logger may clear the interrupt flag.
   }
 
   /** Stops sending, and waits for the requests in flight, each of which has a timeout. */

@@ -67,17 +67,16 @@ final class PollContext {
     dispatcher.wake();
   }
 
-  /**
-   * Passes on the reports of a whole poll, which replace those of the last poll. {@link #endPoll}
-   * then wakes the dispatcher.
-   */
+  /** Passes on the reports of a whole poll, which replace those of the last poll. */
   void reportAll(Map<String, VolumeHealthReport> reports) {
     controller.report(reports, Instant.now());
+    dispatcher.wake();
   }
 
   /** Passes on the volumes that are deleted on the backend. */
   void reportMissing(Set<String> handles) {
     controller.reportMissing(handles, Instant.now());
+    dispatcher.wake();
   }
 
   /** Tells the controller for which volumes the source has responded since the poll's start. */
