@@ -62,7 +62,7 @@ public final class Dispatcher implements AutoCloseable {
    * Wraps a callback that passes input to the controller, so that {@link #wake} is called after it.
    */
   public <T> Consumer<T> waking(Consumer<T> callback) {
-    return callback.andThen(value -> loop.wake());
+    return loop.waking(callback);
   }
 
   /**

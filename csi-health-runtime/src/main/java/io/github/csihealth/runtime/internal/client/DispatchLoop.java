@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -122,6 +123,11 @@ public final class DispatchLoop implements AutoCloseable {
   /** Makes the loop check the controller for due requests. */
   public void wake() {
     sleeper.wake();
+  }
+
+  /** Wraps a callback, so that {@link #wake} is called after it. */
+  public <T> Consumer<T> waking(Consumer<T> callback) {
+    return callback.andThen(value -> wake());
   }
 
   private void run() {
