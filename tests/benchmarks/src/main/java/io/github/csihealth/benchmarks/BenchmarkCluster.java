@@ -1,21 +1,19 @@
 package io.github.csihealth.benchmarks;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.common.util.concurrent.Futures;
-import io.fabric8.kubernetes.api.model.HasMetadata;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
-import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
-import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.kubelet.FakeKubelet;
 import java.io.IOException;
@@ -36,6 +34,7 @@ final class BenchmarkCluster implements AutoCloseable {
   static final String NAMESPACE = "benchmark";
 
   private static final int REQUESTS_AT_ONCE = 32;
+  private static final int EVENTS_PER_DELETION = 1000;
   private static final int PODS_PER_NODE = 50;
 
   private final KubeApiServer server = new KubeApiServer();
@@ -59,7 +58,7 @@ final class BenchmarkCluster implements AutoCloseable {
     forEach(
         count,
         i -> {
-          createClaim(volume(i));
+          ProvisionedVolume.create(this, volume(i));
           fail(i);
         });
   }
@@ -68,7 +67,7 @@ final class BenchmarkCluster implements AutoCloseable {
     forEach(
         count,
         i -> {
-          createClaim(volume(i));
+          ProvisionedVolume.create(this, volume(i));
           driver.healthy(volume(i));
         });
   }
@@ -102,49 +101,47 @@ final class BenchmarkCluster implements AutoCloseable {
     }
   }
 
-  private void createClaim(String name) {
-    var size = new Quantity("1Gi");
-    PersistentVolumeClaim claim =
-        client
-            .resource(
-                new PersistentVolumeClaimBuilder()
-                    .withNewMetadata()
-                    .withName(name)
-                    .withNamespace(NAMESPACE)
-                    .endMetadata()
-                    .withNewSpec()
-                    .withAccessModes("ReadWriteOnce")
-                    .withVolumeName(name)
-                    .withNewResources()
-                    .addToRequests("storage", size)
-                    .endResources()
-                    .endSpec()
-                    .build())
-            .create();
-    var volume =
-        client
-            .resource(
-                new PersistentVolumeBuilder()
-                    .withNewMetadata()
-                    .withName(name)
-                    .endMetadata()
-                    .withNewSpec()
-                    .withAccessModes("ReadWriteOnce")
-                    .addToCapacity("storage", size)
-                    .withNewCsi()
-                    .withDriver(driver.name())
-                    .withVolumeHandle(name)
-                    .endCsi()
-                    .withNewClaimRef()
-                    .withNamespace(NAMESPACE)
-                    .withName(name)
-                    .withUid(claim.getMetadata().getUid())
-                    .endClaimRef()
-                    .endSpec()
-                    .build())
-            .create();
-    bind(claim);
-    bind(volume);
+  /** Removes the health and the Events that a sidecar has stored, so that the next starts anew. */
+  void clearStoredHealth(int claims) throws Exception {
+    String noHealth = "{\"status\": {\"healthStatus\": null}}";
+    forEach(
+        claims,
+        i -> patch(ProvisionedVolume.CLAIMS + "/" + volume(i) + "/status", "benchmark", noHealth));
+    String batch = "/api/v1/namespaces/" + NAMESPACE + "/events?limit=" + EVENTS_PER_DELETION;
+    while (hasEvents()) {
+      requireSuccess(send("DELETE", batch, "application/json", "{}"));
+    }
+  }
+
+  boolean hasEvents() {
+    var firstOnly = new ListOptionsBuilder().withLimit(1L).build();
+    return !client.v1().events().inNamespace(NAMESPACE).list(firstOnly).getItems().isEmpty();
+  }
+
+  /** Creates an object as this field manager, and returns its JSON. */
+  @CanIgnoreReturnValue
+  String create(String path, String manager, String json) {
+    return requireSuccess(
+        send("POST", path + "?fieldManager=" + manager, "application/json", json));
+  }
+
+  /** Sends a merge patch as this field manager. */
+  void patch(String path, String manager, String json) {
+    requireSuccess(
+        send("PATCH", path + "?fieldManager=" + manager, "application/merge-patch+json", json));
+  }
+
+  @CanIgnoreReturnValue
+  private static String requireSuccess(ApiAnswer response) {
+    checkState(response.status() / 100 == 2, "the API server returned %s", response.body());
+    return response.body();
+  }
+
+  /** Returns how many lists the driver has begun, each of which may have many pages. */
+  long lists() {
+    return driver.requests(CsiMethods.LIST_VOLUME_HEALTH).stream()
+        .filter(request -> request.getStartingToken().isEmpty())
+        .count();
   }
 
   /** Spreads pods over nodes, up to 50 on each, that mount all claims. */
@@ -177,27 +174,23 @@ final class BenchmarkCluster implements AutoCloseable {
 
   /** The kubelet of a node. Each call of its poll is a minute of a real one. */
   FakeKubelet kubelet(String node) {
-    return FakeKubelet.of(node, driver.channel(), this::send);
+    return FakeKubelet.of(
+        node,
+        driver.channel(),
+        request -> send(request.method(), request.path(), request.contentType(), request.body()));
   }
 
-  private ApiAnswer send(FakeKubelet.Request request) {
+  private ApiAnswer send(String method, String path, String contentType, String body) {
     var http = client.getHttpClient();
     var answer =
         http.sendAsync(
                 http.newHttpRequestBuilder()
-                    .uri(client.getMasterUrl() + request.path().substring(1))
-                    .method(request.method(), request.contentType(), request.body())
+                    .uri(client.getMasterUrl() + path.substring(1))
+                    .method(method, contentType, body)
                     .build(),
                 String.class)
             .join();
     return new ApiAnswer(answer.code(), answer.headers(), answer.body());
-  }
-
-  private void bind(HasMetadata object) {
-    client
-        .resource(object)
-        .subresource("status")
-        .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"status\": {\"phase\": \"Bound\"}}");
   }
 
   @Override

@@ -1,19 +1,19 @@
 package io.github.csihealth.benchmarks;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.collect.ImmutableMap.toImmutableMap;
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.Maps;
-import io.github.csihealth.testkit.driver.CsiMethods;
-import java.io.IOException;
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.Multimap;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
 
 /** Measures sidecars side by side, with their default flags, while no volume fails. */
 public final class HealthyClusterBenchmark {
+  private static final String GO = "Go";
+  private static final int COPIES = 3;
   private static final Duration WARM_UP = Duration.ofMinutes(1);
 
   /** Two default intervals between lists. */
@@ -21,21 +21,16 @@ public final class HealthyClusterBenchmark {
 
   private HealthyClusterBenchmark() {}
 
-  /** Takes the number of PVCs, and the path of the sidecar to compare the health monitor with. */
+  /** Takes the number of PVCs, and the path of the Go sidecar. */
   public static void main(String[] args) throws Exception {
     checkArgument(args.length == 2, "pass the number of PVCs, and the path of the Go sidecar");
     Map<String, List<String>> commands = MonitorProcess.builds("run");
-    commands.put("other sidecar", List.of(args[1], "--events"));
+    commands.put(GO, List.of(args[1], "--events"));
     try (var cluster = new BenchmarkCluster()) {
       cluster.addHealthyClaims(Integer.parseInt(args[0]));
-      String[] flags = {
-        "--csi-address=" + cluster.driver.endpoint(), "--kubeconfig=" + cluster.kubeconfig
-      };
-      var sidecars = new LinkedHashMap<String, MonitorProcess>();
+      Multimap<String, MonitorProcess> sidecars = LinkedListMultimap.create();
       try {
-        for (Map.Entry<String, List<String>> command : commands.entrySet()) {
-          sidecars.put(command.getKey(), new MonitorProcess(command.getValue(), flags));
-        }
+        startInTurn(cluster, commands, sidecars);
         measure(cluster, sidecars);
       } finally {
         sidecars.values().forEach(MonitorProcess::close);
@@ -44,34 +39,43 @@ public final class HealthyClusterBenchmark {
     System.exit(0); // Threads of the clients would go on for a while.
   }
 
-  private static void measure(BenchmarkCluster cluster, Map<String, MonitorProcess> sidecars)
+  /** Starts each sidecar after the first list of the one before, so that no two list at once. */
+  private static void startInTurn(
+      BenchmarkCluster cluster,
+      Map<String, List<String>> commands,
+      Multimap<String, MonitorProcess> sidecars)
       throws Exception {
-    LongSupplier lists = () -> cluster.driver.calls(CsiMethods.LIST_VOLUME_HEALTH);
-    for (MonitorProcess sidecar : sidecars.values()) {
-      sidecar.await("first lists", sidecars.size(), lists, Duration.ofSeconds(1));
+    for (int copy = 0; copy < COPIES; copy++) {
+      for (Map.Entry<String, List<String>> command : commands.entrySet()) {
+        MonitorProcess sidecar = MonitorProcess.sidecar(command.getValue(), cluster);
+        sidecars.put(command.getKey(), sidecar);
+        sidecar.await("first lists", sidecars.size(), cluster::lists, Duration.ofSeconds(1));
+      }
     }
-    Thread.sleep(WARM_UP.toMillis());
-
-    ApiWrites writesBefore = ApiWrites.of(cluster.client);
-    long listsBefore = lists.getAsLong();
-    Map<String, Double> cpuBefore =
-        Map.copyOf(Maps.transformValues(sidecars, MonitorProcess::cpuSeconds));
-    Thread.sleep(MEASURED.toMillis());
-
-    for (Map.Entry<String, MonitorProcess> sidecar : sidecars.entrySet()) {
-      print(sidecar.getKey(), sidecar.getValue(), requireNonNull(cpuBefore.get(sidecar.getKey())));
-    }
-    System.out.printf(
-        "together: %d lists, %s%n",
-        lists.getAsLong() - listsBefore, ApiWrites.of(cluster.client).since(writesBefore));
   }
 
-  private static void print(String name, MonitorProcess sidecar, double cpuBefore)
-      throws IOException {
-    sidecar.requireAlive();
-    double millicores = (sidecar.cpuSeconds() - cpuBefore) * 1000 / MEASURED.toSeconds();
+  private static void measure(BenchmarkCluster cluster, Multimap<String, MonitorProcess> sidecars)
+      throws Exception {
+    Thread.sleep(WARM_UP.toMillis());
+    ApiWrites writesBefore = ApiWrites.of(cluster.client);
+    long listsBefore = cluster.lists();
+    Map<MonitorProcess, Double> cpuBefore =
+        sidecars.values().stream()
+            .collect(toImmutableMap(each -> each, MonitorProcess::cpuSeconds));
+    Thread.sleep(MEASURED.toMillis());
+
+    var figures = new Figures();
+    for (Map.Entry<String, MonitorProcess> entry : sidecars.entries()) {
+      MonitorProcess sidecar = entry.getValue();
+      sidecar.requireAlive();
+      double cpuSeconds = sidecar.cpuSeconds() - requireNonNull(cpuBefore.get(sidecar));
+      figures.add(entry.getKey(), "millicores", cpuSeconds * 1000 / MEASURED.toSeconds());
+      figures.add(entry.getKey(), "resident MiB", sidecar.residentMebibytes());
+      figures.add(entry.getKey(), "anonymous MiB", sidecar.anonymousMebibytes());
+    }
+    figures.print(GO);
     System.out.printf(
-        "%s: %.2f millicores, %.0f MiB resident, of which %.0f MiB anonymous%n",
-        name, millicores, sidecar.residentMebibytes(), sidecar.anonymousMebibytes());
+        "together: %d lists, %s%n",
+        cluster.lists() - listsBefore, ApiWrites.of(cluster.client).since(writesBefore));
   }
 }

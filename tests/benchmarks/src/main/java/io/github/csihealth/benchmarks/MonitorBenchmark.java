@@ -1,113 +1,130 @@
 package io.github.csihealth.benchmarks;
 
+import static com.google.common.base.Preconditions.checkState;
+
+import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
+import io.fabric8.kubernetes.client.Watch;
 import io.fabric8.kubernetes.client.Watcher;
 import io.fabric8.kubernetes.client.WatcherException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Measures the packaged health monitor on a real API server. */
+/** Measures sidecars in turn on a real API server, while each stores a failure of every volume. */
 public final class MonitorBenchmark {
-
-  private static final Duration QUIET = Duration.ofSeconds(30);
+  private static final String GO = "Go";
+  private static final int RUNS = 3;
   private static final Duration PAUSE = Duration.ofMillis(10);
 
-  private record Cost(double cpuSeconds, double mebibytes) {}
+  /** In this time, the informers see the last writes, and the health monitor trims its heap. */
+  private static final Duration SETTLING = Duration.ofSeconds(7);
 
-  private MonitorBenchmark() {}
+  private static final int WARM_UP_LISTS = 3;
+  private static final int MEASURED_LISTS = 20;
 
-  /**
-   * Takes the number of claims, 3,000 by default, and the path of another sidecar to compare the
-   * monitor with, which is started with {@code --events}.
-   */
+  private final BenchmarkCluster cluster;
+  private final int claims;
+  private final Figures figures = new Figures();
+
+  private MonitorBenchmark(BenchmarkCluster cluster, int claims) {
+    this.cluster = cluster;
+    this.claims = claims;
+  }
+
+  /** Takes the number of PVCs, 3,000 by default, and optionally the path of the Go sidecar. */
   public static void main(String[] args) throws Exception {
     int claims = args.length == 0 ? 3000 : Integer.parseInt(args[0]);
-    Map<String, List<String>> builds = MonitorProcess.builds("run");
-    warmUp(builds.values().iterator().next(), Math.min(claims, 3000));
-    var costs = new LinkedHashMap<String, Cost>();
-    for (Map.Entry<String, List<String>> build : builds.entrySet()) {
-      System.out.println(build.getKey() + ":");
-      costs.put(build.getKey(), measure(build.getValue(), claims, QUIET));
-    }
+    Map<String, List<String>> commands = MonitorProcess.builds("run");
     if (args.length > 1) {
-      System.out.println(args[1] + ":");
-      Cost theirs = measure(List.of(args[1], "--events"), claims, QUIET);
-      costs.forEach(
-          (name, ours) -> {
-            print("CPU ratio, " + name, "%.2f", ours.cpuSeconds / theirs.cpuSeconds);
-            print("memory ratio, " + name, "%.2f", ours.mebibytes / theirs.mebibytes);
-          });
+      commands.put(GO, List.of(args[1], "--events"));
+    }
+    try (var cluster = new BenchmarkCluster()) {
+      cluster.addClaims(claims);
+      new MonitorBenchmark(cluster, claims).compare(commands);
     }
     System.exit(0); // Threads of the clients would go on for a while.
   }
 
-  /** Otherwise this JVM would compile its own driver and watches beside the first sidecar only. */
-  private static void warmUp(List<String> command, int claims) throws Exception {
-    System.out.println("warm-up:");
-    var unused = measure(command, claims, Duration.ofSeconds(1));
-  }
-
-  private static Cost measure(List<String> command, int claims, Duration quiet) throws Exception {
-    try (var cluster = new BenchmarkCluster()) {
-      cluster.addClaims(claims);
-      return measure(command, cluster, claims, quiet);
+  private void compare(Map<String, List<String>> commands) throws Exception {
+    for (int run = 1; run <= RUNS; run++) {
+      for (Map.Entry<String, List<String>> sidecar : commands.entrySet()) {
+        System.out.printf("run %d of %d: %s%n", run, RUNS, sidecar.getKey());
+        if (cluster.hasEvents()) {
+          cluster.clearStoredHealth(claims);
+        }
+        measureFailure(sidecar.getKey(), sidecar.getValue());
+        measureList(sidecar.getKey(), sidecar.getValue());
+      }
     }
+    figures.print(GO);
   }
 
+  /** Runs a sidecar at its default interval, but without a rate limit, until all is stored. */
   @SuppressWarnings("try") // The watches are of use by being there.
-  private static Cost measure(
-      List<String> command, BenchmarkCluster cluster, int claims, Duration quiet) throws Exception {
-    Set<String> written = ConcurrentHashMap.newKeySet();
+  private void measureFailure(String name, List<String> command) throws Exception {
+    Set<String> patched = ConcurrentHashMap.newKeySet();
     Set<String> announced = ConcurrentHashMap.newKeySet();
     ApiWrites before = ApiWrites.of(cluster.client);
-    try (var patches =
-            cluster
-                .client
-                .persistentVolumeClaims()
-                .inNamespace(BenchmarkCluster.NAMESPACE)
-                .watch(
-                    watcher(
-                        claim -> {
-                          if (claim.getStatus().getHealthStatus() != null) {
-                            written.add(claim.getMetadata().getName());
-                          }
-                        }));
-        var events =
-            cluster
-                .client
-                .v1()
-                .events()
-                .inNamespace(BenchmarkCluster.NAMESPACE)
-                .withField("reason", "VolumeHealthAbnormal")
-                .watch(watcher(event -> announced.add(event.getInvolvedObject().getName())));
-        var monitor = new MonitorProcess(command, cluster.driver, cluster.kubeconfig, -1)) {
-      monitor.await("patches", 1, written::size, PAUSE);
-      print("first write after", "%.1f s", monitor.seconds());
-      monitor.await("patches", claims, written::size, PAUSE);
-      print("all " + claims + " written after", "%.1f s", monitor.seconds());
-      monitor.await("Events", claims, announced::size, PAUSE);
-      print("and all Events after", "%.1f s", monitor.seconds());
-      double busyCpu = monitor.cpuSeconds();
-      print("CPU until then", "%.1f s", busyCpu);
-      Thread.sleep(5000); // The informers see the last writes.
-      double cpu = monitor.cpuSeconds();
-      Thread.sleep(quiet.toMillis());
-      print(
-          "CPU with nothing to write",
-          "%.0f ms/s",
-          (monitor.cpuSeconds() - cpu) * 1000 / quiet.toSeconds());
-      var cost = new Cost(busyCpu, monitor.residentMebibytes());
-      print("resident memory", "%.0f MiB", cost.mebibytes);
-      print("of which anonymous", "%.0f MiB", monitor.anonymousMebibytes());
-      ApiWrites writes = ApiWrites.of(cluster.client).since(before);
-      print("patches", "%.0f", (double) writes.claims());
-      print("Events", "%.0f", (double) writes.events());
-      return cost;
+    try (var patches = watchPatches(patched);
+        var events = watchEvents(announced);
+        var sidecar = MonitorProcess.sidecar(command, cluster, "--kube-api-qps=-1")) {
+      sidecar.await("patches", 1, patched::size, PAUSE);
+      figures.add(name, "seconds to the first patch", sidecar.seconds());
+      sidecar.await("patches", claims, patched::size, PAUSE);
+      sidecar.await("Events", claims, announced::size, PAUSE);
+      figures.add(name, "seconds to all patches and Events", sidecar.seconds());
+      figures.add(name, "CPU seconds until then", sidecar.cpuSeconds());
+      Thread.sleep(SETTLING.toMillis());
+      figures.add(name, "resident MiB", sidecar.residentMebibytes());
+      figures.add(name, "anonymous MiB", sidecar.anonymousMebibytes());
+      figures.add(name, "peak resident MiB", sidecar.peakMebibytes());
     }
+    ApiWrites writes = ApiWrites.of(cluster.client).since(before);
+    figures.add(name, "patches", (double) writes.claims());
+    figures.add(name, "Events", (double) writes.events());
+  }
+
+  /** Restarts a sidecar with a short interval, and measures lists that change nothing. */
+  private void measureList(String name, List<String> command) throws Exception {
+    ApiWrites before = ApiWrites.of(cluster.client);
+    long first = cluster.lists() + 1 + WARM_UP_LISTS;
+    try (var sidecar = MonitorProcess.sidecar(command, cluster, "--list-volumes-interval=100ms")) {
+      sidecar.await("lists", first, cluster::lists, PAUSE);
+      double cpuBefore = sidecar.cpuSeconds();
+      sidecar.await("lists", first + MEASURED_LISTS, cluster::lists, PAUSE);
+      double cpuMillis = (sidecar.cpuSeconds() - cpuBefore) * 1000;
+      figures.add(name, "CPU milliseconds per list", cpuMillis / MEASURED_LISTS);
+    }
+    long patches = ApiWrites.of(cluster.client).since(before).claims();
+    checkState(patches == 0, "%s patched %s PVCs whose health was unchanged", name, patches);
+  }
+
+  /** Collects the names of the PVCs that get health from now on. */
+  private Watch watchPatches(Set<String> names) {
+    var pvcs = cluster.client.persistentVolumeClaims().inNamespace(BenchmarkCluster.NAMESPACE);
+    var firstOnly = new ListOptionsBuilder().withLimit(1L).build();
+    return pvcs.withResourceVersion(pvcs.list(firstOnly).getMetadata().getResourceVersion())
+        .watch(
+            watcher(
+                claim -> {
+                  if (claim.getStatus().getHealthStatus() != null) {
+                    names.add(claim.getMetadata().getName());
+                  }
+                }));
+  }
+
+  /** Collects the names of the PVCs that have a warning. */
+  private Watch watchEvents(Set<String> names) {
+    return cluster
+        .client
+        .v1()
+        .events()
+        .inNamespace(BenchmarkCluster.NAMESPACE)
+        .withField("reason", "VolumeHealthAbnormal")
+        .watch(watcher(event -> names.add(event.getInvolvedObject().getName())));
   }
 
   private static <T> Watcher<T> watcher(Consumer<T> seen) {
@@ -122,9 +139,5 @@ public final class MonitorBenchmark {
         System.err.println("a watch of the benchmark failed: " + cause);
       }
     };
-  }
-
-  private static void print(String what, String format, double value) {
-    System.out.printf("%-28s " + format + "%n", what, value);
   }
 }

@@ -1,7 +1,6 @@
 package io.github.csihealth.benchmarks;
 
 import com.google.common.collect.ImmutableList;
-import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -23,19 +22,18 @@ final class MonitorProcess implements AutoCloseable {
   private final Process process;
 
   /**
-   * Starts it. It asks the driver each second.
+   * Starts a sidecar for the cluster and its driver.
    *
    * @param command takes the flags of the upstream sidecar
-   * @param writesPerSecond the limit for writes of claims; -1 for none
    */
-  MonitorProcess(List<String> command, FakeDriver driver, Path kubeconfig, int writesPerSecond)
+  static MonitorProcess sidecar(List<String> command, BenchmarkCluster cluster, String... flags)
       throws IOException {
-    this(
-        command,
-        "--csi-address=" + driver.endpoint(),
-        "--kubeconfig=" + kubeconfig,
-        "--list-volumes-interval=1s",
-        "--kube-api-qps=" + writesPerSecond);
+    List<String> connected =
+        ImmutableList.<String>builder()
+            .addAll(command)
+            .add("--csi-address=" + cluster.driver.endpoint(), "--kubeconfig=" + cluster.kubeconfig)
+            .build();
+    return new MonitorProcess(connected, flags);
   }
 
   MonitorProcess(List<String> command, String... flags) throws IOException {
@@ -146,6 +144,10 @@ final class MonitorProcess implements AutoCloseable {
 
   double residentMebibytes() throws IOException {
     return mebibytes("VmRSS:");
+  }
+
+  double peakMebibytes() throws IOException {
+    return mebibytes("VmHWM:");
   }
 
   /** Resident memory without the pages of files, which the kernel can drop at any time. */

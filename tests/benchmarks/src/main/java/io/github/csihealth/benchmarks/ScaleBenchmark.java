@@ -36,7 +36,9 @@ public final class ScaleBenchmark {
       cluster.addClaims(claims);
       cluster.addPods(claims, NODES);
       ApiWrites atStart = ApiWrites.of(cluster.client);
-      try (var monitor = new MonitorProcess(command, cluster.driver, cluster.kubeconfig, rate)) {
+      try (var monitor =
+          MonitorProcess.sidecar(
+              command, cluster, "--list-volumes-interval=1s", "--kube-api-qps=" + rate)) {
         new ScaleBenchmark(cluster, monitor, atStart).run(claims);
       }
     }
