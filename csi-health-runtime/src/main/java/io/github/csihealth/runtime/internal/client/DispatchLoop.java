@@ -152,9 +152,8 @@ public final class DispatchLoop implements AutoCloseable {
       sleeper.sleep(maxSleep);
       return;
     }
-    // This limit holds even if the clock was set back during the round.
-    Duration limit = Duration.between(roundStart, due.get());
-    sleeper.sleepUntil(due.get(), Comparators.min(limit, maxSleep));
+    Instant end = Comparators.min(due.get(), roundStart.plus(maxSleep));
+    sleeper.sleepUntil(end, /* plannedAt= */ roundStart);
   }
 
   /** Runs one round, and returns when the next is due; empty if nothing is scheduled. */

@@ -2,9 +2,7 @@ package io.github.csihealth.runtime.internal.client;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
-import io.github.csihealth.runtime.internal.supervision.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Semaphore;
@@ -39,23 +37,26 @@ final class Sleeper {
   }
 
   /**
-   * Sleeps until a time, but for at most {@code limit}. Setting the clock back does not prolong the
-   * sleep. If the clock jumps past the time, the sleep ends within a second.
+   * Sleeps until the clock shows {@code end}. The sleep also ends if the clock is set back, so that
+   * the caller can plan again. Each jump of the clock is noticed within a second.
+   *
+   * @param plannedAt what the clock showed before the caller chose {@code end}
    */
-  void sleepUntil(Instant due, Duration limit) throws InterruptedException {
-    var slept = Stopwatch.createStarted();
-    Duration planned = Comparators.min(untilByClock(due), limit);
-    Duration left = planned;
-    do {
-      boolean isWoken = sleep(Comparators.min(left, CLOCK_CHECK_INTERVAL));
+  void sleepUntil(Instant end, Instant plannedAt) throws InterruptedException {
+    Instant previous = plannedAt;
+    while (true) {
+      Instant now = clock.get();
+      boolean wasSetBack = now.isBefore(previous);
+      if (wasSetBack || !now.isBefore(end)) {
+        wakeUps
+            .drainPermits(); // Otherwise they would pile up while the thread has no time to sleep.
+        return;
+      }
+      boolean isWoken = sleep(Comparators.min(Duration.between(now, end), CLOCK_CHECK_INTERVAL));
       if (isWoken) {
         return;
       }
-      left = Comparators.min(planned.minus(Durations.elapsed(slept)), untilByClock(due));
-    } while (left.compareTo(Duration.ZERO) > 0);
-  }
-
-  private Duration untilByClock(Instant time) {
-    return Duration.between(clock.get(), time);
+      previous = now;
+    }
   }
 }

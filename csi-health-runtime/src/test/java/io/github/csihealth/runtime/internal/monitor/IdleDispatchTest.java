@@ -40,7 +40,7 @@ class IdleDispatchTest {
           new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, "DiskSlow", ""));
 
   private final MonitorRig rig = new MonitorRig();
-  private final Supervisor supervisor = new Supervisor(rig.log, Supervisor.DEFAULT_STALL_TIMEOUT);
+  private final Supervisor supervisor = new Supervisor(rig.log, Duration.ofMillis(100));
   private final ClaimHealthController.Builder options =
       ClaimHealthController.builder(rig.fake.name()).eventHistory(false);
   private final AtomicInteger clockReads = new AtomicInteger();
@@ -63,11 +63,12 @@ class IdleDispatchTest {
 
   @Test
   @Tag("slow")
-  void anIdleDispatcherRunsNoRound() throws InterruptedException {
+  void anIdleDispatcherRunsNoRoundAndIsNotStalled() throws InterruptedException {
     startAndAwaitSleep();
     int reads = clockReads.get();
     Thread.sleep(1500);
     assertThat(clockReads).hasValue(reads);
+    assertThat(supervisor.problem()).isEmpty();
   }
 
   @Test
@@ -127,6 +128,22 @@ class IdleDispatchTest {
 
   @Test
   void aRequestIsSentWhenTheClockJumpsPastItsTime() {
+    startWithAPatchDueInAnHour();
+    clockOffset = Duration.ofHours(2);
+    rig.awaitHealth("b", STORED);
+  }
+
+  @Test
+  void aRequestIsNotDelayedWhenTheClockIsSetBackDuringTheSleep() {
+    startWithAPatchDueInAnHour();
+    clockOffset = DAY.negated();
+    eventually(
+        "the patch is due within an hour of the new time",
+        () -> controller.nextWakeUp().orElseThrow().isBefore(now().plus(Duration.ofHours(1))));
+    assertThat(rig.writes()).isEqualTo(1);
+  }
+
+  private void startWithAPatchDueInAnHour() {
     options.rateLimit(ONCE_AN_HOUR, 1);
     PollContext poll = startAndAwaitSleep();
     poll.report("a", SLOW);
@@ -135,20 +152,6 @@ class IdleDispatchTest {
     eventually("the Events are sent", () -> controller.snapshot().pendingEvents() == 0);
     awaitSleep();
     assertThat(rig.writes()).isEqualTo(1);
-
-    clockOffset = Duration.ofHours(2);
-    rig.awaitHealth("b", STORED);
-  }
-
-  @Test
-  void aRetryIsNotDelayedWhenTheClockIsSetBackDuringTheSleep() {
-    mayWrite = false;
-    startAndAwaitSleep().report("a", SLOW);
-    eventually("the patch and the Event are refused", () -> refusedWrites.get() >= 2);
-    awaitSleep();
-    clockOffset = DAY.negated();
-    mayWrite = true;
-    rig.awaitHealth("a", STORED);
   }
 
   @Test
