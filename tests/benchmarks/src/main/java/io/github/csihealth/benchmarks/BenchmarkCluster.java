@@ -2,6 +2,7 @@ package io.github.csihealth.benchmarks;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.math.IntMath;
 import com.google.common.util.concurrent.Futures;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
@@ -17,6 +18,7 @@ import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.kubelet.FakeKubelet;
 import java.io.IOException;
+import java.math.RoundingMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,6 +38,9 @@ final class BenchmarkCluster implements AutoCloseable {
   private static final int REQUESTS_AT_ONCE = 32;
   private static final int EVENTS_PER_DELETION = 1000;
   private static final int PODS_PER_NODE = 50;
+
+  /** The page size that the health monitor and the Go sidecar request. */
+  private static final int VOLUMES_PER_PAGE = 1000;
 
   private final KubeApiServer server = new KubeApiServer();
   final FakeDriver driver = FakeDriver.start();
@@ -137,11 +142,10 @@ final class BenchmarkCluster implements AutoCloseable {
     return response.body();
   }
 
-  /** Returns how many lists the driver has begun, each of which may have many pages. */
-  long lists() {
-    return driver.requests(CsiMethods.LIST_VOLUME_HEALTH).stream()
-        .filter(request -> request.getStartingToken().isEmpty())
-        .count();
+  /** Returns how many lists the driver has served, if it has this number of volumes. */
+  long lists(int volumes) {
+    int pagesPerList = IntMath.divide(volumes, VOLUMES_PER_PAGE, RoundingMode.CEILING);
+    return driver.calls(CsiMethods.LIST_VOLUME_HEALTH) / pagesPerList;
   }
 
   /** Spreads pods over nodes, up to 50 on each, that mount all claims. */

@@ -9,6 +9,7 @@ import com.google.common.collect.Multimap;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** Measures sidecars side by side, with their default flags, while no volume fails. */
 public final class HealthyClusterBenchmark {
@@ -27,11 +28,13 @@ public final class HealthyClusterBenchmark {
     Map<String, List<String>> commands = MonitorProcess.builds("run");
     commands.put(GO, List.of(args[1], "--events"));
     try (var cluster = new BenchmarkCluster()) {
-      cluster.addHealthyClaims(Integer.parseInt(args[0]));
+      int claims = Integer.parseInt(args[0]);
+      cluster.addHealthyClaims(claims);
+      LongSupplier lists = () -> cluster.lists(claims);
       Multimap<String, MonitorProcess> sidecars = LinkedListMultimap.create();
       try {
-        startInTurn(cluster, commands, sidecars);
-        measure(cluster, sidecars);
+        startInTurn(cluster, lists, commands, sidecars);
+        measure(cluster, lists, sidecars);
       } finally {
         sidecars.values().forEach(MonitorProcess::close);
       }
@@ -42,6 +45,7 @@ public final class HealthyClusterBenchmark {
   /** Starts each sidecar after the first list of the one before, so that no two list at once. */
   private static void startInTurn(
       BenchmarkCluster cluster,
+      LongSupplier lists,
       Map<String, List<String>> commands,
       Multimap<String, MonitorProcess> sidecars)
       throws Exception {
@@ -49,16 +53,17 @@ public final class HealthyClusterBenchmark {
       for (Map.Entry<String, List<String>> command : commands.entrySet()) {
         MonitorProcess sidecar = MonitorProcess.sidecar(command.getValue(), cluster);
         sidecars.put(command.getKey(), sidecar);
-        sidecar.await("first lists", sidecars.size(), cluster::lists, Duration.ofSeconds(1));
+        sidecar.await("first lists", sidecars.size(), lists, Duration.ofSeconds(1));
       }
     }
   }
 
-  private static void measure(BenchmarkCluster cluster, Multimap<String, MonitorProcess> sidecars)
+  private static void measure(
+      BenchmarkCluster cluster, LongSupplier lists, Multimap<String, MonitorProcess> sidecars)
       throws Exception {
     Thread.sleep(WARM_UP.toMillis());
     ApiWrites writesBefore = ApiWrites.of(cluster.client);
-    long listsBefore = cluster.lists();
+    long listsBefore = lists.getAsLong();
     Map<MonitorProcess, Double> cpuBefore =
         sidecars.values().stream()
             .collect(toImmutableMap(each -> each, MonitorProcess::cpuSeconds));
@@ -76,6 +81,6 @@ public final class HealthyClusterBenchmark {
     figures.print(GO);
     System.out.printf(
         "together: %d lists, %s%n",
-        cluster.lists() - listsBefore, ApiWrites.of(cluster.client).since(writesBefore));
+        lists.getAsLong() - listsBefore, ApiWrites.of(cluster.client).since(writesBefore));
   }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Measures sidecars in turn on a real API server, while each stores a failure of every volume. */
 public final class MonitorBenchmark {
@@ -90,11 +91,12 @@ public final class MonitorBenchmark {
   /** Restarts a sidecar with a short interval, and measures lists that change nothing. */
   private void measureList(String name, List<String> command) throws Exception {
     ApiWrites before = ApiWrites.of(cluster.client);
-    long first = cluster.lists() + 1 + WARM_UP_LISTS;
+    LongSupplier lists = () -> cluster.lists(claims);
+    long first = lists.getAsLong() + 1 + WARM_UP_LISTS;
     try (var sidecar = MonitorProcess.sidecar(command, cluster, "--list-volumes-interval=100ms")) {
-      sidecar.await("lists", first, cluster::lists, PAUSE);
+      sidecar.await("lists", first, lists, PAUSE);
       double cpuBefore = sidecar.cpuSeconds();
-      sidecar.await("lists", first + MEASURED_LISTS, cluster::lists, PAUSE);
+      sidecar.await("lists", first + MEASURED_LISTS, lists, PAUSE);
       double cpuMillis = (sidecar.cpuSeconds() - cpuBefore) * 1000;
       figures.add(name, "CPU milliseconds per list", cpuMillis / MEASURED_LISTS);
     }
