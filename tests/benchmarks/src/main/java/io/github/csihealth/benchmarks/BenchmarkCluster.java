@@ -142,10 +142,10 @@ final class BenchmarkCluster implements AutoCloseable {
     return response.body();
   }
 
-  /** Returns how many lists the driver has served, if it has this number of volumes. */
-  long lists(int volumes) {
-    int pagesPerList = IntMath.divide(volumes, VOLUMES_PER_PAGE, RoundingMode.CEILING);
-    return driver.calls(CsiMethods.LIST_VOLUME_HEALTH) / pagesPerList;
+  /** Returns how many lists the driver has served. A list has only the unhealthy volumes. */
+  long lists(int unhealthyVolumes) {
+    int pages = IntMath.divide(unhealthyVolumes, VOLUMES_PER_PAGE, RoundingMode.CEILING);
+    return driver.calls(CsiMethods.LIST_VOLUME_HEALTH) / Math.max(1, pages);
   }
 
   /** Spreads pods over nodes, up to 50 on each, that mount all claims. */

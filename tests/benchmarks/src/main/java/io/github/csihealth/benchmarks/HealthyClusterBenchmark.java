@@ -28,9 +28,8 @@ public final class HealthyClusterBenchmark {
     Map<String, List<String>> commands = MonitorProcess.builds("run");
     commands.put(GO, List.of(args[1], "--events"));
     try (var cluster = new BenchmarkCluster()) {
-      int claims = Integer.parseInt(args[0]);
-      cluster.addHealthyClaims(claims);
-      LongSupplier lists = () -> cluster.lists(claims);
+      cluster.addHealthyClaims(Integer.parseInt(args[0]));
+      LongSupplier lists = () -> cluster.lists(/* unhealthyVolumes= */ 0);
       Multimap<String, MonitorProcess> sidecars = LinkedListMultimap.create();
       try {
         startInTurn(cluster, lists, commands, sidecars);
