@@ -373,6 +373,25 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
     expect(DATA, kind, Reason.NOT_REVERSIBLE, "cannot be kept");
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, WAITING", "1, WAITING", "2, BLOCKED"})
+  void thePlaceholderOfAVirtualClusterCannotBeKept(int steps, Kind kind) {
+    run(DATA, api, steps);
+    shop.set(VOLUMES, volume, "/metadata/labels", "{'vcluster.loft.sh/fake-pv': 'true'}");
+    List<String> writes = List.copyOf(api.writes);
+
+    expect(DATA, kind, Reason.NOT_REVERSIBLE, "only stands in for a volume of the host cluster");
+    assertThat(api.writes).isEqualTo(writes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"fake, WAITING", "example.com/disk, RETAINING_VOLUME"})
+  void aFlexVolumeIsAPlaceholderOnlyWithTheDriverFake(String driver, Kind kind) {
+    shop.set(VOLUMES, volume, "/spec", "{'flexVolume': {'driver': '%s'}}", driver);
+
+    expect(kind);
+  }
+
   @Test
   void aPodOnALostNodeIsWaitedForAndAnUnscheduledOneIsLeftAlone() {
     api.podsEnd = false;

@@ -52,6 +52,15 @@ public final class VolumeFields {
     return ClaimFields.storageClass(volume).equals(Optional.of(name));
   }
 
+  /**
+   * Whether the PV only stands in for a volume of another cluster, so that its reclaim policy has
+   * no effect. vcluster creates such PVs, and gives them both of these marks.
+   */
+  public static boolean isPlaceholder(JsonNode volume) {
+    return ObjectFields.labels(volume).has("vcluster.loft.sh/fake-pv")
+        || volume.at("/spec/flexVolume/driver").asText().equals("fake");
+  }
+
   public static String reclaimPolicy(JsonNode volume) {
     return volume.at("/spec/persistentVolumeReclaimPolicy").asText();
   }

@@ -70,7 +70,7 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
     var checks = PreflightChecks.prepare(context, claim, volume, pods, reads);
     Optional<Decision> objection =
         volume
-            .objectionIfTerminating()
+            .objectionUnlessRetainable()
             .or(() -> order(begun, unfinished, pods).objectionToBegin())
             .or(() -> obstacle(checks, pods, reads));
     if (objection.isPresent()) {

@@ -130,11 +130,14 @@ public record OldVolume(JsonNode json) {
     return ObjectFields.isTerminating(json);
   }
 
-  /**
-   * Whether this PV survives the deletion of its PVC: it has {@code Retain} and is not Terminating.
-   */
+  /** Whether the volume survives the deletion of its PVC. */
   boolean isRetained() {
-    return reclaimPolicy().equals("Retain") && !isTerminating();
+    return reclaimPolicy().equals("Retain") && canBeRetained();
+  }
+
+  /** Whether {@code Retain} would keep the volume. */
+  boolean canBeRetained() {
+    return objectionUnlessRetainable().isEmpty();
   }
 
   String reclaimPolicy() {
@@ -146,22 +149,27 @@ public record OldVolume(JsonNode json) {
     if (isRetained()) {
       return Optional.empty();
     }
-    if (isTerminating()) {
-      return objectionIfTerminating();
+    if (!canBeRetained()) {
+      return objectionUnlessRetainable();
     }
     return notReversible(
         "The reclaim policy of PV %s was changed back. Stop whatever does that, and set it to Retain to proceed"
             .formatted(name()));
   }
 
-  /** Objects if this PV is being deleted, so that even {@code Retain} cannot keep it. */
-  Optional<Decision> objectionIfTerminating() {
-    if (!isTerminating()) {
-      return Optional.empty();
+  /** Objects if even {@code Retain} cannot keep the volume. */
+  Optional<Decision> objectionUnlessRetainable() {
+    if (VolumeFields.isPlaceholder(json)) {
+      return notReversible(
+          "PV %s only stands in for a volume of the host cluster, so Retain here does not keep the data. Let the virtual cluster sync PersistentVolumes. Or set the host's PV to Retain, and then replace the PVC by hand"
+              .formatted(name()));
     }
-    return notReversible(
-        "PV %s is being deleted, so it cannot be kept. To keep its data, set it to Retain. Then replace the PVC by hand"
-            .formatted(name()));
+    if (isTerminating()) {
+      return notReversible(
+          "PV %s is being deleted, so it cannot be kept. To keep its data, set it to Retain. Then replace the PVC by hand"
+              .formatted(name()));
+    }
+    return Optional.empty();
   }
 
   private static Optional<Decision> notReversible(String message) {

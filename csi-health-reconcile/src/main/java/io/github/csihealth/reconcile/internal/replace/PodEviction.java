@@ -30,7 +30,7 @@ record PodEviction(StepContext context, JsonNode claim, OldVolume volume) {
   private static final int SPARE_EVICTIONS = 2;
 
   ReplacementStep takeStep() {
-    boolean wasRetainReverted = !volume.isRetained() && !volume.isTerminating();
+    boolean wasRetainReverted = !volume.isRetained() && volume.canBeRetained();
     if (wasRetainReverted) {
       return retainAgain();
     }
