@@ -84,7 +84,7 @@ final class ClaimTelemetry {
         "conflict",
         "conflict: another writer removed or replaced the health of PVC "
             + claim
-            + "; restoring it with backoff. Look for a second monitor, or an operator that rewrites the PVC");
+            + "; restoring it, with backoff if this recurs. Look for a second monitor, or an operator that rewrites the PVC");
   }
 
   void recordMissingVolume(TrackedClaim claim) {
