@@ -103,7 +103,8 @@ public final class ClaimWrite {
   }
 
   Plan completed(Response response) {
-    return owner.completed(writer, patch, response);
+    // Users' tests pass {} in place of a Status, and assert the plan that follows.
+    return owner.completed(writer, patch, response.withEmptyJsonAsStatus());
   }
 
   /**

@@ -119,7 +119,8 @@ public record Plan(
     /**
      * The API server rejected the patch as invalid, or dropped the annotation; {@link Plan#problem}
      * has the details. A rejected patch is retried when the PVC or its conditions change, or after
-     * an hour.
+     * an hour. If the rejection has no {@code Status}, it may be a gateway's, and is retried with
+     * exponential backoff.
      */
     REFUSED,
 

@@ -7,9 +7,12 @@ import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
+import io.github.csihealth.reconcile.fixtures.Shop;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
 import org.junit.jupiter.api.Test;
 
@@ -63,6 +66,29 @@ class CleanupTest {
             line ->
                 line.contains(
                     "PVC shop/data is not written: cannot remove its unmaintained health"));
+  }
+
+  @Test
+  void anAnnotationThatKeepsComingBackIsRemovedWithBackoff() {
+    leaveAnnotation();
+    ObjectNode putBack = Shop.json("{}");
+    putBack
+        .putObject("metadata")
+        .set("annotations", rig.api.claims.get("data").at("/metadata/annotations").deepCopy());
+    rig.api.gateEnabled = true;
+    rig.network =
+        request -> {
+          ApiAnswer response = rig.api.handle(request);
+          rig.api.patch("data", putBack);
+          return response;
+        };
+    rig.sent.clear();
+
+    rig.report("data", OFFLINE);
+    rig.run(300);
+
+    assertThat(rig.sent(PATCHES)).hasSizeLessThan(15);
+    assertThat(rig.warnings).anyMatch(line -> line.contains("keep being undone"));
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.Gateways;
 import java.time.Duration;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,23 @@ class ControllerGatewayTest {
 
     assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
     assertThat(rig.warnings).singleElement().asString().contains("from a gateway or proxy");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"system:anonymous", "system:unauthenticated"})
+  void a403ForAUserWithoutCredentialsIsNoVerdict(String user) {
+    rig.options.explicitHealth(true);
+    rig.restart();
+    String status = "{\"message\": \"User \\\"%s\\\" cannot patch resource\"}".formatted(user);
+    rig.fail(PATCHES, new ApiAnswer(403, Map.of(), status));
+    rig.report("data", VolumeHealthReport.HEALTHY);
+    rig.run(0);
+
+    rig.heal();
+    rig.run(2);
+
+    assertThat(rig.stored("data").isReportedHealthy()).isTrue();
+    assertThat(rig.warnings).singleElement().asString().endsWith("; check the credentials");
   }
 
   @Test

@@ -64,13 +64,13 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   /**
    * The health that the last patch was meant to give the PVC, whether or not it succeeded; null
    * before the first patch. A cleanup sets this to {@code ABSENT}, and a read leaves it unchanged.
-   *
-   * <p>It is read only through {@link #wasLastPatchFor}, which answers two questions. If the
-   * desired conditions differ from it, they count as new and reset the rewrite backoff. So while a
-   * fault lasts, a cleanup also resets that backoff. And if changed conditions on the PVC match it,
-   * {@link TrackedClaim} attributes the change to this writer and not to another one.
+   * If changed conditions on the PVC match it, {@link TrackedClaim} attributes the change to this
+   * writer and not to another one.
    */
   private @Nullable VolumeHealthStatus lastSentHealth;
+
+  /** The adverse conditions that the last plan aimed for; null if it had no report. */
+  private @Nullable VolumeHealthStatus lastPlannedHealth;
 
   public ClaimWriter(SharedWriterState shared, String uid) {
     super(uid, placeholder(uid), shared.time(), CacheCheck.MAX_LAG, CacheCheck::lacksHealthOf);
@@ -109,8 +109,9 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   public void setReport(@Nullable TimedReport next) {
     if (next == null) {
       withdrawGateEvidence();
+      lastPlannedHealth = null;
     } else if (report != null && next.flipsHealthyAndUnknown(report)) {
-      resetRewriteBackoff();
+      recordTransition();
     }
     report = next;
   }
@@ -131,7 +132,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
       writes.add(ClaimPatch.read(observed()));
     } else if (report != null) {
       ClaimPatch statusPatch = shared.planner().adverseStatusPatch(newest(), report);
-      resetRewriteBackoffIfNew(statusPatch.healthAfter());
+      recordPlanned(statusPatch.healthAfter());
       withdrawStatusGateEvidenceIfOutdated(statusPatch);
       writes.addAll(shared.planner().missingPatches(report, statusPatch));
     }
@@ -141,11 +142,12 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
     return writes;
   }
 
-  /** Resets the rewrite backoff if the last patch was for other adverse conditions than these. */
-  private void resetRewriteBackoffIfNew(VolumeHealthStatus health) {
-    if (!wasLastPatchFor(health)) {
-      resetRewriteBackoff();
+  /** Records a transition if the last plan was for other adverse conditions than these. */
+  private void recordPlanned(VolumeHealthStatus health) {
+    if (lastPlannedHealth == null || !AdverseHealth.isSame(health, lastPlannedHealth)) {
+      recordTransition();
     }
+    lastPlannedHealth = health;
   }
 
   /**
@@ -249,9 +251,9 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
    * Schedules the retry of a failed patch.
    *
    * <ul>
-   *   <li>{@code REFUSED}, which means that the API server rejected the content: after an hour.
-   *   <li>{@code FORBIDDEN}, which means a missing permission: after an hour for explicit patches
-   *       and cleanups, which matter less. Other patches get the normal backoff.
+   *   <li>The API server itself has rejected the content ({@code REFUSED}): after an hour.
+   *   <li>The API server itself has denied the permission ({@code FORBIDDEN}): after an hour for
+   *       explicit patches and cleanups, which matter less. Other patches get the normal backoff.
    *   <li>Any other failure: with the normal backoff.
    * </ul>
    */
@@ -259,10 +261,13 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   protected Step<ClaimPatch> onFailed(ClaimPatch write, Reason reason, Response response) {
     shared.gates().endTrial(write); // Other PVCs may be waiting for the outcome of this patch.
     boolean isDenied = reason == Reason.REFUSED || reason == Reason.FORBIDDEN;
-    if (isDenied && write.kind() == Kind.EXPLICIT) {
+    if (!isDenied || !response.isVerdict()) {
+      return super.onFailed(write, reason, response);
+    }
+    if (write.kind() == Kind.EXPLICIT) {
       return shared.gates().onExplicitDenied(write, response, id().problem(write, response));
     }
-    if (isDenied && willRetryAsCleanup(write)) {
+    if (willRetryAsCleanup(write)) {
       Step<ClaimPatch> wait = backOff(write, reason, response, RETRY_DELAY_AFTER_REJECTION);
       return wait.withProblem(
           "cannot remove its unmaintained health: " + wait.problem().orElseThrow());

@@ -32,8 +32,11 @@ final class GatedPatches {
   private static final String STATUS_PROBLEM =
       "the API server dropped the health: enable its feature gate CSIVolumeHealth (alpha), or look for a mutating admission webhook with older API types";
 
-  private static final String EXPLICIT_PROBLEM =
+  private static final String EXPLICIT_UNSUPPORTED =
       "cannot store Healthy or Unknown, which needs Kubernetes v1.38 with the CSIVolumeHealth feature gate; falling back to adverse conditions only, and retrying hourly: ";
+
+  private static final String EXPLICIT_DENIED =
+      "cannot store Healthy or Unknown; falling back to adverse conditions only, and retrying hourly: ";
 
   private final WriteOptions options;
   private final Timeline time;
@@ -140,7 +143,7 @@ final class GatedPatches {
   /** Handles an explicit patch that the API server accepted, but did not store. */
   Step<ClaimPatch> onExplicitDropped(ClaimPatch patch) {
     explicitGate.recordDropped(patch.claim());
-    return fallBackToAdverseOnly(patch, "the API server dropped it");
+    return fallBackToAdverseOnly(patch, EXPLICIT_UNSUPPORTED + "the API server dropped it");
   }
 
   /** Handles an explicit patch that was rejected or forbidden, as {@code cause} describes. */
@@ -149,24 +152,24 @@ final class GatedPatches {
     // Any other denial may be specific to this PVC, so it counts like a single dropped patch.
     if (response.hasCause("reason", "FieldValueNotSupported")) {
       explicitGate.recordUnsupported(patch.claim());
-    } else {
-      explicitGate.recordDropped(patch.claim());
+      return fallBackToAdverseOnly(patch, EXPLICIT_UNSUPPORTED + cause);
     }
-    return fallBackToAdverseOnly(patch, cause);
+    explicitGate.recordDropped(patch.claim());
+    return fallBackToAdverseOnly(patch, EXPLICIT_DENIED + cause);
   }
 
   /**
    * Waits for the next trial after Healthy or Unknown was not stored. The problem is reported only
    * for the first PVC, because the message is about the cluster.
    */
-  private Step<ClaimPatch> fallBackToAdverseOnly(ClaimPatch patch, String cause) {
+  private Step<ClaimPatch> fallBackToAdverseOnly(ClaimPatch patch, String problem) {
     Reason reason = patch.healthAfter().isHealthy() ? Reason.UP_TO_DATE : Reason.UNKNOWN_STATUS;
     Step<ClaimPatch> wait = Step.after(BETWEEN_EXPLICIT_TRIALS, reason);
     if (hasReportedExplicitProblem) {
       return wait;
     }
     hasReportedExplicitProblem = true;
-    return wait.withProblem(EXPLICIT_PROBLEM + cause);
+    return wait.withProblem(problem);
   }
 
   /** Whether either gate has recorded a dropped patch of this PVC. */

@@ -34,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>Renewing: the current state is a Warning, which it repeats so that it does not expire.
  *   <li>Idle: the current state is a recovery, and has been announced.
  * </ol>
+ *
+ * <p>Events are sent in order. But if the Event of a {@link #missed} state keeps failing, as when a
+ * firewall blocks its message, the current state <em>overtakes</em> it: the two are tried in turn.
+ * Once the current state is accepted, the missed one gets a last attempt, because its failures may
+ * have been an outage that has just ended.
  */
 final class Announcer implements RequestQueue.Task {
   /** The time between two renewals of a Warning. By default, Events expire after an hour. */
@@ -45,6 +50,7 @@ final class Announcer implements RequestQueue.Task {
   private static final Duration FIRST_RENEWAL = Duration.ofMinutes(10);
 
   private static final int MAX_RECENT_EVENTS = 4;
+  private static final int FAILURES_UNTIL_OVERTAKING = 3;
 
   private final EventSubject subject;
   private final EventSender sender;
@@ -67,11 +73,17 @@ final class Announcer implements RequestQueue.Task {
    */
   private @Nullable HealthEvent missed;
 
+  /** Whether the current state was accepted while {@link #missed} was still waiting. */
+  private boolean isMissedOvertaken;
+
   /**
-   * The occurrence that was sent without a definite outcome. It is retried unchanged until the API
-   * server accepts or rejects it.
+   * The occurrences that were sent without a definite outcome, one for each state. They are retried
+   * with the same name and count, so that a lost response duplicates nothing.
    */
-  private @Nullable EventOccurrence unconfirmed;
+  private final List<EventOccurrence> unconfirmed = new ArrayList<>(0);
+
+  /** Whether the last failure was for the Event of the current state, as opposed to another. */
+  private boolean hasWantedFailedLast;
 
   /** The last Event on the API server, as far as is known. */
   private HealthEvent announced;
@@ -119,6 +131,8 @@ final class Announcer implements RequestQueue.Task {
     }
     if (!wanted.isSameState(event)) {
       rememberIfMissed(wanted);
+      hasWantedFailedLast = false;
+      isMissedOvertaken = false;
     }
     dropMissedIfSupersededBy(event);
     wanted = event;
@@ -201,7 +215,17 @@ final class Announcer implements RequestQueue.Task {
   }
 
   private HealthEvent nextEvent() {
-    return missed == null ? wanted : missed;
+    if (missed == null) {
+      return wanted;
+    }
+    boolean isStuck = retry.failures() >= FAILURES_UNTIL_OVERTAKING;
+    return isStuck && !hasWantedFailedLast ? wanted : missed;
+  }
+
+  /** Returns when the next Event may be sent. Only a retry waits for the whole backoff. */
+  private Instant due() {
+    boolean isRetry = hasWantedFailedLast || !nextEvent().isSameState(wanted);
+    return isRetry ? retry.due() : retry.dueForOtherRequest();
   }
 
   private void schedule() {
@@ -209,7 +233,7 @@ final class Announcer implements RequestQueue.Task {
       return;
     }
     if (hasNews()) {
-      queue().schedule(this, priorityOfNews(), retry.due());
+      queue().schedule(this, priorityOfNews(), due());
     } else if (wanted.isWarning()) {
       queue().schedule(this, Priority.ROUTINE, Comparators.max(retry.due(), renewalTime()));
     } else {
@@ -242,11 +266,29 @@ final class Announcer implements RequestQueue.Task {
 
   @Override
   public Optional<Request> nextRequest() {
-    if (unconfirmed == null) {
-      unconfirmed = newOccurrence(nextEvent());
-    }
-    EventOccurrence sent = unconfirmed;
+    EventOccurrence sent = occurrenceOf(nextEvent());
     return Optional.of(sender.request(subject, sent, response -> completed(sent, response)));
+  }
+
+  /** Returns the unconfirmed occurrence of this state, with its latest message, or a new one. */
+  private EventOccurrence occurrenceOf(HealthEvent event) {
+    unconfirmed.removeIf(earlier -> !isWantedOrMissed(earlier.event()));
+    for (EventOccurrence earlier : unconfirmed) {
+      if (earlier.event().isSameState(event)) {
+        return earlier.withEvent(event);
+      }
+    }
+    EventOccurrence created = newOccurrence(event);
+    unconfirmed.add(created);
+    return created;
+  }
+
+  private boolean isWantedOrMissed(HealthEvent event) {
+    return event.isSameState(wanted) || isMissed(event);
+  }
+
+  private boolean isMissed(HealthEvent event) {
+    return missed != null && missed.isSameState(event);
   }
 
   /** Returns a repetition of a recent Event with the same state, or else a new Event. */
@@ -264,43 +306,51 @@ final class Announcer implements RequestQueue.Task {
    *
    * <ul>
    *   <li>It was accepted, and becomes the {@link #announced} Event.
-   *   <li>The update of an existing Event was rejected. The next attempt creates a new Event.
-   *   <li>The creation of an Event was rejected. It is retried with backoff if it shows the current
-   *       state, and given up if it shows a missed one.
+   *   <li>The update of an existing Event was rejected, even if only by a gateway. The next attempt
+   *       creates a new Event.
+   *   <li>The API server has rejected the creation of an Event. It is retried with backoff if it
+   *       shows the current state, and given up if it shows a missed one.
    *   <li>The outcome is not known, as after a timeout. The same occurrence is retried with
-   *       backoff.
+   *       backoff, unless it was overtaken.
    * </ul>
    */
   private void completed(EventOccurrence sent, Response response) {
     boolean isCreation = sent.isFirst();
-    wasCreateRejected = response.isRejection() && isCreation;
+    wasCreateRejected = isCreation && response.isVerdict();
     if (sent.isAcceptedBy(response)) {
       onAccepted(sent);
-    } else if (!response.isRejection()) {
-      onUnknownOutcome(response);
-    } else if (isCreation) {
+    } else if (!isCreation && response.isRejection()) {
+      onUpdateRejected(sent, response);
+    } else if (wasCreateRejected) {
       onCreateRejected(sent, response);
     } else {
-      onUpdateRejected(sent);
+      onUnknownOutcome(sent, response);
     }
     schedule();
   }
 
   private void onAccepted(EventOccurrence sent) {
     sender.recordAccepted(subject, sent.event());
+    boolean isOvertaking = retry.failures() >= FAILURES_UNTIL_OVERTAKING;
     retry.reset();
     isInDoubt = false;
     setAnnounced(sent);
     settle(sent);
+    isMissedOvertaken = isOvertaking && missed != null;
+    // A lost attempt for the current state may be stored before this Event, so it needs a new one.
+    unconfirmed.removeIf(other -> !isMissed(other.event()));
   }
 
-  private void onUnknownOutcome(Response response) {
-    backOff(response);
+  private void onUnknownOutcome(EventOccurrence sent, Response response) {
+    backOff(sent, response);
     isInDoubt = true; // The API server may have stored the Event.
+    if (isMissedOvertaken) {
+      settle(sent);
+    }
   }
 
   private void onCreateRejected(EventOccurrence sent, Response response) {
-    backOff(response);
+    backOff(sent, response);
     settle(sent); // An outdated Event that a policy rejects must not block the current one.
   }
 
@@ -308,21 +358,24 @@ final class Announcer implements RequestQueue.Task {
    * Forgets an Event that has expired, or that this client may not patch. Creating a new one can
    * still succeed, so this causes no backoff, and does not count as a failure for the rate limit.
    */
-  private void onUpdateRejected(EventOccurrence sent) {
+  private void onUpdateRejected(EventOccurrence sent, Response response) {
+    sender.recordUpdateRejected(subject, response);
     removeFromRecentEvents(sent.name());
-    unconfirmed = null;
+    unconfirmed.removeIf(sent::hasSameName);
   }
 
-  private void backOff(Response response) {
+  private void backOff(EventOccurrence sent, Response response) {
     sender.recordFailure(subject, response);
     retry.backOff(response.retryAfter());
+    hasWantedFailedLast = sent.event().isSameState(wanted);
   }
 
-  /** Finishes with an occurrence whose outcome is definite, and with the missed state it showed. */
+  /** Finishes with an occurrence that needs no retry, and with the missed state that it showed. */
   private void settle(EventOccurrence sent) {
-    unconfirmed = null;
-    if (missed != null && missed.isSameState(sent.event())) {
+    unconfirmed.removeIf(sent::hasSameName);
+    if (isMissed(sent.event())) {
       missed = null;
+      isMissedOvertaken = false;
     }
   }
 

@@ -246,7 +246,7 @@ public final class EventHistory implements RequestQueue.Task {
     boolean isFirstFailure = !hasFailed();
     continueToken = ""; // The token may have expired, so a retry starts at the first page.
     retry.backOff(response.retryAfter());
-    if (!response.isRejection()) {
+    if (!response.isVerdict()) {
       queue.schedule(this, Priority.ROUTINE, retry.due());
     }
     if (isFirstFailure) {
@@ -257,7 +257,7 @@ public final class EventHistory implements RequestQueue.Task {
 
   private void logFailure(Response response) {
     String summary =
-        response.isRejection()
+        response.isVerdict()
             ? "cannot list earlier Events, so a recovery during a restart gets an Event only where health is stored: "
             : "cannot list earlier Events; retrying with backoff: ";
     queue.log().info(summary + response.problem("list on events"));

@@ -71,6 +71,15 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time, 
     return new EventOccurrence(current, name, count + 1, now, hasReturned);
   }
 
+  /** Returns this occurrence with the message of another Event for the same state. */
+  EventOccurrence withEvent(HealthEvent current) {
+    return new EventOccurrence(current, name, count, time, isReturn);
+  }
+
+  boolean hasSameName(EventOccurrence other) {
+    return name.equals(other.name);
+  }
+
   boolean isFirst() {
     return count == 1;
   }

@@ -51,6 +51,15 @@ final class EventSender {
     queue.penalize(tokensPerFailure - 1); // Sending the request has taken one token already.
   }
 
+  /** Logs why an Event could not be updated, unless it has merely expired. */
+  void recordUpdateRejected(EventSubject subject, Response response) {
+    if (response.status() != 404) {
+      String problem = response.problem("patch on events");
+      String message = "cannot update an Event of " + subject + "; creating another: " + problem;
+      queue.log().warnThrottled("Event updates", message);
+    }
+  }
+
   long accepted() {
     return accepted;
   }

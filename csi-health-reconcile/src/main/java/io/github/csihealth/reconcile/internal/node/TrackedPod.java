@@ -112,7 +112,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     boolean changesOnlyMessages = change(before, volume.health()) == HealthChange.MESSAGES;
     if (!changesOnlyMessages) {
       // This is a transition or a first result, so earlier writes that were undone no longer count.
-      resetRewriteBackoff();
+      recordTransition();
     }
     refresh();
   }
@@ -152,7 +152,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
   public void ignore(String volume) {
     if (ignored.add(volume)) {
       drop(volume);
-      resetRewriteBackoff();
+      recordTransition();
       refresh();
     }
   }

@@ -49,7 +49,7 @@ public final class TrackedStorage extends NodeObject<TrackedStorage.Copy> {
     HealthChange change = change(before, next);
     if (change == HealthChange.CONDITIONS || change == HealthChange.RECOVERED) {
       log.info("the storage health of driver " + driver + " is " + report);
-      resetRewriteBackoff();
+      recordTransition();
     }
     refresh();
   }

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * What a response of the API server means, and what users can do about a failure.
  *
  * <p>A gateway or proxy can respond in the API server's place, with any status code. So the status
- * code alone never shows that an object exists, was written or is gone: the body must show it too.
+ * code alone never shows that an object exists, was written or is gone, or that a retry would fail:
+ * the body must show it too.
  *
  * @param status the HTTP status code; 0 for a request that got {@linkplain #none no response}
  * @param body the response body; without a response, the text of the cause
@@ -34,9 +35,14 @@ public record Response(int status, Map<String, List<String>> headers, String bod
   /** The status codes of a request that is invalid or forbidden, or whose object is missing. */
   private static final Set<Integer> REJECTIONS = Set.of(400, 403, 404, 405, 413, 415, 422);
 
-  /** The status codes of expired credentials, timeouts and an unreachable API server. */
-  private static final Set<Integer> OUTAGES = Set.of(NO_RESPONSE, 401, 408, 502, 503, 504);
+  /** The status codes of timeouts, and of an unreachable API server. */
+  private static final Set<Integer> OUTAGES = Set.of(NO_RESPONSE, 408, 502, 503, 504);
 
+  /** The status codes with which mocks deny a request, even if they send no {@code Status}. */
+  private static final Set<Integer> DENIALS_OF_MOCKS = Set.of(403, 429);
+
+  private static final Pattern ANONYMOUS =
+      Pattern.compile("\"system:(anonymous|unauthenticated)\"");
   private static final Pattern ADMISSION =
       Pattern.compile("admission webhook|failed calling webhook|AdmissionPolicy");
   private static final Pattern RBAC = Pattern.compile("cannot \\w+ resource");
@@ -74,6 +80,11 @@ public record Response(int status, Map<String, List<String>> headers, String bod
   /** Returns a placeholder for a request that got no response, with a description of the cause. */
   public static Response none(String cause) {
     return new Response(NO_RESPONSE, Map.of(), cause);
+  }
+
+  /** Returns this response, or one that {@link #hasStatusObject} if the body is {@code {}}. */
+  public Response withEmptyJsonAsStatus() {
+    return body.equals("{}") ? new Response(status, headers, "{\"message\": \"{}\"}") : this;
   }
 
   /** Whether this is a real response, as opposed to a placeholder from {@link #none}. */
@@ -136,21 +147,49 @@ public record Response(int status, Map<String, List<String>> headers, String bod
     return body.stripLeading().startsWith("<");
   }
 
-  /** Whether the request was not applied, and a retry will fail too until something changes. */
+  /**
+   * Whether the body is the {@code Status} in which the API server explains an error. Mocks send
+   * only some of its fields, so one of them is enough.
+   */
+  public boolean hasStatusObject() {
+    JsonNode json = json();
+    return json.path("kind").asText().equals("Status")
+        || json.has("message")
+        || json.has("reason")
+        || json.has("details");
+  }
+
+  /** Whether the status code is that of a rejected request, whoever has sent it. */
   public boolean isRejection() {
-    return REJECTIONS.contains(status) && !isWebPage();
+    return REJECTIONS.contains(status);
+  }
+
+  /**
+   * Whether the API server itself has rejected this request, so that a retry will fail too until
+   * something changes. Only such a verdict justifies giving up, or waiting longer than the backoff.
+   */
+  public boolean isVerdict() {
+    return isRejection() && hasStatusObject() && !isUnauthenticated();
+  }
+
+  private boolean isUnauthenticated() {
+    return status == 401 || (status == 403 && ANONYMOUS.matcher(message()).find());
   }
 
   /**
    * Whether the failure says nothing about the request: the API server is unreachable or
-   * overloaded, or the credentials have expired. A 500 is not of this kind, because the API server
-   * sends it for a failing webhook, and for the eviction of a pod with two budgets.
+   * overloaded, the credentials have expired, or a gateway has responded. A 500 with a {@code
+   * Status} is not of this kind, because the API server sends it for a failing webhook, and for the
+   * eviction of a pod with two budgets.
    */
   public boolean isOutage() {
     // A 429 in plain text is from API Priority and Fairness. One in JSON may be an eviction that a
     // PodDisruptionBudget blocks, which is no outage.
     boolean isThrottled = status == 429 && !retryAfter().isZero() && !json().isObject();
-    return OUTAGES.contains(status) || isThrottled || isWebPage();
+    if (OUTAGES.contains(status) || isThrottled || isUnauthenticated() || isWebPage()) {
+      return true;
+    }
+    return !hasStatusObject() && !DENIALS_OF_MOCKS.contains(status);
   }
 
   /**
@@ -180,12 +219,16 @@ public record Response(int status, Map<String, List<String>> headers, String bod
     if (!hasResponse()) {
       return "no response from the API server: " + body;
     }
-    String message = json().path("message").asText(body);
+    String message = message();
     return "the API server returned %d: %s%s"
         .formatted(
             status,
             Ascii.truncate(message, MAX_MESSAGE_LENGTH, "..."),
             advice(message, permission));
+  }
+
+  private String message() {
+    return json().path("message").asText(body);
   }
 
   /**
@@ -195,9 +238,11 @@ public record Response(int status, Map<String, List<String>> headers, String bod
   private String advice(String message, String permission) {
     if (isWebPage()) {
       return "; that page is from a gateway or proxy";
+    } else if (status / 100 == 3) {
+      return "; that is a redirect, so check the client's server URL";
     } else if (ADMISSION.matcher(message).find()) {
       return "; ask the owner of that admission webhook or policy to let the request pass";
-    } else if (status == 401 || message.contains("\"system:anonymous\"")) {
+    } else if (isUnauthenticated()) {
       return "; check the credentials";
     } else if (isNamespaceTerminating()) {
       return "; this ends when the namespace is gone";
@@ -205,10 +250,18 @@ public record Response(int status, Map<String, List<String>> headers, String bod
       return "; raise that ResourceQuota";
     } else if (isNamespaceMissing()) {
       return "; the namespace does not exist";
+    } else if (mayBeFromGateway(message)) {
+      return "; that response has no Status, so it may be from a gateway or proxy";
     } else if (status == 415) {
       return "; send the request with its contentType()";
     }
     return status == 403 && mayBeRbacDenial(message) ? "; allow " + permission : "";
+  }
+
+  /** Whether a 4xx lacks what the API server sends with it. A 429 can be plain text. */
+  private boolean mayBeFromGateway(String message) {
+    boolean isFromApiServer = hasStatusObject() || RBAC.matcher(message).find();
+    return status / 100 == 4 && status != 429 && !isFromApiServer;
   }
 
   /**

@@ -8,10 +8,14 @@ import java.time.Instant;
 public final class Retry {
   private static final int MAX_DOUBLINGS = 8;
 
+  /** The longest wait that a failure imposes on a different request, unless the server set one. */
+  private static final Duration MAX_DELAY_OF_OTHERS = Duration.ofSeconds(2);
+
   private final Timeline time;
   private final String jitterKey;
   private int failures;
   private Instant due = Timeline.IMMEDIATELY;
+  private Instant dueForOtherRequest = Timeline.IMMEDIATELY;
 
   /** Creates a backoff. Backoffs with different keys, such as UIDs, get different jitter. */
   public Retry(Timeline time, String jitterKey) {
@@ -27,11 +31,14 @@ public final class Retry {
     Duration delay = Duration.ofSeconds(1L << Math.min(failures, MAX_DOUBLINGS));
     failures++;
     due = time.afterJittered(Comparators.max(delay, atLeast), jitterKey);
+    Duration delayOfOthers = Comparators.min(delay, MAX_DELAY_OF_OTHERS);
+    dueForOtherRequest = time.after(Comparators.max(delayOfOthers, atLeast));
   }
 
   public void reset() {
     failures = 0;
     due = Timeline.IMMEDIATELY;
+    dueForOtherRequest = Timeline.IMMEDIATELY;
   }
 
   public int failures() {
@@ -41,5 +48,13 @@ public final class Retry {
   /** When the next attempt may start; immediately if nothing has failed since the last reset. */
   public Instant due() {
     return due;
+  }
+
+  /**
+   * When a request other than the failed one may start. It does not wait for the whole backoff,
+   * because even a 5xx or a timeout can be specific to one request, as behind a firewall.
+   */
+  public Instant dueForOtherRequest() {
+    return dueForOtherRequest;
   }
 }

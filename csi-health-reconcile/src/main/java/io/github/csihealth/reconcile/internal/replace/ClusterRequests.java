@@ -32,6 +32,7 @@ public record ClusterRequests(
   private static final String STORAGE_CLASSES = "/apis/storage.k8s.io/v1/storageclasses";
   private static final String APPS = "/apis/apps/v1";
   private static final String EVICTION_PERMISSION = "create on pods/eviction";
+  private static final String DRY_RUN = "?dryRun=All";
   private static final int PAGE_SIZE = 500;
 
   /**
@@ -60,6 +61,7 @@ public record ClusterRequests(
     private final String permission;
     private final boolean isNamespaceDeleted;
     private final boolean isOutage;
+    private final boolean hasStatusObject;
 
     Failure(Response response, String permission) {
       super(describe(response, permission));
@@ -67,11 +69,14 @@ public record ClusterRequests(
       this.permission = permission;
       isNamespaceDeleted = response.isNamespaceDeleted();
       isOutage = response.isOutage();
+      hasStatusObject = response.hasStatusObject();
     }
 
     private static String describe(Response response, String permission) {
       String problem = response.problem(permission);
-      if (mayBeNotFound(response) && !response.json().has("details")) {
+      if (mayBeNotFound(response)
+          && response.hasStatusObject()
+          && !response.json().has("details")) {
         return problem.strip() + " (it names no object, so it may be from a gateway or proxy)";
       }
       return problem;
@@ -105,9 +110,14 @@ public record ClusterRequests(
       return status == 404 || isConflict();
     }
 
-    /** Whether the request certainly had no effect, which any 4xx status shows. */
-    boolean hadNoEffect() {
+    /** Whether the status code says that the request had no effect, as any 4xx does. */
+    boolean isClientError() {
       return status / 100 == 4;
+    }
+
+    /** Whether the API server itself has responded; see {@link Response#hasStatusObject}. */
+    boolean hasStatusObject() {
+      return hasStatusObject;
     }
   }
 
@@ -207,7 +217,7 @@ public record ClusterRequests(
   void dryRunDeletion(JsonNode claim) {
     ObjectNode options = object("v1", "DeleteOptions");
     options.putArray("dryRun").add("All");
-    sendDeletion(claim, options, "?dryRun=All");
+    sendDeletion(claim, options, DRY_RUN);
   }
 
   private void sendDeletion(JsonNode claim, ObjectNode options, String query) {
@@ -232,7 +242,7 @@ public record ClusterRequests(
   void dryRunEviction(WorkloadPod pod) {
     ObjectNode eviction = eviction(pod);
     objectAt(eviction, "/deleteOptions").putArray("dryRun").add("All");
-    write("POST", evictionPath(pod) + "?dryRun=All", eviction.toString(), EVICTION_PERMISSION);
+    write("POST", evictionPath(pod) + DRY_RUN, eviction.toString(), EVICTION_PERMISSION);
   }
 
   private ObjectNode eviction(WorkloadPod pod) {
@@ -315,9 +325,18 @@ public record ClusterRequests(
     }
   }
 
-  /** Sends a request and waits for its response, so the request needs no callback. */
+  /**
+   * Sends a request and waits for its response, so the request needs no callback. A denial can skip
+   * a check or abandon the replacement. So if a read or a dry run is denied without a {@code
+   * Status}, which may be a gateway's passing error, it is sent a second time.
+   */
   private Response send(String method, String path, String body) {
-    return sender.apply(new Request(method, path, body, unused -> {}));
+    var request = new Request(method, path, body, unused -> {});
+    Response response = sender.apply(request);
+    boolean isDoubtfulDenial =
+        !response.isSuccess() && !response.isOutage() && !response.hasStatusObject();
+    boolean changesNothing = method.equals("GET") || path.endsWith(DRY_RUN);
+    return isDoubtfulDenial && changesNothing ? sender.apply(request) : response;
   }
 
   private static JsonNode objectIn(Response response, String permission) {

@@ -160,12 +160,27 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
     try {
       api.deleteClaim(claim);
     } catch (Failure e) {
-      if (e.hadNoEffect()) {
+      if (hadNoEffect(e)) {
         withdrawDeletion(deleting);
       }
       throw e;
     }
     return step;
+  }
+
+  /**
+   * Whether a failed deletion has certainly left the PVC alone. A gateway can also put a 4xx in the
+   * place of a success, so without the API server's {@code Status}, the PVC itself must show it.
+   */
+  private boolean hadNoEffect(Failure failure) {
+    if (!failure.isClientError()) {
+      return false;
+    }
+    if (failure.hasStatusObject()) {
+      return true;
+    }
+    JsonNode current = context.readClaim();
+    return volume.belongsTo(current) && !ObjectFields.isTerminating(current);
   }
 
   /**

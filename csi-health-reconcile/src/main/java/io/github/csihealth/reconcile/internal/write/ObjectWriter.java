@@ -53,6 +53,9 @@ import org.jspecify.annotations.Nullable;
 public abstract class ObjectWriter<T, W extends Write> {
   private static final Duration RECHECK_WHILE_SENDING = Duration.ofSeconds(1);
 
+  /** A 409 Conflict is normal, and is worth a warning only if it comes this often in a row. */
+  private static final int CONFLICTS_UNTIL_WARNING = 5;
+
   protected final Timeline time;
   private final ObjectCopies<T> copies;
   private final WriteFailures failures;
@@ -111,7 +114,7 @@ public abstract class ObjectWriter<T, W extends Write> {
   /**
    * Prepares an attempt to write, and returns the writes that {@link #newest} lacks. The first that
    * need not wait is sent. A subclass may also discard state here that the desired health has made
-   * obsolete, for example with {@link #resetRewriteBackoff}.
+   * obsolete, for example with {@link #recordTransition}.
    */
   protected abstract List<W> prepareWrites();
 
@@ -171,11 +174,12 @@ public abstract class ObjectWriter<T, W extends Write> {
   }
 
   /**
-   * Resets the backoff for writes that keep being undone. Call this when the desired conditions
-   * change.
+   * Records that the desired conditions have changed. The writes for them need not wait for the
+   * backoff of earlier writes that failed or were undone.
    */
-  protected final void resetRewriteBackoff() {
+  protected final void recordTransition() {
     rewrites.reset();
+    failures.recordTransition();
   }
 
   /**
@@ -305,8 +309,8 @@ public abstract class ObjectWriter<T, W extends Write> {
     Duration delay = failures.recordFailure(write, reason, response, atLeast);
     Step<W> wait = Step.after(delay, reason);
     boolean isConflict = reason == Reason.BUSY;
-    if (isConflict) {
-      return wait; // A 409 Conflict is normal, and not worth a warning.
+    if (isConflict && failures.failuresInARow(write) < CONFLICTS_UNTIL_WARNING) {
+      return wait;
     }
     return wait.withProblem(id().problem(write, response));
   }

@@ -16,14 +16,12 @@ import org.jspecify.annotations.Nullable;
  * Delays the writes to one object after a failure, with exponential backoff.
  *
  * <p>Each write changes one {@linkplain Write#part part} of the object, such as its status or an
- * annotation. A failure delays only the writes to that part if the write was {@linkplain #isDenied
- * denied}, or if it was optional. Any other failure, such as a timeout, delays all writes.
+ * annotation, and each part has a backoff of its own. That backoff delays only the retry of the
+ * same write. A write of other conditions, or to another part, waits {@linkplain
+ * Retry#dueForOtherRequest only briefly}.
  */
 final class WriteFailures {
-  /** The key of a failure that delays all writes. No part has this name. */
-  private static final String ALL_PARTS = "";
-
-  /** The minimum time from a rejection to its early retry; see {@link #retryTime}. */
+  /** The minimum time from a rejection to its early retry; see {@link #earliestTime}. */
   private static final Duration EARLY_RETRY_DELAY = Duration.ofSeconds(1);
 
   /**
@@ -39,8 +37,22 @@ final class WriteFailures {
    * The last failure of a part, with the backoff of all its failures in a row.
    *
    * @param rejection null unless the write may be retried early, once something has changed
+   * @param isOutdated whether the desired conditions have changed since the failure
    */
-  private record Failure(Retry retry, Reason reason, @Nullable Rejection rejection) {}
+  private record Failure(
+      Retry retry,
+      Reason reason,
+      @Nullable Rejection rejection,
+      boolean delaysOtherParts,
+      boolean isOutdated) {
+    Failure(Retry retry, Reason reason, @Nullable Rejection rejection, boolean delaysOtherParts) {
+      this(retry, reason, rejection, delaysOtherParts, /* isOutdated= */ false);
+    }
+
+    Failure outdated() {
+      return new Failure(retry, reason, rejection, delaysOtherParts, /* isOutdated= */ true);
+    }
+  }
 
   private final Timeline time;
   private final ObjectCopies<?> copies;
@@ -53,13 +65,13 @@ final class WriteFailures {
 
   /** Records a failed write, and returns the delay of its retry: {@code atLeast} or more. */
   Duration recordFailure(Write write, Reason reason, Response response, Duration atLeast) {
-    boolean delaysOnlyItsPart = isDenied(reason, response) || write.priority() == Priority.OPTIONAL;
-    String key = delaysOnlyItsPart ? write.part() : ALL_PARTS;
+    boolean delaysOtherParts = !isDenied(reason, response) && write.priority() != Priority.OPTIONAL;
     Rejection rejection = null;
     if (allowsEarlyRetry(reason, response)) {
       rejection = new Rejection(write.content(), copies.newestVersion(), time.now());
     }
-    return backOff(key, reason, rejection, atLeast);
+    return backOff(
+        write, new Failure(retryOf(write), reason, rejection, delaysOtherParts), atLeast);
   }
 
   /**
@@ -74,13 +86,11 @@ final class WriteFailures {
 
   /**
    * Whether the write may be retried before its backoff ends, once its content or the object
-   * changes. That requires a denial by the API server itself, as opposed to an HTML error page from
-   * a proxy. A Retry-After header rules it out, because the server has asked for that delay
+   * changes. A Retry-After header rules that out, because the server has asked for that delay
    * whatever the content is.
    */
   private static boolean allowsEarlyRetry(Reason reason, Response response) {
-    boolean isDeniedByApiServer = isDenied(reason, response) && response.isRejection();
-    return isDeniedByApiServer && response.retryAfter().isZero();
+    return isDenied(reason, response) && response.retryAfter().isZero();
   }
 
   /**
@@ -88,49 +98,64 @@ final class WriteFailures {
    * retry.
    */
   Duration recordDropped(Write write) {
-    return backOff(write.part(), Reason.REFUSED, /* rejection= */ null, Duration.ZERO);
+    var failure =
+        new Failure(
+            retryOf(write), Reason.REFUSED, /* rejection= */ null, /* delaysOtherParts= */ false);
+    return backOff(write, failure, Duration.ZERO);
   }
 
-  private Duration backOff(
-      String key, Reason reason, @Nullable Rejection rejection, Duration atLeast) {
-    Failure previous = byPart.get(key);
-    Retry retry = previous == null ? new Retry(time, copies.uid()) : previous.retry;
-    retry.backOff(atLeast);
-    byPart.put(key, new Failure(retry, reason, rejection));
-    return time.until(retry.due());
+  private Retry retryOf(Write write) {
+    Failure previous = byPart.get(write.part());
+    return previous == null ? new Retry(time, copies.uid()) : previous.retry;
   }
 
-  /** Ends the backoff that applied to this write, because it has succeeded. */
+  private Duration backOff(Write write, Failure failure, Duration atLeast) {
+    failure.retry.backOff(atLeast);
+    byPart.put(write.part(), failure);
+    return time.until(failure.retry.due());
+  }
+
+  /** Ends the backoff of this write, because it has succeeded. */
   void recordSuccess(Write write) {
-    byPart.remove(ALL_PARTS);
     byPart.remove(write.part());
+  }
+
+  /** Records that the desired conditions have changed, so that the next writes are no retries. */
+  void recordTransition() {
+    byPart.replaceAll((part, failure) -> failure.outdated());
+  }
+
+  /** How many writes in a row have failed for the part of this write. */
+  int failuresInARow(Write write) {
+    return retryOf(write).failures();
   }
 
   /** Returns the wait that an earlier failure imposes on this write; empty if there is none. */
   <W extends Write> Optional<Step<W>> requiredWait(W write) {
-    Optional<Step<W>> forAllParts = requiredWait(write, ALL_PARTS);
-    return forAllParts.isPresent() ? forAllParts : requiredWait(write, write.part());
-  }
-
-  private <W extends Write> Optional<Step<W>> requiredWait(W write, String key) {
-    Failure failure = byPart.get(key);
-    if (failure == null) {
-      return Optional.empty();
+    for (Map.Entry<String, Failure> entry : byPart.entrySet()) {
+      Failure failure = entry.getValue();
+      Duration delay = time.until(earliestTime(write, entry.getKey(), failure));
+      if (!delay.isZero()) {
+        return Optional.of(Step.after(delay, failure.reason));
+      }
     }
-    Duration delay = time.until(retryTime(failure, write));
-    return delay.isZero() ? Optional.empty() : Optional.of(Step.after(delay, failure.reason));
+    return Optional.empty();
   }
 
   /**
-   * Returns when a failed write may be retried. A rejected write is retried early if its content or
-   * the object has changed, because an admission policy may then accept it.
+   * Returns when a write may follow the failure of a part. A rejected write is retried early if its
+   * content or the object has changed, because an admission policy may then accept it.
    */
-  private Instant retryTime(Failure failure, Write write) {
-    Rejection rejection = failure.rejection;
-    if (rejection != null && hasChangedSince(rejection, write)) {
-      return rejection.time.plus(EARLY_RETRY_DELAY);
+  private Instant earliestTime(Write write, String failedPart, Failure failure) {
+    if (!failedPart.equals(write.part())) {
+      return failure.delaysOtherParts ? failure.retry.dueForOtherRequest() : Timeline.IMMEDIATELY;
     }
-    return failure.retry.due();
+    Rejection rejection = failure.rejection;
+    if (rejection != null) {
+      boolean hasChanged = hasChangedSince(rejection, write);
+      return hasChanged ? rejection.time.plus(EARLY_RETRY_DELAY) : failure.retry.due();
+    }
+    return failure.isOutdated ? failure.retry.dueForOtherRequest() : failure.retry.due();
   }
 
   private boolean hasChangedSince(Rejection rejection, Write write) {

@@ -1,0 +1,207 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
+import static io.github.csihealth.reconcile.fixtures.FailedResponse.Duration.LASTING;
+import static io.github.csihealth.reconcile.fixtures.FailedResponse.Duration.ONCE;
+import static io.github.csihealth.reconcile.fixtures.FailedResponse.Duration.ONCE_ALTHOUGH_APPLIED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Sets;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.ControllerRequest;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementStep;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.fixtures.FailedResponse;
+import io.github.csihealth.reconcile.fixtures.FailedResponse.Duration;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** One failed request of a replacement costs only itself, for each request and each response. */
+@Tag("exhaustive")
+class ReplacementResponseTableTest {
+  private static final String OTHER_PVC = "log-db-0";
+  private static final String IN_DEPLOYMENT = "in a Deployment: ";
+
+  /** Enough for a replacement that has to repeat each of its steps. */
+  private static final int MAX_STEPS = 16;
+
+  /** More failures than the replacer spends on confirming a response. */
+  private static final int FAILURES_THAT_LAST = 4;
+
+  /**
+   * Each request of a replacement, after the number of writes that precede it. Those that only the
+   * PVC of a Deployment needs begin with {@link #IN_DEPLOYMENT}.
+   */
+  static List<String> requests() {
+    Set<String> inStatefulSet = new Run(/* isInDeployment= */ false).recordRequests();
+    Set<String> inDeployment = new Run(/* isInDeployment= */ true).recordRequests();
+    var all = new ArrayList<>(inStatefulSet);
+    Sets.difference(inDeployment, inStatefulSet)
+        .forEach(request -> all.add(IN_DEPLOYMENT + request));
+    return all;
+  }
+
+  @Test
+  void theTableHasEachKindOfRequest() {
+    assertThat(requests().toString())
+        .contains("GET persistentvolumeclaims/", "GET persistentvolumes/", "GET volumesnapshots/")
+        .contains("GET pods?", "GET persistentvolumes?", "GET statefulsets?", "GET storageclasses?")
+        .contains(
+            "GET storageclasses/",
+            "GET replicasets/",
+            "PUT persistentvolumes/",
+            "DELETE persistentvolumeclaims/")
+        .contains("/eviction?dryRun", "/eviction,", "POST persistentvolumeclaims");
+  }
+
+  @ParameterizedTest
+  @MethodSource("requests")
+  void theReplacementFinishesAfterASingleFailureUnlessThatIsAVerdict(String request) {
+    for (Duration duration : List.of(ONCE, ONCE_ALTHOUGH_APPLIED)) {
+      FailedResponse.checkEach(
+          duration,
+          response -> {
+            var replacement = Run.failing(request, response, duration);
+            replacement.runToEnd();
+            replacement.nothingIsDestroyed();
+            if (!isVerdictOn(request, response)) {
+              replacement.assertReplacedAsPlanned();
+            }
+          });
+    }
+  }
+
+  /** The API server also rejects an eviction with a 429, a 500, and whatever a webhook chooses. */
+  private static boolean isVerdictOn(String request, FailedResponse response) {
+    return response.isVerdict() || (response.isStatus() && request.contains("/eviction?"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("requests")
+  void aLastingFailureDestroysNothingAndIsReportedWithoutAnUncheckedCause(String request) {
+    FailedResponse.checkEach(
+        LASTING,
+        response -> {
+          var replacement = Run.failing(request, response, LASTING);
+          replacement.runToEnd();
+          replacement.nothingIsDestroyed();
+          ReplacementStep last = replacement.lastStep;
+          if (last.reason() == Reason.SAFE) {
+            return; // It can do without the request.
+          }
+          assertThat(last.message())
+              .containsPattern(response.inMessage() + "|not a Kubernetes object")
+              .doesNotContainPattern(response.uncheckedCauses());
+          // Mocks reject an eviction with these two codes, and no Status.
+          if (!response.isStatus() && response.status() != 403 && response.status() != 429) {
+            assertThat(last.reason()).isNotEqualTo(Reason.DISRUPTION_BUDGET);
+          }
+        });
+  }
+
+  @Test
+  void noResponseAboutAnotherDeletedPvcLetsItsPodBeEvicted() {
+    for (Duration duration : List.of(ONCE, LASTING)) {
+      FailedResponse.checkEach(
+          duration,
+          response -> {
+            var replacement =
+                Run.failing("3 GET persistentvolumeclaims/" + OTHER_PVC, response, duration);
+            replacement.expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+            replacement.shop.terminate(CLAIMS, OTHER_PVC);
+            replacement.runToEnd();
+            assertThat(replacement.api.writes).doesNotContain("EVICT db-0");
+            replacement.nothingIsDestroyed();
+          });
+    }
+  }
+
+  /** The replacement of a PVC from a snapshot, whose next PVC gets the default StorageClass. */
+  private static final class Run extends ReplacementEngineFixture {
+    final Set<String> requests = new LinkedHashSet<>();
+    ReplacementStep lastStep;
+
+    private String failingRequest;
+    private FailedResponse response;
+    private Duration duration;
+    private int failures;
+
+    Run(boolean isInDeployment) {
+      if (isInDeployment) {
+        shop.pod("db-0", Shop.owner("apps/v1", "ReplicaSet"), DATA);
+        api.others.put("replicasets/db", Shop.json("{'metadata': {'name': 'db'}}"));
+      }
+      api.others.put(
+          "storageclasses/old", Shop.json("{'metadata': {'name': 'old'}, 'provisioner': 'disk'}"));
+      api.others.put("volumesnapshots/nightly", Shop.json("{'metadata': {'name': 'nightly'}}"));
+      shop.set(
+          CLAIMS,
+          DATA,
+          "/spec",
+          "{'storageClassName': 'old', 'dataSource': {'kind': 'VolumeSnapshot', 'name': 'nightly'}}");
+      api.others.put(
+          "storageclasses/new",
+          Shop.json(
+              "{'metadata': {'name': 'new', 'annotations': {'storageclass.kubernetes.io/is-default-class': 'true'}}, 'provisioner': 'disk'}"));
+    }
+
+    static Run failing(String request, FailedResponse response, Duration duration) {
+      var run = new Run(request.startsWith(IN_DEPLOYMENT));
+      run.failingRequest = request.replace(IN_DEPLOYMENT, "");
+      run.response = response;
+      run.duration = duration;
+      return run;
+    }
+
+    Set<String> recordRequests() {
+      runToEnd();
+      assertReplacedAsPlanned();
+      return requests;
+    }
+
+    /** Takes each step when the last one asks for it, until the volume is replaced. */
+    void runToEnd() {
+      for (int i = 0; i < MAX_STEPS && failures < FAILURES_THAT_LAST; i++) {
+        lastStep = reconcile(DATA, this::send);
+        if (lastStep.kind() == Kind.REPLACED || lastStep.checkAgain().isEmpty()) {
+          break;
+        }
+        shop.now = shop.now.plus(lastStep.checkAgain().get());
+      }
+      assertThat(failures > 0).as("a request has failed").isEqualTo(failingRequest != null);
+    }
+
+    private ApiAnswer send(ControllerRequest request) {
+      String call = request.method() + " " + request.path().replaceFirst(".*/(v1|shop)/", "");
+      String numbered = api.writes.size() + " " + call;
+      requests.add(numbered);
+      boolean isFirstFailure = failures == 0 && numbered.equals(failingRequest);
+      boolean failsAgain =
+          failures > 0 && duration == LASTING && failingRequest.endsWith(" " + call);
+      if (!isFirstFailure && !failsAgain) {
+        return api.send(request);
+      }
+      failures++;
+      if (duration == ONCE_ALTHOUGH_APPLIED) {
+        api.send(request);
+      }
+      return response.answer();
+    }
+
+    void assertReplacedAsPlanned() {
+      assertReplacedOnce();
+      JsonNode spec = api.created.path("spec");
+      assertThat(spec.at("/dataSource/name").asText()).isEqualTo("nightly");
+      assertThat(spec.path("storageClassName").asText()).isEqualTo("new");
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package io.github.csihealth.reconcile.controller;
+
+import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.fixtures.ControllerRig;
+import io.github.csihealth.reconcile.fixtures.Gateways;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An Event that keeps failing is overtaken by the next one, and an outage loses no Event. */
+class BlockedEventTest {
+  private final ControllerRig rig = new ControllerRig("data");
+
+  private void blockEventsWith(String text) {
+    rig.network =
+        request ->
+            request.path().contains(EVENTS) && request.body().contains(text)
+                ? Gateways.page(403)
+                : rig.api.handle(request);
+  }
+
+  private void report(VolumeHealthReport report, int seconds) {
+    rig.report("data", report);
+    rig.run(seconds);
+  }
+
+  private List<String> messages() {
+    return rig.api.eventsOf("data").stream().map(event -> event.path("message").asText()).toList();
+  }
+
+  @Test
+  void anOvertakenEventIsGivenUpAfterOneMoreAttempt() {
+    blockEventsWith("Lost");
+    report(LOST, 600);
+    rig.sent.clear();
+
+    report(SLOW, 600);
+
+    assertThat(messages()).containsExactly("The driver reports Degraded/Slow");
+    assertThat(rig.sent(EVENTS))
+        .filteredOn(sent -> sent.request().body().contains("Lost"))
+        .hasSize(1);
+    assertThat(rig.controller.snapshot().pendingEvents()).isZero();
+  }
+
+  @Test
+  void aNewMessageReplacesOneThatIsBlocked() {
+    blockEventsWith("passwd");
+    report(degraded("Slow:passwd"), 600);
+
+    report(degraded("Slow:harmless"), 310);
+
+    assertThat(messages()).containsExactly("The driver reports Degraded/Slow: harmless");
+  }
+
+  /** The outage ends at each second, so also just before the turn of the later Event. */
+  @ParameterizedTest
+  @ValueSource(ints = {403, 503})
+  void anOutageOfAnyLengthLosesNoEventAndLeavesTheRecoveryLast(int status) {
+    for (int seconds = 1; seconds < 120; seconds++) {
+      var outage = new ControllerRig("data");
+      outage.fail(EVENTS, Gateways.page(status));
+      outage.report("data", LOST);
+      outage.report("data", HEALTHY);
+      outage.run(seconds);
+
+      outage.heal();
+      outage.run(310);
+
+      assertThat(outage.events("data").toString())
+          .as("after %d seconds", seconds)
+          .matches("\\[Abnormal 1, Recovered [12]]");
+    }
+  }
+
+  @Test
+  void lostResponsesDuplicateNeitherEvent() {
+    rig.network =
+        request -> {
+          rig.api.handle(request);
+          return Gateways.page(502);
+        };
+    report(LOST, 0);
+
+    report(HEALTHY, 600);
+
+    assertThat(rig.events("data")).containsExactly("Abnormal 1", "Recovered 1");
+  }
+
+  @Test
+  void theCurrentStateIsLastEvenIfItsLostAttemptCameFirst() {
+    rig.network =
+        request -> {
+          if (!request.body().contains("Lost")) {
+            rig.api.handle(request);
+          }
+          return Gateways.page(502);
+        };
+    report(LOST, 0);
+    report(HEALTHY, 600);
+
+    rig.heal();
+    rig.run(310);
+
+    assertThat(messages()).contains("The driver reports DataLoss/Lost");
+    assertThat(messages()).last().isEqualTo("The driver reports no condition");
+  }
+
+  @Test
+  void aLaterEventWaitsForRetryAfterToo() {
+    rig.fail(EVENTS, new ApiAnswer(429, Map.of("Retry-After", List.of("60")), "slow down"));
+    report(SLOW, 0);
+    rig.heal();
+
+    report(LOST, 59);
+    assertThat(messages()).isEmpty();
+    rig.run(1);
+    assertThat(messages()).containsExactly("The driver reports DataLoss/Lost");
+  }
+
+  @Test
+  void changingMessagesDoNotShortenTheBackoffOfEventsOrPatches() {
+    rig.fail("/", Gateways.page(503));
+
+    for (int second = 0; second < 600; second++) {
+      report(degraded("Slow:" + second), 1);
+    }
+
+    assertThat(rig.sent(EVENTS)).hasSize(10);
+    assertThat(rig.sent(ControllerRig.PATCHES)).hasSize(10);
+  }
+}

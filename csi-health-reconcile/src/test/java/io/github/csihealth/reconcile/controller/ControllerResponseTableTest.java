@@ -1,0 +1,155 @@
+package io.github.csihealth.reconcile.controller;
+
+import static io.github.csihealth.reconcile.controller.ControllerRequestKind.CSI_NODE_READ;
+import static io.github.csihealth.reconcile.controller.ControllerRequestKind.POD_READ;
+import static io.github.csihealth.reconcile.controller.ControllerRequestKind.PVC_EVENT_UPDATE;
+import static io.github.csihealth.reconcile.controller.ControllerRequestKind.PVC_READ;
+import static io.github.csihealth.reconcile.fixtures.FailedResponse.Duration.LASTING;
+import static io.github.csihealth.reconcile.fixtures.FailedResponse.Duration.ONCE;
+import static io.github.csihealth.reconcile.fixtures.FailedResponse.Duration.ONCE_ALTHOUGH_APPLIED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.reconcile.controller.ControllerRequestKind.Situation;
+import io.github.csihealth.reconcile.fixtures.FailedResponse;
+import io.github.csihealth.reconcile.fixtures.FailedResponse.Duration;
+import io.github.csihealth.reconcile.fixtures.Rig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** One failed request of a controller costs only itself, for each kind of request and response. */
+@Tag("exhaustive")
+class ControllerResponseTableTest {
+  /** Time for the first retry, and for the requests that follow it. */
+  private static final int SOON_SECONDS = 10;
+
+  /** The longest backoff, with its jitter. */
+  private static final int LONGEST_BACKOFF_SECONDS = 310;
+
+  /** The patches of a later fault need the object that these requests read. */
+  private static final Set<ControllerRequestKind> READS = Set.of(PVC_READ, POD_READ, CSI_NODE_READ);
+
+  @ParameterizedTest
+  @EnumSource
+  void theRightStateFollowsASingleFailureUnlessThatIsAVerdict(ControllerRequestKind kind) {
+    for (Duration duration : List.of(ONCE, ONCE_ALTHOUGH_APPLIED)) {
+      FailedResponse.checkEach(
+          duration,
+          response -> {
+            var cell = new Cell(kind, response, duration);
+            cell.run(SOON_SECONDS);
+            assertThat(cell.isDone() || response.isVerdict()).as("done").isTrue();
+          });
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aSingleFailureHoldsUpNoLaterFault(ControllerRequestKind kind) {
+    FailedResponse.checkEach(
+        ONCE,
+        response -> {
+          var cell = new Cell(kind, response, ONCE);
+          cell.run(1);
+          cell.checkLaterFault(/* mayHoldUpPatch= */ kind == PVC_READ && response.isVerdict());
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLastingFailureIsLoggedAndHoldsUpNoLaterFault(ControllerRequestKind kind) {
+    FailedResponse.checkEach(
+        LASTING,
+        response -> {
+          var cell = new Cell(kind, response, LASTING);
+          cell.run(2 * LONGEST_BACKOFF_SECONDS);
+          assertThat(cell.failures).as("attempts").isLessThanOrEqualTo(12);
+          cell.checkLog();
+          cell.checkLaterFault(/* mayHoldUpPatch= */ READS.contains(kind));
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theRightStateFollowsTheEndOfALastingFailureUnlessThatIsAVerdict(ControllerRequestKind kind) {
+    FailedResponse.checkEach(
+        LASTING,
+        response -> {
+          var cell = new Cell(kind, response, LASTING);
+          cell.run(1);
+          cell.rig.heal();
+          cell.run(SOON_SECONDS);
+          assertThat(cell.isDone() || response.isVerdict()).as("done").isTrue();
+        });
+  }
+
+  /** A controller whose request of one kind gets one failed response. */
+  private static final class Cell {
+    final List<String> log = new ArrayList<>();
+    final ControllerRequestKind kind;
+    final FailedResponse response;
+    final Situation situation;
+    final Rig rig;
+    int failures;
+
+    Cell(ControllerRequestKind kind, FailedResponse response, Duration duration) {
+      this.kind = kind;
+      this.response = response;
+      situation = kind.setUp(log);
+      rig = situation.rig();
+      rig.network =
+          request -> {
+            if (!kind.matches(request) || (failures > 0 && duration != LASTING)) {
+              return rig.api.handle(request);
+            }
+            failures++;
+            if (duration == ONCE_ALTHOUGH_APPLIED) {
+              rig.api.handle(request);
+            }
+            return response.answer();
+          };
+    }
+
+    void run(int seconds) {
+      rig.run(seconds);
+      if (failures == 0) {
+        rig.run(1); // A read follows the conflict after a second.
+      }
+      assertThat(failures).as("failed requests").isPositive();
+    }
+
+    boolean isDone() {
+      return situation.isDone().getAsBoolean();
+    }
+
+    void checkLog() {
+      // An Event that has expired is simply created again.
+      boolean isExpiry = kind == PVC_EVENT_UPDATE && response.status() == 404;
+      // A Lease that seems to be missing is created, and the conflict is what fails.
+      boolean isFalseAbsence =
+          kind == ControllerRequestKind.HEARTBEAT_READ && response.status() == 404;
+      if (isExpiry) {
+        assertThat(isDone()).as("done").isTrue();
+      } else {
+        assertThat(log.toString())
+            .containsPattern(isFalseAbsence ? "returned 409" : response.inMessage());
+      }
+      assertThat(log)
+          .filteredOn(line -> line.contains(response.inMessage()))
+          .allSatisfy(line -> assertThat(line).doesNotContainPattern(response.uncheckedCauses()));
+    }
+
+    void checkLaterFault(boolean mayHoldUpPatch) {
+      situation.reportLaterFault().run();
+      rig.run(SOON_SECONDS);
+      assertThat(rig.api.events.toString()).as("Events").contains("/Lost");
+      if (!mayHoldUpPatch) {
+        String objects = rig.api.claims.toString() + rig.api.nodeObjects;
+        assertThat(objects.contains("Lost")).as("the later fault is stored").isTrue();
+      }
+    }
+  }
+}
