@@ -2,18 +2,27 @@ package io.github.csihealth.runtime;
 
 import static io.github.csihealth.runtime.testing.MonitorRig.SLOW;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_PLUGIN_INFO;
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.ControllerSnapshot;
 import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
 import io.github.csihealth.runtime.testing.MonitorRig;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +32,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a leader leaves behind, for each way in which its term can end. */
 @Timeout(600)
@@ -107,6 +118,52 @@ class EndOfTermTest {
     rig.fake.healthy("data").recover(GET_PLUGIN_INFO);
     rig.awaitHealth("data");
     eventually("it is ready", () -> rig.monitor().readiness().isOk());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"INTERNAL", "UNKNOWN", "FAILED_PRECONDITION", "UNIMPLEMENTED"})
+  void aDriverThatRespondsWithItsOwnErrorIsPolled(Status.Code code) {
+    rig.fake.fail(GET_PLUGIN_INFO, code.toStatus());
+
+    lead(Duration.ofHours(1));
+
+    assertThat(rig.log.has("waiting for the driver")).isFalse();
+  }
+
+  @Test
+  void anErrorOfTheChannelIsNoResponseOfTheDriver() {
+    Status broken = Status.INTERNAL.withCause(new IOException("not HTTP/2"));
+    ClientInterceptor failEachCall =
+        new ClientInterceptor() {
+          @Override
+          public <Q, R> ClientCall<Q, R> interceptCall(
+              MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            throw broken.asRuntimeException();
+          }
+        };
+    rig.source = CsiSource.of(ClientInterceptors.intercept(rig.fake.channel(), failEachCall));
+
+    compete(Duration.ofSeconds(1));
+
+    eventually("it is logged", () -> rig.log.has("WARNING waiting for the driver"));
+  }
+
+  @Test
+  void aReplicaIsNoLeaderWhileItsCallbackForTheLostLeaseRuns() {
+    var seen = new CompletableFuture<List<Object>>();
+    rig.onLeadershipLost =
+        () -> seen.complete(List.of(rig.monitor().isLeader(), rig.monitor().snapshot()));
+    // The term itself ends only after the callback, or after this retry period.
+    Duration retryPeriod = Duration.ofSeconds(1);
+    rig.election = Optional.of(ELECTION.withTiming(NEVER.multipliedBy(2), NEVER, retryPeriod));
+    rig.claim("data", SLOW);
+    rig.start();
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+
+    takeLease();
+
+    eventually("the callback runs", seen::isDone);
+    assertThat(seen.join()).containsExactly(false, ControllerSnapshot.EMPTY);
   }
 
   @Test

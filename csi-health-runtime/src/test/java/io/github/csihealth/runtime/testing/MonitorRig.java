@@ -50,6 +50,7 @@ public final class MonitorRig {
 
   public KubernetesApi api;
   public Optional<LeaderElection> election = Optional.empty();
+  public Runnable onLeadershipLost = () -> {};
   public boolean reportsHealthy;
   public int qps = 1000;
 
@@ -104,6 +105,7 @@ public final class MonitorRig {
             .annotations(annotates)
             .heartbeat("storage")
             .controller(options -> options.explicitHealth(reportsHealthy).rateLimit(qps, qps))
+            .onLeadershipLost(onLeadershipLost)
             .onFailure(end::complete)
             .logger(log)
             .start();
