@@ -139,6 +139,11 @@ public final class OkHttp {
       Call call = http.newCall(request.build());
       call.timeout().timeout(Durations.capped(requestTimeout).toMillis(), MILLISECONDS);
       try (Response response = call.execute()) {
+        Response redirect = response.priorResponse();
+        if (redirect != null && !response.request().method().equals(method)) {
+          // OkHttp has followed the redirect of a write with a GET, so nothing was written.
+          return new ApiAnswer(redirect.code(), Map.of(), /* body= */ "");
+        }
         return new ApiAnswer(
             response.code(), retryAfterHeader(response), response.body().source().readUtf8());
       } catch (IOException e) {
