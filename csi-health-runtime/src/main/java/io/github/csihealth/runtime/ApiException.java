@@ -19,6 +19,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,10 @@ public final class ApiException extends IOException {
 
   /** How many characters of a body that is not JSON go into the message. */
   private static final int MAX_BODY_IN_MESSAGE = 200;
+
+  /** The user of a request without valid credentials, for the API server and for its proxies. */
+  private static final Pattern ANONYMOUS =
+      Pattern.compile("\"system:(anonymous|unauthenticated)\"");
 
   private static final ObjectMapper JSON = KubernetesJson.newMapper();
 
@@ -178,7 +183,7 @@ public final class ApiException extends IOException {
    * 403 after the server treated the request as anonymous.
    */
   public boolean isUnauthenticated() {
-    return status == 401 || (status == 403 && toString().contains("\"system:anonymous\""));
+    return status == 401 || (status == 403 && ANONYMOUS.matcher(toString()).find());
   }
 
   /**

@@ -83,7 +83,7 @@ final class ClusterWatches {
       watch(resource, ClusterReader.ALL_NAMESPACES);
       return true;
     } catch (ApiException e) {
-      boolean lacksPermission = Responses.isForbidden(e) && !e.isUnauthenticated();
+      boolean lacksPermission = Responses.isForbidden(e);
       if (!reader.isNamespaceScoped() || !lacksPermission) {
         throw e;
       }

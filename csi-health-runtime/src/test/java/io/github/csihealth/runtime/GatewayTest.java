@@ -64,8 +64,16 @@ class GatewayTest {
   }
 
   @Test
-  void aWebPageIsNotTakenForAMissingLease() {
+  void aMissingLeaseIsCreatedAlthoughAGatewayReplacesTheBodyOfIts404() {
     gateway.respondTo("GET .*/leases/lease", 404, Gateway.PAGE);
+    compete();
+
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+  }
+
+  @Test
+  void aGatewayWithoutARouteForLeasesIsNamed() {
+    gateway.respondTo("(GET|POST) .*/leases.*", 404, Gateway.PAGE);
     compete();
 
     eventually("it is logged", () -> rig.log.has("that page is from a gateway or proxy"));

@@ -1,9 +1,12 @@
 package io.github.csihealth.runtime.internal.client;
 
 import io.github.csihealth.runtime.ApiException;
+import java.util.regex.Pattern;
 
 /** Chooses the advice that a log line or an exception gives for a failed request. */
 public final class Advice {
+  private static final Pattern DENIAL_BY_API_SERVER = Pattern.compile("is forbidden|cannot \\w");
+
   private Advice() {}
 
   /** Returns what the user can do about a failed request. */
@@ -21,10 +24,17 @@ public final class Advice {
       return "check the PVC label selector";
     }
     return switch (error.status()) {
-      case 403 -> "grant that permission";
+      case 403 -> forForbidden(error);
       case 404 -> "check the namespace, and the client's server URL";
       default -> "check the client's server URL, certificates and credentials";
     };
+  }
+
+  private static String forForbidden(ApiException error) {
+    if (DENIAL_BY_API_SERVER.matcher(String.valueOf(error.getMessage())).find()) {
+      return "grant that permission";
+    }
+    return "unless that response is from a gateway or proxy, grant that permission";
   }
 
   /**

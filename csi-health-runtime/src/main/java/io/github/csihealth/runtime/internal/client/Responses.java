@@ -58,7 +58,7 @@ public final class Responses {
 
   /** Whether the API server itself has denied a permission. */
   public static boolean isForbidden(ApiException error) {
-    return error.status() == 403 && !isWebPage(error);
+    return error.status() == 403 && !isWebPage(error) && !error.isUnauthenticated();
   }
 
   /** Whether the error has no HTTP status code, as after a timeout or a failed connection. */

@@ -44,9 +44,9 @@ final class WatchState {
   @GuardedBy("this")
   private boolean hasDelivered;
 
-  /** Whether a list or a watch has failed to start since the last watch was opened. */
+  /** How many lists and watches have failed to start since the last watch was opened. */
   @GuardedBy("this")
-  private boolean hasRequestFailedToStart;
+  private long refusals;
 
   /** How many watches in a row were opened and then failed, up to {@link #MAX_FAILURES}. */
   @GuardedBy("this")
@@ -86,11 +86,16 @@ final class WatchState {
 
   /** Records that a list or a watch could not be started, as when the API server is down. */
   synchronized void recordRefusal() {
-    hasRequestFailedToStart = true;
+    refusals++;
+  }
+
+  /** Whether requests repeatedly fail to start, so that no watch is opened. */
+  synchronized boolean areRefusedRepeatedly() {
+    return refusals >= MAX_FAILURES;
   }
 
   synchronized void recordOpen() {
-    hasRequestFailedToStart = false;
+    refusals = 0;
     openedAt = ticker.read();
     isOpen = true;
     hasDelivered = false;
@@ -137,7 +142,7 @@ final class WatchState {
 
   /** Whether the API server accepts watches, but the last one failed without an event. */
   synchronized boolean areAcceptedWatchesFailing() {
-    return consecutiveFailures > 0 && !hasRequestFailedToStart;
+    return consecutiveFailures > 0 && refusals == 0;
   }
 
   private Duration since(long time) {

@@ -26,25 +26,29 @@ final class LeaseClient {
   }
 
   /**
-   * Returns the stored Lease, or an unstored one after a 404. A false 404 from a gateway does no
-   * harm: if the Lease exists after all, its creation causes a conflict.
+   * Returns the stored Lease, or an unstored one after any 404. A proxy may replace the body of the
+   * API server's 404, and a false 404 does no harm: if the Lease exists after all, its creation
+   * causes a conflict.
    */
   Lease read() throws ApiException, InterruptedException {
-    ApiAnswer response = api.getAllowingNotFound(leasePath);
-    if (response.status() == HTTP_NOT_FOUND) {
-      return Lease.unstored(election.namespace(), election.leaseName());
+    try {
+      return parse(api.send("GET", leasePath, /* json= */ ""));
+    } catch (ApiException e) {
+      if (e.status() == HTTP_NOT_FOUND) {
+        return Lease.unstored(election.namespace(), election.leaseName());
+      }
+      throw e.forRequest("GET", leasePath);
     }
-    return parse("GET", response);
   }
 
   /** Writes the Lease, and returns it as it was stored, or empty after a conflict. */
   Optional<Lease> writeAndGet(Lease lease) throws ApiException, InterruptedException {
-    ApiAnswer response = send(lease);
-    if (response.status() == HTTP_CONFLICT) {
-      return Optional.empty();
+    try {
+      ApiAnswer response = send(lease);
+      return response.status() == HTTP_CONFLICT ? Optional.empty() : Optional.of(parse(response));
+    } catch (ApiException e) {
+      throw e.forRequest(methodToWrite(lease), pathToWrite(lease));
     }
-    // The error for an unreadable response names a PUT, even if a POST has created the Lease.
-    return Optional.of(parse("PUT", response));
   }
 
   /** Writes the Lease, and ignores the body of the response. Returns false after a conflict. */
@@ -52,21 +56,22 @@ final class LeaseClient {
     return send(lease).status() != HTTP_CONFLICT;
   }
 
-  /** Replaces or creates the Lease. The upstream sidecar's RBAC rules do not allow a patch. */
   private ApiAnswer send(Lease lease) throws ApiException, InterruptedException {
     String body = lease.json().toString();
-    if (lease.isStored()) {
-      return api.send("PUT", leasePath, body, HTTP_CONFLICT);
-    }
-    return api.send("POST", collectionPath, body, HTTP_CONFLICT);
+    return api.send(methodToWrite(lease), pathToWrite(lease), body, HTTP_CONFLICT);
   }
 
-  private Lease parse(String method, ApiAnswer response) throws ApiException {
-    try {
-      return new Lease(Responses.objectIn(response, "Lease", "spec"));
-    } catch (ApiException e) {
-      throw e.forRequest(method, leasePath);
-    }
+  /** A Lease is replaced or created. The upstream sidecar's RBAC rules do not allow a patch. */
+  private static String methodToWrite(Lease lease) {
+    return lease.isStored() ? "PUT" : "POST";
+  }
+
+  private String pathToWrite(Lease lease) {
+    return lease.isStored() ? leasePath : collectionPath;
+  }
+
+  private static Lease parse(ApiAnswer response) throws ApiException {
+    return new Lease(Responses.objectIn(response, "Lease", "spec"));
   }
 
   /** Returns how long the API server asked to wait; zero if it did not. */

@@ -1,0 +1,137 @@
+package io.github.csihealth.runtime.internal.client;
+
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.runtime.TestCallers;
+import io.github.csihealth.runtime.internal.supervision.Supervisor;
+import io.github.csihealth.runtime.testing.Gateway;
+import io.github.csihealth.runtime.testing.RecordingLogger;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A failed list or watch loses no object, and is logged if it lasts. */
+@Timeout(600)
+class WatchResponseTableTest {
+  private static final String FAILURES = "io.github.csihealth.runtime.testing.Failures#sample";
+  private static final String FIRST_PAGE = "GET .*\\?limit=.*";
+  private static final String SECOND_PAGE = "GET .*continue=.*";
+  private static final String WATCH = "GET .*watch=true.*";
+
+  private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Gateway gateway = new Gateway(server.url());
+  private final RecordingLogger log = new RecordingLogger();
+  private final Set<String> seen = ConcurrentHashMap.newKeySet();
+  private final List<ObjectId> deleted = new CopyOnWriteArrayList<>();
+  private final ExecutorService thread = Executors.newSingleThreadExecutor();
+  private ListWatcher watcher;
+
+  @AfterEach
+  void close() {
+    watcher.close();
+    thread.shutdownNow();
+    server.close();
+  }
+
+  private void createLease(String name) {
+    server.create(
+        """
+        {"kind": "Lease", "apiVersion": "coordination.k8s.io/v1",
+         "metadata": {"namespace": "shop", "name": "%s"}}
+        """
+            .formatted(name));
+  }
+
+  /** One more than a page holds. */
+  private void createTwoPages() {
+    for (int i = 0; i <= 500; i++) {
+      createLease("lease-" + i);
+    }
+  }
+
+  private Future<?> start(boolean retriesRejections) {
+    watcher =
+        ListWatcher.builder(ApiPaths.leases("shop"))
+            .onChange(lease -> seen.add(lease.at("/metadata/name").asText()))
+            .onDelete(deleted::add)
+            .retriesRejections(retriesRejections)
+            .timing(Duration.ofMillis(5), NEVER)
+            .build(TestCallers.of(gateway), new Supervisor(log, NEVER));
+    return thread.submit(
+        () -> {
+          watcher.start();
+          return null;
+        });
+  }
+
+  private void assertIsLoggedAndCatchesUp(Future<?> start) throws Exception {
+    eventually("it is logged", () -> log.has("leases cannot be watched") || log.has("throttles"));
+    createLease("later");
+    gateway.forwardAll();
+
+    start.get();
+    eventually("it catches up", () -> seen.size() == server.list("leases").size());
+    assertThat(deleted).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource(FAILURES)
+  void aFailedFirstPage(int status, String body) throws Exception {
+    createLease("first");
+    gateway.respondTo(FIRST_PAGE, status, body);
+
+    assertIsLoggedAndCatchesUp(start(/* retriesRejections= */ true));
+  }
+
+  @ParameterizedTest
+  @MethodSource(FAILURES)
+  void aFailedSecondPage(int status, String body) throws Exception {
+    createTwoPages();
+    gateway.respondTo(SECOND_PAGE, status, body);
+
+    assertIsLoggedAndCatchesUp(start(/* retriesRejections= */ true));
+  }
+
+  @ParameterizedTest
+  @MethodSource(FAILURES)
+  void aFailedWatch(int status, String body) throws Exception {
+    createLease("first");
+    gateway.respondTo(WATCH, status, body);
+
+    assertIsLoggedAndCatchesUp(start(/* retriesRejections= */ false));
+  }
+
+  @Test
+  void aSecondPageThatKeepsExpiringDoesNotEndTheStart() throws Exception {
+    createTwoPages();
+    gateway.respondTo(SECOND_PAGE, 410, "");
+
+    assertIsLoggedAndCatchesUp(start(/* retriesRejections= */ false));
+  }
+
+  @Test
+  void aSingleExpiryIsNotLogged() throws Exception {
+    createTwoPages();
+    server.failNext(
+        1, request -> request.query().contains("continue="), Fault.status(410, "Expired"));
+
+    start(/* retriesRejections= */ false).get();
+
+    assertThat(server.requestCount("list", "leases", "")).isEqualTo(4);
+    assertThat(log.lines).isEmpty();
+  }
+}
