@@ -107,6 +107,9 @@ public class ReplacementPolicy {
    * <p>A heartbeat also counts as missing if RBAC does not let you list its Lease, or if it does
    * not say when its monitor last polled. A heartbeat that shows the health to be stale still
    * blocks the replacement.
+   *
+   * <p>Name the namespace of your monitor in {@code trustHeartbeatsIn} too. Without a trusted
+   * namespace, a Lease from any namespace is read, so a forged one can hide an outage.
    */
   public ReplacementPolicy allowingMissingHeartbeat() {
     return waiving(Waiver.HEARTBEAT);
