@@ -54,6 +54,15 @@ record CurrentView(HealthCall call) implements HealthView {
   }
 
   @Override
+  public Optional<HealthView> otherControllerView() {
+    return switch (call) {
+      case GET -> Optional.of(listView());
+      case LIST -> Optional.of(new CurrentView(HealthCall.GET));
+      case NODE, STORAGE -> Optional.empty();
+    };
+  }
+
+  @Override
   public List<HealthView> otherServiceViews() {
     if (call == HealthCall.NODE) {
       return List.of(new CurrentView(HealthCall.GET), new CurrentView(HealthCall.LIST));

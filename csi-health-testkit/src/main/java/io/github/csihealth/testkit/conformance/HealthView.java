@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * How volumes look to the caller of one RPC, so that a rule can treat all RPCs alike. The storage
@@ -36,6 +37,12 @@ sealed interface HealthView permits CurrentView, LegacyView {
 
   /** Returns the view of the list RPC of the same CSI version. */
   HealthView listView();
+
+  /**
+   * Returns the view of the list for the controller's per-volume RPC, and the reverse. Both RPCs
+   * must report the same health. It is empty for the node's RPCs, which may see other faults.
+   */
+  Optional<HealthView> otherControllerView();
 
   /**
    * Returns the views of the node's volume RPC if this is a controller RPC, and those of the

@@ -57,6 +57,15 @@ record LegacyView(LegacyCall legacyCall) implements HealthView {
   }
 
   @Override
+  public Optional<HealthView> otherControllerView() {
+    return switch (legacyCall) {
+      case GET -> Optional.of(listView());
+      case LIST -> Optional.of(new LegacyView(LegacyCall.GET));
+      case NODE -> Optional.empty();
+    };
+  }
+
+  @Override
   public List<HealthView> otherServiceViews() {
     if (legacyCall == LegacyCall.NODE) {
       return List.of(new LegacyView(LegacyCall.GET), new LegacyView(LegacyCall.LIST));

@@ -115,7 +115,7 @@ final class WatchedVolumes {
 
   /**
    * If there are several volumes, polls until each shows its own health. Ends the rule with a
-   * warning if time runs out.
+   * warning if time runs out, or fails it if another RPC shows that the injector is not the cause.
    *
    * @param when the start of the warning, such as "after a repair"
    */
@@ -124,9 +124,42 @@ final class WatchedVolumes {
       return;
     }
     Optional<String> mismatch = pollUntilMatch(ids(), trial.maxLag(view));
-    if (mismatch.isPresent()) {
-      throw trial.faults().recordInterference(when + ", " + mismatch.get());
+    if (mismatch.isEmpty()) {
+      return;
     }
+    Optional<HealthView> other = view.otherControllerView();
+    if (other.isPresent() && other.get().isOffered(trial) && keepsContradicting(other.get())) {
+      throw failed(
+          "%s, %s. The driver mixes up volumes, because %s reports each volume correctly"
+              .formatted(when, mismatch.get(), other.get()));
+    }
+    throw trial.faults().recordInterference(when + ", " + mismatch.get());
+  }
+
+  /**
+   * Returns whether the other RPC has no mismatch, while this RPC reports the opposite health of a
+   * volume. That must last for {@link Trial#maxLag}, because health may change between two calls,
+   * and either RPC may show the change late.
+   */
+  private boolean keepsContradicting(HealthView other) throws RuleEndedException {
+    var time = Stopwatch.createStarted();
+    int polls = 0;
+    while (polls < STABLE_POLLS || time.elapsed(NANOSECONDS) < trial.maxLag(view).toNanos()) {
+      boolean isOtherRight = describeFirst(other.poll(trial, ids()), this::isMismatch).isEmpty();
+      if (!isOtherRight || !poll().stream().allMatch(this::hasOppositeHealth)) {
+        return false;
+      }
+      polls++;
+      pauseBetweenPolls();
+    }
+    return true;
+  }
+
+  /** Returns whether a faulty volume looks healthy, or a healthy volume looks faulty. */
+  private boolean hasOppositeHealth(Map<String, Sighting> poll) {
+    return describeFirst(
+            List.of(poll), (id, state) -> state == (hasFault(id) ? State.HEALTHY : State.FAULTY))
+        .isPresent();
   }
 
   /**
@@ -155,7 +188,7 @@ final class WatchedVolumes {
     while (matchingPolls < STABLE_POLLS) {
       var polls = view.poll(trial, polledIds);
       polls.forEach(lastAwaitedSightings::putAll);
-      Optional<String> mismatch = describeFirst(polls, (id, state) -> state != actualState(id));
+      Optional<String> mismatch = describeFirst(polls, this::isMismatch);
       if (mismatch.isEmpty()) {
         matchingPolls++;
       } else if (pollStartNanos < limit.toNanos()) {
@@ -169,8 +202,8 @@ final class WatchedVolumes {
     return Optional.empty();
   }
 
-  private State actualState(String volumeId) {
-    return hasFault(volumeId) ? State.FAULTY : State.HEALTHY;
+  private boolean isMismatch(String volumeId, State state) {
+    return state != (hasFault(volumeId) ? State.FAULTY : State.HEALTHY);
   }
 
   /** Describes the first sighting whose volume ID and state satisfy the predicate. */
