@@ -61,6 +61,28 @@ final class VolumeProvisioner {
 
   /** Creates a volume, and returns its ID. */
   String create(Map<String, String> parameters) throws RuleEndedException {
+    Volume volume = callCreateVolume(parameters);
+    callDuringCleanUp(ControllerGrpc.getDeleteVolumeMethod(), deleteRequest(volume));
+    createdById.put(volume.getVolumeId(), volume);
+    return volume.getVolumeId();
+  }
+
+  /**
+   * Creates a volume, deletes it, and returns its ID. The clean-up repeats only a failed deletion,
+   * because the driver may have given the ID to another volume by then.
+   */
+  String createAndDelete(Map<String, String> parameters) throws RuleEndedException {
+    Volume volume = callCreateVolume(parameters);
+    RpcResult<?> result =
+        driver.call(ControllerGrpc.getDeleteVolumeMethod(), deleteRequest(volume));
+    if (result.response() == null) {
+      callDuringCleanUp(ControllerGrpc.getDeleteVolumeMethod(), deleteRequest(volume));
+      throw inconclusive("needs a deleted volume, but " + result);
+    }
+    return volume.getVolumeId();
+  }
+
+  private Volume callCreateVolume(Map<String, String> parameters) throws RuleEndedException {
     var request =
         CreateVolumeRequest.newBuilder()
             .setName("csi-health-conformance-" + UUID.randomUUID())
@@ -68,15 +90,14 @@ final class VolumeProvisioner {
             .putAllParameters(parameters)
             .putAllSecrets(driver.secrets())
             .build();
-    Volume volume = callForSetup(ControllerGrpc.getCreateVolumeMethod(), request).getVolume();
-    callDuringCleanUp(
-        ControllerGrpc.getDeleteVolumeMethod(),
-        DeleteVolumeRequest.newBuilder()
-            .setVolumeId(volume.getVolumeId())
-            .putAllSecrets(driver.secrets())
-            .build());
-    createdById.put(volume.getVolumeId(), volume);
-    return volume.getVolumeId();
+    return callForSetup(ControllerGrpc.getCreateVolumeMethod(), request).getVolume();
+  }
+
+  private DeleteVolumeRequest deleteRequest(Volume volume) {
+    return DeleteVolumeRequest.newBuilder()
+        .setVolumeId(volume.getVolumeId())
+        .putAllSecrets(driver.secrets())
+        .build();
   }
 
   boolean hasCreated(String volumeId) {

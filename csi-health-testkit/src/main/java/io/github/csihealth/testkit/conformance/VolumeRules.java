@@ -1,11 +1,17 @@
 package io.github.csihealth.testkit.conformance;
 
 import static io.github.csihealth.testkit.conformance.RuleEndedException.failed;
+import static io.github.csihealth.testkit.conformance.RuleEndedException.warning;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
+import com.google.common.base.Stopwatch;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The rules for the RPCs that name one volume: ControllerGetVolumeHealth and NodeGetVolumeHealth.
@@ -47,10 +53,7 @@ final class VolumeRules {
             "fails with NOT_FOUND for an unknown volume",
             call + " errors",
             trial ->
-                trial
-                    .health()
-                    .get(call, TrialVolumes.UNKNOWN_VOLUME)
-                    .expect(Status.Code.NOT_FOUND)),
+                requireNotFound(trial, new CurrentView(call), id -> trial.health().get(call, id))),
         Rule.of(
             call,
             "fails with INVALID_ARGUMENT without a volume_id",
@@ -66,6 +69,46 @@ final class VolumeRules {
                         trial.health().readReports(call, trial.volumes().takeFor(call)),
                         "the volume has no fault"))
             .optional());
+  }
+
+  /**
+   * Requires NOT_FOUND for a volume that does not exist. CSI lets a driver reject a malformed ID
+   * with INVALID_ARGUMENT, so such a driver is called again with the ID of a deleted volume.
+   *
+   * @param send calls the RPC of the view with a volume ID
+   */
+  static void requireNotFound(Trial trial, HealthView view, Function<String, RpcResult<?>> send)
+      throws RuleEndedException {
+    RpcResult<?> result = send.apply(TrialVolumes.UNKNOWN_VOLUME);
+    if (result.codeOrInconclusive() != Status.Code.INVALID_ARGUMENT) {
+      result.expect(Status.Code.NOT_FOUND);
+      return;
+    }
+    if (!trial.volumes().areCreated()) {
+      throw warning(
+          "%s instead of NOT_FOUND. That is right only if the ID %s is malformed for this driver. To get a well-formed ID, the suite must be able to create volumes"
+              .formatted(result, TrialVolumes.UNKNOWN_VOLUME));
+    }
+    String deletedId = trial.volumes().createAndDelete();
+    RpcResult<?> last = pollUntilNotFound(() -> send.apply(deletedId), trial.maxLag(view));
+    if (last.codeOrInconclusive() != Status.Code.NOT_FOUND) {
+      throw failed(
+          "after the deletion of volume %s, %s instead of NOT_FOUND".formatted(deletedId, last));
+    }
+  }
+
+  /** Returns the first NOT_FOUND, or else the result of a call that began after the limit. */
+  private static RpcResult<?> pollUntilNotFound(Supplier<RpcResult<?>> send, Duration limit)
+      throws RuleEndedException {
+    var time = Stopwatch.createStarted();
+    while (true) {
+      boolean isLastCall = time.elapsed(NANOSECONDS) >= limit.toNanos();
+      RpcResult<?> result = send.get();
+      if (isLastCall || result.status().getCode() == Status.Code.NOT_FOUND) {
+        return result;
+      }
+      WatchedVolumes.pauseBetweenPolls();
+    }
   }
 
   private static void respondsAboutTheVolume(Trial trial, HealthCall call) throws Exception {
