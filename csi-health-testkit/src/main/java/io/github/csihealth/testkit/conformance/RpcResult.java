@@ -78,11 +78,25 @@ record RpcResult<R>(
   /** Returns the RPC and its status. A description that contains a secret is left out. */
   @Override
   public String toString() {
-    String summary = method + " answered " + status.getCode();
+    String summary = method + " " + describeOutcome();
     String description = status.getDescription();
     if (hasSecret || description == null) {
       return summary;
     }
     return summary + " " + DriverTexts.quote(description);
+  }
+
+  /** Says "answered" only if the status is known to come from the driver, and not from gRPC. */
+  private String describeOutcome() {
+    Status.Code code = status.getCode();
+    boolean hasTrailers = !trailers.keys().isEmpty();
+    if (hasTrailers || !NOT_REACHED.contains(code)) {
+      return "answered " + code;
+    }
+    // Only an error of the connection has a cause, because gRPC does not transmit causes.
+    if (code == Status.Code.UNAVAILABLE && status.getCause() != null) {
+      return "got no response from the driver, which may have crashed: " + code;
+    }
+    return "failed with " + code;
   }
 }
