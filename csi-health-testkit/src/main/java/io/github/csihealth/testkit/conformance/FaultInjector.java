@@ -9,6 +9,9 @@ package io.github.csihealth.testkit.conformance;
  * throws, the rule is {@link Verdict#INCONCLUSIVE}. Neither applies to a change during a
  * {@linkplain #disconnectBackend backend outage}.
  *
+ * <p>If a method that makes a fault or an outage throws, the suite still calls the method that ends
+ * it, in case it exists. It does not after an {@link UnsupportedOperationException}.
+ *
  * <p>If you can, break and repair each volume independently. With an injector that affects several
  * volumes at once, or holds only one fault at a time, the rules that need independent volumes end
  * as {@link Verdict#WARN}.

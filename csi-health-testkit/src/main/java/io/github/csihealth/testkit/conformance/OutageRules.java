@@ -28,11 +28,6 @@ final class OutageRules {
     void make() throws RuleEndedException;
   }
 
-  /** Provides the fault that a volume may or may not have after a {@link Change} has failed. */
-  private interface UncertainFault {
-    TrialFaults.Fault get() throws RuleEndedException;
-  }
-
   private final Trial trial;
   private final HealthView view;
   private final WatchedVolumes watched;
@@ -167,28 +162,15 @@ final class OutageRules {
     String volumeId = steps.addFirstVolume();
     steps.beginWithAFault();
     steps.repair(volumeId, "after a repair");
-    injectDuringOutage(volumeId);
-    repairDuringOutage(volumeId);
-  }
-
-  private void injectDuringOutage(String volumeId) throws RuleEndedException {
-    changeDuringOutage(
-        "a fault",
-        () -> watched.injectFault(volumeId),
-        () -> trial.faults().track(view.call(), volumeId));
-  }
-
-  private void repairDuringOutage(String volumeId) throws RuleEndedException {
-    // Read the fault first, because endFault forgets the fault even if the repair fails.
-    TrialFaults.Fault fault = watched.faultOf(volumeId);
-    changeDuringOutage("a repair", () -> watched.endFault(volumeId), () -> fault);
+    changeDuringOutage("a fault", volumeId, () -> watched.injectFault(volumeId));
+    changeDuringOutage("a repair", volumeId, () -> watched.endFault(volumeId));
   }
 
   /**
    * Changes a volume's health during an outage, and requires that the RPC shows it afterwards. If
    * the injector cannot make the change during an outage, the rule ends as "not enabled".
    */
-  private void changeDuringOutage(String description, Change change, UncertainFault uncertainFault)
+  private void changeDuringOutage(String description, String volumeId, Change change)
       throws RuleEndedException {
     TrialFaults.Fault outage = trial.faults().disconnectBackend();
     watched.poll(); // This lets the driver notice the outage.
@@ -197,7 +179,7 @@ final class OutageRules {
     } catch (RuleEndedException e) {
       outage.end();
       // Despite the error, the injector may have made the change.
-      endUncertainFault(uncertainFault.get());
+      endUncertainFault(trial.faults().latestFaultOf(volumeId));
       throw notEnabled(
           "needs %s during a backend outage, but %s".formatted(description, e.getMessage()));
     }

@@ -47,11 +47,11 @@ final class RuleEndedException extends Exception {
   }
 
   /** The rule was not checked, because the injector holds only one fault at a time. */
-  static RuleEndedException noSecondFault(RuleEndedException failure) {
+  static RuleEndedException noSecondFault(String failure) {
     return new RuleEndedException(
         Verdict.WARN,
         /* isExcused= */ true,
-        "not checked, because it needs two faults at once, and " + failure.getMessage());
+        "not checked, because it needs two faults at once, and " + failure);
   }
 
   /** The rule was not checked, because the whole list fits on the driver's smallest page. */

@@ -62,11 +62,6 @@ final class WatchedVolumes {
     requireNonNull(faults.remove(volumeId)).end();
   }
 
-  /** Returns the fault of a volume, which must have a fault. */
-  TrialFaults.Fault faultOf(String volumeId) {
-    return requireNonNull(faults.get(volumeId));
-  }
-
   boolean hasFault(String volumeId) {
     return faults.containsKey(volumeId);
   }

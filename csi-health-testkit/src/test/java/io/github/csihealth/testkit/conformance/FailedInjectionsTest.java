@@ -1,0 +1,157 @@
+package io.github.csihealth.testkit.conformance;
+
+import static com.google.common.base.Preconditions.checkState;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An injector that throws may have made its fault, which is then repaired or reported. */
+@Timeout(600)
+class FailedInjectionsTest {
+  private static final String ONE_FAULT = "ControllerGetVolumeHealth reports a fault";
+  private static final String TWO_FAULTS = "ControllerGetVolumeHealth " + LyingDriversTest.APART;
+  private static final String OUTAGE = "ControllerGetVolumeHealth " + LyingDriversTest.CATCHES_UP;
+  private static final String STORAGE = "NodeGetStorageHealth reports a fault";
+
+  @AutoClose private final VolumeDriver driver = new VolumeDriver();
+  private final RunState run = new RunState();
+  private final Set<String> faults = new HashSet<>();
+
+  /** Throws after it has made one particular fault. */
+  private class Injector implements FaultInjector {
+    private final String failing;
+    boolean canRepairIt = true;
+
+    Injector(String failing) {
+      this.failing = failing;
+    }
+
+    @Override
+    public void degradeVolume(String volumeId) {
+      make(volumeId, () -> driver.degradeVolume(volumeId));
+    }
+
+    @Override
+    public void recoverVolume(String volumeId) {
+      undo(volumeId, () -> driver.recoverVolume(volumeId));
+    }
+
+    @Override
+    public void degradeStorage() {
+      make("storage", driver::degradeStorage);
+    }
+
+    @Override
+    public void recoverStorage() {
+      undo("storage", driver::recoverStorage);
+    }
+
+    @Override
+    public void disconnectBackend() {
+      make("outage", driver::disconnectBackend);
+    }
+
+    @Override
+    public void reconnectBackend() {
+      undo("outage", driver::reconnectBackend);
+    }
+
+    private void make(String fault, Runnable change) {
+      faults.add(fault);
+      change.run();
+      checkState(!fault.equals(failing), "timed out");
+    }
+
+    private void undo(String fault, Runnable repair) {
+      checkState(canRepairIt || !fault.equals(failing), "the array is busy");
+      checkState(faults.remove(fault), "nothing to repair");
+      repair.run();
+    }
+  }
+
+  private RuleResult check(String name, FaultInjector injector) {
+    Rule rule =
+        DriverConformance.rules().stream()
+            .filter(each -> each.name().equals(name))
+            .findFirst()
+            .orElseThrow();
+    return RuleRunner.run(rule, driver.conformance(driver.fake.channel()).faults(injector), run)
+        .result();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "volume-1, INCONCLUSIVE, " + ONE_FAULT,
+    "volume-2, WARN, " + TWO_FAULTS,
+    "storage, INCONCLUSIVE, " + STORAGE,
+    "outage, INCONCLUSIVE, " + OUTAGE
+  })
+  void theFaultIsRepaired(String failing, Verdict verdict, String rule) {
+    RuleResult result = check(rule, new Injector(failing));
+
+    assertThat(result.verdict()).isEqualTo(verdict);
+    assertThat(result.detail()).endsWith("timed out");
+    assertThat(faults).isEmpty();
+    assertThat(run.cleanUpWarning()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"volume-1, " + ONE_FAULT, "storage, " + STORAGE, "outage, " + OUTAGE})
+  void aFaultThatCannotBeRepairedIsReported(String failing, String rule) {
+    var injector = new Injector(failing);
+    injector.canRepairIt = false;
+
+    check(rule, injector);
+
+    assertThat(run.cleanUpWarning().orElseThrow().detail()).contains(failing, "may remain");
+  }
+
+  @Test
+  void aSecondFaultThatCannotBeRepairedIsReportedByItsRule() {
+    var injector = new Injector("volume-2");
+    injector.canRepairIt = false;
+
+    assertThat(check(TWO_FAULTS, injector).detail()).contains("volume volume-2 may remain");
+  }
+
+  @Test
+  void anInjectorThatHoldsOneFaultGetsNoCleanUpWarning() {
+    var held = new ArrayList<String>();
+    var injector =
+        new FaultInjector() {
+          @Override
+          public void degradeVolume(String volumeId) {
+            checkState(held.isEmpty(), "busy");
+            held.add(volumeId);
+            driver.degradeVolume(volumeId);
+          }
+
+          @Override
+          public void recoverVolume(String ignored) {
+            checkState(!held.isEmpty(), "nothing to repair");
+            driver.recoverVolume(held.remove(0));
+          }
+        };
+
+    assertThat(check(TWO_FAULTS, injector).detail()).startsWith("not checked");
+    assertThat(held).isEmpty();
+    assertThat(run.cleanUpWarning()).isEmpty();
+  }
+
+  @Test
+  void aMethodThatIsNotImplementedNeedsNoRepair() {
+    for (String rule : List.of(ONE_FAULT, STORAGE)) {
+      check(rule, new FaultInjector() {});
+    }
+
+    assertThat(run.cleanUpWarning()).isEmpty();
+  }
+}
