@@ -30,6 +30,13 @@ record DriverProbe(UnixChannel channel, Duration timeout) {
   /** An RPC, and the enum number of the capability that advertises it. */
   private record Rpc(String name, int capability) {}
 
+  /** A service of CSI, with the enum numbers of its capabilities. */
+  private record Service(boolean isImplemented, Set<Integer> capabilities) {
+    boolean offers(int capability) {
+      return capabilities.contains(capability);
+    }
+  }
+
   private static final List<Rpc> CONTROLLER_RPCS =
       List.of(
           new Rpc(
@@ -55,8 +62,16 @@ record DriverProbe(UnixChannel channel, Duration timeout) {
    *     checks
    * @param healthRpcs the health RPCs that it advertises
    * @param hasLegacyConditions whether it reports the legacy VolumeCondition from before CSI v1.13
+   * @param hasController whether the socket has the Controller service
+   * @param hasNode whether the socket has the Node service
    */
-  record Driver(String name, String version, List<String> healthRpcs, boolean hasLegacyConditions) {
+  record Driver(
+      String name,
+      String version,
+      List<String> healthRpcs,
+      boolean hasLegacyConditions,
+      boolean hasController,
+      boolean hasNode) {
 
     /**
      * Returns one line with the driver's name and the health RPCs that it supports.
@@ -88,19 +103,21 @@ record DriverProbe(UnixChannel channel, Duration timeout) {
    */
   Driver probe() throws IOException {
     GetPluginInfoResponse info = requestPluginInfo();
-    Set<Integer> controller = controllerCapabilities();
-    Set<Integer> node = nodeCapabilities();
+    Service controller = probeController();
+    Service node = probeNode();
     List<String> healthRpcs =
         Stream.concat(
-                CONTROLLER_RPCS.stream().filter(rpc -> controller.contains(rpc.capability())),
-                NODE_RPCS.stream().filter(rpc -> node.contains(rpc.capability())))
+                CONTROLLER_RPCS.stream().filter(rpc -> controller.offers(rpc.capability())),
+                NODE_RPCS.stream().filter(rpc -> node.offers(rpc.capability())))
             .map(Rpc::name)
             .toList();
     return new Driver(
         info.getName(),
         info.getVendorVersion(),
         healthRpcs,
-        controller.contains(CONTROLLER_VOLUME_CONDITION) || node.contains(NODE_VOLUME_CONDITION));
+        controller.offers(CONTROLLER_VOLUME_CONDITION) || node.offers(NODE_VOLUME_CONDITION),
+        controller.isImplemented(),
+        node.isImplemented());
   }
 
   /**
@@ -138,8 +155,8 @@ record DriverProbe(UnixChannel channel, Duration timeout) {
         .formatted(status.getCode());
   }
 
-  private Set<Integer> controllerCapabilities() {
-    return capabilities(
+  private Service probeController() {
+    return probeService(
         () ->
             ControllerGrpc.newBlockingStub(channel.channel())
                 .withDeadlineAfter(timeout)
@@ -149,8 +166,8 @@ record DriverProbe(UnixChannel channel, Duration timeout) {
                 .map(capability -> capability.getRpc().getTypeValue()));
   }
 
-  private Set<Integer> nodeCapabilities() {
-    return capabilities(
+  private Service probeNode() {
+    return probeService(
         () ->
             NodeGrpc.newBlockingStub(channel.channel())
                 .withDeadlineAfter(timeout)
@@ -160,12 +177,12 @@ record DriverProbe(UnixChannel channel, Duration timeout) {
                 .map(capability -> capability.getRpc().getTypeValue()));
   }
 
-  private static Set<Integer> capabilities(Supplier<Stream<Integer>> call) {
+  private static Service probeService(Supplier<Stream<Integer>> call) {
     try {
-      return call.get().collect(Collectors.toSet());
+      return new Service(/* isImplemented= */ true, call.get().collect(Collectors.toSet()));
     } catch (StatusRuntimeException e) {
       // The driver may lack this service. The conformance rules report any other failure.
-      return Set.of();
+      return new Service(e.getStatus().getCode() != Status.Code.UNIMPLEMENTED, Set.of());
     }
   }
 

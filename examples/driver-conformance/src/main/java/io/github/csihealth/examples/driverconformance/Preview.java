@@ -73,16 +73,34 @@ final class Preview implements AutoCloseable {
   /** Polls the driver once, and returns lines that describe what the cluster then stores. */
   List<String> poll() {
     var lines = new ArrayList<String>();
-    List<Problem> problems = kubelet.poll();
-    claimsByVolume.forEach(
-        (volumeId, claim) -> {
-          lines.add(volumeId);
-          lines.addAll(section("pod", podConditions(claim), volumeProblems(volumeId, problems)));
-          List<String> claimProblems = writeClaim(volumeId, claim);
-          lines.addAll(section("PVC", claimConditions(claim), claimProblems));
-        });
-    lines.add("storage");
-    lines.addAll(section("CSINode", storageConditions(), storageProblems(problems)));
+    List<Problem> problems = List.of();
+    if (driver.hasNode()) {
+      problems = kubelet.poll();
+    } else {
+      lines.add("! no Node service: to preview pods and the CSINode, use the node plugin's socket");
+    }
+    if (!driver.hasController()) {
+      lines.add("! no Controller service: to preview PVCs, use the controller plugin's socket");
+    }
+    for (var volume : claimsByVolume.entrySet()) {
+      lines.addAll(volumeLines(volume.getKey(), volume.getValue(), problems));
+    }
+    if (driver.hasNode()) {
+      lines.add("storage");
+      lines.addAll(section("CSINode", storageConditions(), storageProblems(problems)));
+    }
+    return lines;
+  }
+
+  private List<String> volumeLines(String volumeId, String claim, List<Problem> kubeletProblems) {
+    var lines = new ArrayList<>(List.of(volumeId));
+    if (driver.hasNode()) {
+      lines.addAll(section("pod", podConditions(claim), volumeProblems(volumeId, kubeletProblems)));
+    }
+    if (driver.hasController()) {
+      List<String> claimProblems = writeClaim(volumeId, claim);
+      lines.addAll(section("PVC", claimConditions(claim), claimProblems));
+    }
     return lines;
   }
 

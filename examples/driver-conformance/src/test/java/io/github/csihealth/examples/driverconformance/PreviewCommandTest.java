@@ -70,6 +70,36 @@ class PreviewCommandTest {
   }
 
   @Test
+  void aControllerSocketAsksOnceForTheSocketOfTheNode() {
+    driver.fail(CsiMethods.NODE_GET_CAPABILITIES, Status.UNIMPLEMENTED);
+    driver.setHealth("vol-1", FakeDriver.entry(1, "Slow", "")).healthy("vol-2");
+    assertThat(console.run("preview", endpoint, "vol-1", "vol-2")).isZero();
+    assertThat(console.out.toString())
+        .containsOnlyOnce("!")
+        .contains("the node plugin's socket", "PVC      Degraded/Slow")
+        .doesNotContain("UNIMPLEMENTED", "  pod ", "  CSINode ");
+    assertThat(driver.calls(CsiMethods.NODE_GET_CAPABILITIES)).isOne();
+  }
+
+  @Test
+  void aNodeSocketAsksOnceForTheSocketOfTheController() {
+    driver.fail(CsiMethods.CONTROLLER_GET_CAPABILITIES, Status.UNIMPLEMENTED);
+    driver.setHealth("vol-1", FakeDriver.entry(1, "Slow", "")).healthy("vol-2");
+    assertThat(console.run("preview", endpoint, "vol-1", "vol-2")).isZero();
+    assertThat(console.out.toString())
+        .containsOnlyOnce("!")
+        .contains("the controller plugin's socket", "pod      Degraded/Slow")
+        .doesNotContain("  PVC ");
+  }
+
+  @Test
+  void aNodeServiceThatFailsIsNotMissing() {
+    driver.fail(CsiMethods.NODE_GET_CAPABILITIES, Status.INTERNAL).healthy("vol-1");
+    assertThat(console.run("preview", endpoint, "vol-1")).isZero();
+    assertThat(console.out.toString()).contains("INTERNAL").doesNotContain("socket");
+  }
+
+  @Test
   void failuresOfTheDriverAreReasons() {
     driver
         .fail(CsiMethods.NODE_GET_STORAGE_HEALTH, Status.INTERNAL.withDescription("no\u001b[31m"))
