@@ -140,7 +140,7 @@ final class DriverConformanceCommand implements Callable<Integer> {
               ? "It is checked against CSI v1.12."
               : "It is not checked here. Add --volume-conditions to check it.";
       err.println(driver.describe(legacyNote, /* noHealthNote= */ "most rules will be skipped."));
-      Summary summary = runRules(conformance, out);
+      Summary summary = runRules(conformance, driver, out);
       out.println(summary.text());
       return summary.exitCode();
     } catch (IOException e) {
@@ -172,7 +172,8 @@ final class DriverConformanceCommand implements Callable<Integer> {
   }
 
   /** Checks the rules, and prints each result as soon as it is known. */
-  private Summary runRules(DriverConformance conformance, PrintWriter out) {
+  private Summary runRules(
+      DriverConformance conformance, DriverProbe.Driver driver, PrintWriter out) {
     var printed = new ArrayList<RuleResult>();
     List<RuleResult> results =
         conformance.run(
@@ -183,7 +184,18 @@ final class DriverConformanceCommand implements Callable<Integer> {
             });
     // A rule that is not enabled is passed to the listener, but is not among the returned results.
     int notEnabled = printed.size() - results.size();
-    return new Summary(results, notEnabled, failsOnWarnings);
+    return new Summary(results, notEnabled, failsOnWarnings, uncheckedHealthNote(driver));
+  }
+
+  /** Returns a sentence for the summary if no rule checks the driver's health; empty otherwise. */
+  private String uncheckedHealthNote(DriverProbe.Driver driver) {
+    if (!driver.healthRpcs().isEmpty()) {
+      return "";
+    }
+    if (!driver.hasLegacyConditions()) {
+      return "Its health was not checked.";
+    }
+    return volumeConditions ? "" : "Its health was not checked: add --volume-conditions.";
   }
 
   UnixChannel dial() {

@@ -15,8 +15,9 @@ import java.util.TreeMap;
  *
  * @param results the results of the rules that are enabled
  * @param notEnabled the number of the other rules
+ * @param note a sentence that ends the line, or an empty string
  */
-record Summary(List<RuleResult> results, int notEnabled, boolean failsOnWarnings) {
+record Summary(List<RuleResult> results, int notEnabled, boolean failsOnWarnings, String note) {
 
   /** The exit code if some rules could not be checked, or if the driver is unreachable. */
   static final int EXIT_INCOMPLETE = 3;
@@ -48,8 +49,10 @@ record Summary(List<RuleResult> results, int notEnabled, boolean failsOnWarnings
     if (notEnabled > 0) {
       parts.add(notEnabled + " not enabled");
     }
-    return "%s: of %d rules, %s."
-        .formatted(outcome().sentence, results.size() + notEnabled, String.join(", ", parts));
+    String text =
+        "%s: of %d rules, %s."
+            .formatted(outcome().sentence, results.size() + notEnabled, String.join(", ", parts));
+    return note.isEmpty() ? text : text + " " + note;
   }
 
   private Outcome outcome() {

@@ -171,6 +171,29 @@ class DriverConformanceCommandTest {
   }
 
   @Test
+  void theSummarySaysThatLegacyHealthWasNotChecked() {
+    driver.playVolumeConditions().nodeCapabilities();
+    assertThat(console.run(endpoint)).isZero();
+    assertThat(console.out.toString())
+        .endsWith(". Its health was not checked: add --volume-conditions.\n");
+  }
+
+  @Test
+  void theSummarySaysThatADriverHasNoHealthToCheck() {
+    driver.controllerCapabilities().nodeCapabilities();
+    assertThat(console.run(endpoint, "--volume-conditions")).isZero();
+    assertThat(console.out.toString()).endsWith(". Its health was not checked.\n");
+  }
+
+  @Test
+  void theSummaryHasNoNoteIfHealthWasChecked() {
+    console.run(endpoint, "--volume-id=a");
+    driver.playVolumeConditions().nodeCapabilities();
+    console.run(endpoint, "--volume-id=a", "--volume-conditions");
+    assertThat(console.out.toString()).doesNotContain("Its health was not checked");
+  }
+
+  @Test
   void withoutADriverOneLineSaysWhatToDo() {
     driver.stop();
     assertThat(console.run(endpoint)).isEqualTo(3);
