@@ -2,6 +2,7 @@ package io.github.csihealth.examples.driver;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.github.csihealth.examples.driver.csi.CapacityRange;
 import io.github.csihealth.examples.driver.csi.ControllerGetCapabilitiesRequest;
 import io.github.csihealth.examples.driver.csi.ControllerGetCapabilitiesResponse;
 import io.github.csihealth.examples.driver.csi.ControllerGrpc;
@@ -16,6 +17,7 @@ import io.github.csihealth.examples.driver.csi.ValidateVolumeCapabilitiesRespons
 import io.github.csihealth.examples.driver.csi.ValidateVolumeCapabilitiesResponse.Confirmed;
 import io.github.csihealth.examples.driver.csi.Volume;
 import io.github.csihealth.examples.driver.csi.VolumeCapability;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 
@@ -52,12 +54,24 @@ final class ControllerService extends ControllerGrpc.ControllerImplBase {
           checkArgument(!request.getName().isEmpty(), "name is empty");
           checkArgument(!capabilities.isEmpty(), "volume_capabilities is empty");
           checkArgument(areAllFilesystems(capabilities), "volumes cannot be block devices");
-          long capacity = request.getCapacityRange().getRequiredBytes();
-          String id = volumes.create(request.getName(), capacity);
+          CapacityRange range = request.getCapacityRange();
+          String id = volumes.create(request.getName(), range.getRequiredBytes());
+          long capacity = volumes.capacity(id);
+          if (capacity != range.getRequiredBytes() && !isWithin(range, capacity)) {
+            throw Status.ALREADY_EXISTS
+                .withDescription("volume " + request.getName() + " exists with another capacity")
+                .asRuntimeException();
+          }
           return CreateVolumeResponse.newBuilder()
               .setVolume(Volume.newBuilder().setVolumeId(id).setCapacityBytes(capacity))
               .build();
         });
+  }
+
+  /** Returns whether a capacity satisfies the range, in which a limit of 0 means no limit. */
+  private static boolean isWithin(CapacityRange range, long capacity) {
+    long limit = range.getLimitBytes();
+    return capacity >= range.getRequiredBytes() && (limit == 0 || capacity <= limit);
   }
 
   private static boolean areAllFilesystems(List<VolumeCapability> capabilities) {

@@ -39,12 +39,12 @@ final class VolumeFolders {
     if (Files.notExists(capacityFile)) {
       Files.writeString(capacityFile, Long.toString(capacity));
     }
-    if (!Files.readString(capacityFile).equals(Long.toString(capacity))) {
-      throw Status.ALREADY_EXISTS
-          .withDescription("volume " + name + " exists with another capacity")
-          .asRuntimeException();
-    }
     return id;
+  }
+
+  /** Returns the capacity with which a volume was created, in bytes. */
+  long capacity(String volumeId) throws IOException {
+    return Long.parseLong(Files.readString(requireExists(volumeId).resolve("capacity")));
   }
 
   synchronized void delete(String volumeId) throws IOException {
