@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -229,6 +231,32 @@ class InstallRealTest {
               assertThat(added.at("/resources/0").asText()).isEqualTo(resource);
               assertThat(added.at("/verbs/0").asText()).isEqualTo(verb);
             });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"statefulset, sidecar", "deployment, component"})
+  void theAdviceInTheSecretsComponentRemovesOnlyItsPermission(String driver, String component)
+      throws Exception {
+    String text = Files.readString(Path.of("deploy/secrets/kustomization.yaml"));
+    Matcher advice = Pattern.compile("delete the patch for the (\\w+) from it").matcher(text);
+    assertThat(advice.find()).as("the comment names a patch by its target").isTrue();
+    JsonNode copy = yaml(text);
+    Iterables.removeIf(
+        copy.path("patches"), patch -> patch.at("/target/kind").asText().equals(advice.group(1)));
+    Path narrow = Files.createDirectory(folder.resolve("narrow"));
+    Files.writeString(narrow.resolve("kustomization.yaml"), copy.toString());
+    Map<String, JsonNode> withoutSecrets = build(driver(driver), "", component);
+
+    Path kustomization = folder.resolve("kustomization.yaml");
+    Files.writeString(
+        kustomization,
+        Files.readString(kustomization).replace(component + "]", component + ", narrow]"));
+
+    assertThat(parse(new Shell(folder, "").run("kubectl kustomize " + folder)))
+        .isEqualTo(withoutSecrets);
+    assertThat(containersBehind).isZero();
+    assertThat(Iterables.getOnlyElement(monitors).path("env").findValuesAsText("name"))
+        .contains("HEALTH_MONITOR_USE_VOLUME_SECRETS");
   }
 
   @ParameterizedTest
