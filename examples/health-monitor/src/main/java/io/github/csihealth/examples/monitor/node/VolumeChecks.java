@@ -94,7 +94,7 @@ final class VolumeChecks implements AutoCloseable {
 
     CompletableFuture<?> polls = startPolls(active);
     WaitingVolumes waiting = findWaiting(results);
-    Map<Path, VolumeHealthReport> mountReports =
+    Map<NodeVolume, VolumeHealthReport> mountReports =
         checkMounts(Stream.concat(active.stream(), waiting.mounted().stream()).toList());
     polls.get();
 
@@ -129,8 +129,8 @@ final class VolumeChecks implements AutoCloseable {
     return WaitingVolumes.find(volumes, host.get(), discovery, results);
   }
 
-  /** Checks the mounts on the host and in the containers, and returns a report for each path. */
-  private Map<Path, VolumeHealthReport> checkMounts(List<NodeVolume> volumes)
+  /** Checks the mounts on the host and in the containers, and returns a report for each volume. */
+  private Map<NodeVolume, VolumeHealthReport> checkMounts(List<NodeVolume> volumes)
       throws ExitException, InterruptedException {
     var access = new HashMap<Path, VolumeAccess>();
     for (NodeVolume volume : volumes) {
@@ -142,8 +142,7 @@ final class VolumeChecks implements AutoCloseable {
     try {
       return heldMounts.checkContainers(volumes, checks, this::lastKnownHealth);
     } catch (IOException e) {
-      return Maps.toMap(
-          checks.keySet(), path -> MountFault.CHECK_FAILED.report(Errors.describe(e)));
+      return Maps.toMap(volumes, volume -> MountFault.CHECK_FAILED.report(Errors.describe(e)));
     }
   }
 
@@ -159,12 +158,12 @@ final class VolumeChecks implements AutoCloseable {
 
   private void reportActive(
       List<NodeVolume> volumes,
-      Map<Path, VolumeHealthReport> mountReports,
+      Map<NodeVolume, VolumeHealthReport> mountReports,
       Instant now,
       RoundResults results) {
     for (NodeVolume volume : volumes) {
       VolumeHealthReport mountReport =
-          withEarlierHang(volume, Objects.requireNonNull(mountReports.get(volume.path())));
+          withEarlierHang(volume, Objects.requireNonNull(mountReports.get(volume)));
       failedMounts.forgetIfUsable(volume, mountReport);
       NodePlugin plugin = pluginsByDriver.get(volume.driver());
       if (plugin == null) {
@@ -292,7 +291,7 @@ final class VolumeChecks implements AutoCloseable {
 
   private void reportWaiting(
       WaitingVolumes beforeChecks,
-      Map<Path, VolumeHealthReport> mountReports,
+      Map<NodeVolume, VolumeHealthReport> mountReports,
       Instant now,
       RoundResults results)
       throws InterruptedException {
@@ -301,12 +300,12 @@ final class VolumeChecks implements AutoCloseable {
             .map(beforeChecks::withoutLostMounts)
             .orElse(beforeChecks);
     for (NodeVolume volume : waiting.mounted()) {
-      VolumeHealthReport report = Objects.requireNonNull(mountReports.get(volume.path()));
+      VolumeHealthReport report = Objects.requireNonNull(mountReports.get(volume));
       failedMounts.forgetIfUsable(volume, report);
       failedMounts.rememberIfInaccessible(
           volume, new VolumeHealthStatus(report.conditions(), now), now);
     }
-    waiting.mountedWithConditions(mountReports).forEach(results::addWaiting);
+    waiting.mountedWithConditions(waiting.combineByPath(mountReports)).forEach(results::addWaiting);
 
     failedMounts.startRound(waiting.unmounted(), now);
     for (AwaitedVolume volume : waiting.unmounted()) {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,6 +70,18 @@ record WaitingVolumes(List<NodeVolume> mounted, List<AwaitedVolume> unmounted) {
   WaitingVolumes withoutLostMounts(HostMounts host) {
     return new WaitingVolumes(
         mounted.stream().filter(volume -> isPublished(volume.path(), host)).toList(), unmounted);
+  }
+
+  /** Returns a report for each mounted path, with the conditions of all volumes that share it. */
+  Map<Path, VolumeHealthReport> combineByPath(Map<NodeVolume, VolumeHealthReport> reports) {
+    var combined = new HashMap<Path, VolumeHealthReport>();
+    for (NodeVolume volume : mounted) {
+      combined.merge(
+          volume.path(),
+          Objects.requireNonNull(reports.get(volume)),
+          (one, other) -> VolumeHealthReport.combine(List.of(one, other)));
+    }
+    return combined;
   }
 
   /** Returns the mounted volumes that have a condition, given the checks by path. */

@@ -4,16 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.github.csihealth.csi.NodeHealthPoller;
 import io.github.csihealth.csi.mount.MountFault;
+import io.github.csihealth.csi.mount.VolumeAccess;
 import io.github.csihealth.examples.monitor.base.LogThrottle;
 import io.github.csihealth.examples.monitor.node.containers.HeldMounts;
 import io.github.csihealth.examples.monitor.node.discovery.Exclusions;
+import io.github.csihealth.examples.monitor.node.discovery.KubeletDirectory;
+import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
 import io.github.csihealth.examples.monitor.node.discovery.PodMounts;
 import io.github.csihealth.examples.monitor.node.discovery.VolumeDiscovery;
+import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.NodeHealthController;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -53,5 +60,31 @@ class WaitingVolumesTest extends WaitingPodFixture {
     assertThat(waiting.withoutLostMounts(host).mountedWithConditions(checks))
         .hasSize(staysMounted ? 1 : 0);
     assertThat(waiting.withoutLostMounts(host).unmounted()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void volumesOfOnePvcDoNotHideEachOthersFaults(int broken) throws Exception {
+    String json =
+        """
+        {"metadata": {"uid": "1"}, "spec": {"volumes": [
+          {"name": "data", "persistentVolumeClaim": {"claimName": "orders"}},
+          {"name": "logs", "persistentVolumeClaim": {"claimName": "orders"}}]}}
+        """;
+    Pod pod = Pod.parse(json);
+    PodMounts mounts = PodMounts.of(new JsonMapper().readTree(json));
+    var location =
+        new KubeletDirectory.Location(
+            "disk", new NodeHealthPoller.Volume("v", "/mount", ""), Path.of("/subpaths"));
+    List<NodeVolume> volumes =
+        pod.volumes().stream()
+            .map(spec -> new NodeVolume(pod, spec, mounts, location, VolumeAccess.READ_WRITE))
+            .toList();
+    VolumeHealthReport fault = MountFault.SOURCE_DELETED.report("deleted");
+    var reports =
+        Map.of(volumes.get(broken), fault, volumes.get(1 - broken), VolumeHealthReport.HEALTHY);
+
+    assertThat(new WaitingVolumes(volumes, List.of()).combineByPath(reports))
+        .isEqualTo(Map.of(Path.of("/mount"), fault));
   }
 }

@@ -62,18 +62,19 @@ public final class HeldMounts {
    *
    * @param checks the results for the {@link NodeVolume#paths}
    * @param lastKnownHealth returns the last known health of a volume
-   * @return a report for each volume, by its path
+   * @return a report for each volume. Volumes of a pod that name the same PVC have one path, but
+   *     each has its own containers and subPaths
    */
-  public Map<Path, VolumeHealthReport> checkContainers(
+  public Map<NodeVolume, VolumeHealthReport> checkContainers(
       List<NodeVolume> volumes,
       Map<Path, VolumeHealthReport> checks,
       Function<NodeVolume, VolumeHealthStatus> lastKnownHealth)
       throws IOException {
     HostMounts host = readHostMounts();
     startRound(volumes, host);
-    var reports = new HashMap<Path, VolumeHealthReport>();
+    var reports = new HashMap<NodeVolume, VolumeHealthReport>();
     for (NodeVolume volume : volumes) {
-      reports.put(volume.path(), checkVolume(volume, checks, lastKnownHealth.apply(volume), host));
+      reports.put(volume, checkVolume(volume, checks, lastKnownHealth.apply(volume), host));
     }
     return reports;
   }

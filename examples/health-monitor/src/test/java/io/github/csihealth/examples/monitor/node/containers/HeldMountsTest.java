@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -232,6 +233,51 @@ class HeldMountsTest {
     assertThat(verdict(DISK)).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void eachVolumeOfOnePvcHasTheFaultsOfItsOwnSubPath(int broken) throws IOException {
+    Path subPaths = kubelet.resolve("pods/1/volume-subpaths/pv");
+    write(
+        "self",
+        List.of(
+            "8:1 / xfs /",
+            DISK + " " + target,
+            "8:16 /data ext4 " + subPaths.resolve("app/0"),
+            "8:16 /logs ext4 " + subPaths.resolve("app/1")));
+    String json =
+        """
+        {"metadata": {"uid": "1"}, "spec": {
+          "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}},
+            {"name": "logs", "persistentVolumeClaim": {"claimName": "orders"}}],
+          "containers": [{"name": "app", "volumeMounts": [
+            {"name": "data", "mountPath": "/data", "subPath": "data"},
+            {"name": "logs", "mountPath": "/logs", "subPath": "logs"}]}]},
+         "status": {"containerStatuses": [{"name": "app", "containerID": "1", "state": {"running": {}}}]}}
+        """;
+    Pod pod = Pod.parse(json);
+    PodMounts mounts = PodMounts.of(new JsonMapper().readTree(json));
+    var location =
+        new KubeletDirectory.Location(
+            "disk", new NodeHealthPoller.Volume("v", target.toString(), ""), subPaths);
+    List<NodeVolume> volumes =
+        pod.volumes().stream()
+            .map(spec -> new NodeVolume(pod, spec, mounts, location, VolumeAccess.READ_WRITE))
+            .toList();
+    Map<Path, VolumeHealthReport> checks =
+        Map.of(
+            target,
+            VolumeHealthReport.HEALTHY,
+            subPaths.resolve("app/" + broken),
+            MountFault.SOURCE_DELETED.report("deleted"),
+            subPaths.resolve("app/" + (1 - broken)),
+            VolumeHealthReport.HEALTHY);
+
+    var reports = held.checkContainers(volumes, checks, unused -> known);
+
+    assertThat(reports.get(volumes.get(broken))).matches(MountFault.SOURCE_DELETED::isIn);
+    assertThat(reports.get(volumes.get(1 - broken))).isEqualTo(VolumeHealthReport.HEALTHY);
+  }
+
   private void restartAgent() {
     held = new HeldMounts(proc, kubelet);
   }
@@ -306,7 +352,7 @@ class HeldMountsTest {
                 Maps.toMap(
                     volume.paths().keySet(), path -> path.equals(target) ? ofTarget : ofSubPath),
                 unused -> known)
-            .get(target);
+            .get(volume);
     known = new VolumeHealthStatus(report.conditions(), Instant.ofEpochSecond(10 * container + 5));
     return Stream.concat(report.conditions().stream(), report.unknownConditions().stream())
         .map(condition -> condition.statusText() + "/" + condition.reason())
