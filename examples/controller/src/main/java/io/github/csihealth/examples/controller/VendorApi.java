@@ -32,15 +32,28 @@ final class VendorApi {
     this.volumes = volumes;
   }
 
-  /** The health of all volumes, by volume handle. */
+  /**
+   * The health of all volumes, by volume handle.
+   *
+   * @throws IOException if the request fails, or the response is not a list of volumes with IDs. A
+   *     driver's list RPC would report each volume that is missing from the result as healthy
+   */
   Map<String, VolumeHealthReport> health() throws IOException {
     URLConnection connection = volumes.openConnection();
     connection.setConnectTimeout(TIMEOUT_MILLIS);
     connection.setReadTimeout(TIMEOUT_MILLIS);
     try (InputStream response = connection.getInputStream()) {
+      JsonNode list = new ObjectMapper().readTree(response);
+      if (!list.isArray()) {
+        throw new IOException("the vendor's response is not a list of volumes");
+      }
       var reports = new HashMap<String, VolumeHealthReport>();
-      for (JsonNode volume : new ObjectMapper().readTree(response)) {
-        reports.put(volume.path("id").asText(), report(volume));
+      for (JsonNode volume : list) {
+        String id = volume.path("id").asText(/* defaultValue= */ "");
+        if (id.isEmpty()) {
+          throw new IOException("the vendor's list has an entry without an ID");
+        }
+        reports.put(id, report(volume));
       }
       return reports;
     }
