@@ -52,6 +52,14 @@ final class DumpFile {
 
   /** Passes the file's objects to the sink, and adds what could not be read to the problems. */
   void read() throws IOException {
+    try {
+      readSections();
+    } catch (UnreadableException e) {
+      problems.add(levelOfUnreadPart(), name, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void readSections() throws IOException {
     for (Optional<LineKind> next = sections.next(); next.isPresent(); next = sections.next()) {
       boolean canContinue = readSection(next.get());
       boolean isUnrelatedFile = hasUnreadablePart && !mayHoldHealth();
@@ -152,7 +160,11 @@ final class DumpFile {
 
   private void reportUnreadable(int line, String cause) {
     hasUnreadablePart = true;
-    problems.add(mayHoldHealth() ? Level.UNREADABLE : Level.SKIPPED, name + ":" + line, cause);
+    problems.add(levelOfUnreadPart(), name + ":" + line, cause);
+  }
+
+  private Level levelOfUnreadPart() {
+    return mayHoldHealth() ? Level.UNREADABLE : Level.SKIPPED;
   }
 
   private boolean mayHoldHealth() {

@@ -325,6 +325,26 @@ class DumpsTest {
   }
 
   @Test
+  void aDumpThatEndsWithinLogsIsAnErrorWhateverItsName() throws IOException {
+    String text = LOST + LOGS.substring(0, 80);
+    write("bundle/dump.txt", text);
+    write("compressed/dump.gz", gzip(text.getBytes(UTF_8)));
+    write("bundle.zip", zip(Map.of("dump.txt", text)));
+    for (String input : List.of("bundle", "compressed", "bundle.zip")) {
+      Program status = status(folder.resolve(input));
+      assertThat(status.code()).as(input).isEqualTo(Code.USAGE.number);
+      assertThat(status.out()).contains("DisksLost", "truncated within container logs");
+    }
+  }
+
+  @Test
+  void truncatedLogsWithoutObjectsAreSkippedInAFolder() throws IOException {
+    write("output.txt", LOGS.substring(0, 80));
+    write("pvc.json", LOST);
+    assertFound(status(folder));
+  }
+
+  @Test
   void objectsAfterATableAreRead() throws IOException {
     assertThat(status(write("dump", TABLE + LOST_YAML)).out())
         .contains("DisksLost", "dump:1: kubectl output")
