@@ -252,6 +252,29 @@ class StatusReportTest {
     assertThat(table("-o", "wide")).containsOnlyOnce(" web ");
   }
 
+  @Test
+  void anAgeThatConditionsShareIsALowerBound() throws Exception {
+    Instant time = Instant.parse("2020-01-01T00:00:00Z");
+    var lost = new VolumeHealthCondition(DATA_LOSS, "Lost", "");
+    var slow = new VolumeHealthCondition(DEGRADED, "Slow", "");
+    pod("web", "Running");
+    server.setHealth("shop", "orders", time, lost, slow);
+    server.setPodHealth("shop", "web", "data", time, slow);
+    assertThat(table())
+        .containsPattern("Claim .* Lost status >\\d+d")
+        .containsPattern("Claim .* Slow status >\\d+d")
+        .containsPattern("Pod .* Slow status \\d+d");
+
+    server.setHealth("shop", "orders", time, lost);
+    server.setPodHealth("shop", "web", "data", time, lost, slow);
+    assertThat(table())
+        .containsPattern("Claim .* Lost status \\d+d")
+        .containsPattern("Pod .* Lost status >\\d+d");
+    assertThat(JSON.readTree(status("-o", "json").out()).findValuesAsText("lastTransitionTime"))
+        .hasSize(3)
+        .containsOnly(time.toString());
+  }
+
   @ParameterizedTest
   @CsvSource({"renewed, >3d", "returned, >5h", "reused, >10m"})
   void theAgeOfAnEventCountsFromWhenItsFaultBegan(String history, String age) throws Exception {

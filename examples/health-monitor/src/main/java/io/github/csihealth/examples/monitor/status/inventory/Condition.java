@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param time the time that its place records: the {@code lastTransitionTime}, or when the Event
  *     was last seen. Null if there is none
  * @param since when the condition began, from which its age is computed; null if that is unknown
+ * @param sharesTime whether other conditions have the same {@code lastTransitionTime} field, which
+ *     moved when the newest of them was added
  */
 public record Condition(
     Kind kind,
@@ -34,7 +36,8 @@ public record Condition(
     Place place,
     String reportingNode,
     @Nullable Instant time,
-    @Nullable Instant since) {
+    @Nullable Instant since,
+    boolean sharesTime) {
 
   /** The reason of a deleted volume's condition. */
   public static final String NOT_FOUND = "VolumeNotFound";
@@ -49,7 +52,16 @@ public record Condition(
 
   public Condition withSince(@Nullable Instant start) {
     return new Condition(
-        kind, namespace, name, volumeOrDriver, value, place, reportingNode, time, start);
+        kind,
+        namespace,
+        name,
+        volumeOrDriver,
+        value,
+        place,
+        reportingNode,
+        time,
+        start,
+        sharesTime);
   }
 
   public String status() {
@@ -66,6 +78,11 @@ public record Condition(
 
   public boolean isEvent() {
     return place == Place.EVENT;
+  }
+
+  /** Whether the condition may have begun before {@link #since}. */
+  public boolean mayBeOlder() {
+    return isEvent() || sharesTime;
   }
 
   /** The JSON output, without empty fields. */

@@ -77,7 +77,8 @@ public final class Conditions {
         place,
         NO_REPORTING_NODE,
         time,
-        /* since= */ time);
+        /* since= */ time,
+        /* sharesTime= */ false);
   }
 
   /** Returns a fault of a pod's volume that is in the Lease of a node agent, which has no times. */
@@ -91,7 +92,8 @@ public final class Conditions {
         Place.AGENT,
         NO_REPORTING_NODE,
         /* time= */ null,
-        /* since= */ null);
+        /* since= */ null,
+        /* sharesTime= */ false);
   }
 
   /**
@@ -115,7 +117,8 @@ public final class Conditions {
                 Place.EVENT,
                 NO_REPORTING_NODE,
                 event.lastSeen(),
-                entry.firstSeen()));
+                entry.firstSeen(),
+                /* sharesTime= */ false));
   }
 
   private static List<Condition> ofClaim(
@@ -133,7 +136,8 @@ public final class Conditions {
                 place,
                 reportingNode,
                 time,
-                /* since= */ time));
+                /* since= */ time,
+                /* sharesTime= */ health.conditions().size() > 1));
   }
 
   private static List<Condition> ofPod(
@@ -151,6 +155,7 @@ public final class Conditions {
                 place,
                 NO_REPORTING_NODE,
                 time,
-                /* since= */ time));
+                /* since= */ time,
+                /* sharesTime= */ health.conditions().size() > 1));
   }
 }

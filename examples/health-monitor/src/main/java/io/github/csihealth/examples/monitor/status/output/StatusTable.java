@@ -251,14 +251,14 @@ final class StatusTable {
         String.join(",", driver.storedIn()));
   }
 
-  /** Returns the age of a condition; empty if it has no time. An Event gives only a lower bound. */
+  /** Returns the age of a condition; empty if it has no time. A lower bound begins with ">". */
   private static String ageOf(Condition condition, Instant now) {
     Instant time = condition.since();
     if (time == null) {
       return "";
     }
     String age = formatAge(Duration.between(time, now));
-    return condition.isEvent() ? ">" + age : age;
+    return condition.mayBeOlder() ? ">" + age : age;
   }
 
   /** Formats an age in the largest unit that fits at least twice, such as 90m or 3d. */
