@@ -10,9 +10,9 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -32,8 +32,12 @@ final class EventRecorder {
   private static final Set<String> NORMAL_REASONS =
       Set.of("ScaledUp", "ScalingResumed", "SpecChanged");
 
+  private static final Comparator<Pending> LONGEST_UNTRIED_FIRST =
+      Comparator.comparingLong(pending -> pending.lastAttempt);
+
   private final KubernetesClient client;
-  private final Map<String, Event> pendingByName = new LinkedHashMap<>();
+  private final Map<String, Pending> pendingByName = new LinkedHashMap<>();
+  private long flushes;
 
   EventRecorder(KubernetesClient client) {
     this.client = client;
@@ -69,7 +73,7 @@ final class EventRecorder {
             .withLastTimestamp(time)
             .withCount(1)
             .build();
-    pendingByName.putIfAbsent(name, event);
+    pendingByName.putIfAbsent(name, new Pending(event));
     if (pendingByName.size() > MAX_PENDING) {
       pendingByName.remove(pendingByName.keySet().iterator().next());
     }
@@ -77,14 +81,21 @@ final class EventRecorder {
 
   /**
    * Sends the queued Events. After a failure, the other Events of that namespace stay queued until
-   * the next call.
+   * the next call. New Events go first, and failed ones take turns, so an Event that is always
+   * rejected does not block the others.
    */
   void flush() {
+    flushes++;
     var failingNamespaces = new HashSet<String>();
-    for (Event event : List.copyOf(pendingByName.values())) {
-      String namespace = event.getMetadata().getNamespace();
-      if (!failingNamespaces.contains(namespace) && send(event)) {
-        pendingByName.remove(event.getMetadata().getName());
+    for (Pending pending : pendingByName.values().stream().sorted(LONGEST_UNTRIED_FIRST).toList()) {
+      String namespace = pending.event.getMetadata().getNamespace();
+      if (failingNamespaces.contains(namespace)) {
+        pending.logDelayOnce();
+        continue;
+      }
+      pending.recordAttempt(flushes);
+      if (send(pending.event)) {
+        pendingByName.remove(pending.event.getMetadata().getName());
       } else {
         failingNamespaces.add(namespace);
       }
@@ -93,24 +104,53 @@ final class EventRecorder {
 
   /** Creates the Event in the API server. Returns false if it must be retried. */
   private boolean send(Event event) {
-    String text =
-        "%s/%s %s: %s"
-            .formatted(
-                event.getMetadata().getNamespace(),
-                event.getInvolvedObject().getName(),
-                event.getReason(),
-                event.getMessage());
+    String text = describe(event);
     try {
       client.resource(event).create();
       LOG.info("{}", text);
     } catch (KubernetesClientException e) {
       boolean alreadyExists = e.getCode() == HTTP_CONFLICT;
-      boolean isNamespaceGone = e.getCode() == HTTP_NOT_FOUND;
-      if (!alreadyExists && !isNamespaceGone) {
+      if (!alreadyExists) {
         LOG.warn("cannot emit the Event \"{}\": {}", text, e.getMessage());
-        return false;
       }
+      boolean isNamespaceGone = e.getCode() == HTTP_NOT_FOUND;
+      return alreadyExists || isNamespaceGone;
     }
     return true;
+  }
+
+  private static String describe(Event event) {
+    return "%s/%s %s: %s"
+        .formatted(
+            event.getMetadata().getNamespace(),
+            event.getInvolvedObject().getName(),
+            event.getReason(),
+            event.getMessage());
+  }
+
+  /** An Event that has not been stored yet. */
+  private static final class Pending {
+    private final Event event;
+
+    /** The number of the last flush that tried to send the Event; 0 if none has. */
+    private long lastAttempt;
+
+    private boolean isLogged;
+
+    Pending(Event event) {
+      this.event = event;
+    }
+
+    void recordAttempt(long flush) {
+      lastAttempt = flush;
+      isLogged = true; // A failed attempt is logged.
+    }
+
+    void logDelayOnce() {
+      if (!isLogged) {
+        LOG.warn("delaying the Event \"{}\", because another one has failed", describe(event));
+      }
+      isLogged = true;
+    }
   }
 }

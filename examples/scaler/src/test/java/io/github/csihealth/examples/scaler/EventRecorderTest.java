@@ -1,0 +1,119 @@
+package io.github.csihealth.examples.scaler;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(600)
+@Isolated("It reads all that is logged.")
+class EventRecorderTest {
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  @AutoClose private final KubernetesClient client = TestServer.client(server.kubeconfig());
+  private final EventRecorder recorder = new EventRecorder(client);
+
+  @ParameterizedTest
+  @ValueSource(ints = {400, 403, 422, 500})
+  void eventsThatAlwaysFailDoNotDelayANewOne(int code) {
+    for (String set : List.of("bad-1", "bad-2")) {
+      fail(Integer.MAX_VALUE, set, code);
+      record(set);
+      flush();
+    }
+    record("good");
+    flush();
+    assertThat(setsWithEvents()).containsExactly("good");
+  }
+
+  @Test
+  void failedEventsTakeTurns() {
+    fail(Integer.MAX_VALUE, "bad", 400);
+    fail(1, "unlucky", 500);
+    record("bad");
+    record("unlucky");
+    for (int i = 0; i < 4; i++) {
+      flush();
+    }
+    assertThat(setsWithEvents()).containsExactly("unlucky");
+  }
+
+  @Test
+  void aFailingNamespaceCostsOneRequestPerFlushAndEachEventIsLoggedAtOnce() {
+    fail(Integer.MAX_VALUE, "db-", 403);
+    List.of("db-1", "db-2", "db-3").forEach(this::record);
+    assertThat(flush()).contains("shop/db-1 ", "shop/db-2 ", "shop/db-3 ");
+    assertThat(flush()).contains("shop/db-2 ").doesNotContain("shop/db-1 ", "shop/db-3 ");
+    assertThat(server.requestCount("create", "events", "")).isEqualTo(2);
+
+    server.clearFaults();
+    flush();
+    assertThat(setsWithEvents()).containsExactlyInAnyOrder("db-1", "db-2", "db-3");
+  }
+
+  @Test
+  void anEventInADeletedNamespaceIsLoggedAndDropped() {
+    fail(1, "db-1", 404);
+    record("db-1");
+    assertThat(flush()).contains("shop/db-1 ScaledDown");
+    flush();
+    assertThat(setsWithEvents()).isEmpty();
+  }
+
+  @Test
+  void aRepeatedEventIsNotLogged() {
+    record("db-1");
+    flush();
+    record("db-1");
+    assertThat(flush()).isEmpty();
+  }
+
+  private void fail(int times, String set, int code) {
+    server.failNext(times, request -> request.body().contains(set), Fault.status(code, "Failed"));
+  }
+
+  private void record(String name) {
+    var set =
+        new StatefulSetBuilder()
+            .withNewMetadata()
+            .withNamespace("shop")
+            .withName(name)
+            .withUid(name)
+            .withGeneration(1L)
+            .endMetadata()
+            .build();
+    recorder.record(set, "ScaledDown", "a volume is inaccessible", Instant.EPOCH);
+  }
+
+  /** Flushes the recorder, and returns what it has logged. */
+  private String flush() {
+    PrintStream before = System.err;
+    var log = new ByteArrayOutputStream();
+    System.setErr(new PrintStream(log, true, UTF_8));
+    try {
+      recorder.flush();
+    } finally {
+      System.setErr(before);
+    }
+    return log.toString(UTF_8);
+  }
+
+  private List<String> setsWithEvents() {
+    return client.v1().events().inNamespace("shop").list().getItems().stream()
+        .map(event -> event.getInvolvedObject().getName())
+        .toList();
+  }
+}
