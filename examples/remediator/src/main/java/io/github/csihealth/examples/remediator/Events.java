@@ -39,6 +39,12 @@ record Events(KubernetesClient client, boolean isDryRun) {
           Kind.REPLACED, "VolumeReplaced",
           Kind.ABANDONED, "KeepingVolume");
 
+  /** The steps that lead to the deletion of a PVC. They are never taken without their Event. */
+  private static final Set<Kind> NEED_EVENT = Set.of(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+
+  /** The status codes with which RBAC, a webhook or a policy rejects an Event. */
+  private static final Set<Integer> REJECTIONS = Set.of(400, 403, 422);
+
   /** The reasons for a wait in which no replacement is due. Such a wait gets no Event. */
   private static final Set<Reason> NOTHING_TO_DO =
       Set.of(Reason.NOT_FAILED, Reason.TOO_EARLY, Reason.NO_CLAIM);
@@ -51,6 +57,9 @@ record Events(KubernetesClient client, boolean isDryRun) {
 
   /**
    * Emits the Event for a step before it is taken. In a dry run, the Event says what is skipped.
+   *
+   * @throws KubernetesClientException if the step must wait for its Event. Once the PVC is deleted,
+   *     a rejected Event is only logged, because waiting could leave the pod without a volume
    */
   void announce(String namespace, String claim, ReplacementStep step) {
     String reason = REASONS.get(step.kind());
@@ -60,8 +69,14 @@ record Events(KubernetesClient client, boolean isDryRun) {
     if (isDryRun) {
       publish(
           namespace, claim, step.claimUid(), "DryRun", "Not done in a dry run: " + step.message());
-    } else {
+      return;
+    }
+    try {
       publish(namespace, claim, step.claimUid(), reason, step.message());
+    } catch (KubernetesClientException e) {
+      if (NEED_EVENT.contains(step.kind()) || !REJECTIONS.contains(e.getCode())) {
+        throw e;
+      }
     }
   }
 
@@ -147,6 +162,13 @@ record Events(KubernetesClient client, boolean isDryRun) {
         LOG.info(
             "{}/{} {}, in a deleted namespace: {}", namespace, claim, reason, oneLine(message));
       } else if (e.getCode() != HTTP_CONFLICT) { // A conflict means that the Event already exists.
+        LOG.warn(
+            "cannot emit the Event \"{}/{} {}: {}\": {}",
+            namespace,
+            claim,
+            reason,
+            oneLine(message),
+            oneLine(String.valueOf(e.getMessage())));
         throw e;
       }
     }

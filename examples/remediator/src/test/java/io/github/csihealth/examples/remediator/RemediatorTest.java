@@ -310,6 +310,53 @@ class RemediatorTest {
     database.await(() -> !database.isRunning("db-0"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"DeletingPod, 400", "CreatingClaim, 403", "VolumeReplaced, 422"})
+  void aRejectedEventDoesNotStopAReplacementThatHasDeletedThePvc(String reason, int code)
+      throws Exception {
+    database.start("db-0", CONSENT);
+    String volume = database.claim("db-0").getSpec().getVolumeName();
+    database.failDisk("db-0", HOUR);
+    failEvents(Integer.MAX_VALUE, reason, code);
+    startRemediator(false);
+    database.await(() -> attempts(reason) > 0 && !isMarked(volume));
+    assertThat(database.events()).hasSize(4).doesNotContain(reason);
+  }
+
+  @Test
+  void anEventIsRetriedAfterAServerError() throws Exception {
+    database.start("db-0", CONSENT);
+    database.failDisk("db-0", HOUR);
+    failEvents(1, "CreatingClaim", 500);
+    startRemediator(false);
+    database.await(() -> database.events().contains("VolumeReplaced"));
+    assertThat(database.events()).contains("CreatingClaim");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ReplacingVolume", "DeletingClaim"})
+  void noPvcIsDeletedWithoutItsEvents(String reason) throws Exception {
+    database.start("db-0", CONSENT);
+    database.failDisk("db-0", HOUR);
+    failEvents(Integer.MAX_VALUE, reason, 400);
+    startRemediator(false);
+    database.await(() -> attempts(reason) > 2 || attempts("DeletingPod") > 0);
+    assertThat(server.requestCount("delete", "persistentvolumeclaims", "")).isZero();
+  }
+
+  private void failEvents(int times, String reason, int code) {
+    server.failNext(times, eventWith(reason), Fault.status(code, "Denied"));
+  }
+
+  private long attempts(String reason) {
+    return server.requests().stream().filter(eventWith(reason)).count();
+  }
+
+  private static Predicate<ApiRequest> eventWith(String reason) {
+    return ApiRequest.matching("create", "events", "")
+        .and(request -> request.body().contains('"' + reason + '"'));
+  }
+
   @Test
   void aDryRunOnlyTellsWhatWouldBeDone() throws Exception {
     database.start("db-0", CONSENT);
