@@ -4,15 +4,18 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import com.google.common.annotations.VisibleForTesting;
 import com.google.common.hash.Hashing;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
@@ -22,6 +25,11 @@ record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeA
 
   /** The size of the probe file, 64 KiB. */
   private static final int BYTES = 64 << 10;
+
+  /** How often a probe retries a write that has accepted no bytes. */
+  private static final int MAX_RETRIES = 10;
+
+  private static final int RETRY_PAUSE_MILLIS = 100;
 
   /** Thrown if the probe file cannot be deleted, for a reason that is not a fault of the volume. */
   private static final class LeftoverException extends IOException {
@@ -138,15 +146,33 @@ record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeA
     delete(file);
     FileChannel channel = FileChannel.open(file, CREATE_NEW, WRITE, DELETE_ON_CLOSE);
     try (channel) {
-      while (data.hasRemaining()) {
-        channel.write(data);
-      }
+      writeFully(channel, data);
       channel.force(true);
     } catch (IOException e) {
       var unused = file.toFile().delete(); // The write's error is the one to report.
       throw e;
     }
     delete(file); // Some file systems cannot unlink an open file.
+  }
+
+  /**
+   * Writes all of the data. Java reports {@code EAGAIN}, which a FUSE daemon may return without
+   * end, as a write of no bytes. Such a write is retried a few times, and then fails with that
+   * error.
+   */
+  @VisibleForTesting
+  static void writeFully(WritableByteChannel channel, ByteBuffer data) throws IOException {
+    int retries = 0;
+    while (data.hasRemaining()) {
+      if (channel.write(data) > 0) {
+        continue;
+      }
+      if (retries == MAX_RETRIES) {
+        throw new IOException("Resource temporarily unavailable");
+      }
+      retries++;
+      Uninterruptibles.sleepUninterruptibly(RETRY_PAUSE_MILLIS, MILLISECONDS);
+    }
   }
 
   /**

@@ -1,10 +1,14 @@
 package io.github.csihealth.csi.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.google.common.hash.Hashing;
+import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import io.github.csihealth.csi.mount.internal.table.Mount;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,5 +55,47 @@ class WriteProbeTest {
         .isEqualTo(
             MountFault.CHECK_FAILED.report(
                 "the write probe cannot read the boot ID in /proc: Permission denied"));
+  }
+
+  @Test
+  void aWriteThatKeepsGettingEagainFails() {
+    assertThatIOException()
+        .isThrownBy(() -> WriteProbe.writeFully(new BusyFile(1000), ByteBuffer.allocate(100)))
+        .extracting(SystemError::of)
+        .isEqualTo(SystemError.AMBIGUOUS);
+  }
+
+  @Test
+  void aBriefEagainAndShortWritesAreRetried() throws IOException {
+    ByteBuffer data = ByteBuffer.allocate(100);
+    WriteProbe.writeFully(new BusyFile(2), data);
+    assertThat(data.remaining()).isZero();
+  }
+
+  /** A file whose first writes get {@code EAGAIN}, and whose later writes accept one byte each. */
+  private static final class BusyFile implements WritableByteChannel {
+    private int rejectionsLeft;
+
+    BusyFile(int rejections) {
+      rejectionsLeft = rejections;
+    }
+
+    @Override
+    public int write(ByteBuffer data) {
+      if (rejectionsLeft > 0) {
+        rejectionsLeft--;
+        return 0;
+      }
+      data.get();
+      return 1;
+    }
+
+    @Override
+    public boolean isOpen() {
+      return true;
+    }
+
+    @Override
+    public void close() {}
   }
 }
