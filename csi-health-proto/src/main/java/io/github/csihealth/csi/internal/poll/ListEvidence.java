@@ -72,16 +72,16 @@ record ListEvidence(
   }
 
   /**
-   * Returns whether the poll shows that the backend can still find volumes. Otherwise, {@code
+   * Returns whether the list shows that the backend can still find volumes. Otherwise, {@code
    * NOT_FOUND} may come from an outage.
    */
-  boolean backendFindsVolumes() {
+  boolean listFindsVolumes() {
     if (driver.isCentralWithHealthList()) {
       // Only a healthy list entry counts. A driver whose backend is down may still list volumes,
       // with a condition that reports the outage.
-      return responses.hasReports() || list.reports().containsValue(VolumeHealthReport.HEALTHY);
+      return list.reports().containsValue(VolumeHealthReport.HEALTHY);
     }
-    return foundAnyVolume();
+    return !list.isEmpty();
   }
 
   private boolean foundAnyVolume() {

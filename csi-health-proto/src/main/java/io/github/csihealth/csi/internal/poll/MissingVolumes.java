@@ -29,9 +29,23 @@ import java.util.function.Predicate;
  * </ul>
  *
  * <p>Under either rule, a poll that {@linkplain #looksLikeOutage looks like an outage} marks no
- * volume as missing. The second rule also restarts all counts. The first rule keeps them, so an
- * unlisted volume that returns {@code NOT_FOUND} in the poll in which an outage ends counts as
- * missing until its next report.
+ * volume as missing. Nor may the poll in which an outage ends, whose early calls get {@code
+ * NOT_FOUND} while its later ones succeed. That poll does not look like an outage, but it has one
+ * of two signs:
+ *
+ * <ul>
+ *   <li>The previous poll looked like an outage. The first rule then marks no volume, and the
+ *       second rule has restarted all counts.
+ *   <li>It finds a suspect that had returned {@code NOT_FOUND}. The proof then takes a third {@code
+ *       NOT_FOUND}. An outage that causes three has covered the whole previous poll, which gives
+ *       the first sign. So a flapping volume can delay the proof for others, but cannot prevent it.
+ * </ul>
+ *
+ * <p>Neither sign counts if the poll's list finds volumes, because the list precedes the calls.
+ *
+ * <p>The second sign relies on {@link PollOrder}, which calls such suspects last. If an outage
+ * begins in one poll and ends in the next, and the driver handles those last calls before others,
+ * the suspects count as missing until their next report.
  */
 final class MissingVolumes {
 
@@ -54,6 +68,14 @@ final class MissingVolumes {
 
   /** The evidence for each suspect. Other volumes have no entry, to save memory. */
   private final Map<String, Evidence> suspects = new HashMap<>();
+
+  /** Whether the previous poll looked like an outage. Only the rule with a list uses it. */
+  private boolean wasOutage;
+
+  /**
+   * Whether a suspect that had returned {@code NOT_FOUND} was found since a rule was last applied.
+   */
+  private boolean hasSuspectReturned;
 
   /** Returns the volumes whose deletion is proven. */
   Set<String> provenMissing() {
@@ -107,8 +129,12 @@ final class MissingVolumes {
 
   /** Records that a volume has a health report, which discards the evidence of its deletion. */
   void recordReport(String volume) {
-    if (!suspects.isEmpty()) {
-      suspects.remove(volume);
+    if (suspects.isEmpty()) {
+      return;
+    }
+    Evidence evidence = suspects.remove(volume);
+    if (evidence != null && evidence.notFoundCount > 0) {
+      hasSuspectReturned = true;
     }
   }
 
@@ -116,9 +142,12 @@ final class MissingVolumes {
   void recordFollowUp(ListEvidence followUp) {
     GetResults<String> responses = followUp.responses();
     recordFound(responses, followUp.driver());
-    if (!responses.notFound().isEmpty()) {
-      applyRuleWithList(responses.notFound(), followUp.backendFindsVolumes());
+    if (followUp.listFindsVolumes()) {
+      // Any outage had ended before the calls began.
+      wasOutage = false;
+      hasSuspectReturned = false;
     }
+    applyRuleWithList(responses.notFound(), followUp.listFindsVolumes() || responses.hasReports());
   }
 
   /** Records the calls of a poll that did not list. */
@@ -161,12 +190,15 @@ final class MissingVolumes {
       }
     }
     boolean isOutage = looksLikeOutage(foundOthers);
+    boolean mayProve = !isOutage && !wasOutage;
     for (Evidence evidence : notFound) {
       evidence.notFoundCount = IntMath.saturatedAdd(evidence.notFoundCount, 1);
-      if (evidence.notFoundCount >= NOT_FOUND_COUNT_FOR_PROOF && evidence.isUnlisted && !isOutage) {
+      if (mayProve && evidence.isUnlisted && hasEnoughNotFound(evidence)) {
         evidence.isMissing = true;
       }
     }
+    wasOutage = isOutage;
+    hasSuspectReturned = false;
   }
 
   /**
@@ -181,18 +213,24 @@ final class MissingVolumes {
       notFound.add(getOrAddSuspect(volume));
     }
     if (looksLikeOutage(responses.hasReports())) {
-      // Restart all counts. An outage usually ends in the middle of a poll, whose early calls get
-      // NOT_FOUND while its later ones succeed. That poll does not look like an outage, so with the
-      // counts from this one, it would mark existing volumes as missing.
+      // Restart all counts, because the outage may end in the middle of the next poll.
       suspects.values().forEach(evidence -> evidence.notFoundCount = 0);
       return;
     }
     for (Evidence evidence : notFound) {
       evidence.notFoundCount = IntMath.saturatedAdd(evidence.notFoundCount, 1);
-      if (evidence.notFoundCount >= NOT_FOUND_COUNT_FOR_PROOF) {
+      if (hasEnoughNotFound(evidence)) {
         evidence.isMissing = true;
       }
     }
+    hasSuspectReturned = false;
+  }
+
+  private boolean hasEnoughNotFound(Evidence evidence) {
+    if (hasSuspectReturned) {
+      return evidence.notFoundCount > NOT_FOUND_COUNT_FOR_PROOF;
+    }
+    return evidence.notFoundCount >= NOT_FOUND_COUNT_FOR_PROOF;
   }
 
   private Evidence getOrAddSuspect(String volume) {
