@@ -166,7 +166,8 @@ public final class FakeCluster implements AutoCloseable {
 
   /**
    * Enables dynamic provisioning: each new PVC is bound to a new PersistentVolume (PV) of {@link
-   * #DRIVER}.
+   * #DRIVER}. Unlike Kubernetes, the cluster adds no annotations to the PVC when it binds it, such
+   * as {@code pv.kubernetes.io/bind-completed}.
    *
    * <p>As in Kubernetes, a deleted PVC then stays Terminating while a scheduled pod uses it. Once
    * the PVC is gone, its PV becomes Released and is {@linkplain #destroyedVolumes destroyed},

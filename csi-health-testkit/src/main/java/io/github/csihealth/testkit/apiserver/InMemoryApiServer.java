@@ -372,6 +372,9 @@ public final class InMemoryApiServer implements AutoCloseable {
    * Creates a PVC without health and a CSI PersistentVolume, bound to each other. The volume has no
    * reclaim policy, so a {@link FakeCluster} does not destroy it when the PVC is deleted.
    *
+   * <p>Unlike a real PVC, this one has no annotations and no {@code kubernetes.io/pvc-protection}
+   * finalizer. A deletion therefore removes it immediately, even while a pod uses it.
+   *
    * @param driver the name of the CSI driver, for {@code spec.csi.driver}
    * @param volumeHandle the driver's ID of the volume, for {@code spec.csi.volumeHandle}
    * @throws IllegalArgumentException if the PVC already exists
@@ -608,6 +611,9 @@ public final class InMemoryApiServer implements AutoCloseable {
   /**
    * Returns a description of each HTTP request that the server has rejected, with the reason.
    * Requests with an injected fault are not included.
+   *
+   * <p>The list is not empty after a normal start of a monitor, because this server responds to the
+   * monitor's SelfSubjectAccessReviews with HTTP 404.
    */
   public List<String> rejections() {
     return List.copyOf(rejections);
