@@ -3,6 +3,8 @@ package io.github.csihealth.testkit.apiserver;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.annotations.VisibleForTesting;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
@@ -60,6 +62,19 @@ public final class FakeCluster implements AutoCloseable {
       Set.of(FakeObjects.CLAIMS, FakeObjects.VOLUMES, FakeObjects.PODS, FakeObjects.STATEFUL_SETS);
 
   /**
+   * The mutable fields of those resources that the controllers read. A round visits every pod and
+   * replica, so a write of other fields, such as health or labels, must not start one.
+   */
+  private static final List<String> WATCHED_FIELDS =
+      List.of(
+          "/metadata/deletionTimestamp",
+          "/metadata/finalizers",
+          "/metadata/ownerReferences",
+          "/spec",
+          "/status/conditions",
+          "/status/phase");
+
+  /**
    * Limits the rounds of {@link #runUntilIdle}. Controllers can undo each other's work forever, as
    * with a StatefulSet on a removed node.
    */
@@ -115,10 +130,25 @@ public final class FakeCluster implements AutoCloseable {
   }
 
   private void observe(ObjectStore.Change change) {
-    hasWork |= WATCHED_RESOURCES.contains(change.key().type().fullName());
+    hasWork |= needsRound(change);
+    volumes.observe(change);
     if (enabledControllers.containsKey(Controller.VOLUMES)) {
-      volumes.observe(change);
+      volumes.recordIfDestroyed(change);
     }
+  }
+
+  /** Returns whether a change affects anything that the controllers read. */
+  @VisibleForTesting
+  static boolean needsRound(ObjectStore.Change change) {
+    if (!WATCHED_RESOURCES.contains(change.key().type().fullName())) {
+      return false;
+    }
+    JsonNode before = change.before();
+    if (before == null || change.isDeletion()) {
+      return true;
+    }
+    return WATCHED_FIELDS.stream()
+        .anyMatch(field -> !before.at(field).equals(change.after().at(field)));
   }
 
   /** Repeats rounds of all controllers but the monitor, until a round changes no watched object. */

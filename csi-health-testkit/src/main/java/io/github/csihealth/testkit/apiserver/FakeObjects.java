@@ -25,8 +25,9 @@ record FakeObjects(InMemoryApiServer server) {
     return object.path("metadata").hasNonNull("deletionTimestamp");
   }
 
+  /** Returns the stored tree of an object, which the caller must not modify. */
   Optional<JsonNode> get(String resource, String namespace, String name) {
-    return server.get(resource, namespace, name).map(Json::parse);
+    return server.storedObject(resource, namespace, name).map(JsonNode.class::cast);
   }
 
   List<Pod> podsUsing(JsonNode claim) {

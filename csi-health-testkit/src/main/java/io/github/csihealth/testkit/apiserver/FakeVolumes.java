@@ -8,16 +8,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.internal.VolumeObjects;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * Provisions, protects and reclaims the volumes of a {@link FakeCluster}. {@link #sync} and {@link
- * #observe} run under the server's lock, and any thread may call the other methods.
+ * Provisions, protects and reclaims the volumes of a {@link FakeCluster}. {@link #sync} and the
+ * methods that take a change run under the server's lock, and any thread may call the other
+ * methods.
  */
 final class FakeVolumes {
   private static final String PROTECTION_FINALIZER = "kubernetes.io/pvc-protection";
@@ -28,6 +31,15 @@ final class FakeVolumes {
 
   /** A description of each destroyed PV, by its UID, oldest first. */
   private final Map<String, String> destroyed = Collections.synchronizedMap(new LinkedHashMap<>());
+
+  /** The PVCs that are unbound or Terminating. {@link #sync} has nothing to do for the others. */
+  private final Map<ObjectKey, ObjectNode> pendingClaims = new TreeMap<>();
+
+  /** The PVs that were created or changed since the last {@link #sync}. */
+  private final Map<ObjectKey, ObjectNode> changedVolumes = new TreeMap<>();
+
+  /** Whether a PVC was removed since the last {@link #sync}. Any PV may have referred to it. */
+  private boolean wasClaimRemoved;
 
   private volatile boolean provisionsLocalVolumes;
 
@@ -46,8 +58,31 @@ final class FakeVolumes {
     return List.copyOf(destroyed.values());
   }
 
-  /** Records a PV that has been removed, whoever has deleted it. */
+  /** Notes what the next {@link #sync} must visit, so that it need not visit every PVC and PV. */
   void observe(ObjectStore.Change change) {
+    String resource = change.key().type().fullName();
+    if (resource.equals(CLAIMS)) {
+      pendingClaims.remove(change.key());
+      if (change.isDeletion()) {
+        wasClaimRemoved = true;
+      } else if (isPending(change.after())) {
+        pendingClaims.put(change.key(), change.after());
+      }
+    } else if (resource.equals(VOLUMES)) {
+      if (change.isDeletion()) {
+        changedVolumes.remove(change.key());
+      } else {
+        changedVolumes.put(change.key(), change.after());
+      }
+    }
+  }
+
+  private static boolean isPending(ObjectNode claim) {
+    return FakeObjects.isTerminating(claim) || claim.at("/spec/volumeName").asText().isEmpty();
+  }
+
+  /** Records a PV that has been removed, whoever has deleted it. */
+  void recordIfDestroyed(ObjectStore.Change change) {
     if (change.isDeletion() && change.key().type().fullName().equals(VOLUMES)) {
       recordDestruction(change.after());
     }
@@ -55,16 +90,18 @@ final class FakeVolumes {
 
   /** Lets unused Terminating PVCs disappear, binds new PVCs, and reclaims PVs without a PVC. */
   void sync() {
-    for (ObjectNode claim : server.storedObjects(CLAIMS)) {
-      if (FakeObjects.isTerminating(claim)) {
-        if (!isUsedByScheduledPod(claim)) {
-          objects.removeFinalizer(CLAIMS, claim, PROTECTION_FINALIZER);
-        }
-      } else if (claim.at("/spec/volumeName").asText().isEmpty()) {
+    for (ObjectNode claim : List.copyOf(pendingClaims.values())) {
+      if (!FakeObjects.isTerminating(claim)) {
         provision(claim);
+      } else if (!isUsedByScheduledPod(claim)) {
+        objects.removeFinalizer(CLAIMS, claim, PROTECTION_FINALIZER);
       }
     }
-    server.storedObjects(VOLUMES).forEach(this::reclaim);
+    List<ObjectNode> volumes =
+        wasClaimRemoved ? server.storedObjects(VOLUMES) : List.copyOf(changedVolumes.values());
+    volumes.forEach(this::reclaim);
+    changedVolumes.clear();
+    wasClaimRemoved = false;
   }
 
   private boolean isUsedByScheduledPod(ObjectNode claim) {

@@ -186,7 +186,10 @@ public final class InMemoryApiServer implements AutoCloseable {
     store.runExclusively(action);
   }
 
-  /** Passes each change of a stored object to the listener, while the server's lock is held. */
+  /**
+   * Passes each stored object to the listener as a creation, and then each change, while the
+   * server's lock is held.
+   */
   void onChange(Consumer<ObjectStore.Change> listener) {
     store.addListener(listener);
   }
@@ -205,6 +208,11 @@ public final class InMemoryApiServer implements AutoCloseable {
   /** Returns the store's own JSON trees of a resource, which the caller must not modify. */
   List<ObjectNode> storedObjects(String resource) {
     return store.list(types.named(resource)).objects();
+  }
+
+  /** Returns the store's own JSON tree of an object, which the caller must not modify. */
+  Optional<ObjectNode> storedObject(String resource, String namespace, String name) {
+    return store.get(key(resource, namespace, name));
   }
 
   /** Starts an empty Kubernetes v1.37 server on a free port, with the system clock. */
@@ -307,7 +315,7 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @param namespace the namespace; ignored for a cluster-scoped resource
    */
   public Optional<String> get(String resource, String namespace, String name) {
-    return store.get(key(resource, namespace, name)).map(Json::write);
+    return storedObject(resource, namespace, name).map(Json::write);
   }
 
   /**

@@ -83,9 +83,10 @@ public final class ObjectStore {
   }
 
   public synchronized Snapshot list(ResourceType type) {
+    var lowestKey = new ObjectKey(type, ObjectKey.NO_NAMESPACE, /* name= */ "");
     List<ObjectNode> found =
-        objects.entrySet().stream()
-            .filter(entry -> entry.getKey().isOf(type))
+        objects.tailMap(lowestKey).entrySet().stream()
+            .takeWhile(entry -> entry.getKey().isOf(type))
             .map(entry -> type.convert(entry.getValue()))
             .toList();
     return new Snapshot(found, revision);
@@ -115,8 +116,15 @@ public final class ObjectStore {
     return copy;
   }
 
-  /** Passes each change from now on to the listener, which must not change the store. */
+  /**
+   * Passes each stored object to the listener as a creation, and then each change from now on. The
+   * listener must not change the store.
+   */
   public synchronized void addListener(Consumer<Change> listener) {
+    objects.forEach(
+        (key, object) ->
+            listener.accept(
+                new Change(key, revision, /* before= */ null, object, /* isDeletion= */ false)));
     listeners.add(listener);
   }
 
