@@ -147,7 +147,9 @@ class ElectionResponseTableTest {
   private void assertNoRenewalCounts(int status, String body) {
     gateway.respondTo("PUT .*", status, body);
     ticker.advance(Duration.ofSeconds(5));
-    eventually("it is logged", () -> log.has("cannot be used"));
+    // Concurrent renewals conflict with each other, so a leader logs only the loss that follows.
+    eventually("it is logged", () -> log.has("cannot be used") || status == 409);
+    eventually("it keeps trying", () -> gateway.responses.get() >= ATTEMPTS);
     assertThat(elector.isHeld()).as("before the renew deadline").isTrue();
 
     ticker.advance(Duration.ofSeconds(5));
@@ -165,6 +167,18 @@ class ElectionResponseTableTest {
     }
 
     assertThat(log.lines).noneMatch(line -> line.startsWith("WARNING"));
+  }
+
+  @Test
+  void conflictsForTheLeaseOfADeadLeaderAreLogged() throws Exception {
+    createLease("other");
+    assertThat(compete(1)).isFalse();
+    ticker.advance(Duration.ofSeconds(16));
+    gateway.respondTo("PUT .*", 409, "{}");
+
+    assertThat(compete(ATTEMPTS)).isFalse();
+
+    assertLoggedWithoutUncheckedCause();
   }
 
   @Test
