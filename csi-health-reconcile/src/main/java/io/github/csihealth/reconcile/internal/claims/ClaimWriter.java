@@ -69,7 +69,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
    */
   private @Nullable VolumeHealthStatus lastSentHealth;
 
-  /** The adverse conditions that the last plan aimed for; null if it had no report. */
+  /** The adverse conditions of the last report that was planned; null before the first. */
   private @Nullable VolumeHealthStatus lastPlannedHealth;
 
   public ClaimWriter(SharedWriterState shared, String uid) {
@@ -109,7 +109,6 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   public void setReport(@Nullable TimedReport next) {
     if (next == null) {
       withdrawGateEvidence();
-      lastPlannedHealth = null;
     } else if (report != null && next.flipsHealthyAndUnknown(report)) {
       recordTransition();
     }
