@@ -141,6 +141,16 @@ class GatewayTest {
   }
 
   @Test
+  void a403ForAUserWithoutCredentialsDoesNotMakeAWatcherDoWithoutPvs() {
+    String status = "{\"message\": \"User \\\"system:unauthenticated\\\" cannot list\"}";
+    gateway.respondTo("GET /api/v1/persistentvolumes.*", 403, status);
+
+    assertThatThrownBy(() -> HealthWatcher.builder(gateway).inNamespaces("shop").start().close())
+        .isInstanceOfSatisfying(
+            ApiException.class, error -> assertThat(error.isUnauthenticated()).isTrue());
+  }
+
+  @Test
   void aWebPageDoesNotCountAsNoHeartbeat() throws Exception {
     var failure = new VolumeHealthCondition(INACCESSIBLE, "Offline", "");
     rig.server.setHealth("shop", "data", Instant.now().minusSeconds(60), failure);

@@ -174,6 +174,48 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
         .isEqualTo(Kind.FAILED);
   }
 
+  @Test
+  void a403ForAnAnonymousUserSkipsNoCheck() {
+    var anonymous =
+        new ApiAnswer(403, Map.of(), "{\"message\": \"\\\"system:anonymous\\\" cannot\"}");
+
+    assertThat(reconcile(DATA, always(".*/statefulsets.*", anonymous)).kind())
+        .isEqualTo(Kind.FAILED);
+  }
+
+  @Test
+  void aMockMayForbidACheckWithABare403() {
+    ReplacementStep step = reconcile(DATA, always(".*/statefulsets.*", Gateways.of(403, "")));
+
+    assertThat(step.kind()).isEqualTo(Kind.RETAINING_VOLUME);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {403, 429})
+  void aMockMayRejectAnEvictionWithoutABody(int status) {
+    assertThat(reconcile(DATA, always(".*/eviction.*", Gateways.of(status, ""))).reason())
+        .isEqualTo(Reason.DISRUPTION_BUDGET);
+  }
+
+  @Test
+  void aDeletionThatAGatewayHasBlockedIsSentOnceAndCountsAsNotMade() {
+    expect(Kind.RETAINING_VOLUME);
+    var deletions = new AtomicInteger();
+    RequestSender blocking =
+        request -> {
+          if (!request.method().equals("DELETE")) {
+            return api.send(request);
+          }
+          deletions.incrementAndGet();
+          return Gateways.of(403, "blocked");
+        };
+
+    assertThat(reconcile(DATA, blocking).kind()).isEqualTo(Kind.FAILED);
+    assertThat(deletions).hasValue(1);
+    shop.terminate(CLAIMS, DATA);
+    expect(DATA, Kind.ABANDONED, Reason.NO_CLAIM, "Someone else has deleted the PVC");
+  }
+
   static Stream<ApiAnswer> notAboutThePod() {
     var throttled = new ApiAnswer(429, Map.of("Retry-After", List.of("1")), "Too many requests");
     return Stream.concat(

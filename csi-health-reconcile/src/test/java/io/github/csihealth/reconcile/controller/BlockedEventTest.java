@@ -4,13 +4,16 @@ import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.Gateways;
+import io.github.csihealth.reconcile.fixtures.Reachable;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -51,6 +54,50 @@ class BlockedEventTest {
         .filteredOn(sent -> sent.request().body().contains("Lost"))
         .hasSize(1);
     assertThat(rig.controller.snapshot().pendingEvents()).isZero();
+  }
+
+  @Test
+  void aLaterMissedEventIsNotGivenUpInPlaceOfTheOvertakenOne() {
+    blockEventsWith("Offline");
+    report(OFFLINE, 600);
+    rig.network = request -> request.body().contains("Offline") ? null : rig.api.handle(request);
+    report(SLOW, 3); // The last attempt hangs.
+
+    rig.fail(EVENTS, Gateways.page(503));
+    report(LOST, 0);
+    report(HEALTHY, 60);
+    rig.heal();
+    rig.run(310);
+
+    assertThat(messages()).contains("The driver reports DataLoss/Lost");
+  }
+
+  @Test
+  void anEventThatWasMerelyInFlightOvertakesNoOther() {
+    rig.fail(EVENTS, null);
+    report(SLOW, 0);
+    ControllerRequest inFlight = rig.sent(EVENTS).get(0).request();
+    report(LOST, 0);
+    report(HEALTHY, 0);
+    rig.controller.completed(inFlight, rig.api.handle(inFlight), rig.now);
+
+    rig.fail(EVENTS, Gateways.page(503));
+    rig.run(0);
+    rig.heal();
+    rig.run(10);
+
+    assertThat(messages()).contains("The driver reports DataLoss/Lost");
+  }
+
+  @Test
+  void everChangingReasonsInAnOutageDoNotFillTheMemory() {
+    rig.fail(EVENTS, Gateways.page(503));
+
+    for (int i = 0; i < 8; i++) {
+      report(degraded("Reason" + i), 10);
+    }
+
+    assertThat(Reachable.strings(rig.controller)).doesNotContain("Degraded/Reason3");
   }
 
   @Test

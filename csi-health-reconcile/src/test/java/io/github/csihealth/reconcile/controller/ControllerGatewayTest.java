@@ -75,6 +75,18 @@ class ControllerGatewayTest {
   }
 
   @Test
+  void onlyTheFifthConflictInARowIsLogged() {
+    rig.fail(PATCHES, Gateways.of(409, "{}"));
+    rig.report("data", SLOW);
+
+    rig.run(14);
+    assertThat(rig.sent(PATCHES)).hasSize(4);
+    assertThat(rig.warnings).isEmpty();
+    rig.run(5);
+    assertThat(rig.warnings).singleElement().asString().contains("returned 409");
+  }
+
+  @Test
   void aPageThatQuotesTheEventDoesNotCountAsItsCreation() {
     rig.network =
         request ->
