@@ -44,8 +44,8 @@ final class LeaseClient {
   /** Writes the Lease, and returns it as it was stored, or empty after a conflict. */
   Optional<Lease> writeAndGet(Lease lease) throws ApiException, InterruptedException {
     try {
-      ApiAnswer response = send(lease);
-      return response.status() == HTTP_CONFLICT ? Optional.empty() : Optional.of(parse(response));
+      Optional<ApiAnswer> response = send(lease);
+      return response.isEmpty() ? Optional.empty() : Optional.of(parse(response.get()));
     } catch (ApiException e) {
       throw e.forRequest(methodToWrite(lease), pathToWrite(lease));
     }
@@ -53,12 +53,20 @@ final class LeaseClient {
 
   /** Writes the Lease, and ignores the body of the response. Returns false after a conflict. */
   boolean tryWrite(Lease lease) throws ApiException, InterruptedException {
-    return send(lease).status() != HTTP_CONFLICT;
+    return send(lease).isPresent();
   }
 
-  private ApiAnswer send(Lease lease) throws ApiException, InterruptedException {
-    String body = lease.json().toString();
-    return api.send(methodToWrite(lease), pathToWrite(lease), body, HTTP_CONFLICT);
+  /** Returns empty after any 409, whose body a proxy may have replaced. */
+  private Optional<ApiAnswer> send(Lease lease) throws ApiException, InterruptedException {
+    try {
+      return Optional.of(
+          api.send(methodToWrite(lease), pathToWrite(lease), lease.json().toString()));
+    } catch (ApiException e) {
+      if (e.status() == HTTP_CONFLICT) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   /** A Lease is replaced or created. The upstream sidecar's RBAC rules do not allow a patch. */

@@ -159,7 +159,7 @@ class ElectionResponseTableTest {
   @Test
   void aLostRaceIsNotLogged() throws Exception {
     for (int race = 0; race < ATTEMPTS; race++) {
-      gateway.respondTo("POST .*", 409, "{}");
+      gateway.respondTo("POST .*", 409, Gateway.PAGE);
       assertThat(compete(1)).isFalse();
       createLease("other");
       assertThat(compete(1)).isFalse();
