@@ -10,6 +10,7 @@ import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.Gateways;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -84,6 +85,32 @@ class ControllerGatewayTest {
     assertThat(rig.warnings).isEmpty();
     rig.run(5);
     assertThat(rig.warnings).singleElement().asString().contains("returned 409");
+  }
+
+  @Test
+  void aGatewaysRetryAfterDelaysAFaultNoLongerThanTheLongestBackoff() {
+    rig.fail("/", new ApiAnswer(429, Map.of("Retry-After", List.of("3600")), "<html>"));
+    rig.report("data", SLOW);
+    rig.run(0);
+    rig.heal();
+
+    rig.run(255);
+    assertThat(rig.stored("data").conditions()).isEmpty();
+    rig.run(55);
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+  }
+
+  @Test
+  void aWatchThatFailsIsNotBlamedOnTheClientAlone() {
+    rig.isWatching = false;
+    rig.report("data", SLOW);
+
+    rig.run(600);
+
+    assertThat(rig.warnings)
+        .singleElement()
+        .asString()
+        .contains("differs from its cached copy", "check that the watch of PVCs works");
   }
 
   @Test

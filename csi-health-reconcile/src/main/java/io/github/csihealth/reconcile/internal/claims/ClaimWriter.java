@@ -50,7 +50,7 @@ public final class ClaimWriter extends ObjectWriter<Claim, ClaimPatch> {
   private static final Duration RETRY_DELAY_AFTER_REJECTION = Duration.ofHours(1);
 
   private static final String CLIENT_PROBLEM =
-      "the Kubernetes client drops status.healthStatus from PVCs, or its cache is stale: use an API that keeps the API server's JSON, such as DynamicKubernetesApi of the official client";
+      "the Kubernetes client drops status.healthStatus from PVCs, or its cache is stale: check that the watch of PVCs works. If it does, use an API that keeps the API server's JSON, such as DynamicKubernetesApi of the official client";
 
   private final SharedWriterState shared;
   private final CacheCheck cache;

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.base.Ascii;
+import com.google.common.collect.Comparators;
 import io.github.csihealth.model.KubernetesJson;
 import io.github.csihealth.reconcile.ApiAnswer;
 import java.time.Duration;
@@ -272,9 +273,13 @@ public record Response(int status, Map<String, List<String>> headers, String bod
     return RBAC.matcher(message).find() || !message.contains("is forbidden: ");
   }
 
-  /** The delay in the Retry-After header; zero if there is none. */
+  /**
+   * The delay in the Retry-After header; zero if there is none. Only with the API server's {@code
+   * Status} can it exceed the longest backoff.
+   */
   public Duration retryAfter() {
-    return new ApiAnswer(status, headers, body).retryDelay();
+    Duration delay = new ApiAnswer(status, headers, body).retryDelay();
+    return hasStatusObject() ? delay : Comparators.min(delay, Retry.LONGEST_BACKOFF);
   }
 
   /** Parses the body; a missing node if it is not JSON. */

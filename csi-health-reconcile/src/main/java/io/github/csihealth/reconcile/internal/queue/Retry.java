@@ -7,6 +7,7 @@ import java.time.Instant;
 /** Computes when to retry after a failure, with exponential backoff from 1 to 256 seconds. */
 public final class Retry {
   private static final int MAX_DOUBLINGS = 8;
+  static final Duration LONGEST_BACKOFF = Duration.ofSeconds(1L << MAX_DOUBLINGS);
 
   /** The longest wait that a failure imposes on a different request, unless the server set one. */
   private static final Duration MAX_DELAY_OF_OTHERS = Duration.ofSeconds(2);

@@ -101,6 +101,8 @@ public final class WriteTask<W extends Write> implements RequestQueue.Task {
     if (reason == Reason.STORED) {
       // The only problem of a stored write is that it keeps being undone.
       queue.log().warnPerObject("undone", "conflict: " + writer + ": " + problem);
+    } else if (reason == Reason.CLIENT_DROPS_HEALTH) {
+      queue.log().warn(writer + " differs from its cached copy: " + problem);
     } else if (reason == Reason.REFUSED && previousOutcome != Reason.REFUSED) {
       queue.log().warnPerObject("newly rejected", writer + " is not written: " + problem);
     } else {
