@@ -33,10 +33,28 @@ import java.util.function.Function;
  * <p>The file {@code health} next to the volume folders holds the conditions of the storage
  * backend, such as {@code STORAGE_DEGRADED PathLost 1 of 2 paths is lost}. Without these files,
  * everything is healthy.
+ *
+ * <p>If you remove the folder of a volume that the driver has created, the volume is {@code
+ * Inaccessible}. If you move the folder of all volumes away, the storage is {@code
+ * StorageUnreachable}.
  */
 final class HealthFiles {
 
   private static final Logger LOGGER = System.getLogger(HealthFiles.class.getName());
+
+  private static final VolumeHealthReport DELETED =
+      VolumeHealthReport.of(
+          new VolumeHealthCondition(
+              VolumeHealthStatusType.INACCESSIBLE,
+              "VolumeNotFound",
+              "the folder of the volume was removed"));
+
+  private static final StorageHealthReport UNREACHABLE =
+      StorageHealthReport.of(
+          new StorageHealthCondition(
+              StorageHealthStatusType.STORAGE_UNREACHABLE,
+              "RootFolderMissing",
+              "the folder with the volumes is missing"));
 
   /** A line of a health file. Its message may contain spaces. */
   private record Line(String status, String reason, String message) {
@@ -61,9 +79,19 @@ final class HealthFiles {
     this.volumes = volumes;
   }
 
+  /**
+   * Returns the health of one volume. This throws during an outage, even on a node, because a
+   * mounted volume may still work.
+   */
   Optional<VolumeHealthReport> ofVolume(HealthRequest request) throws IOException {
     Optional<Path> folder = volumes.find(request.volumeId());
-    return folder.isPresent() ? Optional.of(readVolumeHealth(folder.get())) : Optional.empty();
+    if (folder.isPresent()) {
+      return Optional.of(readVolumeHealth(folder.get()));
+    }
+    if (volumes.lostIds().contains(request.volumeId())) {
+      return Optional.of(DELETED);
+    }
+    return Optional.empty();
   }
 
   Map<String, VolumeHealthReport> ofAllVolumes(HealthRequest request) throws IOException {
@@ -71,6 +99,8 @@ final class HealthFiles {
     for (Path folder : volumes.all()) {
       reports.put(folder.getFileName().toString(), readIfPossible(folder));
     }
+    // A volume that the list omits counts as healthy.
+    volumes.lostIds().forEach(id -> reports.put(id, DELETED));
     return reports;
   }
 
@@ -92,6 +122,9 @@ final class HealthFiles {
   }
 
   StorageHealthReport ofStorage(HealthRequest request) throws IOException {
+    if (!volumes.isReachable()) {
+      return UNREACHABLE; // An exception would leave the CSINode healthy.
+    }
     return StorageHealthReport.of(readConditions(volumes.root(), Line::toStorageCondition));
   }
 

@@ -6,8 +6,10 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.grpc.Status;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -16,8 +18,13 @@ import java.util.stream.Stream;
 /**
  * Stores the volumes. Each is a folder that is named after the volume ID. Its subfolder {@code
  * data} is what gets published to pods.
+ *
+ * <p>An empty file {@code <ID>.created} beside the folder records that the driver has created the
+ * volume. It tells a volume whose folder was removed from an ID that the driver does not know.
  */
 final class VolumeFolders {
+
+  private static final String RECORD_SUFFIX = ".created";
 
   private final Path root;
 
@@ -39,6 +46,7 @@ final class VolumeFolders {
     if (Files.notExists(capacityFile)) {
       Files.writeString(capacityFile, Long.toString(capacity));
     }
+    Files.write(root.resolve(id + RECORD_SUFFIX), new byte[0]);
     return id;
   }
 
@@ -48,6 +56,10 @@ final class VolumeFolders {
   }
 
   synchronized void delete(String volumeId) throws IOException {
+    // Remove the record first, so that the volume never looks lost.
+    if (createdIds().contains(volumeId)) {
+      Files.deleteIfExists(root.resolve(volumeId + RECORD_SUFFIX));
+    }
     Optional<Path> folder = find(volumeId);
     if (folder.isPresent()) {
       // Only Windows and macOS need ALLOW_INSECURE. On Linux, Guava still guards against a folder
@@ -61,6 +73,28 @@ final class VolumeFolders {
     try (Stream<Path> files = Files.list(root)) {
       return files.filter(Files::isDirectory).toList();
     }
+  }
+
+  /** Returns the IDs of the created volumes whose folders were removed without DeleteVolume. */
+  List<String> lostIds() throws IOException {
+    var lost = new ArrayList<String>();
+    for (String id : createdIds()) {
+      // Read the record again, because DeleteVolume may have run in the meantime.
+      if (Files.notExists(root.resolve(id)) && Files.exists(root.resolve(id + RECORD_SUFFIX))) {
+        lost.add(id);
+      }
+    }
+    requireReachable(); // An outage that has just begun would have hidden the records.
+    return lost;
+  }
+
+  private List<String> createdIds() throws IOException {
+    requireReachable();
+    var ids = new ArrayList<String>();
+    try (DirectoryStream<Path> records = Files.newDirectoryStream(root, "*" + RECORD_SUFFIX)) {
+      records.forEach(record -> ids.add(MoreFiles.getNameWithoutExtension(record)));
+    }
+    return ids;
   }
 
   /**
@@ -78,12 +112,17 @@ final class VolumeFolders {
     return Optional.empty();
   }
 
+  /** Returns false if the root folder is gone, which is this driver's backend outage. */
+  boolean isReachable() {
+    return Files.isDirectory(root);
+  }
+
   /**
-   * Fails the RPC if the root folder is gone, which is this driver's backend outage. A missing file
-   * then means neither that a volume is healthy nor that it was deleted.
+   * Fails the RPC during an outage. A missing file then means neither that a volume is healthy nor
+   * that it was deleted.
    */
   void requireReachable() {
-    if (!Files.isDirectory(root)) {
+    if (!isReachable()) {
       throw Status.UNAVAILABLE
           .withDescription("the folder " + root + " with the volumes is missing: restore it")
           .asRuntimeException();
