@@ -40,6 +40,29 @@ import java.util.function.UnaryOperator;
  * <p>The monitor lists health or polls each volume, depending on the driver's capabilities; see
  * {@link HealthPoller}. While lists fail, it polls each volume instead, so health stays up to date.
  * A replica whose driver does not respond for one lease duration gives up its leadership.
+ *
+ * <h2>Deleted volumes</h2>
+ *
+ * <p><b>By default, a volume that was deleted on the backend gets a condition only if the driver
+ * reports one</b>, such as {@code Inaccessible/VolumeNotFound}. A driver that lists health must
+ * have that condition in its list too, because an omitted volume counts as healthy.
+ *
+ * <p>If the driver only returns {@code NOT_FOUND}, the monitor has to infer the deletion. By
+ * default, it does that only if the driver lists health, and only for a volume that it has seen
+ * before. A list may omit the healthy volumes, and the monitor then misses their deletion. And an
+ * inferred deletion gets an Event, but no condition. For such a driver, set both of these options:
+ *
+ * <pre>{@code
+ * HealthMonitor.builder(api, "csi.vendor.com")
+ *     .source(CsiSource.of(channel).withPoller(poller -> poller.withCentralController(true)))
+ *     .controller(options -> options.missingVolumeCondition(true))
+ *     .start();
+ * }</pre>
+ *
+ * <p>Use {@link HealthPoller#withCentralController withCentralController} only if one controller
+ * plugin knows all volumes, and does not return {@code NOT_FOUND} for errors of its backend.
+ * Otherwise, working volumes are reported as deleted. If all of several volumes vanish at once, the
+ * monitor assumes an outage, and reports no deletion.
  */
 @CheckReturnValue
 public final class CsiSource {
@@ -65,6 +88,9 @@ public final class CsiSource {
   /**
    * Returns a source that polls the controller plugin on this channel. Close the channel yourself,
    * after the monitor.
+   *
+   * <p>With this source, a deleted volume gets a condition only if the driver reports one. If your
+   * driver returns {@code NOT_FOUND} instead, see "Deleted volumes" in {@link CsiSource}.
    */
   public static CsiSource of(Channel channel) {
     return new CsiSource(

@@ -16,14 +16,28 @@ public interface HealthSource<T> {
   /**
    * Returns the current health of the volume, volumes or storage backends that the request is for.
    *
-   * <p>If you cannot determine the health, throw an exception, which fails the RPC. To choose the
-   * code and the description that the caller receives, throw gRPC's {@code StatusException} or
-   * {@code StatusRuntimeException}, directly or as the cause of another exception. Trailers are not
-   * sent. {@code UNIMPLEMENTED}, {@code UNKNOWN} and {@code OK} become {@code INTERNAL}, because
-   * they could be read as a driver without health support, or as success. A {@link
-   * java.util.concurrent.TimeoutException} that you throw directly gives {@code DEADLINE_EXCEEDED},
-   * as the service's own timeout does. For any other exception, the caller receives {@code
-   * INTERNAL} and the name of the class of its root cause.
+   * <p><b>Return each fault that you find as a condition, because an exception stores nothing.</b>
+   * These faults often reach you as an error of your backend's client, which you must catch:
+   *
+   * <ul>
+   *   <li>A volume that your driver has created was deleted on the backend. Return {@code
+   *       Inaccessible/VolumeNotFound}, from both {@link HealthService#volumes volumes} and {@link
+   *       HealthService#list list}.
+   *   <li>The node cannot reach the backend. Return {@code STORAGE_UNREACHABLE} from {@link
+   *       HealthService#storage storage}, and {@code INACCESSIBLE} from {@link
+   *       HealthService#nodeVolumes nodeVolumes} for each volume that the node cannot use.
+   * </ul>
+   *
+   * <p>If you cannot determine the health, as when the controller plugin cannot reach the backend's
+   * API, throw an exception. That fails the RPC, and the caller keeps the last known health.
+   *
+   * <p>To choose the code and the description that the caller receives, throw gRPC's {@code
+   * StatusException} or {@code StatusRuntimeException}, directly or as the cause of another
+   * exception. Trailers are not sent. {@code UNIMPLEMENTED}, {@code UNKNOWN} and {@code OK} become
+   * {@code INTERNAL}, because they could be read as a driver without health support, or as success.
+   * A {@link java.util.concurrent.TimeoutException} that you throw directly gives {@code
+   * DEADLINE_EXCEEDED}, as the service's own timeout does. For any other exception, the caller
+   * receives {@code INTERNAL} and the name of the class of its root cause.
    *
    * @throws Exception if the health cannot be determined
    */

@@ -6,7 +6,8 @@
  * <ul>
  *   <li>To add the health RPCs to your driver's gRPC services, use {@link
  *       io.github.csihealth.csi.driver.HealthService}. It takes care of capabilities, timeouts,
- *       pagination and redaction.
+ *       pagination and redaction. Its example shows how to report a deleted volume and an
+ *       unreachable backend.
  *   <li>To supply the health, implement {@link io.github.csihealth.csi.driver.HealthSource},
  *       usually as a lambda. For a node plugin, {@link io.github.csihealth.csi.mount.MountHealth}
  *       is a ready-made source.
