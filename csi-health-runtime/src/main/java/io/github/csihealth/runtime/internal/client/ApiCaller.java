@@ -3,7 +3,6 @@ package io.github.csihealth.runtime.internal.client;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.primitives.Ints;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
@@ -45,25 +44,27 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
 
   /** Gets one object. A 404 is returned like a success, unless its body is an HTML page. */
   public ApiAnswer getAllowingNotFound(String path) throws ApiException, InterruptedException {
-    return send("GET", path, /* json= */ "", HTTP_NOT_FOUND);
+    ApiAnswer response = exchange("GET", path, /* json= */ "");
+    if (response.status() == HTTP_NOT_FOUND && !Responses.isWebPage(ApiException.of(response))) {
+      return response;
+    }
+    return requireSuccess(response, "GET", path);
   }
 
   /**
-   * Sends a request, and fails unless its status is 2xx or an expected error.
+   * Sends a request, and fails unless its status is 2xx.
    *
    * @param json the body; empty for none
-   * @param expectedErrors the status codes to return instead of throwing. An error with an HTML
-   *     page always throws, because it comes from a gateway
    */
-  public ApiAnswer send(String method, String path, String json, int... expectedErrors)
+  public ApiAnswer send(String method, String path, String json)
       throws ApiException, InterruptedException {
-    ApiAnswer response = exchange(method, path, json);
-    if (isSuccess(response.status())) {
-      return response;
-    }
-    ApiException error = ApiException.of(response);
-    if (!Ints.contains(expectedErrors, response.status()) || Responses.isWebPage(error)) {
-      throw error.forRequest(method, path);
+    return requireSuccess(exchange(method, path, json), method, path);
+  }
+
+  private static ApiAnswer requireSuccess(ApiAnswer response, String method, String path)
+      throws ApiException {
+    if (!isSuccess(response.status())) {
+      throw ApiException.of(response).forRequest(method, path);
     }
     return response;
   }
