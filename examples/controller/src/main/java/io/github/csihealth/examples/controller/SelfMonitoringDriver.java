@@ -26,6 +26,9 @@ import java.util.concurrent.Executors;
 /**
  * The health part of a CSI controller plugin that needs no monitor sidecar: it writes PVC health,
  * Events and a heartbeat itself.
+ *
+ * <p>This example keeps no record of its volumes, so a deleted volume gets no condition. In your
+ * driver, report it from both sources, as the example in the Javadoc of {@link HealthService} does.
  */
 final class SelfMonitoringDriver {
 
