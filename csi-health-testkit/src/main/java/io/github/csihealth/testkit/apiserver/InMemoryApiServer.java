@@ -15,6 +15,7 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.internal.HealthSchema;
 import io.github.csihealth.testkit.internal.ServerInternals;
 import io.github.csihealth.testkit.internal.ServerInternals.Deletion;
 import io.github.csihealth.testkit.internal.VolumeObjects;
@@ -297,7 +298,9 @@ public final class InMemoryApiServer implements AutoCloseable {
    * Creates an object exactly as given, including its status, UID and generation.
    *
    * <p>Health in the object is neither validated nor dropped by the feature gate, so that a test
-   * can start from data that another Kubernetes version stored.
+   * can start from data that another Kubernetes version stored. But unknown fields inside health
+   * are dropped, and a warning is logged if that loses a condition. In particular, the list that
+   * the text of KEP-1432 calls {@code conditions} is {@code healthConditions} in Kubernetes.
    *
    * @param json the object, which needs {@code kind} and {@code metadata.name}. Its namespace
    *     defaults to {@code default}
@@ -305,7 +308,10 @@ public final class InMemoryApiServer implements AutoCloseable {
    * @throws IllegalArgumentException if the object already exists or is invalid
    */
   public String create(String json) {
-    return callTranslatingErrors(() -> Json.write(writes.createAsGiven(Json.parse(json))));
+    JsonNode given = callTranslatingErrors(() -> Json.parse(json));
+    JsonNode stored = callTranslatingErrors(() -> writes.createAsGiven(given));
+    warnOfDroppedConditions(given, stored);
+    return Json.write(stored);
   }
 
   /**
@@ -348,6 +354,10 @@ public final class InMemoryApiServer implements AutoCloseable {
   /**
    * Applies a JSON merge patch to the status subresource of an object.
    *
+   * <p>As with a client's patch, the server drops health that is in an unknown field or in the pod
+   * field of another Kubernetes version, and while the feature gate is disabled. This method logs a
+   * warning if that loses a condition.
+   *
    * @param mergePatch a patch of the whole object, such as {@code {"status":{"phase":"Lost"}}}
    * @return the JSON of the stored object
    * @throws IllegalArgumentException if the object does not exist, or the server rejects the patch
@@ -359,7 +369,7 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   /**
    * Applies a JSON merge patch to the metadata and spec of an object. To change its status, use
-   * {@link #patchStatus}.
+   * {@link #patchStatus}; this method ignores health in the patch, and logs a warning about it.
    *
    * @param mergePatch a patch of the whole object, such as {@code {"spec":{"replicas":3}}}
    * @return the JSON of the stored object
@@ -372,8 +382,25 @@ public final class InMemoryApiServer implements AutoCloseable {
 
   private String patch(WriteTarget target, String mergePatch) {
     JsonNode patch = Json.parse(mergePatch);
-    return callTranslatingErrors(
-        () -> Json.write(writes.patch(target, old -> MergePatch.apply(old, patch))));
+    JsonNode stored =
+        callTranslatingErrors(() -> writes.patch(target, old -> MergePatch.apply(old, patch)));
+    warnOfDroppedConditions(patch, stored);
+    return Json.write(stored);
+  }
+
+  /** Without this warning, a test would go on with a healthy object, and might pass for nothing. */
+  private void warnOfDroppedConditions(JsonNode given, JsonNode stored) {
+    List<String> dropped = DroppedConditions.paths(given, stored);
+    if (!dropped.isEmpty()) {
+      LOGGER.log(
+          Level.WARNING,
+          "These health conditions of %s %s were not stored: %s. Conditions belong in healthConditions, and on this server those of a pod under status.%s. A patch of health needs patchStatus() and an enabled feature gate"
+              .formatted(
+                  stored.path("kind").asText(),
+                  Json.metadata(stored, "name"),
+                  dropped,
+                  HealthSchema.podField(version())));
+    }
   }
 
   /**
