@@ -13,6 +13,8 @@ import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.testkit.kubelet.FakeKubelet.Problem;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -30,6 +32,8 @@ import java.util.function.Consumer;
  */
 final class CsiNodeStatus {
 
+  private static final Logger LOGGER = System.getLogger(FakeKubelet.class.getName());
+
   private static final String CSI_NODES = "/apis/storage.k8s.io/v1/csinodes";
 
   /**
@@ -46,6 +50,7 @@ final class CsiNodeStatus {
   private final ApiCalls api;
   private final InstantSource clock;
   private boolean isDeregistered;
+  private boolean hasWarnedOfRegistration;
 
   CsiNodeStatus(String node, ApiCalls api, InstantSource clock) {
     this.node = node;
@@ -64,6 +69,10 @@ final class CsiNodeStatus {
     }
     List<StorageHealthCondition> reported = sorted(response.get());
     JsonNode csiNode = getOrCreate(driver);
+    boolean reportsFaults = !reported.isEmpty();
+    if (reportsFaults) {
+      warnOnceIfNotRegistered(csiNode, driver);
+    }
     List<StorageHealthCondition> stored = storedHealth(csiNode, driver);
     List<StorageHealthCondition> desired = desiredHealth(reported, stored, version);
     if (!ignoringMessagesAndTimes(stored).equals(ignoringMessagesAndTimes(desired))) {
@@ -75,9 +84,19 @@ final class CsiNodeStatus {
     }
     // A healthy response has no messages that could be lost, even if the stored healthy condition
     // has a message.
-    boolean reportsFaults = !reported.isEmpty();
     if (reportsFaults && !messages(stored).equals(messages(desired))) {
       reportProblem.accept("new messages are stored only with a new status or reason");
+    }
+  }
+
+  /** Logs instead of reporting a problem, because the health is stored all the same. */
+  private void warnOnceIfNotRegistered(JsonNode csiNode, String driver) {
+    if (!hasWarnedOfRegistration && !CsiNode.fromTree(csiNode).drivers().contains(driver)) {
+      hasWarnedOfRegistration = true;
+      LOGGER.log(
+          Level.WARNING,
+          "Driver %s is not registered in CSINode %s, so readers such as PodStorageHealth ignore its storage faults. Add it to spec.drivers"
+              .formatted(driver, node));
     }
   }
 

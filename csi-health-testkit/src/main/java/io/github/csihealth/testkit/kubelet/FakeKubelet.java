@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Simulates the health reporting of one node's kubelet: it polls a CSI driver, and stores the
@@ -36,15 +37,45 @@ import java.util.function.Function;
  * {@linkplain #withTimeout timeout} of two minutes, and sends no {@linkplain #withPaths paths}.
  * Without paths, {@code MountHealth} has nothing to check, and reports every volume as healthy.
  *
- * <p>The kubelet polls the driver's volumes in all pods on its node that have not terminated. It
- * runs no containers and mounts nothing, but assumes that the volumes are mounted. Unlike a real
- * kubelet v1.38, it polls sequentially, stores healthy conditions without a message, and registers
- * drivers only in {@code spec.drivers}. It does that only when it creates the CSINode, so if that
- * object exists already, register the driver in it yourself.
+ * <p>It runs no containers and mounts nothing, but assumes that the volumes are mounted. Unlike a
+ * real kubelet v1.38, it polls sequentially, stores healthy conditions without a message, and
+ * registers drivers only in {@code spec.drivers}.
  *
  * <p>It has no background threads. Call {@link #poll} once for each minute that passes in your
  * test. This class is thread-safe: {@code poll} and {@link #deregisterDriver} run on the calling
  * thread, and concurrent calls wait for each other.
+ *
+ * <h2>What health needs to appear</h2>
+ *
+ * <p>The driver's name is the one that its GetPluginInfo returns, so the channel must serve the
+ * Identity service as well as the Node service.
+ *
+ * <ul>
+ *   <li><b>On a pod:</b> the pod's {@code spec.nodeName} is the kubelet's node, the pod has not
+ *       terminated, and one of its volumes names a PersistentVolumeClaim (PVC) in its namespace.
+ *       That PVC is Bound, and it and its PersistentVolume (PV) refer to each other. The PV's
+ *       {@code spec.csi.driver} is the driver's name, and its {@code spec.csi.volumeHandle} is the
+ *       volume ID that the driver gets. {@link InMemoryApiServer#boundClaim} and {@link
+ *       InMemoryApiServer#runPod(String, String, String, String...) runPod} create such objects.
+ *       The kubelet skips all other volumes, including inline CSI volumes. The driver must offer
+ *       the node capability GET_VOLUME_HEALTH. Read the result with {@link Pod#volumeHealthOf}, by
+ *       the volume's name in the pod.
+ *   <li><b>On the CSINode:</b> the driver offers the node capability GET_STORAGE_HEALTH; no pod is
+ *       needed. The first successful NodeGetStorageHealth creates the CSINode, with the node's name
+ *       and with the driver in {@code spec.drivers}. If the CSINode exists already, add the driver
+ *       to that list yourself, or readers such as {@code PodStorageHealth} ignore its faults. Read
+ *       the result with {@code server.csiNode(node).storageHealthOf(driverName)}.
+ *   <li><b>On a PVC:</b> a kubelet never writes there. Also start a {@code HealthMonitor} from
+ *       {@code csi-health-runtime}, with the driver's name, a client for {@link
+ *       InMemoryApiServer#url}, and a {@code CsiSource} for the driver's Controller service. It
+ *       needs the same PVC and PV, but no pod. It polls in the background, so give it a short
+ *       interval, and wait until {@link InMemoryApiServer#claim} has the health.
+ * </ul>
+ *
+ * <p>For a node with several drivers, create a kubelet for each, and list all drivers in the
+ * CSINode. Each kubelet changes only the health of its own driver's volumes. Poll them one after
+ * another: with concurrent polls, one can overwrite what another has just stored in the same pod,
+ * until the next poll.
  */
 @Alpha("the kubelet of v1.37 does this only behind the alpha feature gate CSIVolumeHealth")
 @CheckReturnValue
@@ -56,6 +87,7 @@ public final class FakeKubelet {
   private final String node;
   private final Channel driver;
   private final ApiServer server;
+  private final Predicate<List<Pod>> missesVolumes;
   private final Duration timeout;
   private final InstantSource clock;
   private final VolumePaths paths;
@@ -70,18 +102,20 @@ public final class FakeKubelet {
       String node,
       Channel driver,
       ApiServer server,
+      Predicate<List<Pod>> missesVolumes,
       Duration timeout,
       InstantSource clock,
       VolumePaths paths) {
     this.node = node;
     this.driver = driver;
     this.server = server;
+    this.missesVolumes = missesVolumes;
     this.timeout = timeout;
     this.clock = clock;
     this.paths = paths;
     var api = new ApiCalls(server);
     this.calls = new NodeCalls(driver, timeout);
-    this.pods = new PodStatuses(node, api, clock, paths);
+    this.pods = new PodStatuses(node, api, clock, paths, new NoVolumeWarning(node, missesVolumes));
     this.csiNode = new CsiNodeStatus(node, api, clock);
   }
 
@@ -93,7 +127,9 @@ public final class FakeKubelet {
    * @param driver a channel to the driver's Identity and Node services
    */
   public static FakeKubelet of(String node, Channel driver, InMemoryApiServer server) {
-    return of(node, driver, new HttpApiServer(server.url(), server.version()));
+    var http = new HttpApiServer(server.url(), server.version());
+    return withDefaults(
+        node, driver, http, podsOfNode -> NoVolumeWarning.hasVolumeWithoutKubelet(server));
   }
 
   /**
@@ -104,8 +140,13 @@ public final class FakeKubelet {
    * @param driver a channel to the driver's Identity and Node services
    */
   public static FakeKubelet of(String node, Channel driver, ApiServer server) {
+    return withDefaults(node, driver, server, NoVolumeWarning::haveVolumes);
+  }
+
+  private static FakeKubelet withDefaults(
+      String node, Channel driver, ApiServer server, Predicate<List<Pod>> missesVolumes) {
     return new FakeKubelet(
-        node, driver, server, CSI_TIMEOUT, InstantSource.system(), VolumePaths.NONE);
+        node, driver, server, missesVolumes, CSI_TIMEOUT, InstantSource.system(), VolumePaths.NONE);
   }
 
   /**
@@ -113,7 +154,7 @@ public final class FakeKubelet {
    * clock. It keeps this kubelet's other settings, but no state from earlier polls.
    */
   public FakeKubelet withClock(InstantSource clock) {
-    return new FakeKubelet(node, driver, server, timeout, clock, paths);
+    return new FakeKubelet(node, driver, server, missesVolumes, timeout, clock, paths);
   }
 
   /**
@@ -121,7 +162,7 @@ public final class FakeKubelet {
    * settings, but no state from earlier polls.
    */
   public FakeKubelet withTimeout(Duration timeout) {
-    return new FakeKubelet(node, driver, server, timeout, clock, paths);
+    return new FakeKubelet(node, driver, server, missesVolumes, timeout, clock, paths);
   }
 
   /**
@@ -137,7 +178,8 @@ public final class FakeKubelet {
    */
   public FakeKubelet withPaths(
       BiFunction<Pod, String, Path> publish, Function<String, Path> staging) {
-    return new FakeKubelet(node, driver, server, timeout, clock, new VolumePaths(publish, staging));
+    return new FakeKubelet(
+        node, driver, server, missesVolumes, timeout, clock, new VolumePaths(publish, staging));
   }
 
   /** Returns the name of the kubelet's node. */
@@ -149,6 +191,14 @@ public final class FakeKubelet {
    * Polls the driver once for the health of each volume and of its storage, and writes the changes
    * to the API server. A real kubelet does this once a minute. Failed RPCs and API requests are
    * returned as problems, not thrown.
+   *
+   * <p>Two likely mistakes in a test are not returned as problems, but logged once as warnings:
+   *
+   * <ul>
+   *   <li>The kubelet has never had a volume to poll, although there are pods, and a volume that no
+   *       other kubelet is known to poll. It knows of another kubelet from that one's CSINode.
+   *   <li>The driver reports a storage fault, but the CSINode does not list the driver.
+   * </ul>
    *
    * @return the reasons why health was not stored as the driver reported it; empty if all of it was
    */

@@ -1,0 +1,104 @@
+package io.github.csihealth.testkit.kubelet;
+
+import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.testkit.LoggedWarnings;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The kubelet warns of a setup in which a test would never see its fault. */
+@Timeout(600)
+class SetupWarningsTest {
+  private static final StorageHealthReport UNREACHABLE =
+      StorageHealthReport.of(new StorageHealthCondition(STORAGE_UNREACHABLE, "NoPath", ""));
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  @AutoClose private final FakeDriver driver = FakeDriver.start().named("disks").healthy("vol-1");
+  private final FakeKubelet kubelet = FakeKubelet.of("node-a", driver.channel(), server);
+
+  private static List<String> warningsOfTwoPolls(FakeKubelet kubelet) {
+    return LoggedWarnings.during(
+        () -> {
+          assertThat(kubelet.poll()).isEmpty();
+          assertThat(kubelet.poll()).isEmpty();
+        });
+  }
+
+  private void assertWarnsOfNoVolume(FakeKubelet kubelet) {
+    assertThat(warningsOfTwoPolls(kubelet))
+        .singleElement()
+        .asString()
+        .contains("polled no volume", "node node-a", "driver disks");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"typo, disks, data", "node-a, typo, data", "node-a, disks, typo"})
+  void aMisspelledNameIsLoggedOnce(String node, String driverName, String claim) {
+    server.boundClaim("shop", "data", driverName, "vol-1");
+    assertThat(warningsOfTwoPolls(kubelet)).as("without pods").isEmpty();
+    server.runPod("shop", "web", node, claim);
+    assertWarnsOfNoVolume(kubelet);
+  }
+
+  @Test
+  void aPodWithoutVolumesIsAMistakeOnlyIfThereIsAVolume() {
+    server.runPod("shop", "web", "node-a");
+    assertThat(warningsOfTwoPolls(kubelet)).isEmpty();
+    server.boundClaim("shop", "data", "disks", "vol-1");
+    assertWarnsOfNoVolume(kubelet);
+  }
+
+  @Test
+  void aKubeletWithAnotherClientJudgesByThePodsOfItsNode() {
+    var http = new HttpApiServer(server.url(), server.version());
+    var other = FakeKubelet.of("node-a", driver.channel(), http);
+    server.runPod("shop", "stateless", "node-a");
+    assertThat(warningsOfTwoPolls(other)).isEmpty();
+    server.runPod("shop", "web", "node-a", "typo");
+    assertWarnsOfNoVolume(other);
+  }
+
+  @Test
+  void theVolumesOfAnotherKubeletAreNotMissed() {
+    server.boundClaim("shop", "data", "disks", "vol-1");
+    server.runPod("shop", "web", "node-b", "data");
+    assertThat(warningsOfTwoPolls(FakeKubelet.of("node-b", driver.channel(), server))).isEmpty();
+    assertThat(warningsOfTwoPolls(kubelet)).isEmpty();
+  }
+
+  @Test
+  void aPodThatMovesAwayIsNoMistake() {
+    server.boundClaim("shop", "data", "disks", "vol-1");
+    server.runPod("shop", "web", "node-a", "data");
+    kubelet.poll();
+    server.delete("pods", "shop", "web");
+    server.runPod("shop", "web", "node-b", "data");
+    assertThat(warningsOfTwoPolls(kubelet)).isEmpty();
+  }
+
+  @Test
+  void theStorageFaultOfAnUnregisteredDriverIsLoggedOnce() {
+    server.setStorageHealth("node-a", "shares");
+    assertThat(warningsOfTwoPolls(kubelet)).as("while healthy").isEmpty();
+    driver.setStorageHealth(UNREACHABLE);
+    assertThat(warningsOfTwoPolls(kubelet))
+        .singleElement()
+        .asString()
+        .contains("disks is not registered in CSINode node-a");
+  }
+
+  @Test
+  void theStorageFaultOfARegisteredDriverIsNotLogged() {
+    driver.setStorageHealth(UNREACHABLE);
+    assertThat(warningsOfTwoPolls(kubelet)).isEmpty();
+  }
+}
