@@ -249,7 +249,7 @@ public final class FakeCluster implements AutoCloseable {
   /**
    * Makes a node unreachable. Its pods become unready. After five minutes on the server's clock
    * they are deleted, but stay Terminating. The {@link #monitor()} reports the node's local volumes
-   * as Inaccessible.
+   * as Inaccessible, which replaces whatever you have reported for them.
    */
   public FakeCluster loseNode(String name) {
     nodes.lose(name);

@@ -16,12 +16,15 @@ import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.http.Reply;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -31,11 +34,14 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>A report applies to the volume that the PVC is bound to at the time of the call, so a PVC that
  * is recreated with a new volume is healthy. Each method stores its effect before it returns,
- * unless the monitor has been {@linkplain #kill killed}.
+ * unless the monitor has been {@linkplain #kill killed}. If a running monitor cannot store a fault
+ * that you report, as for a PVC without a CSI volume, it logs a warning.
  *
  * <p>This class is thread-safe, so a test may call it while the operator and the cluster run.
  */
 public final class FakeMonitor {
+  private static final Logger LOGGER = System.getLogger(FakeMonitor.class.getName());
+
   private static final VolumeHealthReport NODE_LOST =
       VolumeHealthReport.of(
           new VolumeHealthCondition(VolumeHealthStatusType.INACCESSIBLE, "NodeLost", ""));
@@ -106,8 +112,29 @@ public final class FakeMonitor {
         namespace,
         name);
     responses.put(claim.volumeName(), report);
-    server.exclusively(this::poll);
+    server.exclusively(
+        () -> {
+          poll();
+          if (isRunning && report.isPresent()) {
+            warnOfUnstoredFaults(namespace, name, report.get());
+          }
+        });
     return this;
+  }
+
+  private void warnOfUnstoredFaults(String namespace, String name, VolumeHealthReport report) {
+    // The natural order of conditions ignores their messages.
+    var unstored = new TreeSet<>(report.conditions());
+    server
+        .storedObject(FakeObjects.CLAIMS, namespace, name)
+        .map(Claim::fromTree)
+        .ifPresent(claim -> claim.health().conditions().forEach(unstored::remove));
+    if (!unstored.isEmpty()) {
+      LOGGER.log(
+          Level.WARNING,
+          "The monitor has not stored these faults on PVC %s/%s: %s. The PVC needs a CSI PersistentVolume with a volume handle of its own, not on a lost node, and has room for 16 conditions"
+              .formatted(namespace, name, unstored));
+    }
   }
 
   /**

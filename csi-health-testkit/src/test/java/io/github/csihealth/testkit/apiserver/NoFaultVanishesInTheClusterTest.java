@@ -1,0 +1,77 @@
+package io.github.csihealth.testkit.apiserver;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.testkit.LoggedWarnings;
+import io.github.csihealth.testkit.arbitraries.HealthArbitraries;
+import java.util.List;
+import java.util.TreeSet;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.statistics.Statistics;
+
+/** The monitor of a {@link FakeCluster} stores each fault that a test reports, or else warns. */
+class NoFaultVanishesInTheClusterTest {
+
+  enum Setup {
+    NORMAL,
+    DISABLED_FEATURE_GATE,
+    MISSING_VOLUME
+  }
+
+  @Property(tries = 40, seed = "1")
+  void aReportWarnsExactlyOfTheFaultsThatAreNotStored(
+      @ForAll KubernetesVersion version,
+      @ForAll Setup setup,
+      @ForAll("series") List<VolumeHealthReport> reports) {
+    try (var server = InMemoryApiServer.start(version);
+        var cluster = FakeCluster.on(server)) {
+      BoundClaim bound = server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1");
+      server.setVolumeHealthEnabled(setup != Setup.DISABLED_FEATURE_GATE);
+      if (setup == Setup.MISSING_VOLUME) {
+        server.delete("persistentvolumes", "", bound.volumeName());
+      }
+      for (VolumeHealthReport report : reports) {
+        List<String> warnings =
+            LoggedWarnings.during(() -> cluster.monitor().report("shop", "data", report));
+
+        var lost = new TreeSet<VolumeHealthCondition>(report.conditions());
+        server.claim("shop", "data").health().conditions().forEach(lost::remove);
+        Statistics.collect(lost.isEmpty());
+        if (lost.isEmpty()) {
+          assertThat(warnings).isEmpty();
+        } else {
+          assertThat(warnings).singleElement().asString().contains("shop/data", lost.toString());
+          // Only the faults that a partly unknown report keeps can take the room of new ones.
+          assertThat(setup == Setup.MISSING_VOLUME || report.isUnknown()).isTrue();
+        }
+      }
+    }
+    Statistics.coverage(isStored -> isStored.check(false).count(count -> count > 0));
+  }
+
+  @Example
+  void aKilledMonitorKeepsTheFaultForItsRestart() {
+    try (var server = InMemoryApiServer.start();
+        var cluster = FakeCluster.on(server)) {
+      server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1");
+      FakeMonitor monitor = cluster.monitor().kill();
+      assertThat(LoggedWarnings.during(() -> monitor.report("shop", "data", DATA_LOSS, "Gone")))
+          .isEmpty();
+      monitor.restart();
+      assertThat(server.claim("shop", "data").health().has(DATA_LOSS)).isTrue();
+    }
+  }
+
+  @Provide
+  Arbitrary<List<VolumeHealthReport>> series() {
+    return HealthArbitraries.volumeReportSeries();
+  }
+}
