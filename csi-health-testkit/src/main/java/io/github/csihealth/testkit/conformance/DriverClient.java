@@ -132,7 +132,7 @@ final class DriverClient {
   void endRuleIfSecretsAreMissing() throws RuleEndedException {
     if (missingSecretsError != null) {
       throw RuleEndedException.inconclusive(
-          missingSecretsError + " and requires secrets: pass them with --secrets");
+          missingSecretsError + " and requires secrets: pass them with secrets() (--secrets)");
     }
   }
 }

@@ -71,7 +71,10 @@ enum LegacyCall {
       return;
     }
     if (this == NODE && trial.volumes().pathsOf(volumeId).publish().isEmpty()) {
-      throw notSetUp("needs the path at which " + volumeId + " is published (--volume-path)");
+      throw notSetUp(
+          "needs the path at which "
+              + volumeId
+              + " is published: use volumePaths() to give it (--volume-path)");
     }
     if (this != LIST && send(trial, volumeId).codeOrInconclusive() == Status.Code.NOT_FOUND) {
       throw userVolumeNotFound(volumeId);
@@ -83,8 +86,8 @@ enum LegacyCall {
    */
   RuleEndedException userVolumeNotFound(String volumeId) {
     return inconclusive(
-        "%s does not find volume %s: check --volume-id%s"
-            .formatted(method, volumeId, this == NODE ? " and --volume-path" : ""));
+        "%s does not find volume %s: check volumes() (--volume-id)%s"
+            .formatted(method, volumeId, this == NODE ? " and volumePaths() (--volume-path)" : ""));
   }
 
   /** Injects a fault into a volume, for this RPC to report. */

@@ -200,7 +200,8 @@ final class VolumeProvisioner {
       throws RuleEndedException {
     RpcResult<R> result = driver.call(method, request);
     if (result.response() == null) {
-      String advice = "see the driver's log, or give existing volumes (--volume-id)";
+      String advice =
+          "see the driver's log, or use volumes() to give existing volumes (--volume-id)";
       if (REJECTED_PARAMETERS.contains(result.status().getCode())) {
         advice +=
             ". If the driver requires parameters, pass them with volumeParameters (--volume-parameters)";

@@ -52,7 +52,7 @@ class GivenVolumesTest {
             .isEqualTo(
                 "volume a is not published on the driver's node (NodeGetVolumeHealth answered "
                     + code
-                    + " \"not published\"): give volumes that are (--volume-id)");
+                    + " \"not published\"): use volumes() to give volumes that are (--volume-id)");
       }
     }
   }
@@ -73,7 +73,7 @@ class GivenVolumesTest {
         .extracting(RuleResult::detail)
         .contains(
             "there is no volume a (ControllerGetVolumeHealth answered NOT_FOUND \"the volume does not exist\"):"
-                + " give volumes that exist (--volume-id)");
+                + " use volumes() to give volumes that exist (--volume-id)");
   }
 
   @Test

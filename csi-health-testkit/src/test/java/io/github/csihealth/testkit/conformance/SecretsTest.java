@@ -60,7 +60,7 @@ class SecretsTest {
         .extracting(RuleResult::detail)
         .contains(
             "ControllerListVolumeHealth answered INVALID_ARGUMENT \"missing ID field 'userID' in secrets\" and requires secrets:"
-                + " pass them with --secrets");
+                + " pass them with secrets() (--secrets)");
     assertThat(conformance.secrets(Map.of("userID", "health")).run())
         .as("with secrets, the driver has no excuse")
         .anyMatch(result -> result.verdict() == Verdict.FAIL);
