@@ -52,7 +52,9 @@ import net.jqwik.api.Tuple;
  *   <li>Storage health: {@link StorageHealthCondition}, {@link StorageHealthReport}, {@link
  *       StorageHealthStatus} and {@link StorageUpdate}.
  *   <li>Kubernetes objects: {@link Claim}, {@link PersistentVolume}, {@link Pod} and {@link
- *       CsiNode}. A pod is running; {@link #podsInAnyPhase} gives the other phases too.
+ *       CsiNode}. A pod is running; {@link #podsInAnyPhase} gives the other phases too. These
+ *       objects are generated separately, and do not refer to each other. For a pod, a PVC and a
+ *       PersistentVolume that do, use {@code TestCluster.Volume}.
  *   <li>CSI messages: {@link VolumeHealth}, {@link ControllerGetVolumeHealthResponse}, {@link
  *       ControllerListVolumeHealthResponse}, {@link NodeGetVolumeHealthResponse} and {@link
  *       NodeGetStorageHealthResponse}.
@@ -430,7 +432,11 @@ public final class HealthArbitraries {
         .as((stored, edit) -> new StorageUpdate(stored, edit.nextReport(withoutTimes(stored))));
   }
 
-  /** Generates bound PersistentVolumeClaims (PVCs) whose health comes from the given generator. */
+  /**
+   * Generates bound PersistentVolumeClaims (PVCs) whose health comes from the given generator. They
+   * do not match the generated pods and PersistentVolumes; {@code TestCluster.Volume} has a
+   * matching set.
+   */
   public static Arbitrary<Claim> claims(Arbitrary<VolumeHealthStatus> statuses) {
     return claimJson(statuses).map(Claim::parse);
   }
@@ -447,7 +453,8 @@ public final class HealthArbitraries {
   /**
    * Generates PersistentVolumes (PVs) with any access modes and either volume mode. Most are Bound
    * and have a CSI driver, with a volume handle in one of the forms that real drivers use. Others
-   * are Available, Released or Failed, or have no CSI driver.
+   * are Available, Released or Failed, or have no CSI driver. They do not match the generated PVCs;
+   * {@code TestCluster.Volume} has a matching set.
    */
   public static Arbitrary<PersistentVolume> persistentVolumes() {
     return persistentVolumeJson().map(PersistentVolume::parse);
@@ -460,6 +467,7 @@ public final class HealthArbitraries {
 
   /**
    * Generates running pods with one to three volumes, whose health comes from the given generator.
+   * They do not match the generated PVCs; {@code TestCluster.Volume} has a matching set.
    */
   public static Arbitrary<Pod> pods(Arbitrary<VolumeHealthStatus> statuses) {
     return podJson(statuses, KubernetesVersion.V1_38).map(Pod::parse);

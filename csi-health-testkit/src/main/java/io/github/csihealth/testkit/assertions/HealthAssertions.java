@@ -83,7 +83,12 @@ public final class HealthAssertions {
         VolumeHealthCondition::status);
   }
 
-  /** Returns assertions on the health of a pod's volumes. */
+  /**
+   * Returns assertions on the health of a pod's volumes, as stored on the pod itself. They cover
+   * neither the pod's PVCs nor the CSINode of its node, so {@code isHealthy()} passes despite a
+   * fault there. Assert on those objects too, or combine all three with {@link
+   * io.github.csihealth.model.PodStorageHealth#of}.
+   */
   public static HealthGroupAssert<Pod, VolumeHealthStatusType, VolumeHealthCondition> assertThat(
       Pod actual) {
     return new HealthGroupAssert<>(actual, ObservedGroup::of, VolumeHealthCondition::status);

@@ -27,7 +27,8 @@ public final class HealthGroupAssert<A, S, C extends HealthCondition<C>>
 
   /**
    * Verifies that each volume or driver {@linkplain HealthAssert#isHealthy is healthy}. A list
-   * response with a next token fails, because it is incomplete.
+   * response with a next token fails, because it is incomplete. For a pod, this checks only the pod
+   * itself, and neither its PVCs nor the CSINode of its node.
    */
   public HealthGroupAssert<A, S, C> isHealthy() {
     ObservedGroup<C> group = group();

@@ -11,7 +11,9 @@ import java.util.function.Consumer;
  * connection or a malformed response.
  *
  * <pre>{@code
+ * // One call only. A poller recovers from that within the same poll.
  * driver.failNext(LIST_VOLUME_HEALTH, DriverFault.cut());
+ * // Every call for this volume, until you call recover.
  * driver.fail(GET_VOLUME_HEALTH, DriverFault.hang(), get -> get.getVolumeId().equals("vol-7"));
  * }</pre>
  */
