@@ -41,6 +41,9 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
   }
 
   void storeHealth(LiveCluster.Key key, VolumeHealthReport report) {
+    if (!server.isVolumeHealthEnabled() && !claim(key).path("status").has("healthStatus")) {
+      return; // The server would drop the health, and warn of what the history intends.
+    }
     var next =
         HealthReconciler.reconcile(Claim.fromTree(claim(key)).health(), report, clock.instant());
     // In a merge patch, null removes the field.

@@ -8,6 +8,8 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.testkit.LoggedWarnings;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries;
+import io.github.csihealth.testkit.cluster.ClusterHistory;
+import io.github.csihealth.testkit.cluster.LiveCluster;
 import java.util.List;
 import java.util.TreeSet;
 import net.jqwik.api.Arbitrary;
@@ -55,6 +57,14 @@ class NoFaultVanishesInTheClusterTest {
       }
     }
     Statistics.coverage(isStored -> isStored.check(false).count(count -> count > 0));
+  }
+
+  /** A history disables the feature gate on purpose, so that is no reason for a warning. */
+  @Property(tries = 20, seed = "1")
+  void aHistoryLogsNoWarning(@ForAll ClusterHistory history, @ForAll boolean hasMonitor) {
+    ClusterHistory prepared = hasMonitor ? history.after(LiveCluster::startMonitor) : history;
+    assertThat(LoggedWarnings.during(() -> prepared.play(cluster -> () -> {}, cluster -> {})))
+        .isEmpty();
   }
 
   @Example
