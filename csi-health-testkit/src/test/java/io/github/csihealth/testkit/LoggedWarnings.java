@@ -7,10 +7,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/**
- * Collects the warnings that the fakes log on the current thread, so tests that run in parallel do
- * not see each other's.
- */
+/** Collects the warnings that the fakes log on the current thread. */
 public final class LoggedWarnings extends Handler {
   private static final Logger TESTKIT = Logger.getLogger("io.github.csihealth.testkit");
 

@@ -12,11 +12,13 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The kubelet warns of a setup in which a test would never see its fault. */
 @Timeout(600)
+@Isolated("adds a log handler")
 class SetupWarningsTest {
   private static final StorageHealthReport UNREACHABLE =
       StorageHealthReport.of(new StorageHealthCondition(STORAGE_UNREACHABLE, "NoPath", ""));
