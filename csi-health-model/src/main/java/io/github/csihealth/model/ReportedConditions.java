@@ -37,6 +37,9 @@ final class ReportedConditions {
   private static final String UNRECOGNIZED = "unknown status or mode, not written: ";
   private static final String UNDETERMINED = "health could not be determined: ";
 
+  /** Starts the problem of a report that cannot keep all of its conditions. */
+  static final String TOO_MANY = "only the worst ";
+
   private ReportedConditions() {}
 
   /**
@@ -132,8 +135,7 @@ final class ReportedConditions {
   /** Returns as many of the conditions as fit, and adds a problem if that is not all of them. */
   private static <C> ImmutableList<C> mostSevere(SortedSet<C> conditions, List<String> problems) {
     if (conditions.size() > MAX_CONDITIONS) {
-      problems.add(
-          "only the worst %d of %d are written".formatted(MAX_CONDITIONS, conditions.size()));
+      problems.add(TOO_MANY + "%d of %d are written".formatted(MAX_CONDITIONS, conditions.size()));
     }
     return ImmutableList.copyOf(Iterables.limit(conditions, MAX_CONDITIONS));
   }

@@ -124,6 +124,17 @@ class VolumeHealthReportTest {
   }
 
   @Test
+  void repairsDoNotCrowdALossOutOfTheProblems() {
+    var conditions = new ArrayList<VolumeHealthCondition>();
+    for (int i = 0; i < 24; i++) {
+      conditions.add(new VolumeHealthCondition(DEGRADED, "disk-" + i, ""));
+    }
+    assertThat(VolumeHealthReport.of(conditions).problems())
+        .hasSize(20)
+        .contains("only the worst 16 of 24 are written");
+  }
+
+  @Test
   void aReasonThatIsTooLongKeepsItsStart() {
     String reason =
         VolumeHealthReport.of(degraded("x".repeat(257), "")).conditions().get(0).reason();
