@@ -97,13 +97,14 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   /**
    * Returns what is known if this report follows an earlier one. Normally that is this report. If
    * it is {@linkplain #isUnknown unknown}, even in part, the result is unknown too, and keeps the
-   * earlier conditions.
+   * earlier conditions. If there are more than 16 in all, the most severe stay, and {@link
+   * #problems} says so.
    */
   public StorageHealthReport after(@Nullable StorageHealthReport earlier) {
     if (!isUnknown() || earlier == null) {
       return this;
     }
-    StorageHealthReport known = of(addedTo(earlier.conditions()));
+    StorageHealthReport known = of(SortedConditions.union(conditions(), earlier.conditions()));
     StorageHealthReport unknown = of(unknownConditions());
     return combine(List.of(known, unknown));
   }

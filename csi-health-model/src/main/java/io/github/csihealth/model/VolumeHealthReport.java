@@ -118,13 +118,14 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
   /**
    * Returns what is known if this report follows an earlier one. Normally that is this report. If
    * it is {@linkplain #isUnknown unknown}, even in part, the result is unknown too, and keeps the
-   * earlier conditions.
+   * earlier conditions. If there are more than 16 in all, the most severe stay, and {@link
+   * #problems} says so.
    */
   public VolumeHealthReport after(@Nullable VolumeHealthReport earlier) {
     if (!isUnknown() || earlier == null) {
       return this;
     }
-    VolumeHealthReport known = of(addedTo(earlier.conditions()));
+    VolumeHealthReport known = of(SortedConditions.union(conditions(), earlier.conditions()));
     VolumeHealthReport unknown = of(unknownConditions());
     return combine(List.of(known, unknown));
   }
