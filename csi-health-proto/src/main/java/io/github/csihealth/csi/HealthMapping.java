@@ -1,5 +1,7 @@
 package io.github.csihealth.csi;
 
+import java.util.Collection;
+import java.util.Comparator;
 import com.google.common.collect.Iterables;
 import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.UnknownFieldSet;
@@ -60,6 +62,11 @@ public final class HealthMapping {
 
   /** The most entries that kubelet accepts in a {@code NodeGetStorageHealth} response. */
   private static final int MAX_BACKENDS = 16;
+
+  /** The order in which storage conditions get a place in a response that cannot hold them all. */
+  private static final Comparator<StorageHealthCondition> WORST_AND_WIDEST_FIRST =
+      Comparator.comparing(StorageHealthCondition::status)
+          .thenComparingInt(HealthMapping::countModes);
 
   /**
    * The entry that marks a partly unknown report: a check has failed, so there may be more faults
@@ -239,7 +246,11 @@ public final class HealthMapping {
   /**
    * Converts a report on a driver's storage backends to a {@code NodeGetStorageHealth} response.
    * The response has at most 16 entries, the worst ones, because kubelet v1.37 would drop a longer
-   * response entirely. Reasons and messages are truncated to CSI's limit of 128 bytes. If one check
+   * response entirely. A condition with only an access mode takes 2 entries, and one with only a
+   * volume mode takes 4. Of equally severe conditions, those that name fewer modes are kept,
+   * because they concern more volumes. This method does not log what it leaves out.
+   *
+   * <p>Reasons and messages are truncated to CSI's limit of 128 bytes. If one check
    * failed and another found a fault, the last entry has status 0 and the reason {@code
    * HealthUnknown}.
    *
@@ -248,23 +259,36 @@ public final class HealthMapping {
    */
   public static NodeGetStorageHealthResponse toMessage(StorageHealthReport report) {
     requireKnown(report, "the storage");
+    int limit = report.isUnknown() ? MAX_BACKENDS - 1 : MAX_BACKENDS;
+    Collection<StorageBackendHealth> backends = toDistinctBackends(report.conditions());
+    if (backends.size() > limit) {
+      backends =
+          toDistinctBackends(report.conditions().stream().sorted(WORST_AND_WIDEST_FIRST).toList());
+    }
+    var response =
+        NodeGetStorageHealthResponse.newBuilder()
+            .addAllBackendHealth(Iterables.limit(backends, limit));
+    if (report.isUnknown()) {
+      response.addBackendHealth(STORAGE_CHECK_FAILED);
+    }
+    return response.build();
+  }
+
+  private static int countModes(StorageHealthCondition condition) {
+    return (condition.accessMode() == null ? 0 : 1) + (condition.volumeMode() == null ? 0 : 1);
+  }
+
+  private static Collection<StorageBackendHealth> toDistinctBackends(
+      List<StorageHealthCondition> conditions) {
     // Conditions whose modes overlap give entries that differ only in their message. CSI allows
     // only one of those, so the key is the entry without its message.
     var distinct = new LinkedHashMap<StorageBackendHealth, StorageBackendHealth>();
-    for (StorageHealthCondition condition : report.conditions()) {
+    for (StorageHealthCondition condition : conditions) {
       for (StorageBackendHealth backend : toBackends(condition)) {
         distinct.putIfAbsent(backend.toBuilder().clearMessage().build(), backend);
       }
     }
-    var response = NodeGetStorageHealthResponse.newBuilder();
-    if (report.isUnknown()) {
-      response
-          .addAllBackendHealth(Iterables.limit(distinct.values(), MAX_BACKENDS - 1))
-          .addBackendHealth(STORAGE_CHECK_FAILED);
-    } else {
-      response.addAllBackendHealth(Iterables.limit(distinct.values(), MAX_BACKENDS));
-    }
-    return response.build();
+    return distinct.values();
   }
 
   private static List<StorageBackendHealth> toBackends(StorageHealthCondition condition) {

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi;
 
+import java.util.List;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
@@ -84,6 +85,19 @@ class HealthMessagesTest {
 
     assertThat(backends).hasSize(16);
     assertThat(backends.get(0).getReason()).isEqualTo("NoPath");
+  }
+
+  @Test
+  void aConditionOfAllVolumesIsSentBeforeNarrowerOnes() {
+    var ofAllVolumes = new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "");
+    var conditions = new ArrayList<>(List.of(ofAllVolumes));
+    for (int i = 0; i < 4; i++) {
+      conditions.add(storage(null, VolumeMode.BLOCK).with("PathLost" + i, ""));
+    }
+
+    var message = HealthMapping.toMessage(StorageHealthReport.of(conditions));
+
+    assertThat(HealthMapping.toReport(message).conditions()).hasSize(16).contains(ofAllVolumes);
   }
 
   @Test
