@@ -3,7 +3,6 @@ package io.github.csihealth.csi.driver;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableMap;
-import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.model.StorageHealthReport;
@@ -108,13 +107,15 @@ final class SourcePipelines {
   /** Returns the calls of {@link HealthService#storage}. */
   SourceCalls<NodeGetStorageHealthResponse> forStorage(HealthSource<StorageHealthReport> source) {
     var log = new ProblemLog("storage");
+    var limitLog = new ProblemLog("storage");
     var lastFindings = new LastFindings<String, StorageHealthReport>(StorageHealthReport::after);
     return connect(
         "storage",
         source,
         (request, report) -> {
           StorageHealthReport current = new SafeReports(request, log).sanitizeStorage(report);
-          return HealthMapping.toMessage(lastFindings.recordAndRepeatEarlier(STORAGE_KEY, current));
+          StorageHealthReport withRepeats = lastFindings.recordAndRepeatEarlier(STORAGE_KEY, current);
+          return StorageResponses.of(withRepeats, limitLog);
         });
   }
 
