@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.driver;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Strings;
@@ -59,6 +60,9 @@ final class SafeReports {
 
   private static final String NO_ID = "a report without a volume ID was left out of the list";
 
+  private static final String NULL_REPORT =
+      "the source returned null for volume %s; use VolumeHealthReport.HEALTHY, or UNKNOWN if its check failed";
+
   private final boolean hasSecrets;
   private final UnaryOperator<String> redactor;
   private final ProblemLog log;
@@ -88,6 +92,7 @@ final class SafeReports {
     var unhealthy = ImmutableMap.<String, VolumeHealthReport>builder();
     volumes.forEach(
         (volumeId, report) -> {
+          requireNonNull(report, () -> NULL_REPORT.formatted(volumeId));
           VolumeHealthReport safe = sanitizeVolume(volumeId, report);
           if (!safe.equals(VolumeHealthReport.HEALTHY)) {
             unhealthy.put(volumeId, safe);

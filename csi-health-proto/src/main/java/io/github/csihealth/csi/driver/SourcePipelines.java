@@ -69,6 +69,7 @@ final class SourcePipelines {
     return connect(
         name,
         source,
+        "return Optional.empty() for a volume that does not exist, and throw if the check failed",
         (request, report) -> {
           String volumeId = request.volumeId();
           var key = new VolumeKey(volumeId, request.volumePublishPath());
@@ -95,6 +96,7 @@ final class SourcePipelines {
     return connect(
         "list",
         source,
+        "return an empty map if all volumes are healthy, and throw if the check failed",
         (request, reports) -> {
           var safeReports = new SafeReports(request, log);
           var unhealthy =
@@ -112,9 +114,11 @@ final class SourcePipelines {
     return connect(
         "storage",
         source,
+        "return StorageHealthReport.HEALTHY if the storage is healthy, and UNKNOWN if the check failed",
         (request, report) -> {
           StorageHealthReport current = new SafeReports(request, log).sanitizeStorage(report);
-          StorageHealthReport withRepeats = lastFindings.recordAndRepeatEarlier(STORAGE_KEY, current);
+          StorageHealthReport withRepeats =
+              lastFindings.recordAndRepeatEarlier(STORAGE_KEY, current);
           return StorageResponses.of(withRepeats, limitLog);
         });
   }
@@ -122,14 +126,20 @@ final class SourcePipelines {
   /**
    * Returns calls that pass each result of the source through {@code steps}, unless the call has
    * timed out.
+   *
+   * @param insteadOfNull the advice for the author of a source that returns null
    */
   private <R, T> SourceCalls<T> connect(
-      String name, HealthSource<R> source, BiFunction<HealthRequest, R, T> steps) {
+      String name,
+      HealthSource<R> source,
+      String insteadOfNull,
+      BiFunction<HealthRequest, R, T> steps) {
     requireNonNull(source, "source");
     return new SourceCalls<>(
         name,
         request -> {
           R result = source.get(request);
+          requireNonNull(result, () -> "the source returned null; " + insteadOfNull);
           return () -> steps.apply(request, result);
         },
         threads,

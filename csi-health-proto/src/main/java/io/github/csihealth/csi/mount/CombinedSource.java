@@ -59,6 +59,9 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
    */
   private static final Duration START_WAIT_WITH_FAULT = Duration.ofMillis(200);
 
+  private static final String RETURNED_NULL =
+      "the source passed to MountHealth.and returned null; return Optional.empty() for a volume that does not exist";
+
   private final SharedCalls<HealthRequest, Optional<VolumeHealthReport>> driverChecks;
   private final Function<HealthRequest, VolumeHealthReport> mountChecks;
   private final Duration mountTimeout;
@@ -77,7 +80,7 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
       SourceThreads driverThreads) {
     this.driverChecks =
         new SharedCalls<>(
-            request -> Completion.of(requireNonNull(driverSource.get(request))),
+            request -> Completion.of(requireNonNull(driverSource.get(request), RETURNED_NULL)),
             request ->
                 new SourceThreads.Subject(/* source= */ "MountHealth.and", request.volumeId()),
             driverThreads);
