@@ -1,5 +1,7 @@
 package io.github.csihealth.csi;
 
+import static io.github.csihealth.csi.internal.mapping.Markers.CHECK_FAILED;
+import static io.github.csihealth.csi.internal.mapping.Markers.STORAGE_CHECK_FAILED;
 import java.util.Collection;
 import java.util.Comparator;
 import com.google.common.collect.Iterables;
@@ -67,17 +69,6 @@ public final class HealthMapping {
   private static final Comparator<StorageHealthCondition> WORST_AND_WIDEST_FIRST =
       Comparator.comparing(StorageHealthCondition::status)
           .thenComparingInt(HealthMapping::countModes);
-
-  /**
-   * The entry that marks a partly unknown report: a check has failed, so there may be more faults
-   * than the other entries show.
-   */
-  private static final VolumeHealthEntry CHECK_FAILED =
-      VolumeHealthEntry.newBuilder().setReason("HealthUnknown").build();
-
-  /** The counterpart of {@link #CHECK_FAILED} for storage backends. */
-  private static final StorageBackendHealth STORAGE_CHECK_FAILED =
-      StorageBackendHealth.newBuilder().setReason(CHECK_FAILED.getReason()).build();
 
   private HealthMapping() {}
 
