@@ -2,13 +2,13 @@ package io.github.csihealth.csi;
 
 import static io.github.csihealth.csi.internal.mapping.Markers.CHECK_FAILED;
 import static io.github.csihealth.csi.internal.mapping.Markers.STORAGE_CHECK_FAILED;
-import java.util.Collection;
-import java.util.Comparator;
+
 import com.google.common.collect.Iterables;
 import com.google.errorprone.annotations.CheckReturnValue;
 import com.google.protobuf.UnknownFieldSet;
 import io.github.csihealth.csi.internal.mapping.EntryFields;
 import io.github.csihealth.csi.internal.mapping.LegacyCondition;
+import io.github.csihealth.csi.internal.mapping.Markers;
 import io.github.csihealth.csi.internal.mapping.PartialReports;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
@@ -21,7 +21,6 @@ import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.Alpha;
-import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.StorageHealthCondition;
@@ -33,6 +32,8 @@ import io.github.csihealth.model.VolumeMode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -96,7 +97,12 @@ public final class HealthMapping {
     boolean hasFaultsAndFailedCheck =
         !report.isUnknown() && health.getHealthStatusesList().contains(CHECK_FAILED);
     if (hasFaultsAndFailedCheck) {
-      return intern(PartialReports.ofVolume(withoutUnknown(conditions)));
+      var found =
+          health.getHealthStatusesList().stream()
+              .filter(entry -> !Markers.isMarker(entry))
+              .map(HealthMapping::toVolumeHealthCondition)
+              .toList();
+      return intern(PartialReports.ofVolume(found));
     }
     return intern(report);
   }
@@ -107,10 +113,6 @@ public final class HealthMapping {
         entry.getReason(),
         entry.getMessage(),
         statusText(entry.getStatusValue()));
-  }
-
-  private static <C extends HealthCondition<C>> List<C> withoutUnknown(List<C> conditions) {
-    return conditions.stream().filter(HealthCondition::isKnown).toList();
   }
 
   /** Returns an equal report from {@link #RECENT}, or else caches this report and returns it. */
@@ -138,7 +140,12 @@ public final class HealthMapping {
     boolean hasFaultsAndFailedCheck =
         !report.isUnknown() && response.getBackendHealthList().contains(STORAGE_CHECK_FAILED);
     if (hasFaultsAndFailedCheck) {
-      return PartialReports.ofStorage(withoutUnknown(conditions));
+      var found =
+          response.getBackendHealthList().stream()
+              .filter(entry -> !Markers.isMarker(entry))
+              .map(HealthMapping::toStorageHealthCondition)
+              .toList();
+      return PartialReports.ofStorage(found);
     }
     return report;
   }
@@ -241,9 +248,8 @@ public final class HealthMapping {
    * volume mode takes 4. Of equally severe conditions, those that name fewer modes are kept,
    * because they concern more volumes. This method does not log what it leaves out.
    *
-   * <p>Reasons and messages are truncated to CSI's limit of 128 bytes. If one check
-   * failed and another found a fault, the last entry has status 0 and the reason {@code
-   * HealthUnknown}.
+   * <p>Reasons and messages are truncated to CSI's limit of 128 bytes. If one check failed and
+   * another found a fault, the last entry has status 0 and the reason {@code HealthUnknown}.
    *
    * @throws StatusRuntimeException {@code INTERNAL} if the health is entirely unknown, because a
    *     response without conditions would mean healthy

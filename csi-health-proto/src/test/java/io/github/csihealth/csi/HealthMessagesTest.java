@@ -1,6 +1,5 @@
 package io.github.csihealth.csi;
 
-import java.util.List;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
@@ -18,6 +17,7 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeMode;
 import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The messages that {@link HealthMapping} makes of reports. */
@@ -98,6 +98,22 @@ class HealthMessagesTest {
     var message = HealthMapping.toMessage(StorageHealthReport.of(conditions));
 
     assertThat(HealthMapping.toReport(message).conditions()).hasSize(16).contains(ofAllVolumes);
+  }
+
+  @Test
+  void anUnrecognizedStatusIsNamedBesideAFailedCheckButMarkersAreNot() {
+    var message =
+        ScriptedDriver.health(
+            "vol-1",
+            ScriptedDriver.entry(1, "Slow", ""),
+            ScriptedDriver.entry(0, "LastKnownHealth", ""),
+            ScriptedDriver.entry(4, "New", ""),
+            ScriptedDriver.entry(0, "HealthUnknown", ""));
+
+    assertThat(HealthMapping.toReport(message).problems())
+        .containsExactly(
+            "unknown status or mode, not written: 4/New",
+            "health could not be determined: Unknown/HealthUnknown");
   }
 
   @Test

@@ -25,4 +25,12 @@ public final class Markers {
       VolumeHealthEntry.newBuilder().setReason("LastKnownHealth").build();
 
   private Markers() {}
+
+  public static boolean isMarker(VolumeHealthEntry entry) {
+    return entry.equals(CHECK_FAILED) || entry.equals(END_OF_REPEATS);
+  }
+
+  public static boolean isMarker(StorageBackendHealth entry) {
+    return entry.equals(STORAGE_CHECK_FAILED);
+  }
 }
