@@ -2,6 +2,7 @@ package io.github.csihealth.csi.internal.poll;
 
 import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
+import io.github.csihealth.csi.internal.mapping.Markers;
 import io.github.csihealth.csi.internal.redact.Redactor;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
@@ -9,7 +10,10 @@ import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** Removes the secrets that were sent to a driver from its responses. */
+/**
+ * Removes the secrets that were sent to a driver from its responses. {@link Markers} stay as they
+ * are: their text is constant, and without them a partial response would clear stored faults.
+ */
 public final class RedactedHealth {
 
   private final Map<String, String> secrets;
@@ -32,9 +36,11 @@ public final class RedactedHealth {
     }
     VolumeHealth.Builder redacted = health.toBuilder();
     for (VolumeHealthEntry.Builder entry : redacted.getHealthStatusesBuilderList()) {
-      entry
-          .setReason(withoutSecrets.get().apply(entry.getReason()))
-          .setMessage(withoutSecrets.get().apply(entry.getMessage()));
+      if (!Markers.isMarker(entry.build())) {
+        entry
+            .setReason(withoutSecrets.get().apply(entry.getReason()))
+            .setMessage(withoutSecrets.get().apply(entry.getMessage()));
+      }
     }
     return redacted.build();
   }
@@ -42,9 +48,11 @@ public final class RedactedHealth {
   public NodeGetStorageHealthResponse redact(NodeGetStorageHealthResponse storage) {
     var redacted = storage.toBuilder();
     for (var backend : redacted.getBackendHealthBuilderList()) {
-      backend
-          .setReason(withoutSecrets.get().apply(backend.getReason()))
-          .setMessage(withoutSecrets.get().apply(backend.getMessage()));
+      if (!Markers.isMarker(backend.build())) {
+        backend
+            .setReason(withoutSecrets.get().apply(backend.getReason()))
+            .setMessage(withoutSecrets.get().apply(backend.getMessage()));
+      }
     }
     return redacted.build();
   }
