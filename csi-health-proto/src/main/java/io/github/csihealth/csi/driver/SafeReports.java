@@ -58,6 +58,8 @@ final class SafeReports {
   /** The problem with which the storage's report only marks a failed check. */
   private static final List<String> STORAGE_FAILURE_MARKER = StorageHealthReport.UNKNOWN.problems();
 
+  private static final String CHANGED = "the report was changed to make it valid: ";
+
   private static final String NO_ID = "a report without a volume ID was left out of the list";
 
   private static final String NULL_REPORT =
@@ -104,12 +106,13 @@ final class SafeReports {
   /** Returns a volume's report without secrets, and logs its repairs and truncations. */
   VolumeHealthReport sanitizeVolume(String volumeId, VolumeHealthReport report) {
     var conditions = redactConditions(report.conditions(), report.problems());
-    // A wholly unknown report needs no changes, so logChanges would clear the volume's logged
+    // A wholly unknown report needs no changes, so logProblems would clear the volume's logged
     // problem. But a failed check does not show that the problem is gone.
     boolean isWhollyUnknown = report.equals(VolumeHealthReport.UNKNOWN);
     if (!isWhollyUnknown) {
-      List<String> repairs = problemsExcept(VOLUME_FAILURE_MARKER, report);
-      logChanges(volumeId, repairs, conditions);
+      List<String> problems = problemsExcept(VOLUME_FAILURE_MARKER, report);
+      List<String> ofUnknown = VolumeHealthReport.of(report.unknownConditions()).problems();
+      logProblems(volumeId, problems, ofUnknown, conditions);
     }
     if (conditions.equals(report.conditions())) {
       return report;
@@ -123,8 +126,9 @@ final class SafeReports {
     var conditions = redactConditions(report.conditions(), report.problems());
     boolean isWhollyUnknown = report.equals(StorageHealthReport.UNKNOWN);
     if (!isWhollyUnknown) {
-      List<String> repairs = problemsExcept(STORAGE_FAILURE_MARKER, report);
-      logChanges(ProblemLog.NO_VOLUME, repairs, conditions);
+      List<String> problems = problemsExcept(STORAGE_FAILURE_MARKER, report);
+      List<String> ofUnknown = StorageHealthReport.of(report.unknownConditions()).problems();
+      logProblems(ProblemLog.NO_VOLUME, problems, ofUnknown, conditions);
     }
     if (conditions.equals(report.conditions())) {
       return report;
@@ -158,22 +162,34 @@ final class SafeReports {
   }
 
   /**
-   * Logs the repairs of a report, and the texts that its response will truncate.
+   * Logs why a report is unknown, its repairs, and the changes that its response makes.
    *
+   * @param ofUnknown the problems that only describe the report's unknown conditions, and are no
+   *     repairs
    * @param sent the conditions after redaction, which changes the length of their texts
    */
-  private void logChanges(
-      String volumeId, List<String> repairs, List<? extends HealthCondition<?>> sent) {
-    var problems = new ArrayList<>(repairs);
-    problems.addAll(truncations(sent));
-    if (problems.isEmpty()) {
+  private void logProblems(
+      String volumeId, List<String> problems, List<String> ofUnknown, List<? extends HealthCondition<?>> sent) {
+    var parts = new ArrayList<String>();
+    var changes = new ArrayList<String>();
+    for (String problem : problems) {
+      if (ofUnknown.contains(problem)) {
+        parts.add(redactProblem(problem));
+      } else {
+        changes.add(problem);
+      }
+    }
+    changes.addAll(truncations(sent));
+    if (!changes.isEmpty()) {
+      parts.add(CHANGED + changes.stream().map(this::redactProblem).collect(joining("; ")));
+    }
+    if (parts.isEmpty()) {
       log.clear(volumeId);
       return;
     }
-    String changes = problems.stream().map(this::redactProblem).collect(joining("; "));
+    String text = String.join("; ", parts);
     // The key omits the volume ID, because the problems of volumes often differ only in that.
-    String key = changes.replace(volumeId, "");
-    log.report(volumeId, key, "the report was changed to make it valid: " + changes);
+    log.report(volumeId, /* key= */ text.replace(volumeId, ""), text);
   }
 
   private String redactProblem(String problem) {

@@ -8,6 +8,9 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
@@ -153,6 +156,41 @@ class ProblemLogTest {
         .singleElement()
         .asString()
         .startsWith("volumes() for volume vol-1: the report was changed to make it valid: invalid");
+  }
+
+  @Test
+  void theCauseOfUnknownHealthIsLoggedButIsNoRepair() {
+    var timeout =
+        VolumeHealthReport.of(
+            new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "Timeout", "no reply"));
+    var invalid = VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "path-lost", ""));
+    source = request -> Optional.of(timeout);
+    get("vol-1");
+    source = request -> Optional.of(VolumeHealthReport.combine(List.of(invalid, timeout)));
+    get("vol-1");
+
+    String unknown =
+        "volumes() for volume vol-1: health could not be determined: Unknown/Timeout: no reply";
+    assertThat(log.lines).first().isEqualTo(unknown);
+    assertThat(log.lines)
+        .last()
+        .asString()
+        .startsWith(unknown + "; the report was changed to make it valid: invalid reason");
+  }
+
+  @Test
+  void theCauseOfUnknownHealthIsLoggedWithoutSecrets() {
+    var denied =
+        new StorageHealthCondition(StorageHealthStatusType.UNKNOWN, "Denied", "for hunter22");
+    var request = new HealthRequest("", "", "", Map.of("password", "hunter22"));
+
+    var unused =
+        new SafeReports(request, new ProblemLog("storage"))
+            .sanitizeStorage(StorageHealthReport.of(denied));
+
+    assertThat(log.lines)
+        .containsExactly(
+            "storage(): health could not be determined: StorageHealthUnknown/Denied: for ***");
   }
 
   @Test
