@@ -16,6 +16,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
@@ -59,6 +60,9 @@ final class SafeReports {
   private static final List<String> STORAGE_FAILURE_MARKER = StorageHealthReport.UNKNOWN.problems();
 
   private static final String CHANGED = "the report was changed to make it valid: ";
+
+  private static final String MERGED =
+      "%d of %d conditions are not sent, because reasons with a secret all become Redacted, and so no longer differ; keep secrets out of reasons";
 
   private static final String NO_ID = "a report without a volume ID was left out of the list";
 
@@ -169,7 +173,10 @@ final class SafeReports {
    * @param sent the conditions after redaction, which changes the length of their texts
    */
   private void logProblems(
-      String volumeId, List<String> problems, List<String> ofUnknown, List<? extends HealthCondition<?>> sent) {
+      String volumeId,
+      List<String> problems,
+      List<String> ofUnknown,
+      List<? extends HealthCondition<?>> sent) {
     var parts = new ArrayList<String>();
     var changes = new ArrayList<String>();
     for (String problem : problems) {
@@ -182,6 +189,10 @@ final class SafeReports {
     changes.addAll(truncations(sent));
     if (!changes.isEmpty()) {
       parts.add(CHANGED + changes.stream().map(this::redactProblem).collect(joining("; ")));
+    }
+    int merged = sent.size() - new TreeSet<>(sent).size();
+    if (merged > 0) {
+      parts.add(MERGED.formatted(merged, sent.size()));
     }
     if (parts.isEmpty()) {
       log.clear(volumeId);
