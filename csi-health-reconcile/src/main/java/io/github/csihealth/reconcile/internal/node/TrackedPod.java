@@ -11,6 +11,7 @@ import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.PodHealthAnnotation;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.HealthChange;
@@ -102,6 +103,7 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
     boolean hadResult = volume.hasResult();
     VolumeHealthStatus before = volume.health();
     volume.report(checks, context.version(), now);
+    logOmitted(name, volume.omitted());
     // The first result is never a repeat. Even if it equals the stored health, it still has to be
     // passed to the Event recorder.
     boolean isRepeat = hadResult && volume.health().equals(before);
@@ -115,6 +117,15 @@ public final class TrackedPod extends NodeObject<TrackedPod.Copy> {
       recordTransition();
     }
     refresh();
+  }
+
+  private void logOmitted(String volumeName, Set<VolumeHealthCondition> omitted) {
+    if (!omitted.isEmpty()) {
+      log.warnPerObject(
+          "too many conditions",
+          "the checks of volume %s of %s have found more than 16 conditions, so these are not written: %s"
+              .formatted(volumeName, this, omitted));
+    }
   }
 
   private Pod.Volume requireVolume(String name) {

@@ -94,6 +94,14 @@ final class TrackedVolume {
     health = HealthReconciler.reconcile(health, combined, now, version);
   }
 
+  /** Returns the conditions that are known, but for which the limit of 16 has left no room. */
+  Set<VolumeHealthCondition> omitted() {
+    var omitted = new TreeSet<>(inherited);
+    byCheck.values().forEach(report -> omitted.addAll(report.conditions()));
+    health.conditions().forEach(omitted::remove);
+    return omitted;
+  }
+
   /** Whether any report so far has left the volume healthy or unhealthy, instead of unknown. */
   boolean hasResult() {
     return hasResult;
