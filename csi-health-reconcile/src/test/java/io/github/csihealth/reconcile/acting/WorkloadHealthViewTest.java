@@ -140,6 +140,23 @@ class WorkloadHealthViewTest {
   }
 
   @Test
+  void aMissingHeartbeatNamesItsCure() {
+    stopMonitor();
+    assertThat(ofPods("app=db").toCondition("StorageHealthy", 1, null).message())
+        .contains("Check that its driver's health monitor", "trustWithoutHeartbeat");
+  }
+
+  @Test
+  void aViewThatTrustsNoNamespaceSaysSo() {
+    shop.trusted = Set.of();
+    shop.restart();
+    var health = shop.view.ofClaims("shop", LabelSelector.parse(""), shop.now);
+    assertThat(reason(health)).isEqualTo("NoHeartbeat");
+    assertThat(health.toCondition("StorageHealthy", 1, null).message())
+        .contains("no namespace is trusted", "trustHeartbeatsIn");
+  }
+
+  @Test
   void aStaleHeartbeatCountsForATrustedDriverToo() {
     view.setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
     shop.pass(2);

@@ -29,7 +29,13 @@ public final class ClaimFreshness {
   private static final VolumeHealthCondition STALE =
       unknown("HealthStale", "the health monitor has not confirmed the PVC's health recently");
   private static final VolumeHealthCondition NO_HEARTBEAT =
-      unknown("NoHeartbeat", "no heartbeat in a trusted namespace covers the PVC");
+      unknown(
+          "NoHeartbeat",
+          "no heartbeat in a trusted namespace covers the PVC. Check that its driver's health monitor publishes one there; otherwise see the watcher's trustWithoutHeartbeat and ignoreUnmonitored");
+  private static final VolumeHealthCondition NO_TRUSTED_NAMESPACE =
+      unknown(
+          "NoHeartbeat",
+          "no heartbeat in a trusted namespace covers the PVC, because no namespace is trusted. Pass the health monitor's namespace to the watcher's trustHeartbeatsIn");
   private static final VolumeHealthCondition DRIVER_UNKNOWN =
       unknown(
           "DriverUnknown", "the PVC names no provisioner, and RBAC does not allow watching PVs");
@@ -135,7 +141,8 @@ public final class ClaimFreshness {
     return switch (freshness(claim, now)) {
       case FRESH -> Optional.empty();
       case STALE -> Optional.of(STALE);
-      case NO_HEARTBEAT -> Optional.of(NO_HEARTBEAT);
+      case NO_HEARTBEAT ->
+          Optional.of(options.trustedNamespaces().isEmpty() ? NO_TRUSTED_NAMESPACE : NO_HEARTBEAT);
     };
   }
 
