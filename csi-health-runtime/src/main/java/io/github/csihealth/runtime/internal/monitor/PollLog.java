@@ -37,7 +37,7 @@ final class PollLog {
     if (failedPolls == 1) {
       topic += " at first";
     }
-    String message = POLL_FAILED + problem.text() + "; " + describeUnchecked(unchecked, volumes);
+    String message = describeFailure(problem, unchecked, volumes);
     if (poll.pausesForWholeInterval()) {
       message += ", and the next poll is in " + describe(poll.pause());
     }
@@ -62,6 +62,16 @@ final class PollLog {
           "%s, such as %s: polls succeed, but the health of these volumes is unknown. Check their storage backend"
               .formatted(describeUnchecked(unknown.size(), volumes), Collections.min(unknown)));
     }
+  }
+
+  private static String describeFailure(Source.Problem problem, int unchecked, int volumes) {
+    if (volumes == 0) {
+      return POLL_FAILED + problem.text() + "; there are no volumes to check";
+    }
+    if (unchecked == 0) {
+      return "health poll failed in part, but left no volume unchecked: " + problem.text();
+    }
+    return POLL_FAILED + problem.text() + "; " + describeUnchecked(unchecked, volumes);
   }
 
   private static String describeUnchecked(int unchecked, int volumes) {

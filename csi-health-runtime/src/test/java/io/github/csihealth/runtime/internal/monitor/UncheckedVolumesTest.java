@@ -98,7 +98,23 @@ class UncheckedVolumesTest {
   void aFailedListIsLoggedEvenIfAllVolumesAreChecked() {
     rig.fake.fail(LIST_VOLUME_HEALTH, Status.NOT_FOUND);
     rig.start();
-    eventually("a warning", () -> rig.log.has("NOT_FOUND; 0 of 2 volumes are unchecked"));
+    eventually(
+        "a warning", () -> rig.log.has("health poll failed in part, but left no volume unchecked"));
+    assertThat(rig.log.lines)
+        .anyMatch(line -> line.contains("in part") && line.contains("NOT_FOUND"));
+  }
+
+  @Test
+  void aFailedPollWithoutVolumesCountsNone() throws Exception {
+    var empty = new MonitorRig();
+    try {
+      empty.fake.fail(LIST_VOLUME_HEALTH, Status.NOT_FOUND);
+      empty.start();
+      eventually("a warning", () -> empty.log.has("health poll failed"));
+      assertThat(empty.log.lines).anyMatch(line -> line.contains("there are no volumes to check"));
+    } finally {
+      empty.close();
+    }
   }
 
   @ParameterizedTest
