@@ -89,6 +89,10 @@ public record HealthPatch(String path, String body) {
    * Returns a patch that sets or clears the health of one volume in the status of a pod. If the pod
    * has changed, the API server responds with 409 Conflict; get it again and build a new patch.
    *
+   * <p><b>Pass the version of your cluster.</b> v1.37 and v1.38 keep a pod's health in different
+   * fields, and the API server drops a field that it does not know. A patch for the wrong version
+   * therefore gets 200 OK, and stores nothing.
+   *
    * @param podJson the pod as the API server returned it
    * @param volumeName the name of the volume in the pod's {@code spec.volumes}
    * @param health the result of {@code HealthReconciler.reconcile} for the same version

@@ -161,13 +161,15 @@ public record StorageHealthCondition(
    * <pre>{@code
    * boolean isAffected =
    *     csiNode.storageHealthOf(volume.driver()).conditions().stream()
-   *         .anyMatch(condition -> condition.isKnown() && condition.mayAffect(volume));
+   *         .filter(condition -> condition.status() != StorageHealthStatusType.UNKNOWN)
+   *         .anyMatch(condition -> condition.mayAffect(volume));
    * }</pre>
    *
    * <p>Only the modes are compared. A condition knows neither its driver nor its node, so take it
-   * from the PV's driver, on a node that uses the PV or is about to. The status is ignored too: use
-   * {@link #isKnown} to leave out unknown health, such as that of a driver that is not registered
-   * on the node. For all volumes of a pod, {@link PodStorageHealth#of} also matches the driver and
+   * from the PV's driver, on a node that uses the PV or is about to. The status is ignored too, so
+   * the example leaves out unknown health, such as that of a driver that is not registered on the
+   * node. Do not use {@link #isKnown} for that, because it is also false for a fault with an
+   * unknown mode. For all volumes of a pod, {@link PodStorageHealth#of} also matches the driver and
    * the node.
    */
   public boolean mayAffect(PersistentVolume volume) {

@@ -61,6 +61,10 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    * Returns a report of these conditions, which may be in any order. Without conditions, it is
    * healthy. If all have an unknown status or mode, it is {@linkplain #isUnknown unknown}; beside
    * known conditions, those are ignored.
+   *
+   * <p><b>A report of a fault and an unknown condition therefore clears all other stored
+   * faults.</b> If one check has failed and another has found a fault, use {@link #combine}
+   * instead, which keeps them: {@code combine(List.of(of(fault), UNKNOWN))}.
    */
   public static StorageHealthReport of(StorageHealthCondition... conditions) {
     requireNonNull(conditions, "conditions");
@@ -71,6 +75,10 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
    * Returns a report of these conditions, which may be in any order. For an empty list, it is
    * healthy. If all have an unknown status or mode, it is {@linkplain #isUnknown unknown}; beside
    * known conditions, those are ignored.
+   *
+   * <p><b>A report of a fault and an unknown condition therefore clears all other stored
+   * faults.</b> If one check has failed and another has found a fault, use {@link #combine}
+   * instead, which keeps them: {@code combine(List.of(of(fault), UNKNOWN))}.
    */
   public static StorageHealthReport of(List<StorageHealthCondition> conditions) {
     requireNonNull(conditions, "conditions");

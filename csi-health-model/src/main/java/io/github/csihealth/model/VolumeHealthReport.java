@@ -69,6 +69,10 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    * Returns a report of these conditions, which may be in any order. Without conditions, it is
    * healthy. If all have an unknown status, it is {@linkplain #isUnknown unknown}; beside known
    * conditions, those are ignored.
+   *
+   * <p><b>A report of a fault and an unknown condition therefore clears all other stored
+   * faults.</b> If one check has failed and another has found a fault, use {@link #combine}
+   * instead, which keeps them: {@code combine(List.of(of(fault), UNKNOWN))}.
    */
   public static VolumeHealthReport of(VolumeHealthCondition... conditions) {
     requireNonNull(conditions, "conditions");
@@ -79,6 +83,10 @@ public final class VolumeHealthReport extends HealthReport<VolumeHealthCondition
    * Returns a report of these conditions, which may be in any order. For an empty list, it is
    * healthy. If all have an unknown status, it is {@linkplain #isUnknown unknown}; beside known
    * conditions, those are ignored.
+   *
+   * <p><b>A report of a fault and an unknown condition therefore clears all other stored
+   * faults.</b> If one check has failed and another has found a fault, use {@link #combine}
+   * instead, which keeps them: {@code combine(List.of(of(fault), UNKNOWN))}.
    */
   public static VolumeHealthReport of(List<VolumeHealthCondition> conditions) {
     requireNonNull(conditions, "conditions");

@@ -122,6 +122,12 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
    * is an adverse finding, even {@code Degraded}. It is {@code True} if there are pods and all are
    * {@linkplain HealthState#REPORTED_HEALTHY reported healthy}, and otherwise {@code Unknown}.
    *
+   * <p>Kubernetes v1.37 stores nothing for a healthy volume, which thus looks like one that nobody
+   * checks. There, the status is {@code True} only for health from a {@code HealthWatcher} or its
+   * {@code ClusterView}, which know from the monitor's heartbeat that the volume was checked. If
+   * you build the health from stored objects with {@link PodStorageHealth#of}, healthy volumes give
+   * {@code Unknown}.
+   *
    * <p>If you pass the previous condition, the result equals it while the health and the generation
    * are unchanged, so you can skip the update.
    *
