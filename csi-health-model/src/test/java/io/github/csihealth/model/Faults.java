@@ -1,0 +1,108 @@
+package io.github.csihealth.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.RandomDistribution;
+import net.jqwik.api.statistics.Statistics;
+
+/** Conditions that can be recognized after any repair, and assertions on what became of them. */
+final class Faults {
+
+  private Faults() {}
+
+  /** Lists of valid, invalid and unrecognized conditions, of which many exceed the limit. */
+  static Arbitrary<List<VolumeHealthCondition>> ofVolume() {
+    Arbitrary<VolumeHealthCondition> conditions =
+        Combinators.combine(Arbitraries.of(VolumeHealthStatusType.class), reasons(), messages())
+            .as(
+                (status, reason, message) ->
+                    new VolumeHealthCondition(status, reason, message, "Novel"));
+    return lists(conditions);
+  }
+
+  /** The counterpart of {@link #ofVolume} for storage. */
+  static Arbitrary<List<StorageHealthCondition>> ofStorage() {
+    Arbitrary<StorageHealthCondition> conditions =
+        Combinators.combine(
+                Arbitraries.of(StorageHealthStatusType.class),
+                reasons(),
+                messages(),
+                Arbitraries.of(AccessMode.class).injectNull(0.7),
+                Arbitraries.of(VolumeMode.class).injectNull(0.7))
+            .as(
+                (status, reason, message, accessMode, volumeMode) ->
+                    new StorageHealthCondition(
+                        status, reason, message, accessMode, volumeMode, null, "Novel"));
+    return lists(conditions);
+  }
+
+  private static Arbitrary<String> reasons() {
+    return Arbitraries.of("", " is invalid", "g".repeat(300));
+  }
+
+  private static Arbitrary<String> messages() {
+    return Arbitraries.of("", " \"a\"\n\u20ac", "m".repeat(1100));
+  }
+
+  private static <C extends HealthCondition<C>> Arbitrary<List<C>> lists(Arbitrary<C> conditions) {
+    return Arbitraries.oneOf(
+            conditions.list().ofMinSize(1).ofMaxSize(8),
+            conditions
+                .list()
+                .ofMinSize(17)
+                .ofMaxSize(50)
+                .withSizeDistribution(RandomDistribution.uniform()))
+        .map(Faults::labeled)
+        .withoutEdgeCases();
+  }
+
+  /** Starts the reason and the message of each condition with a label of its own. */
+  private static <C extends HealthCondition<C>> List<C> labeled(List<C> conditions) {
+    var labeled = new ArrayList<C>();
+    for (C condition : conditions) {
+      String label = "Fault" + labeled.size() + "x";
+      labeled.add(condition.with(label + condition.reason(), label + condition.message()));
+    }
+    return labeled;
+  }
+
+  static String label(HealthCondition<?> condition) {
+    return condition.message().substring(0, condition.message().indexOf('x') + 1);
+  }
+
+  /** Returns 0 for the most severe status. */
+  private static int rank(HealthCondition<?> condition) {
+    if (condition instanceof VolumeHealthCondition volume) {
+      return volume.status().ordinal();
+    }
+    return ((StorageHealthCondition) condition).status().ordinal();
+  }
+
+  /** Returns the conditions that went in, and did not come out with their status and modes. */
+  static <C extends HealthCondition<C>> List<C> lost(List<C> in, List<C> out) {
+    var keys = new TreeSet<C>();
+    out.forEach(condition -> keys.add(condition.with(label(condition), "")));
+    return in.stream()
+        .filter(condition -> !keys.contains(condition.with(label(condition), "")))
+        .toList();
+  }
+
+  /** Asserts that faults are lost only if 16 others stay, of which none is milder. */
+  static <C extends HealthCondition<C>> void assertWorstStay(List<C> faults, List<C> out) {
+    List<C> lost = lost(faults, out);
+    for (C fault : lost) {
+      assertThat(out)
+          .as("what stays instead of %s", label(fault))
+          .hasSize(16)
+          .allMatch(kept -> rank(kept) <= rank(fault));
+    }
+    Statistics.label("loss").collect(!lost.isEmpty());
+    Statistics.label("loss").coverage(tries -> tries.check(true).count(count -> count >= 5));
+  }
+}
