@@ -1,0 +1,159 @@
+package io.github.csihealth.csi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.model.AccessMode;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatusType;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.model.VolumeMode;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.RandomDistribution;
+import net.jqwik.api.statistics.Statistics;
+
+/** Faults that can be recognized after any repair, and assertions on what became of them. */
+public final class Faults {
+
+  /** Occurs in some reasons and messages. */
+  private static final String PASSWORD = "hunter22";
+
+  public static final Map<String, String> SECRETS = Map.of("password", PASSWORD);
+
+  private Faults() {}
+
+  /** Lists of faults with valid, invalid and overlong texts. */
+  public static Arbitrary<List<VolumeHealthCondition>> ofVolume(int maxSize) {
+    Arbitrary<VolumeHealthCondition> conditions =
+        Combinators.combine(Arbitraries.of(VolumeHealthStatusType.class), texts(), texts())
+            .as(VolumeHealthCondition::new);
+    return lists(conditions, maxSize);
+  }
+
+  /** The counterpart of {@link #ofVolume} for storage. */
+  public static Arbitrary<List<StorageHealthCondition>> ofStorage(int maxSize) {
+    Arbitrary<StorageHealthCondition> conditions =
+        Combinators.combine(
+                Arbitraries.of(StorageHealthStatusType.class),
+                texts(),
+                texts(),
+                Arbitraries.of(AccessMode.class).injectNull(0.5),
+                Arbitraries.of(VolumeMode.class).injectNull(0.5))
+            .as(
+                (status, reason, message, accessMode, volumeMode) ->
+                    new StorageHealthCondition(
+                        status, reason, message, accessMode, volumeMode, null));
+    return lists(conditions, maxSize);
+  }
+
+  private static Arbitrary<String> texts() {
+    return Arbitraries.of("", "Slow", " is \u20ac", "g".repeat(200), "_" + PASSWORD);
+  }
+
+  private static <C extends HealthCondition<C>> Arbitrary<List<C>> lists(
+      Arbitrary<C> conditions, int maxSize) {
+    return conditions
+        .filter(C::isKnown)
+        .list()
+        .ofMinSize(1)
+        .ofMaxSize(maxSize)
+        .withSizeDistribution(RandomDistribution.uniform())
+        .map(Faults::labeled)
+        .withoutEdgeCases();
+  }
+
+  /** Starts the reason and the message of each condition with a label of its own. */
+  private static <C extends HealthCondition<C>> List<C> labeled(List<C> conditions) {
+    var labeled = new ArrayList<C>();
+    for (C condition : conditions) {
+      String label = "Fault" + labeled.size() + "x";
+      labeled.add(condition.with(label + condition.reason(), label + condition.message()));
+    }
+    return labeled;
+  }
+
+  public static String label(HealthCondition<?> condition) {
+    return condition.message().substring(0, condition.message().indexOf('x') + 1);
+  }
+
+  /** Returns 0 for the most severe status. */
+  private static int rank(HealthCondition<?> condition) {
+    if (condition instanceof VolumeHealthCondition volume) {
+      return volume.status().ordinal();
+    }
+    return ((StorageHealthCondition) condition).status().ordinal();
+  }
+
+  /** Returns the faults that went in, and did not come out for all volumes that they concern. */
+  public static <C extends HealthCondition<C>> List<C> lost(List<C> in, List<C> out) {
+    return in.stream().filter(fault -> !isCovered(fault, out)).toList();
+  }
+
+  private static boolean isCovered(
+      HealthCondition<?> fault, List<? extends HealthCondition<?>> out) {
+    Set<String> uncovered = volumesOf(fault);
+    for (HealthCondition<?> condition : out) {
+      if (label(condition).equals(label(fault)) && rank(condition) == rank(fault)) {
+        uncovered.removeAll(volumesOf(condition));
+      }
+    }
+    return uncovered.isEmpty();
+  }
+
+  /** Returns the pairs of an access mode and a volume mode that a condition concerns. */
+  private static Set<String> volumesOf(HealthCondition<?> condition) {
+    var volumes = new HashSet<String>();
+    for (AccessMode accessMode : EnumSet.complementOf(EnumSet.of(AccessMode.UNKNOWN))) {
+      for (VolumeMode volumeMode : List.of(VolumeMode.BLOCK, VolumeMode.FILESYSTEM)) {
+        var volume =
+            new PersistentVolume("pv", "disk", "vol-1", "u", true, Set.of(accessMode), volumeMode);
+        if (!(condition instanceof StorageHealthCondition storage) || storage.mayAffect(volume)) {
+          volumes.add(accessMode + " " + volumeMode);
+        }
+      }
+    }
+    return volumes;
+  }
+
+  /** Asserts that no fault is lost while a milder one stays. */
+  public static <C extends HealthCondition<C>> void assertNoMilderStays(List<C> in, List<C> out) {
+    for (C lost : lost(in, out)) {
+      assertThat(out)
+          .as("what stays instead of %s", label(lost))
+          .hasSizeBetween(15, 16)
+          .allMatch(kept -> rank(kept) <= rank(lost));
+    }
+  }
+
+  /**
+   * Asserts that no fault is lost while an equally severe one of only some of its volumes stays.
+   */
+  public static <C extends HealthCondition<C>> void assertNoNarrowerStays(List<C> in, List<C> out) {
+    List<C> lost = lost(in, out);
+    for (C kept : lost(in, lost)) {
+      assertThat(lost)
+          .as("what is lost while %s stays", label(kept))
+          .noneMatch(fault -> rank(fault) == rank(kept) && isWider(fault, kept));
+    }
+  }
+
+  private static boolean isWider(HealthCondition<?> one, HealthCondition<?> other) {
+    return volumesOf(one).containsAll(volumesOf(other)) && !volumesOf(one).equals(volumesOf(other));
+  }
+
+  /** Fails the property unless several of its tries lose a fault. */
+  public static void requireSomeLosses(List<?> lost) {
+    Statistics.label("loss").collect(!lost.isEmpty());
+    Statistics.label("loss").coverage(tries -> tries.check(true).count(count -> count >= 5));
+  }
+}

@@ -1,0 +1,282 @@
+package io.github.csihealth.csi.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Iterables;
+import csi.v1.Csi;
+import io.github.csihealth.csi.Faults;
+import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.internal.mapping.PartialReports;
+import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ControllerGetVolumeRequest;
+import io.github.csihealth.csi.v1.ControllerGetVolumeResponse;
+import io.github.csihealth.csi.v1.ControllerGrpc;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
+import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
+import io.github.csihealth.csi.v1.NodeGrpc;
+import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.model.HealthCondition;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthReport;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.lifecycle.AfterTry;
+import net.jqwik.api.lifecycle.BeforeTry;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Each fault in a driver's report is sent, or the driver's log names its loss. */
+@Isolated("other tests log too")
+class NoFaultVanishesFromADriverTest {
+  private static final String SEED = "1432";
+  private static final String ID = "vol-1";
+
+  private enum VolumeRpc {
+    GET,
+    LIST,
+    NODE_GET
+  }
+
+  private volatile VolumeHealthReport volumeReport;
+  private volatile StorageHealthReport storageReport;
+  private Map<String, String> secrets;
+  private DriverLog log;
+  private DriverServer driver;
+
+  /** Each try needs a new service, because a service limits the rate of its log. */
+  @BeforeTry
+  void start() {
+    secrets = Map.of();
+    log = new DriverLog();
+    var service =
+        HealthService.on(Runnable::run)
+            .volumes(request -> Optional.of(volumeReport))
+            .list(request -> Map.of(ID, volumeReport))
+            .nodeVolumes(request -> Optional.of(volumeReport))
+            .storage(request -> storageReport)
+            .volumeConditions();
+    driver =
+        new DriverServer(
+            service.addTo(new OneVolume().bindService()),
+            service.addTo(new NodeGrpc.NodeImplBase() {}.bindService()));
+  }
+
+  @AfterTry
+  void stop() {
+    driver.close();
+    log.close();
+  }
+
+  @Provide
+  Arbitrary<List<VolumeHealthCondition>> volume() {
+    return Faults.ofVolume(30);
+  }
+
+  @Provide
+  Arbitrary<List<StorageHealthCondition>> storage() {
+    return Faults.ofStorage(16);
+  }
+
+  @Property(seed = SEED)
+  void theSourcesForVolumes(
+      @ForAll("volume") List<VolumeHealthCondition> faults, @ForAll VolumeRpc rpc) {
+    volumeReport = VolumeHealthReport.of(faults);
+
+    List<VolumeHealthCondition> sent = conditions(call(rpc));
+
+    Faults.assertNoMilderStays(faults, sent);
+    List<VolumeHealthCondition> lost = Faults.lost(faults, sent);
+    Faults.requireSomeLosses(lost);
+    assertThat(logged("only the worst 16 of " + faults.size()).isEmpty()).isEqualTo(lost.isEmpty());
+  }
+
+  @Property(seed = SEED)
+  void theSourcesForVolumesWhileACheckFails(
+      @ForAll("volume") List<VolumeHealthCondition> faults, @ForAll VolumeRpc rpc) {
+    int half = faults.size() / 2;
+    volumeReport = VolumeHealthReport.of(faults.subList(0, half));
+    var unused = call(rpc);
+    volumeReport = PartialReports.ofVolume(faults.subList(half, faults.size()));
+
+    List<VolumeHealthCondition> sent = conditions(call(rpc));
+
+    Faults.assertNoMilderStays(faults, sent);
+    Faults.requireSomeLosses(Faults.lost(faults, sent));
+  }
+
+  @Property(seed = SEED)
+  void theSourceForStorage(
+      @ForAll("storage") List<StorageHealthCondition> faults, @ForAll boolean repeatsSome) {
+    storageReport = StorageHealthReport.of(faults);
+    if (repeatsSome) {
+      int half = faults.size() / 2;
+      storageReport = StorageHealthReport.of(faults.subList(0, half));
+      var unused = callStorage();
+      log.lines.clear();
+      storageReport = PartialReports.ofStorage(faults.subList(half, faults.size()));
+    }
+
+    List<StorageHealthCondition> sent = HealthMapping.toReport(callStorage()).conditions();
+
+    Faults.assertNoMilderStays(faults, sent);
+    Faults.assertNoNarrowerStays(faults, sent);
+    List<StorageHealthCondition> lost = Faults.lost(faults, sent);
+    Faults.requireSomeLosses(lost);
+    assertThat(faults)
+        .filteredOn(fault -> logged("do not fit").contains(Faults.label(fault)))
+        .isEqualTo(lost);
+  }
+
+  @Property(seed = SEED)
+  void aRequestForAVolumeWithSecrets(
+      @ForAll("volume") List<VolumeHealthCondition> faults, @ForAll boolean lists) {
+    VolumeRpc rpc = lists ? VolumeRpc.LIST : VolumeRpc.GET; // NodeGetVolumeHealth has no secrets.
+    volumeReport = VolumeHealthReport.of(faults);
+    secrets = Faults.SECRETS;
+
+    assertMergesAreLogged(volumeReport.conditions(), conditions(call(rpc)));
+  }
+
+  @Property(seed = SEED)
+  void aRequestForStorageWithSecrets(@ForAll("storage") List<StorageHealthCondition> faults) {
+    // Without modes, all of the conditions fit into the response.
+    storageReport =
+        StorageHealthReport.of(
+            faults.stream()
+                .map(
+                    fault ->
+                        new StorageHealthCondition(fault.status(), fault.reason(), fault.message()))
+                .toList());
+    secrets = Faults.SECRETS;
+
+    assertMergesAreLogged(
+        storageReport.conditions(), HealthMapping.toReport(callStorage()).conditions());
+  }
+
+  private <C extends HealthCondition<C>> void assertMergesAreLogged(
+      List<C> reported, List<C> sent) {
+    List<C> lost = Faults.lost(reported, sent);
+    Faults.requireSomeLosses(lost);
+    for (C fault : lost) {
+      assertThat(sent).anyMatch(condition -> condition.compareTo(fault.with("Redacted", "")) == 0);
+    }
+    if (lost.isEmpty()) {
+      assertThat(logged("are not sent")).isEmpty();
+    } else {
+      assertThat(logged("are not sent"))
+          .contains(lost.size() + " of " + reported.size() + " conditions");
+    }
+    assertThat(sent.toString() + log.lines).doesNotContain(secrets.values());
+  }
+
+  /** The log of that class is static and rate-limited, so only its responses can be checked. */
+  @Property(seed = SEED)
+  void healthResponsesSendsWhatTheServiceSends(
+      @ForAll("volume") List<VolumeHealthCondition> faults,
+      @ForAll("storage") List<StorageHealthCondition> storageFaults,
+      @ForAll boolean hasSecrets) {
+    volumeReport = VolumeHealthReport.of(faults);
+    storageReport = StorageHealthReport.of(storageFaults);
+    secrets = hasSecrets ? Faults.SECRETS : Map.of();
+
+    assertThat(HealthResponses.volume(getRequest(), Optional.of(volumeReport)).getVolumeHealth())
+        .isEqualTo(call(VolumeRpc.GET));
+    assertThat(HealthResponses.list(listRequest(), Map.of(ID, volumeReport)).getEntries(0))
+        .isEqualTo(call(VolumeRpc.LIST));
+    assertThat(
+            HealthResponses.nodeVolume(nodeRequest(), Optional.of(volumeReport)).getVolumeHealth())
+        .isEqualTo(call(VolumeRpc.NODE_GET));
+    assertThat(HealthResponses.storage(storageRequest(), storageReport)).isEqualTo(callStorage());
+  }
+
+  @Property(seed = SEED)
+  void theLegacyVolumeCondition(@ForAll("volume") List<VolumeHealthCondition> faults)
+      throws IOException {
+    volumeReport = VolumeHealthReport.of(faults);
+
+    var response =
+        ControllerGrpc.newBlockingStub(driver.channel)
+            .controllerGetVolume(ControllerGetVolumeRequest.newBuilder().setVolumeId(ID).build());
+
+    Csi.VolumeCondition sent =
+        Csi.ControllerGetVolumeResponse.parseFrom(response.toByteString())
+            .getStatus()
+            .getVolumeCondition();
+    assertThat(sent.getAbnormal()).isTrue();
+    assertThat(sent.getMessage()).startsWith(Faults.label(volumeReport.conditions().get(0)));
+    List<String> lost =
+        faults.stream()
+            .map(Faults::label)
+            .filter(label -> !sent.getMessage().contains(label))
+            .toList();
+    Faults.requireSomeLosses(lost);
+    if (!lost.isEmpty()) {
+      assertThat(logged("the message of the VolumeCondition")).contains("truncated");
+    }
+  }
+
+  /** Returns the lines of the log that contain a text, joined. */
+  private String logged(String text) {
+    return String.join("\n", log.lines.stream().filter(line -> line.contains(text)).toList());
+  }
+
+  private static List<VolumeHealthCondition> conditions(VolumeHealth health) {
+    return HealthMapping.toReport(health).conditions();
+  }
+
+  private VolumeHealth call(VolumeRpc rpc) {
+    var controller = ControllerGrpc.newBlockingStub(driver.channel);
+    var node = NodeGrpc.newBlockingStub(driver.channel);
+    return switch (rpc) {
+      case GET -> controller.controllerGetVolumeHealth(getRequest()).getVolumeHealth();
+      case LIST ->
+          Iterables.getOnlyElement(
+              controller.controllerListVolumeHealth(listRequest()).getEntriesList(),
+              VolumeHealth.getDefaultInstance());
+      case NODE_GET -> node.nodeGetVolumeHealth(nodeRequest()).getVolumeHealth();
+    };
+  }
+
+  private NodeGetStorageHealthResponse callStorage() {
+    return NodeGrpc.newBlockingStub(driver.channel).nodeGetStorageHealth(storageRequest());
+  }
+
+  private ControllerGetVolumeHealthRequest getRequest() {
+    return ControllerGetVolumeHealthRequest.newBuilder()
+        .setVolumeId(ID)
+        .putAllSecrets(secrets)
+        .build();
+  }
+
+  private ControllerListVolumeHealthRequest listRequest() {
+    return ControllerListVolumeHealthRequest.newBuilder().putAllSecrets(secrets).build();
+  }
+
+  private static NodeGetVolumeHealthRequest nodeRequest() {
+    return NodeGetVolumeHealthRequest.newBuilder().setVolumeId(ID).build();
+  }
+
+  private NodeGetStorageHealthRequest storageRequest() {
+    return NodeGetStorageHealthRequest.newBuilder().putAllSecrets(secrets).build();
+  }
+
+  private static final class OneVolume extends ControllerGrpc.ControllerImplBase {
+    @Override
+    public void controllerGetVolume(
+        ControllerGetVolumeRequest request, StreamObserver<ControllerGetVolumeResponse> observer) {
+      var response = ControllerGetVolumeResponse.newBuilder();
+      response.getVolumeBuilder().setVolumeId(ID);
+      HealthResponses.send(observer, response::build);
+    }
+  }
+}
