@@ -33,10 +33,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AfterTry;
 import net.jqwik.api.lifecycle.BeforeTry;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Each fault in a driver's report is sent, or the driver's log names its loss. */
-@Isolated("other tests log too")
 class NoFaultVanishesFromADriverTest {
   private static final String SEED = "1432";
   private static final String ID = "vol-1";

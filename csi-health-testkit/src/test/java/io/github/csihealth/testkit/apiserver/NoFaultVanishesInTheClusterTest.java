@@ -18,10 +18,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.statistics.Statistics;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** The monitor of a {@link FakeCluster} stores each fault that a test reports, or else warns. */
-@Isolated("adds a log handler")
 class NoFaultVanishesInTheClusterTest {
 
   enum Setup {

@@ -24,10 +24,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.statistics.Statistics;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** The server stores each condition that a test gives it, or else throws or logs a warning. */
-@Isolated("adds a log handler")
 class NoFaultVanishesInTheServerTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final String CLAIMS = "persistentvolumeclaims";

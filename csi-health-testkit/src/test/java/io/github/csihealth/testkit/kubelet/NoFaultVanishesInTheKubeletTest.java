@@ -19,13 +19,11 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.lifecycle.AfterProperty;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Each fault of a driver is stored, or the poll names its loss. The node has a second driver, whose
  * kubelet polls before and after.
  */
-@Isolated("adds a log handler")
 class NoFaultVanishesInTheKubeletTest {
   private static final String CSI_NODE =
       """

@@ -34,6 +34,12 @@ class TestIsolationTest {
       return name.matches(".*(Test|IT|TestPlan)");
     }
 
+    /** jqwik runs its classes one by one, and never beside those of Jupiter. */
+    boolean runsAlone() {
+      boolean hasOnlyProperties = code.contains("net.jqwik") && !code.contains("org.junit");
+      return hasOnlyProperties || code.contains("@Isolated");
+    }
+
     boolean uses(Source other) {
       return Pattern.compile("\\b" + other.name + "\\b").matcher(code).find();
     }
@@ -47,7 +53,7 @@ class TestIsolationTest {
     }
     assertThat(changing).map(Source::name).contains("LogsTest", "SidecarTest", "ProblemLogTest");
     assertThat(changing)
-        .filteredOn(source -> source.isTest() && !source.code().contains("@Isolated"))
+        .filteredOn(source -> source.isTest() && !source.runsAlone())
         .map(Source::name)
         .as("tests that change streams, system properties or logging without @Isolated")
         .isEmpty();
