@@ -69,7 +69,7 @@ final class SourcePipelines {
     return connect(
         name,
         source,
-        "return Optional.empty() for a volume that does not exist, and throw if the check failed",
+        "return Optional.empty() for a volume that the driver does not know, and throw if the check failed",
         (request, report) -> {
           String volumeId = request.volumeId();
           var key = new VolumeKey(volumeId, request.volumePublishPath());

@@ -60,7 +60,7 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
   private static final Duration START_WAIT_WITH_FAULT = Duration.ofMillis(200);
 
   private static final String RETURNED_NULL =
-      "the source passed to MountHealth.and returned null; return Optional.empty() for a volume that does not exist";
+      "the source passed to MountHealth.and returned null; return Optional.empty() for a volume that the driver does not know";
 
   private final SharedCalls<HealthRequest, Optional<VolumeHealthReport>> driverChecks;
   private final Function<HealthRequest, VolumeHealthReport> mountChecks;
