@@ -42,7 +42,7 @@ class BlockedEventTest {
   }
 
   @Test
-  void anOvertakenEventIsGivenUpAfterOneMoreAttempt() {
+  void anEventIsTriedOnceBeforeItIsOvertakenAndThreeTimesAfterwards() {
     blockEventsWith("Lost");
     report(LOST, 600);
     rig.sent.clear();
@@ -52,7 +52,7 @@ class BlockedEventTest {
     assertThat(messages()).containsExactly("The driver reports Degraded/Slow");
     assertThat(rig.sent(EVENTS))
         .filteredOn(sent -> sent.request().body().contains("Lost"))
-        .hasSize(1);
+        .hasSize(4);
     assertThat(rig.controller.snapshot().pendingEvents()).isZero();
   }
 
@@ -60,8 +60,8 @@ class BlockedEventTest {
   void aLaterMissedEventIsNotGivenUpInPlaceOfTheOvertakenOne() {
     blockEventsWith("Offline");
     report(OFFLINE, 600);
-    rig.network = request -> request.body().contains("Offline") ? null : rig.api.handle(request);
-    report(SLOW, 3); // The last attempt hangs.
+    report(SLOW, 4);
+    assertThat(messages()).as("it is overtaken").hasSize(1);
 
     rig.fail(EVENTS, Gateways.page(503));
     report(LOST, 0);
@@ -82,9 +82,9 @@ class BlockedEventTest {
     rig.controller.completed(inFlight, rig.api.handle(inFlight), rig.now);
 
     rig.fail(EVENTS, Gateways.page(503));
-    rig.run(0);
-    rig.heal();
     rig.run(10);
+    rig.heal();
+    rig.run(60);
 
     assertThat(messages()).contains("The driver reports DataLoss/Lost");
   }
@@ -128,6 +128,32 @@ class BlockedEventTest {
           .as("after %d seconds", seconds)
           .matches("\\[Abnormal 1, Recovered [12]]");
     }
+  }
+
+  @Test
+  void aTransitionJustAfterAnOutageKeepsTheOrder() {
+    rig.fail(EVENTS, Gateways.page(503));
+    report(LOST, 55);
+    rig.heal();
+
+    report(HEALTHY, 10);
+
+    assertThat(rig.events("data")).containsExactly("Abnormal 1", "Recovered 1");
+  }
+
+  @Test
+  void transitionsDuringAnOutageDoNotLengthenTheBackoff() {
+    rig.fail("/", Gateways.page(503));
+    for (int i = 0; i < 8; i++) {
+      report(degraded("Reason" + i), 5);
+    }
+    report(LOST, 2);
+
+    rig.heal();
+    rig.run(40);
+
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(messages()).last().isEqualTo("The driver reports DataLoss/Lost");
   }
 
   @Test
@@ -175,9 +201,10 @@ class BlockedEventTest {
     assertThat(messages()).containsExactly("The driver reports DataLoss/Lost");
   }
 
-  @Test
-  void changingMessagesDoNotShortenTheBackoffOfEventsOrPatches() {
-    rig.fail("/", Gateways.page(503));
+  @ParameterizedTest
+  @ValueSource(ints = {403, 503})
+  void changingMessagesDoNotShortenTheBackoffOfEventsOrPatches(int status) {
+    rig.fail("/", Gateways.page(status));
 
     for (int second = 0; second < 600; second++) {
       report(degraded("Slow:" + second), 1);

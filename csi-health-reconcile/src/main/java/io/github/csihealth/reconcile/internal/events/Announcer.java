@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Events are sent in order. But if the Event of a {@link #missed} state keeps failing, as when a
  * firewall blocks its message, the current state <em>overtakes</em> it: the two are tried in turn.
- * Once the current state is accepted, the missed one gets a last attempt, because its failures may
- * have been an outage that has just ended.
+ * Once the current state is accepted, the missed one gets a few last attempts, because its failures
+ * may have been an outage that has just ended.
  */
 final class Announcer implements RequestQueue.Task {
   /** The time between two renewals of a Warning. By default, Events expire after an hour. */
@@ -51,6 +51,18 @@ final class Announcer implements RequestQueue.Task {
 
   private static final int MAX_RECENT_EVENTS = 4;
   private static final int FAILURES_UNTIL_OVERTAKING = 3;
+
+  /** Which Event is sent after a failure, and when. */
+  private enum NextAttempt {
+    /** The first in order, after the whole backoff. */
+    RETRY,
+
+    /** The first in order, after a brief wait, because the current state has changed. */
+    EARLY,
+
+    /** The current state, after a brief wait, because the missed one keeps failing. */
+    OVERTAKE
+  }
 
   private final EventSubject subject;
   private final EventSender sender;
@@ -82,8 +94,7 @@ final class Announcer implements RequestQueue.Task {
    */
   private final List<EventOccurrence> unconfirmed = new ArrayList<>(0);
 
-  /** Whether the last failure was for the Event of the current state, as opposed to another. */
-  private boolean hasWantedFailedLast;
+  private NextAttempt nextAttempt = NextAttempt.RETRY;
 
   /** The last Event on the API server, as far as is known. */
   private HealthEvent announced;
@@ -131,7 +142,7 @@ final class Announcer implements RequestQueue.Task {
     }
     if (!wanted.isSameState(event)) {
       rememberIfMissed(wanted);
-      hasWantedFailedLast = false;
+      nextAttempt = NextAttempt.EARLY;
       isMissedOvertaken = false;
     }
     dropMissedIfSupersededBy(event);
@@ -215,17 +226,11 @@ final class Announcer implements RequestQueue.Task {
   }
 
   private HealthEvent nextEvent() {
-    if (missed == null) {
-      return wanted;
-    }
-    boolean isStuck = retry.failures() >= FAILURES_UNTIL_OVERTAKING;
-    return isStuck && !hasWantedFailedLast ? wanted : missed;
+    return missed == null || nextAttempt == NextAttempt.OVERTAKE ? wanted : missed;
   }
 
-  /** Returns when the next Event may be sent. Only a retry waits for the whole backoff. */
   private Instant due() {
-    boolean isRetry = hasWantedFailedLast || !nextEvent().isSameState(wanted);
-    return isRetry ? retry.due() : retry.dueForOtherRequest();
+    return nextAttempt == NextAttempt.RETRY ? retry.due() : retry.dueForOtherRequest();
   }
 
   private void schedule() {
@@ -311,7 +316,7 @@ final class Announcer implements RequestQueue.Task {
    *   <li>The API server has rejected the creation of an Event. It is retried with backoff if it
    *       shows the current state, and given up if it shows a missed one.
    *   <li>The outcome is not known, as after a timeout. The same occurrence is retried with
-   *       backoff, unless it was overtaken.
+   *       backoff, unless it was overtaken and keeps failing.
    * </ul>
    */
   private void completed(EventOccurrence sent, Response response) {
@@ -331,8 +336,9 @@ final class Announcer implements RequestQueue.Task {
 
   private void onAccepted(EventOccurrence sent) {
     sender.recordAccepted(subject, sent.event());
-    boolean isOvertaking = retry.failures() >= FAILURES_UNTIL_OVERTAKING;
+    boolean isOvertaking = keepsFailing();
     retry.reset();
+    nextAttempt = NextAttempt.RETRY;
     isInDoubt = false;
     setAnnounced(sent);
     settle(sent);
@@ -344,7 +350,7 @@ final class Announcer implements RequestQueue.Task {
   private void onUnknownOutcome(EventOccurrence sent, Response response) {
     backOff(sent, response);
     isInDoubt = true; // The API server may have stored the Event.
-    if (isMissedOvertaken) {
+    if (isMissedOvertaken && keepsFailing()) {
       settle(sent);
     }
   }
@@ -367,7 +373,12 @@ final class Announcer implements RequestQueue.Task {
   private void backOff(EventOccurrence sent, Response response) {
     sender.recordFailure(subject, response);
     retry.backOff(response.retryAfter());
-    hasWantedFailedLast = sent.event().isSameState(wanted);
+    boolean isInTheWay = !sent.event().isSameState(wanted) && keepsFailing();
+    nextAttempt = isInTheWay ? NextAttempt.OVERTAKE : NextAttempt.RETRY;
+  }
+
+  private boolean keepsFailing() {
+    return retry.failures() >= FAILURES_UNTIL_OVERTAKING;
   }
 
   /** Finishes with an occurrence that needs no retry, and with the missed state that it showed. */

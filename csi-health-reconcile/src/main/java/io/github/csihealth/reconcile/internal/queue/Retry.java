@@ -26,14 +26,19 @@ public final class Retry {
 
   /**
    * Counts a failure, and delays the retry by {@code atLeast} or more, such as for a Retry-After
-   * header.
+   * header. The failure of a request that was sent before the retry was due is not counted, so that
+   * such requests do not lengthen the backoff.
    */
   public void backOff(Duration atLeast) {
     Duration delay = Duration.ofSeconds(1L << Math.min(failures, MAX_DOUBLINGS));
-    failures++;
-    due = time.afterJittered(Comparators.max(delay, atLeast), jitterKey);
+    if (time.hasReached(due)) {
+      failures++;
+      due = time.afterJittered(Comparators.max(delay, atLeast), jitterKey);
+    } else {
+      due = Comparators.max(due, time.after(atLeast));
+    }
     Duration delayOfOthers = Comparators.min(delay, MAX_DELAY_OF_OTHERS);
-    dueForOtherRequest = time.after(Comparators.max(delayOfOthers, atLeast));
+    dueForOtherRequest = Comparators.min(due, time.after(Comparators.max(delayOfOthers, atLeast)));
   }
 
   public void reset() {

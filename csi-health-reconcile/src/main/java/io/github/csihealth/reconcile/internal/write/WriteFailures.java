@@ -86,11 +86,11 @@ final class WriteFailures {
 
   /**
    * Whether the write may be retried before its backoff ends, once its content or the object
-   * changes. A Retry-After header rules that out, because the server has asked for that delay
-   * whatever the content is.
+   * changes. That requires a denial by the API server itself. A Retry-After header rules it out,
+   * because the server has asked for that delay whatever the content is.
    */
   private static boolean allowsEarlyRetry(Reason reason, Response response) {
-    return isDenied(reason, response) && response.retryAfter().isZero();
+    return isDenied(reason, response) && response.isVerdict() && response.retryAfter().isZero();
   }
 
   /**
