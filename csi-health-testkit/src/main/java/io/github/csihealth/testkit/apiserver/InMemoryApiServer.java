@@ -354,9 +354,10 @@ public final class InMemoryApiServer implements AutoCloseable {
   /**
    * Applies a JSON merge patch to the status subresource of an object.
    *
-   * <p>As with a client's patch, the server drops health that is in an unknown field or in the pod
-   * field of another Kubernetes version, and while the feature gate is disabled. This method logs a
-   * warning if that loses a condition.
+   * <p>As with a client's patch, the server drops unknown fields inside health, the pod field of
+   * another Kubernetes version, and new health while the feature gate is disabled. This method logs
+   * a warning if that loses a condition. Other fields of the status are stored as given, so a
+   * misspelled {@code healthStatus} gets no warning.
    *
    * @param mergePatch a patch of the whole object, such as {@code {"status":{"phase":"Lost"}}}
    * @return the JSON of the stored object

@@ -128,8 +128,7 @@ public final class FakeKubelet {
    */
   public static FakeKubelet of(String node, Channel driver, InMemoryApiServer server) {
     var http = new HttpApiServer(server.url(), server.version());
-    return withDefaults(
-        node, driver, http, podsOfNode -> NoVolumeWarning.hasVolumeWithoutKubelet(server));
+    return withDefaults(node, driver, http, NoVolumeWarning.register(server, node));
   }
 
   /**
@@ -196,7 +195,8 @@ public final class FakeKubelet {
    *
    * <ul>
    *   <li>The kubelet has never had a volume to poll, although there are pods, and a volume that no
-   *       other kubelet is known to poll. It knows of another kubelet from that one's CSINode.
+   *       other kubelet is known to poll. It knows the kubelets of other nodes once they are
+   *       created, and one of its own node once that driver is in the CSINode.
    *   <li>The driver reports a storage fault, but the CSINode does not list the driver.
    * </ul>
    *

@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.kubelet;
 
+import com.google.common.collect.MapMaker;
+import com.google.common.collect.Sets;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.PersistentVolume;
@@ -9,7 +11,10 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -20,6 +25,10 @@ import java.util.function.Predicate;
 final class NoVolumeWarning {
 
   private static final Logger LOGGER = System.getLogger(FakeKubelet.class.getName());
+
+  /** The nodes for which a kubelet was created, by their server. */
+  private static final Map<InMemoryApiServer, Set<String>> NODES_WITH_KUBELET =
+      new MapMaker().weakKeys().makeMap();
 
   private final String node;
   private final Predicate<List<Pod>> missesVolumes;
@@ -56,16 +65,31 @@ final class NoVolumeWarning {
   }
 
   /**
-   * Whether the server has pods, and a volume that no kubelet polls. A volume counts as polled if a
-   * pod uses it on a node whose CSINode lists its driver.
+   * Records that a node has a kubelet, and returns that kubelet's check for missed volumes, which
+   * leaves out those on the nodes of other kubelets.
    */
-  static boolean hasVolumeWithoutKubelet(InMemoryApiServer server) {
+  static Predicate<List<Pod>> register(InMemoryApiServer server, String node) {
+    Set<String> nodes =
+        NODES_WITH_KUBELET.computeIfAbsent(server, key -> ConcurrentHashMap.newKeySet());
+    nodes.add(node);
+    return podsOfNode -> hasVolumeWithoutKubelet(server, Sets.difference(nodes, Set.of(node)));
+  }
+
+  /**
+   * Whether the server has pods, and a volume that no kubelet polls. A volume counts as polled if a
+   * pod uses it on one of the other nodes, or on a node whose CSINode lists its driver.
+   */
+  private static boolean hasVolumeWithoutKubelet(InMemoryApiServer server, Set<String> otherNodes) {
     List<Pod> pods = server.list("pods").stream().map(Pod::parse).toList();
     var usedVolumes = new HashSet<String>();
     for (Pod pod : pods) {
       for (Pod.Volume volume : pod.volumes()) {
         Optional<PersistentVolume> bound = findBoundVolume(server, pod, volume);
-        if (bound.isEmpty() || !isRegistered(server, pod.nodeName(), bound.get().driver())) {
+        if (bound.isEmpty()) {
+          return true;
+        }
+        if (!otherNodes.contains(pod.nodeName())
+            && !isRegistered(server, pod.nodeName(), bound.get().driver())) {
           return true;
         }
         usedVolumes.add(bound.get().name());

@@ -78,6 +78,15 @@ class SetupWarningsTest {
   }
 
   @Test
+  void anIdleKubeletMayPollBeforeTheBusyOne() {
+    server.boundClaim("shop", "data", "disks", "vol-1");
+    server.runPod("shop", "web", "node-b", "data");
+    FakeKubelet busy = FakeKubelet.of("node-b", driver.channel(), server);
+    assertThat(warningsOfTwoPolls(kubelet)).isEmpty();
+    assertThat(warningsOfTwoPolls(busy)).isEmpty();
+  }
+
+  @Test
   void aPodThatMovesAwayIsNoMistake() {
     server.boundClaim("shop", "data", "disks", "vol-1");
     server.runPod("shop", "web", "node-a", "data");
