@@ -14,6 +14,9 @@ import org.junit.jupiter.api.condition.OS;
  */
 public final class LoggingProgram {
 
+  /** Without such a flag, a command reads the developer's kubeconfig if Maven did not start it. */
+  public static final String NO_CLUSTER = "--kubeconfig=../../.mvn/no-cluster.kubeconfig";
+
   private LoggingProgram() {}
 
   public static Program run(String... arguments) {

@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.cli;
 
+import static io.github.csihealth.examples.monitor.LoggingProgram.NO_CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -69,8 +70,9 @@ class CommandLineTest {
     Files.delete(folder);
   }
 
+  /** The last flag counts, so a test can give another kubeconfig. */
   private static Program run(String address, String... more) {
-    var arguments = new ArrayList<>(List.of("run", "--csi-address", address));
+    var arguments = new ArrayList<>(List.of("run", NO_CLUSTER, "--csi-address", address));
     arguments.addAll(List.of(more));
     return LoggingProgram.run(arguments.toArray(String[]::new));
   }
@@ -172,8 +174,8 @@ class CommandLineTest {
   void aVariableSetsAFlagThatIsNotGiven() {
     var environment =
         Map.of("HEALTH_MONITOR_CSI_ADDRESS", "/from/variable", "HEALTH_MONITOR_TIMEOUT", "1ms");
-    LoggingProgram.run(environment, "run").failed(Code.NO_DRIVER, "/from/variable");
-    LoggingProgram.run(environment, "run", "-csi-address=/from/flag")
+    LoggingProgram.run(environment, "run", NO_CLUSTER).failed(Code.NO_DRIVER, "/from/variable");
+    LoggingProgram.run(environment, "run", NO_CLUSTER, "-csi-address=/from/flag")
         .failed(Code.NO_DRIVER, "/from/flag");
   }
 

@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.cli;
 
+import static io.github.csihealth.examples.monitor.LoggingProgram.NO_CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -125,18 +127,19 @@ class DeployFilesTest {
   }
 
   @Test
-  void theSidecarManifestUsesOnlyExistingFlags() throws IOException {
+  void theSidecarManifestUsesOnlyExistingFlags(@TempDir Path folder) throws IOException {
+    String socket = folder.resolve("s").toString();
     Deployment sidecar =
         Serialization.unmarshal(
             Files.readString(Path.of("deploy/component/sidecar.yaml")), Deployment.class);
     Stream<String> flags =
         sidecar.getSpec().getTemplate().getSpec().getContainers().get(0).getArgs().stream()
-            .map(flag -> flag.replace(":8080", "localhost:0"));
+            .map(flag -> flag.replace(":8080", "localhost:0").replace("/csi/csi.sock", socket));
     LoggingProgram.run(
-            Stream.of(Stream.of("run", "--timeout=1ms"), flags)
+            Stream.of(Stream.of("run", NO_CLUSTER, "--timeout=1ms"), flags)
                 .flatMap(arguments -> arguments)
                 .toArray(String[]::new))
-        .failed(Code.NO_DRIVER, "/csi/csi.sock");
+        .failed(Code.NO_DRIVER, socket);
   }
 
   @Test
@@ -151,15 +154,20 @@ class DeployFilesTest {
   }
 
   @Test
-  void theSidecarManifestSetsValidVariables() throws IOException {
+  void theSidecarManifestSetsValidVariables(@TempDir Path folder) throws IOException {
+    String socket = folder.resolve("s").toString();
     String file = Files.readString(Path.of("deploy/sidecar/container.yaml"));
     Map<String, String> variables =
         Pattern.compile("name: (HEALTH_MONITOR_\\w+)\\s+value: \"?([^\\s\"]+)")
             .matcher(file.replace(":9829", "localhost:0"))
             .results()
-            .collect(Collectors.toMap(match -> match.group(1), match -> match.group(2)));
+            .collect(
+                Collectors.toMap(
+                    match -> match.group(1),
+                    match -> match.group(2).replace("/csi/csi.sock", socket)));
     assertThat(variables).hasSize(4);
-    LoggingProgram.run(variables, "run", "--timeout=1ms").failed(Code.NO_DRIVER, "/csi/csi.sock");
+    LoggingProgram.run(variables, "run", NO_CLUSTER, "--timeout=1ms")
+        .failed(Code.NO_DRIVER, socket);
   }
 
   @ParameterizedTest
