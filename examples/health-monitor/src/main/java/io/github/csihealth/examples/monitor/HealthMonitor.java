@@ -20,7 +20,7 @@ final class HealthMonitor {
     System.setErr(new PrintStream(System.err, /* autoFlush= */ true, UTF_8));
     Logs.configure(/* verbosity= */ 0, Logs.Format.text);
     try {
-      System.exit(MainCommand.execute(System.getenv(), args));
+      System.exit(MainCommand.execute(System.getenv(), Runtime.getRuntime()::halt, args));
     } catch (Error e) {
       e.printStackTrace();
       Runtime.getRuntime().halt(Code.FAILED.number); // Other threads would keep the process alive.

@@ -6,6 +6,7 @@ import io.github.csihealth.examples.monitor.cli.MainCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.Map;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.condition.OS;
 
 /**
@@ -24,6 +25,11 @@ public final class LoggingProgram {
   }
 
   public static Program run(Map<String, String> environment, String... arguments) {
+    return run(environment, /* halt= */ unused -> {}, arguments);
+  }
+
+  /** Calls {@code halt} in place of halting the JVM. The sidecar then rejoins the election. */
+  static Program run(Map<String, String> environment, IntConsumer halt, String... arguments) {
     PrintStream realOut = System.out;
     PrintStream realErr = System.err;
     var out = new ByteArrayOutputStream();
@@ -35,7 +41,7 @@ public final class LoggingProgram {
       System.setProperty("picocli.ansi", "false");
     }
     try {
-      int code = MainCommand.execute(environment, arguments);
+      int code = MainCommand.execute(environment, halt, arguments);
       return new Program(code, out.toString(UTF_8), err.toString(UTF_8));
     } finally {
       System.clearProperty("picocli.ansi");

@@ -38,7 +38,7 @@ public record Program(int code, String out, String err) {
     }
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
-    int code = MainCommand.execute(Map.of(), out, err, arguments);
+    int code = MainCommand.execute(Map.of(), /* halt= */ unused -> {}, out, err, arguments);
     return new Program(code, out.toString(UTF_8), err.toString(UTF_8));
   }
 

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete.GenerateCompletion;
@@ -47,16 +48,18 @@ public final class MainCommand {
   private MainCommand() {}
 
   /** Runs a command to completion on the standard streams, and returns the exit code. */
-  public static int execute(Map<String, String> environment, String... args) {
-    return execute(environment, System.out, System.err, args);
+  public static int execute(Map<String, String> environment, IntConsumer halt, String... args) {
+    return execute(environment, halt, System.out, System.err, args);
   }
 
   /**
    * Runs a command to completion, and returns the exit code. Logs do not go to these streams:
    * {@code run}, {@code node} and {@code demo} configure logging for the whole JVM.
+   *
+   * @param halt ends the process at once, with an exit code. A leader calls it if it loses its Lease
    */
   public static int execute(
-      Map<String, String> environment, OutputStream out, OutputStream err, String... args) {
+      Map<String, String> environment, IntConsumer halt, OutputStream out, OutputStream err, String... args) {
     // The kubectl plugin's launcher sets this property, and adds "status" to the user's arguments.
     String pluginName = System.getProperty("health-monitor.name", "");
     boolean isKubectlPlugin = !pluginName.isEmpty() && startsWith(args, "status");
@@ -71,6 +74,10 @@ public final class MainCommand {
     } else {
       program = new CommandLine(new MainCommand());
       arguments = args;
+    }
+    CommandLine run = program.getSubcommands().get("run");
+    if (run != null) {
+      run.<RunCommand>getCommand().setHalt(halt);
     }
     program.setOut(new PrintWriter(out, /* autoFlush= */ true, UTF_8));
     program.setErr(new PrintWriter(err, /* autoFlush= */ true, UTF_8));

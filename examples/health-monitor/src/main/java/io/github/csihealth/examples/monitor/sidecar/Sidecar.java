@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -88,6 +89,7 @@ public final class Sidecar {
 
   private final Flags flags;
   private final Consumer<String> printError;
+  private final IntConsumer halt;
   private final LogThrottle logThrottle = new LogThrottle(Duration.ofMinutes(10));
 
   /** Null until the driver is known and the monitor has started. */
@@ -100,10 +102,12 @@ public final class Sidecar {
    * Creates a sidecar that is not running yet.
    *
    * @param printError prints the last message before the process is halted
+   * @param halt ends the process at once, with an exit code
    */
-  public Sidecar(Flags flags, Consumer<String> printError) {
+  public Sidecar(Flags flags, Consumer<String> printError, IntConsumer halt) {
     this.flags = flags;
     this.printError = printError;
+    this.halt = halt;
   }
 
   /** Runs until its thread is interrupted. */
@@ -247,7 +251,7 @@ public final class Sidecar {
     printError.accept(
         "Lease %s/%s was lost: exiting; restart the monitor to rejoin the election"
             .formatted(namespace, name));
-    Runtime.getRuntime().halt(Code.LEASE_LOST.number);
+    halt.accept(Code.LEASE_LOST.number);
   }
 
   private ExitException toExitException(MonitorException failure, ApiConnection connection) {

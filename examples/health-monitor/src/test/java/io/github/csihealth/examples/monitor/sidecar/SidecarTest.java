@@ -45,6 +45,14 @@ class SidecarTest {
   private static final VolumeHealthEntry SLOW =
       FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "DiskSlow", "");
 
+  /** A leader releases its Lease once its driver has been unreachable for the lease duration. */
+  private static final String[] SHORT_LEASE = {
+    "--leader-election",
+    "--leader-election-lease-duration=3s",
+    "--leader-election-renew-deadline=2900ms",
+    "--leader-election-retry-period=100ms"
+  };
+
   private final InMemoryApiServer server = InMemoryApiServer.start();
   private final FakeDriver driver = FakeDriver.start();
   @TempDir private Path folder;
@@ -185,30 +193,34 @@ class SidecarTest {
   }
 
   @Test
-  void aReplicaLeadsOnlyWhileItHasADriver() throws Exception {
-    server.boundClaim("shop", "data", driver.name(), "vol-1");
-    driver.setHealth("vol-1", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", ""));
+  void aLeaderKeepsItsLeaseWhileItsDriverRestarts() throws Exception {
     start(
         server.url(),
         "--leader-election",
-        "--leader-election-lease-duration=3s",
-        "--leader-election-renew-deadline=2900ms",
+        "--leader-election-lease-duration=2h",
+        "--leader-election-renew-deadline=1h",
         "--leader-election-retry-period=100ms");
+    awaitRenewals();
+    driver.stop();
+    awaitRenewals();
+    int calls = driver.calls(CsiMethods.GET_PLUGIN_INFO);
+    driver.restart();
+    eventually("it reconnects", () -> driver.calls(CsiMethods.GET_PLUGIN_INFO) > calls + 1);
+    assertThat(lease()).contains("holderIdentity", "\"leaseTransitions\":0");
+    assertThat(monitor.stop().code()).isZero();
+    assertThat(lease()).doesNotContain("holderIdentity");
+    assertThat(monitor.halts()).isEmpty();
+  }
+
+  @Test
+  void aReplicaLeadsOnlyWhileItHasADriver() throws Exception {
+    server.boundClaim("shop", "data", driver.name(), "vol-1");
+    driver.setHealth("vol-1", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", ""));
+    start(server.url(), SHORT_LEASE);
     String leaderMetric = "csi_health_monitor_leader{driver_name=\"" + driver.name() + "\"} ";
     try {
       eventually("health is stored", () -> !server.claim("shop", "data").health().isHealthy());
-      driver.stop();
-      long renewals = leaseUpdates();
-      eventually("it keeps renewing", () -> leaseUpdates() > renewals + 2);
-      int calls = driver.calls(CsiMethods.GET_PLUGIN_INFO);
-      driver.restart();
-      eventually("it reconnects", () -> driver.calls(CsiMethods.GET_PLUGIN_INFO) > calls + 1);
-      assertThat(lease())
-          .as("after a short restart")
-          .contains("holderIdentity", "\"leaseTransitions\":0");
-
-      driver.stop();
-      eventually("the Lease is released", () -> !lease().contains("holderIdentity"));
+      stopDriverAndAwaitRelease();
       assertThat(readiness()).startsWith("waiting for the driver");
       assertThat(page("/healthz")).startsWith("ok");
       assertThat(page("/metrics")).contains(leaderMetric + 0).doesNotContain("Degraded");
@@ -222,12 +234,11 @@ class SidecarTest {
 
       driver.healthy("vol-1").recover(CsiMethods.GET_PLUGIN_INFO);
       eventually("it writes again", () -> server.claim("shop", "data").health().isHealthy());
-      assertThat(readiness()).isEqualTo("ok\n");
-      assertThat(page("/metrics")).contains(leaderMetric + 1);
+      eventually("it is ready", () -> readiness().equals("ok\n"));
+      eventually("it leads", () -> page("/metrics").contains(leaderMetric + 1));
     } finally {
       assertThat(monitor.stop().code()).isZero();
     }
-    assertThat(lease()).doesNotContain("holderIdentity");
   }
 
   @Test
@@ -239,17 +250,11 @@ class SidecarTest {
         Fault.status(403, "Forbidden"));
     server.boundClaim("shop", "data", driver.name(), "vol-1");
     driver.setHealth("vol-1", SLOW);
-    start(
-        server.url(),
-        "--leader-election",
-        "--leader-election-lease-duration=3s",
-        "--leader-election-renew-deadline=2900ms",
-        "--leader-election-retry-period=100ms");
+    start(server.url(), SHORT_LEASE);
     try {
       eventually(
           "a Warning", () -> server.list("events").toString().contains("VolumeHealthAbnormal"));
-      driver.stop();
-      eventually("the Lease is released", () -> !lease().contains("holderIdentity"));
+      stopDriverAndAwaitRelease();
       driver.healthy("vol-1").restart();
       eventually(
           "a recovery", () -> server.list("events").toString().contains("VolumeHealthRecovered"));
@@ -291,6 +296,31 @@ class SidecarTest {
     eventually("it is stored", () -> !server.claim("shop", "data").health().isHealthy());
     assertThat(monitor.stop().err())
         .containsPattern("DEBUG .*PVC shop/data: WRITE \\{.*\"reason\":\"DiskSlow\"");
+  }
+
+  /**
+   * With a short renew deadline, a pause of the JVM can make the leader lose its Lease before it
+   * would release it. The outage is then repeated.
+   */
+  private void stopDriverAndAwaitRelease() {
+    for (int attempt = 0; attempt < 5; attempt++) {
+      int losses = monitor.halts().size();
+      awaitRenewals();
+      driver.stop();
+      eventually(
+          "the Lease is released or lost",
+          () -> !lease().contains("holderIdentity") || monitor.halts().size() > losses);
+      if (monitor.halts().size() == losses) {
+        return;
+      }
+      driver.restart();
+    }
+    throw new AssertionError("the sidecar halts whenever its driver stops");
+  }
+
+  private void awaitRenewals() {
+    long renewals = leaseUpdates();
+    eventually("it keeps renewing", () -> leaseUpdates() > renewals + 2);
   }
 
   private String lease() {
