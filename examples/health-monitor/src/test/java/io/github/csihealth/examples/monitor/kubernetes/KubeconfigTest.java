@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -383,7 +384,8 @@ class KubeconfigTest {
       assertThatThrownBy(() -> connection.api().send("GET", "/x", "", ""))
           .hasMessage("no response within 100 ms");
       assertThatThrownBy(() -> connection.api().stream("/x"))
-          .hasStackTraceContaining("TimeoutException");
+          .isInstanceOf(SocketTimeoutException.class)
+          .hasMessage("no response within 100 ms");
     }
   }
 
@@ -538,7 +540,7 @@ class KubeconfigTest {
                 }
               });
       String cluster =
-          "{server: 'https://127.0.0.9:6443', proxy-url: 'http://127.0.0.1:%d'}"
+          "{server: 'https://127.0.0.9:6443', proxy-url: 'http://127.0.0.1:%s'}"
               .formatted(proxy.getLocalPort());
       Path kubeconfig = kubeconfig(cluster, "{}");
       assertThatThrownBy(() -> call(kubeconfig)).isInstanceOf(IOException.class);

@@ -113,12 +113,26 @@ class DriverTest {
             ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NOT_READY));
   }
 
+  @ParameterizedTest
+  @CsvSource({"3599, 2", "3600, 1"})
+  void theDriverIsProbedUntilTheTimeoutHasPassed(int secondsPerProbe, int probes) {
+    fake.ready(false);
+    Ticker ticker = advancingWithEachProbe(Duration.ofSeconds(secondsPerProbe));
+    assertThatThrownBy(() -> new DriverConnector(socket, Duration.ofHours(1), ticker).connect())
+        .hasMessageContaining("is not ready");
+    assertThat(fake.calls(PROBE)).isEqualTo(probes);
+  }
+
   /** Returns a ticker on which each Probe takes the whole timeout. */
   private Ticker timingOutWithAProbe() {
+    return advancingWithEachProbe(PATIENT);
+  }
+
+  private Ticker advancingWithEachProbe(Duration time) {
     return new Ticker() {
       @Override
       public long read() {
-        return fake.calls(PROBE) * PATIENT.toNanos();
+        return fake.calls(PROBE) * time.toNanos();
       }
     };
   }
@@ -136,17 +150,17 @@ class DriverTest {
   /** The capabilities 3, 11 and 12 are LIST_VOLUMES, VOLUME_CONDITION and GET_VOLUME. */
   @ParameterizedTest
   @CsvSource({
-    "get list, false, true,  false",
-    "get,      false, false, false",
-    "get,      false, true,  true",
-    "get,      true,  true,  false",
-    "11 3 12,  true,  true,  false",
-    "11 3,     true,  false, true",
-    "11 12,    false, true,  true",
-    "11 12,    false, false, false"
+    "get list, false, true,",
+    "get,      false, false,",
+    "get,      false, true,  --missing-volume-condition has no effect",
+    "get,      true,  true,",
+    "11 3 12,  true,  true,",
+    "11 3,     true,  false, --central-controller and --missing-volume-condition have no effect",
+    "11 12,    false, true,  --central-controller and --missing-volume-condition have no effect",
+    "11 12,    false, false,"
   })
   void flagsThatCannotReportADeletedVolumeAreNamed(
-      String offered, boolean isCentral, boolean storesCondition, boolean warns) throws Exception {
+      String offered, boolean isCentral, boolean storesCondition, String warning) throws Exception {
     var capabilities = ControllerGetCapabilitiesResponse.newBuilder();
     for (String name : Splitter.on(' ').split(offered)) {
       int number =
@@ -160,12 +174,14 @@ class DriverTest {
     fake.answer(CsiMethods.CONTROLLER_GET_CAPABILITIES, request -> capabilities.build());
 
     var flags = new Sidecar.DeletedVolumes(isCentral, storesCondition);
-    assertThat(
-            new DriverConnector(socket, SHORT)
-                .connectWhenReady(why -> {})
-                .whyIneffective(flags)
-                .isPresent())
-        .isEqualTo(warns);
+    Driver driver = new DriverConnector(socket, PATIENT).connect();
+    if (warning == null) {
+      assertThat(driver.whyIneffective(flags)).isEmpty();
+    } else {
+      assertThat(driver.whyIneffective(flags).orElseThrow())
+          .startsWith(warning)
+          .contains("driver " + fake.name());
+    }
   }
 
   @Test

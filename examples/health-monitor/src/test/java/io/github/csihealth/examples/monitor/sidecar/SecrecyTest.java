@@ -15,6 +15,7 @@ import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.examples.monitor.MetricsPage;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.RunningProgram;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.support.TestSecrets;
@@ -22,6 +23,7 @@ import io.grpc.Status;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -94,7 +96,9 @@ class SecrecyTest {
       String log = program.err();
 
       assertThat(log).contains("wrong key ***", "keeping the last known status");
-      String all = log + program.out() + metrics + server.requests() + server.list(CLAIMS);
+      List<String> bodies = server.requests().stream().map(ApiRequest::body).toList();
+      assertThat(bodies).anyMatch(body -> body.contains("wrong key ***"));
+      String all = log + program.out() + metrics + server.requests() + bodies + server.list(CLAIMS);
       for (String secret : new String[] {OF_VOLUME, OF_LISTS}) {
         String encoded = Base64.getEncoder().encodeToString(secret.getBytes(UTF_8));
         assertThat(all + server.list("events")).doesNotContain(secret, encoded);
