@@ -50,6 +50,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -162,7 +163,7 @@ class ReleasedNamesTest {
   private void addExitCodes() {
     for (Code code : Code.values()) {
       String meaning = Ascii.toLowerCase(code.name()).replace('_', ' ');
-      program.put("Exit codes", "%02d %s".formatted(code.number, meaning));
+      program.put("Exit codes", String.format(Locale.ROOT, "%02d %s", code.number, meaning));
     }
   }
 

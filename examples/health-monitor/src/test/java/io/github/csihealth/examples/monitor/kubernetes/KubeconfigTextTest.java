@@ -129,7 +129,7 @@ class KubeconfigTextTest {
   void aliasesCannotExhaustTheMemory() {
     var yaml = new StringBuilder("a0: &a0 [x, x]\n");
     for (int i = 1; i < 60; i++) {
-      yaml.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
+      yaml.append("a%s: &a%s [*a%s, *a%s]\n".formatted(i, i, i - 1, i - 1));
     }
     assertThatThrownBy(() -> parse(yaml.toString())).hasMessageContaining("2000000 values");
   }

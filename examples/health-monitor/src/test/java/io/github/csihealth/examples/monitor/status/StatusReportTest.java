@@ -327,7 +327,7 @@ class StatusReportTest {
         Files.writeString(
             folder.resolve("pod.json"),
             """
-            {"kind": "Pod", "metadata": {"namespace": "shop", "name": "web", "deletionTimestamp": "%s", "deletionGracePeriodSeconds": %d},
+            {"kind": "Pod", "metadata": {"namespace": "shop", "name": "web", "deletionTimestamp": "%s", "deletionGracePeriodSeconds": %s},
              "spec": {"nodeName": "node-1", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]}, "status": {"phase": "Succeeded"}}
             """
                 .formatted(Instant.now().minusSeconds(overdue), gracePeriod));

@@ -299,7 +299,7 @@ class HeldMountsTest {
     for (String mount : mounts) {
       String[] parts = mount.split(" ", -1);
       lines.add(
-          "%s%d 1 %s %s %s %s - %s none rw"
+          "%s%s 1 %s %s %s %s - %s none rw"
               .formatted(
                   process,
                   lines.size(),
@@ -327,7 +327,7 @@ class HeldMountsTest {
           "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}],
           "initContainers": [{"name": "sidecar"}],
           "containers": [{"name": "app", "volumeMounts": [{"name": "data", "mountPath": "/data"%s}]}]},
-         "status": {"containerStatuses": [{"name": "app", "containerID": "%d", "state": {"running": {"startedAt": "%s"}}}],
+         "status": {"containerStatuses": [{"name": "app", "containerID": "%s", "state": {"running": {"startedAt": "%s"}}}],
            "initContainerStatuses": [%s]}}
         """
             .formatted(
