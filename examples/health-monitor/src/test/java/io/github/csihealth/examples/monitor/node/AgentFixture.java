@@ -1,8 +1,12 @@
 package io.github.csihealth.examples.monitor.node;
 
-import static org.assertj.core.api.Assertions.assertThat;
+
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
@@ -18,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,8 +35,13 @@ abstract class AgentFixture {
   @AutoClose final InMemoryApiServer server = InMemoryApiServer.start();
   @AutoClose final FakeDriver driver = FakeDriver.start().named("polled");
 
+  /** Its requests never time out, so an agent that waits for a hung request stays blocked. */
   @AutoClose
-  final ApiConnection connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()));
+  final ApiConnection connection =
+      ApiConnection.open(
+          new ConfigBuilder(Config.fromKubeconfig(server.kubeconfig()))
+              .withRequestTimeout((int) NEVER.toMillis())
+              .build());
 
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
   @TempDir Path kubelet;
@@ -41,7 +49,8 @@ abstract class AgentFixture {
   /** Each test class creates it. */
   NodeAgent agent;
 
-  Future<?> result;
+  /** Null unless the agent should be running. */
+  private Future<?> result;
 
   NodeAgent.Settings settings(Duration interval, boolean annotatesPods) {
     return settings(interval, annotatesPods, Map.of("polled", driver.endpoint()));
@@ -71,10 +80,24 @@ abstract class AgentFixture {
             });
   }
 
+  /** Waits until the agent exits by itself, and returns the cause. */
+  Throwable awaitExit() {
+    eventually("the agent exits", result::isDone);
+    Throwable cause = catchThrowable(result::get).getCause();
+    result = null;
+    return cause;
+  }
+
+  /** Stops the agent, and fails if it had already exited. */
   @AfterEach
-  void stop() throws InterruptedException {
+  void stop() {
     thread.shutdownNow();
-    assertThat(thread.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+    if (result != null) {
+      Throwable cause = awaitExit();
+      if (!(cause instanceof InterruptedException)) {
+        throw new AssertionError("the agent has failed", cause);
+      }
+    }
   }
 
   /** Runs a pod whose PVC and volume have its name, and returns its mount, which is lost. */

@@ -2,7 +2,6 @@ package io.github.csihealth.examples.monitor.node;
 
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.csi.v1.IdentityGrpc;
@@ -272,8 +271,7 @@ class NodeAgentTest extends AgentFixture {
     start();
     eventually("it is not ready", () -> isNotReadyBecause("--node-name"));
     server.runPod("shop", "web", "node", "data");
-    eventually("it exits", result::isDone);
-    assertThatThrownBy(result::get).hasMessageContaining("has none of the pods of node");
+    assertThat(awaitExit()).hasMessageContaining("has none of the pods of node");
   }
 
   private List<String> reasons(String pod) {
