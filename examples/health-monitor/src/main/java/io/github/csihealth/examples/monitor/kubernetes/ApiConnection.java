@@ -34,7 +34,7 @@ public final class ApiConnection implements AutoCloseable {
   public static final String SIDECAR_RBAC = "deploy/sidecar/rbac.yaml";
 
   /** How long a list or watch may take to start responding, unless --request-timeout is set. */
-  private static final Duration DEFAULT_STREAM_START_TIMEOUT = Duration.ofSeconds(30);
+  static final Duration DEFAULT_STREAM_START_TIMEOUT = Duration.ofSeconds(30);
 
   private final Config config;
   private final Optional<HttpProxy> proxy;

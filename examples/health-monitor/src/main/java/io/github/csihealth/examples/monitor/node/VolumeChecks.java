@@ -77,13 +77,18 @@ final class VolumeChecks implements AutoCloseable {
     this.discovery = discovery;
     this.failedMounts = failedMounts;
     heldMounts = new HeldMounts(Path.of("/proc"), settings.kubeletDirectory());
-    waitTime = Comparators.min(MAX_WAIT, settings.interval().dividedBy(4));
+    waitTime = waitTimeFor(settings.interval());
     mountChecks = new MountChecks(settings.mounts(), /* settleTime= */ waitTime);
     pluginsByDriver =
         ImmutableMap.copyOf(
             Maps.transformEntries(
                 settings.sockets(),
                 (name, socket) -> new NodePlugin(name, socket, settings.timeout())));
+  }
+
+  /** Returns how long each of the two waits of a round lasts. */
+  static Duration waitTimeFor(Duration interval) {
+    return Comparators.min(MAX_WAIT, interval.dividedBy(4));
   }
 
   void runRound(RoundResults results)

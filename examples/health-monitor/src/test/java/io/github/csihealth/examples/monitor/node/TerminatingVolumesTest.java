@@ -32,14 +32,14 @@ class TerminatingVolumesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "true, true, 1, [MountHung]",
-    "true, true, 6, '[MountHung, UnmountStuck]'",
-    "true, false, 4, []",
-    "true, false, 6, [UnmountStuck]",
-    "false, true, 6,"
+    "true, true, 60, [MountHung]",
+    "true, true, 301, '[MountHung, UnmountStuck]'",
+    "true, false, 299, []",
+    "true, false, 301, [UnmountStuck]",
+    "false, true, 301,"
   })
   void aFaultStaysWhileTheVolumeIsMounted(
-      boolean isMounted, boolean wasHung, int minutes, String expected, @TempDir Path folder)
+      boolean isMounted, boolean wasHung, int seconds, String expected, @TempDir Path folder)
       throws IOException {
     Path kubelet = folder.toRealPath();
     String target = kubelet.resolve("mount").toString();
@@ -61,7 +61,7 @@ class TerminatingVolumesTest {
     var host = new HostMounts(List.of(mount), kubelet);
     assertThat(TerminatingVolumes.isMounted(volume, host)).isEqualTo(isMounted);
     if (isMounted) {
-      var faults = TerminatingVolumes.faultsOf(volume, known, DEADLINE.plusSeconds(60L * minutes));
+      var faults = TerminatingVolumes.faultsOf(volume, known, DEADLINE.plusSeconds(seconds));
       assertThat(faults.conditions().stream().map(VolumeHealthCondition::reason).toList())
           .hasToString(expected);
     }

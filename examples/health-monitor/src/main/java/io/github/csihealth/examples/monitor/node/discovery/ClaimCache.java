@@ -4,6 +4,7 @@ import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Stopwatch;
+import com.google.common.base.Ticker;
 import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.VolumeAccess;
 import io.github.csihealth.examples.monitor.base.Loggers;
@@ -76,6 +77,7 @@ final class ClaimCache {
   }
 
   private final ApiReads api;
+  private final Ticker ticker;
 
   /** The PVCs by pod UID and PVC name, because a new pod may have a new PVC with the old name. */
   private final Map<String, Map<String, Entry>> entries = new HashMap<>();
@@ -84,10 +86,16 @@ final class ClaimCache {
   private final Map<String, Volume> volumes = new HashMap<>();
 
   /** The time since the last 403 for a PV. It is not running before the first. */
-  private final Stopwatch sinceRejection = Stopwatch.createUnstarted();
+  private final Stopwatch sinceRejection;
 
   ClaimCache(KubernetesApi api) {
-    this.api = new ApiReads(api);
+    this(api, Ticker.systemTicker());
+  }
+
+  ClaimCache(KubernetesApi api, Ticker ticker) {
+    this.api = new ApiReads(api, ticker);
+    this.ticker = ticker;
+    sinceRejection = Stopwatch.createUnstarted(ticker);
   }
 
   /** Forgets the PVCs and PVs that none of these pods uses, and renews the time for reads. */
@@ -216,6 +224,6 @@ final class ClaimCache {
         .properties()
         .forEach(label -> labels.put(label.getKey(), label.getValue().asText()));
     return new Entry(
-        volume, hasOnlyReadOnlyMany(claim.path("spec")), labels, Stopwatch.createStarted());
+        volume, hasOnlyReadOnlyMany(claim.path("spec")), labels, Stopwatch.createStarted(ticker));
   }
 }

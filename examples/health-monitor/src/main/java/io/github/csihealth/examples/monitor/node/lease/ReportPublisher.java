@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Stopwatch;
+import com.google.common.base.Ticker;
 import com.google.common.collect.Comparators;
 import com.google.common.primitives.Ints;
 import io.github.csihealth.examples.monitor.base.JsonFields;
@@ -70,7 +71,7 @@ public final class ReportPublisher {
   private final String node;
   private final Duration leaseDuration;
   private final LogThrottle logThrottle = new LogThrottle(Duration.ofHours(1));
-  private final Stopwatch sinceAttempt = Stopwatch.createUnstarted();
+  private final Stopwatch sinceAttempt;
   private final Instant started = Instant.now().truncatedTo(ChronoUnit.MICROS);
 
   /** The report of the last attempt; null before the first attempt, and after a failed one. */
@@ -86,9 +87,14 @@ public final class ReportPublisher {
   private boolean mayChangeOwner = true;
 
   public ReportPublisher(KubernetesApi api, Place place, String node, Duration interval) {
+    this(api, place, node, interval, Ticker.systemTicker());
+  }
+
+  ReportPublisher(KubernetesApi api, Place place, String node, Duration interval, Ticker ticker) {
     this.api = api;
     this.place = place;
     this.node = node;
+    sinceAttempt = Stopwatch.createUnstarted(ticker);
     leaseDuration =
         Comparators.max(MIN_LEASE_DURATION, interval.multipliedBy(ROUNDS_PER_LEASE_DURATION));
   }

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.fabric8.kubernetes.client.Config;
+import io.github.csihealth.examples.monitor.FakeTicker;
 import io.github.csihealth.examples.monitor.Gateway;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +27,8 @@ class ClaimCacheTest {
       ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()));
 
   private final Gateway gateway = new Gateway(connection.api());
-  private final ClaimCache claims = new ClaimCache(gateway);
+  private final FakeTicker ticker = new FakeTicker();
+  private final ClaimCache claims = new ClaimCache(gateway, ticker);
   private final String volume = server.boundClaim("shop", "data", "plain", "vol").volumeName();
   private final Pod pod = server.runPod("shop", "web", "node", "data");
 
@@ -60,5 +65,32 @@ class ClaimCacheTest {
     assertThat(driverInNextRound()).isEmpty();
     assertThat(driverInNextRound()).isEmpty();
     assertThat(server.requestCount("get", "persistentvolumes", "")).isEqualTo(1);
+  }
+
+  @Test
+  void aNewLabelOnAPvcTakesEffectAfterFiveMinutes() throws Exception {
+    assertThat(labelsInNextRound()).isEmpty();
+    server.patch(
+        "persistentvolumeclaims", "shop", "data", "{\"metadata\": {\"labels\": {\"a\": \"b\"}}}");
+    ticker.advanceSeconds(299);
+    assertThat(labelsInNextRound()).isEmpty();
+    ticker.advanceSeconds(2);
+    assertThat(labelsInNextRound()).isEqualTo(Map.of("a", "b"));
+  }
+
+  private Map<String, String> labelsInNextRound() throws Exception {
+    claims.startRound(List.of(pod));
+    return claims.getOrRead(pod, "data", entry -> true).labels();
+  }
+
+  @Test
+  void aForbiddenPvIsReadAgainAfterFiveMinutes() throws Exception {
+    server.failNext(
+        1, ApiRequest.matching("get", "persistentvolumes", ""), Fault.status(403, "Forbidden"));
+    assertThat(driverInNextRound()).isEmpty();
+    ticker.advanceSeconds(299);
+    assertThat(driverInNextRound()).isEmpty();
+    ticker.advanceSeconds(2);
+    assertThat(driverInNextRound()).isEqualTo("plain");
   }
 }

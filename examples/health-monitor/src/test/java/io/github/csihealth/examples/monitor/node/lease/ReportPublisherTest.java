@@ -2,10 +2,13 @@ package io.github.csihealth.examples.monitor.node.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.fabric8.kubernetes.client.Config;
+import io.github.csihealth.examples.monitor.FakeTicker;
 import io.github.csihealth.examples.monitor.Gateway;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
@@ -15,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Two agents on one node, as during an update with maxSurge. */
@@ -29,10 +33,15 @@ class ReportPublisherTest {
       ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()));
 
   private final Gateway gateway = new Gateway(connection.api());
+  private final FakeTicker ticker = new FakeTicker();
 
   private ReportPublisher start(String pod) throws InterruptedException {
+    return start(pod, Duration.ofSeconds(30));
+  }
+
+  private ReportPublisher start(String pod, Duration interval) throws InterruptedException {
     var place = new ReportPublisher.Place("storage", pod, pod);
-    var publisher = new ReportPublisher(gateway, place, "node", Duration.ofSeconds(30));
+    var publisher = new ReportPublisher(gateway, place, "node", interval, ticker);
     publisher.publish(report("first of " + pod));
     return publisher;
   }
@@ -43,6 +52,41 @@ class ReportPublisherTest {
 
   private String lease() {
     return server.get("leases", "storage", LEASE).orElseThrow();
+  }
+
+  @Test
+  void anUnchangedReportIsWrittenOnceAMinute() throws Exception {
+    ReportPublisher publisher = start("agent");
+    ticker.advanceSeconds(54);
+    publisher.publish(report("first of agent"));
+    assertThat(server.requests()).map(ApiRequest::verb).containsExactly("patch", "create");
+
+    ticker.advanceSeconds(1);
+    publisher.publish(report("first of agent"));
+    publisher.publish(report("first of agent"));
+    assertThat(server.requests()).map(ApiRequest::verb).containsExactly("patch", "create", "patch");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"30, 180", "59, 180", "61, 183"})
+  void theLeaseLastsThreeMinutesOrThreeIntervals(int intervalSeconds, int leaseSeconds)
+      throws Exception {
+    start("agent", Duration.ofSeconds(intervalSeconds));
+    assertThat(new JsonMapper().readTree(lease()).at("/spec/leaseDurationSeconds").asInt())
+        .isEqualTo(leaseSeconds);
+  }
+
+  @Test
+  void aForbiddenWriteIsRetriedAfterTwoMinutes() throws Exception {
+    server.failNext(1, request -> true, Fault.status(403, "Forbidden"));
+    ReportPublisher publisher = start("agent");
+    ticker.advanceSeconds(119);
+    publisher.publish(report("changed"));
+    assertThat(server.requests()).hasSize(1);
+
+    ticker.advanceSeconds(1);
+    publisher.publish(report("changed"));
+    assertThat(lease()).contains("changed");
   }
 
   @Test
