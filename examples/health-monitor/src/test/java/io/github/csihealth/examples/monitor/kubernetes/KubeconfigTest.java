@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
+import static io.github.csihealth.examples.monitor.kubernetes.TestKeys.pem;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -57,10 +58,9 @@ import picocli.CommandLine;
  * Checks that kubeconfigs work as in kubectl, by inspecting the requests that a server receives.
  */
 @Timeout(600)
-@Tag("slow")
 class KubeconfigTest {
 
-  private static final char[] PASSWORD = "changeit".toCharArray();
+  private static final char[] PASSWORD = TestKeys.PASSWORD.toCharArray();
 
   @TempDir private Path folder;
   private HttpServer server;
@@ -149,6 +149,7 @@ class KubeconfigTest {
     var now = new AtomicReference<>(Instant.EPOCH);
     var credentials = credentials(kubeconfig, now::get);
     Files.writeString(file, "two");
+    now.set(Instant.EPOCH.plusSeconds(59));
     assertThat(credentials.getToken()).isEqualTo("one");
     now.set(Instant.EPOCH.plusSeconds(61));
     assertThat(credentials.getToken()).isEqualTo("two");
@@ -162,6 +163,7 @@ class KubeconfigTest {
 
   /** It may talk on standard error, as many do, and needs no shell that changes its arguments. */
   @Test
+  @Tag("slow")
   void aProgramMayGiveTheToken() throws Exception {
     Path program =
         Files.writeString(
@@ -180,6 +182,7 @@ class KubeconfigTest {
   }
 
   @Test
+  @Tag("slow")
   void theTokenOfAProgramIsUsedUntilItExpires() throws Exception {
     Path program = folder.resolve("login");
     Files.writeString(program, "#!/bin/sh\ncat " + folder.resolve("answer"));
@@ -215,6 +218,7 @@ class KubeconfigTest {
   }
 
   @Test
+  @Tag("slow")
   void aPluginTokenWithoutExpiryIsUsedUntilItIsRejected() throws Exception {
     pluginReturns(Map.of("token", "one"));
     var now = new AtomicReference<>(Instant.EPOCH);
@@ -233,6 +237,7 @@ class KubeconfigTest {
   }
 
   @Test
+  @Tag("slow")
   void concurrentRequestsAreRetriedWithOneNewTokenAfter401() throws Exception {
     String url = "http://" + serve(HttpServer.create(free(), 0));
     isRejected = each -> !"Bearer two".equals(each.getRequestHeaders().getFirst("Authorization"));
@@ -265,6 +270,7 @@ class KubeconfigTest {
   }
 
   @Test
+  @Tag("slow")
   void aPluginCertificateIsReplacedAfter401() throws Exception {
     KeyStore first = newKey("RSA");
     KeyStore second = newKey("EC");
@@ -390,6 +396,19 @@ class KubeconfigTest {
   }
 
   @Test
+  void theDefaultTimeoutsAreThoseOfTheHelp() throws Exception {
+    assertThat(Program.run("status", "--help").out().replaceAll("\\s+", " "))
+        .contains("Default: 30s for lists and watches, 1m for a plugin, otherwise 10s.");
+    assertThat(ApiConnection.DEFAULT_STREAM_START_TIMEOUT).hasSeconds(30);
+    assertThat(CredentialPlugin.DEFAULT_TIMEOUT).hasMinutes(1);
+    Path file = kubeconfig("{server: 'http://127.0.0.1:1'}", "{}");
+    assertThat(
+            new Kubeconfig(List.of(file), new ConnectionFlags()).loadConfig().getRequestTimeout())
+        .isEqualTo(10_000);
+  }
+
+  @Test
+  @Tag("slow")
   void theRequestTimeoutLimitsAPlugin() throws Exception {
     var flags = new ConnectionFlags();
     flags.requestTimeout = new ConnectionFlags.RequestTimeout(Duration.ofMillis(100));
@@ -419,6 +438,7 @@ class KubeconfigTest {
   /** cert-manager and openssl write PKCS #8 keys, whose PEM header does not name the algorithm. */
   @ParameterizedTest
   @CsvSource({"EC, false", "RSA, true"})
+  @Tag("slow")
   void aCertificateMayProveTheUser(String algorithm, boolean isData) throws Exception {
     KeyStore store = newKey(algorithm);
     String certificate = pem("CERTIFICATE", store.getCertificate("key").getEncoded());
@@ -452,6 +472,7 @@ class KubeconfigTest {
     "RSA, 'tokenFile: token', Bearer def",
     "EC, 'username: u, password: p, extensions: [{name: e, extension: {a: 1}}]', Basic dTpw"
   })
+  @Tag("slow")
   void statusSendsItsCertificateAndCredentials(String algorithm, String login, String header)
       throws Exception {
     KeyStore store = newKey(algorithm);
@@ -470,30 +491,7 @@ class KubeconfigTest {
   }
 
   private KeyStore newKey(String algorithm) throws Exception {
-    Path file = folder.resolve(algorithm + ".p12");
-    var keytool =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-            "-genkeypair",
-            "-alias",
-            "key",
-            "-keyalg",
-            algorithm,
-            "-dname",
-            "CN=test",
-            "-ext",
-            "san=ip:127.0.0.1",
-            "-storepass",
-            new String(PASSWORD),
-            "-keystore",
-            file.toString());
-    assertThat(keytool.start().waitFor()).isZero();
-    return KeyStore.getInstance(file.toFile(), PASSWORD);
-  }
-
-  private static String pem(String type, byte[] content) {
-    return "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
-        .formatted(type, Base64.getMimeEncoder().encodeToString(content));
+    return TestKeys.selfSigned(algorithm, folder.resolve(algorithm + ".p12"));
   }
 
   private static String base64(String text) {
@@ -572,6 +570,7 @@ class KubeconfigTest {
         "NO_PERMISSION | user: {} | user: {exec: {command: ./none, installHint: get it}} | get it",
         "NO_PERMISSION | user: {} | user: {exec: {command: 'false'}} | 'false' failed with exit code 1"
       })
+  @Tag("slow")
   void whatIsMissingIsNamed(Code code, String part, String replacement, String problem)
       throws IOException {
     Path file = kubeconfig("{}", "{}");
