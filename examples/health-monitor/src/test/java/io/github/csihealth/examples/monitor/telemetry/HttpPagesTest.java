@@ -118,6 +118,7 @@ class HttpPagesTest {
 
       assertThat(program.stop().code()).isZero();
       assertThat(isServed()).isFalse();
+      assertThat(program.end().err()).contains("metrics are served on /127.0.0.1:" + port);
     }
   }
 

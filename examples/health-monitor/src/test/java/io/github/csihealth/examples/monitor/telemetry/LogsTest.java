@@ -25,6 +25,7 @@ class LogsTest {
       LOG.info("first\nsecond {}", "\"quoted\"");
       LOG.error("failed", new IllegalStateException("x\u2028\u0085\n2026 ERROR forged"));
       LOG.debug("details");
+      LoggerFactory.getLogger("okhttp3").debug("a library's headers");
       java.util.logging.Logger.getLogger("io.grpc").info("from gRPC");
       return out.toString(UTF_8);
     } finally {
@@ -62,5 +63,10 @@ class LogsTest {
   void verbosityFourEnablesDebugLogs() {
     assertThat(logged(3, Logs.Format.text)).doesNotContain("DEBUG");
     assertThat(logged(4, Logs.Format.text)).contains("DEBUG", "details");
+  }
+
+  @Test
+  void debugLogsOfLibrariesStayDisabled() {
+    assertThat(logged(10, Logs.Format.text)).contains("details").doesNotContain("headers");
   }
 }
