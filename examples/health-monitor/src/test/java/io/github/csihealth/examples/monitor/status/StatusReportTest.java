@@ -384,6 +384,18 @@ class StatusReportTest {
   }
 
   @Test
+  void aGapHasNoControlCharacterOfAnEvent() throws Exception {
+    pod("web", "Pending");
+    server.create(
+        """
+        {"kind": "Event", "metadata": {"namespace": "shop", "name": "web.1"}, "reason": "FailedMount", "message": "one\\u001b[31m\\ntwo",
+         "involvedObject": {"kind": "Pod", "namespace": "shop", "name": "web", "uid": "%s"}}
+        """
+            .formatted(server.pod("shop", "web").uid()));
+    assertThat(table()).contains("one [31m two [waiting-for-volume]").doesNotContain("\u001b");
+  }
+
+  @Test
   void aWatchThatLosesItsConnectionDoesNotBlameTheSidecar() throws Exception {
     var clock = new ManualClock(Instant.now());
     monitor("storage", clock.instant());

@@ -515,6 +515,29 @@ class DumpsTest {
   }
 
   @Test
+  void anObjectWithinTheSizeLimitIsRead() throws IOException {
+    assertFound(status(write("dump.json", lostWithPadding((16 << 20) - 1000))));
+  }
+
+  @Test
+  void anObjectOverTheSizeLimitIsRejected() throws IOException {
+    assertThat(status(write("dump.json", lostWithPadding(16 << 20))).err())
+        .contains("an object is larger than 16 MiB");
+  }
+
+  private static String lostWithPadding(int length) {
+    return "{\"padding\": \"" + "x".repeat(length) + "\", " + LOST.substring(1);
+  }
+
+  @Test
+  void anObjectWithinTheLimitOfValuesIsNoGap() throws IOException {
+    String wide = HEALTHY.replace("}}", "}, \"spec\": [" + "1,".repeat(199_900) + "1]}");
+    assertThat(status(write("dump.json", wide + LOST)).out().replaceAll("\\s+", " "))
+        .contains("DisksLost")
+        .doesNotContain("the health of ledger is unknown");
+  }
+
+  @Test
   void anObjectWithTooManyValuesIsNamedOnce() throws IOException {
     String wide = HEALTHY.replace("}}", "}, \"spec\": [" + "1,".repeat(200_000) + "1]}");
     assertThat(status(write("dump.json", wide + LOST)).out().replaceAll("\\s+", " "))
