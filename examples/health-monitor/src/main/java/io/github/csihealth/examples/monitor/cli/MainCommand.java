@@ -56,10 +56,15 @@ public final class MainCommand {
    * Runs a command to completion, and returns the exit code. Logs do not go to these streams:
    * {@code run}, {@code node} and {@code demo} configure logging for the whole JVM.
    *
-   * @param halt ends the process at once, with an exit code. A leader calls it if it loses its Lease
+   * @param halt ends the process at once, with an exit code. A leader calls it if it loses its
+   *     Lease
    */
   public static int execute(
-      Map<String, String> environment, IntConsumer halt, OutputStream out, OutputStream err, String... args) {
+      Map<String, String> environment,
+      IntConsumer halt,
+      OutputStream out,
+      OutputStream err,
+      String... args) {
     // The kubectl plugin's launcher sets this property, and adds "status" to the user's arguments.
     String pluginName = System.getProperty("health-monitor.name", "");
     boolean isKubectlPlugin = !pluginName.isEmpty() && startsWith(args, "status");

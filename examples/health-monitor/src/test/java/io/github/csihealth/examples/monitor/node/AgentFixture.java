@@ -1,6 +1,5 @@
 package io.github.csihealth.examples.monitor.node;
 
-
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.catchThrowable;

@@ -81,7 +81,10 @@ class FailedMountsTest {
   private String reasonInRoundAt(int time, AwaitedVolume volume) throws InterruptedException {
     Instant now = Instant.ofEpochSecond(time);
     mounts.startRound(List.of(volume), now);
-    return mounts.check(volume, now).map(found -> found.extraConditions().get(0).reason()).orElse("");
+    return mounts
+        .check(volume, now)
+        .map(found -> found.extraConditions().get(0).reason())
+        .orElse("");
   }
 
   private static AwaitedVolume awaitedSince(int time) throws Exception {

@@ -48,7 +48,8 @@ class FullHeapTest {
           }
         };
     var err = new ByteArrayOutputStream();
-    MainCommand.execute(Map.of(), /* halt= */ unused -> {}, out, err, "status", "--filename=" + dump);
+    MainCommand.execute(
+        Map.of(), /* halt= */ unused -> {}, out, err, "status", "--filename=" + dump);
     return err.toString(UTF_8);
   }
 }
