@@ -1,0 +1,11 @@
+package io.github.csihealth.examples.monitor;
+
+import java.util.Locale;
+import org.junit.jupiter.api.extension.Extension;
+
+/** Sets the default locale as the program's main method does, which most tests bypass. */
+public final class RootLocale implements Extension {
+  static {
+    Locale.setDefault(Locale.ROOT);
+  }
+}
