@@ -102,7 +102,7 @@ final class JsonText {
       String summary =
           JacksonVersions.isBeyondLimits(e) ? format + " beyond the limits" : "not " + format;
       throw new IllegalArgumentException(
-          "%s: %s at line %d, column %d"
+          "%s: %s at line %s, column %s"
               .formatted(summary, e.getOriginalMessage(), place.getLineNr(), place.getColumnNr()),
           e);
     }

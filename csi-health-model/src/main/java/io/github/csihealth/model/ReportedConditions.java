@@ -135,7 +135,7 @@ final class ReportedConditions {
   /** Returns as many of the conditions as fit, and adds a problem if that is not all of them. */
   private static <C> ImmutableList<C> mostSevere(SortedSet<C> conditions, List<String> problems) {
     if (conditions.size() > MAX_CONDITIONS) {
-      problems.add(TOO_MANY + "%d of %d are written".formatted(MAX_CONDITIONS, conditions.size()));
+      problems.add(TOO_MANY + "%s of %s are written".formatted(MAX_CONDITIONS, conditions.size()));
     }
     return ImmutableList.copyOf(Iterables.limit(conditions, MAX_CONDITIONS));
   }

@@ -221,7 +221,7 @@ public record Response(int status, Map<String, List<String>> headers, String bod
       return "no response from the API server: " + body;
     }
     String message = message();
-    return "the API server returned %d: %s%s"
+    return "the API server returned %s: %s%s"
         .formatted(
             status,
             Ascii.truncate(message, MAX_MESSAGE_LENGTH, "..."),
