@@ -150,7 +150,7 @@ class JacksonTest {
   @CsvSource({"99999999999, SECONDS", "100000000000, MILLIS"})
   void aTimestampIsInSecondsUntilTheYear5138(long timestamp, ChronoUnit unit) throws Exception {
     expectRead(
-        "{'lastTransitionTime':%d}".formatted(timestamp),
+        "{'lastTransitionTime':%s}".formatted(timestamp),
         VolumeHealthStatus.ABSENT.since(Instant.EPOCH.plus(timestamp, unit)));
   }
 

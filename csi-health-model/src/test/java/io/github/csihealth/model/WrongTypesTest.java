@@ -224,7 +224,7 @@ class WrongTypesTest {
   }
 
   private static String nodeReport(String uid, String state, int day) {
-    String report = "{'node': 'n', 'state': '%s', 'lastChecked': '2026-01-0%dT00:00:00Z'}";
+    String report = "{'node': 'n', 'state': '%s', 'lastChecked': '2026-01-0%sT00:00:00Z'}";
     return "'csiaddons.openshift.io/volumehealth.%s': %s"
         .formatted(uid, embedded(report.formatted(state, day)));
   }
