@@ -58,14 +58,18 @@ class HeartbeatLeaseTest {
     assertThat(heartbeat.toString()).contains(SimulatedApi.DRIVER, "storage");
   }
 
-  @Test
-  void eachShardHasALeaseOfItsOwn() {
-    rig.options.shard("tier=gold");
+  /** The names must never change, because RBAC rules list them. */
+  @ParameterizedTest
+  @CsvSource({
+    "'',          volume-health-disk-example-com-ad03bab0",
+    "tier=gold,   volume-health-disk-example-com-b785c5b5",
+    "tier=silver, volume-health-disk-example-com-d4aa83a9"
+  })
+  void eachShardHasALeaseOfItsOwn(String shard, String leaseName) {
+    rig.options.shard(shard);
     rig.restart();
-    assertThat(rig.api.lease.at("/metadata/name").asText())
-        .isEqualTo(Heartbeat.leaseName(SimulatedApi.DRIVER, "tier=gold"))
-        .isNotEqualTo(Heartbeat.leaseName(SimulatedApi.DRIVER, ""))
-        .matches("[a-z0-9-]+");
+    assertThat(rig.api.lease.at("/metadata/name").asText()).isEqualTo(leaseName);
+    assertThat(Heartbeat.leaseName(SimulatedApi.DRIVER, shard)).isEqualTo(leaseName);
   }
 
   @Test
@@ -155,7 +159,7 @@ class HeartbeatLeaseTest {
     poll("data", "other");
     poll("data", "other");
     assertThat(annotation("unchecked"))
-        .matches("\\w+:%d-%d".formatted(T0.getEpochSecond(), T0.getEpochSecond() + 40));
+        .matches("\\w+:%s-%s".formatted(T0.getEpochSecond(), T0.getEpochSecond() + 40));
     rig.now = rig.now.plusSeconds(3600);
     poll("data", "other");
     assertThat(annotation("unchecked")).isEmpty();
