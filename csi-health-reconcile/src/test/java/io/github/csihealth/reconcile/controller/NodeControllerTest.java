@@ -254,6 +254,25 @@ class NodeControllerTest {
     assertThat(rig.health("web", "data")).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCheckThatFailsForHoursKeepsItsFault(boolean isRestarted) {
+    storeIn(HealthPlace.ANNOTATION);
+    report(Map.of("mount", HEALTHY, "driver", OFFLINE));
+    if (isRestarted) {
+      rig.restart();
+    }
+
+    for (int minute = 0; minute < 180; minute += 5) {
+      report(Map.of("mount", HEALTHY, "driver", UNKNOWN));
+      rig.run(300);
+    }
+
+    assertThat(stored(HealthPlace.ANNOTATION))
+        .isEqualTo(new VolumeHealthStatus(OFFLINE.conditions(), T0));
+    assertThat(events()).singleElement().asString().startsWith("VolumeHealthAbnormal");
+  }
+
   @Test
   void afterARestartACheckClearsOnlyTheReasonsThatItDeclaresUntilAllSucceed() {
     rig.options.reasonsOf("mount", List.of("Slow"));
@@ -490,7 +509,11 @@ class NodeControllerTest {
   void anEarlierWarningIsForgottenAfterAnHour() {
     report(SLOW);
     restartWithEventHistory();
-    rig.run(3601);
+    rig.run(3500);
+    rig.run(0); // An idle controller tidies up only when it is called.
+    assertThat(rig.controller.earlierWarning(uid(), "data"))
+        .isEqualTo(new VolumeHealthStatus(SLOW.conditions(), T0));
+    rig.run(101);
     rig.run(0);
     assertThat(rig.controller.earlierWarning(uid(), "data")).isEqualTo(VolumeHealthStatus.ABSENT);
   }

@@ -70,8 +70,10 @@ class ObjectLifetimeTest {
     rig.api.claims.clear();
     rig.options.after(rig.controller);
     rig.restart();
+    rig.run(3500);
+    rig.run(0); // An idle controller tidies up only when it is called.
     assertThat(Reachable.strings(rig.controller)).contains("data");
-    rig.run(3601);
+    rig.run(101);
     rig.run(0);
     assertThat(Reachable.strings(rig.controller)).doesNotContain("data");
   }

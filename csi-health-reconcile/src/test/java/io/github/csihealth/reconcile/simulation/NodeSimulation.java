@@ -9,6 +9,7 @@ import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Maps;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.Pod;
@@ -117,12 +118,23 @@ final class NodeSimulation extends Simulation<NodeRig> {
 
   @Override
   void sourceIsDownForAnHour() {
+    rig.deliver();
+    var before = Maps.toMap(PODS, this::faultsOfDriver);
     for (int minute = 0; minute < 60; minute += 5) {
       for (String pod : PODS) {
         VOLUMES.forEach(volume -> failDriver(pod, volume));
       }
       rig.run(300);
     }
+    assertThat(Maps.toMap(PODS, this::faultsOfDriver)).as("after the outage").isEqualTo(before);
+  }
+
+  private Map<String, List<VolumeHealthCondition>> faultsOfDriver(String pod) {
+    return Maps.toMap(VOLUMES, volume -> faultsOfDriver(pod, volume));
+  }
+
+  private List<VolumeHealthCondition> faultsOfDriver(String pod, String volume) {
+    return rig.health(pod, volume).stream().filter(each -> !each.reason().equals("Slow")).toList();
   }
 
   private List<VolumeHealthCondition> stored(String pod, String volume) {
@@ -142,9 +154,8 @@ final class NodeSimulation extends Simulation<NodeRig> {
     if (!rig.controller.pods().stream().map(Pod::uid).toList().contains(rig.pod(pod).uid())) {
       return;
     }
+    var ofDriver = faultsOfDriver(pod, volume);
     rig.report(pod, volume, Map.of("mount", SLOW, "driver", UNKNOWN));
-    var ofDriver =
-        rig.health(pod, volume).stream().filter(each -> !each.reason().equals("Slow")).toList();
     VolumeHealthReport mount = pick(OF_MOUNTS);
     rig.report(
         pod,
