@@ -22,6 +22,7 @@ import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.Reachable;
 import io.github.csihealth.reconcile.fixtures.Rig;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -224,6 +225,30 @@ class ControllerWritesTest {
     assertThat(Thread.interrupted()).isTrue();
     assertThat(threads).containsExactly(Thread.currentThread());
     rig.controller.sendDue(rig.api::handle, () -> T0.plusSeconds(2));
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void sendDueRetriesARequestWhoseSenderThrows(boolean isChecked) {
+    rig.restart();
+    rig.report("data", SLOW);
+
+    rig.controller.sendDue(
+        request -> {
+          if (isChecked) {
+            throw new IOException("reset");
+          }
+          throw new IllegalStateException("reset");
+        },
+        () -> T0);
+
+    assertThat(rig.controller.snapshot().failingWrites()).isOne();
+    assertThat(rig.warnings).hasSize(2).allMatch(line -> line.contains("Exception: reset"));
+
+    rig.controller.sendDue(rig.api::handle, () -> T0.plusSeconds(2));
+
     assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
     assertThat(rig.events("data")).containsExactly("Abnormal 1");
   }
