@@ -54,74 +54,89 @@ class ClaimHistoryTest {
         .ofMaxSize(30);
   }
 
-  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(SimulatedApi.DRIVER);
-  private final SinglePvc pvc = new SinglePvc("u1");
-  private String oldCopy = pvc.claim();
-  private Instant now = T0;
-
   @Property
   void aPvcConvergesOnTheLastReport(@ForAll("histories") List<Step> history) {
+    var world = new World(); // jqwik shares the test's own fields between all tries.
     VolumeHealthReport report = HEALTHY;
     for (Step step : history) {
-      now = now.plusSeconds(step.seconds);
       report = step.report;
-      play(step);
+      world.play(step);
     }
-    pvc.api.gateEnabled = true;
-    Plan plan = pvc.plan(writer, report, now);
-    for (int i = 0; plan.write().isPresent() || plan.lookAgain().isPresent(); i++) {
-      // A first write that was never sent holds up the others for 30 seconds, one at a time.
-      assertThat(i).as("plans until the claim is right").isLessThan(35);
-      if (plan.write().isPresent()) {
-        plan = pvc.send(plan);
-      } else {
-        now = now.plus(plan.lookAgain().orElseThrow());
-        plan = pvc.plan(writer, report, now);
-      }
-    }
-    assertThat(pvc.health().conditions()).isEqualTo(report.conditions());
-    assertThat(pvc.plan(writer, UNKNOWN, now).reason()).isEqualTo(Reason.UNKNOWN_STATUS);
+    world.settle(report);
+    assertThat(world.pvc.health().conditions()).isEqualTo(report.conditions());
+    assertThat(world.plan(UNKNOWN).reason()).isEqualTo(Reason.UNKNOWN_STATUS);
   }
 
-  private void play(Step step) {
-    String copy = pvc.claim();
-    switch (step.event) {
-      case GATE_DISABLED -> pvc.api.gateEnabled = false;
-      case GATE_ENABLED -> pvc.api.gateEnabled = true;
-      case OLD_COPY -> copy = oldCopy;
-      case RESTORED_FROM_A_BACKUP -> {
-        pvc.setVersion(5);
-        pvc.removeHealth();
-      }
-      case MADE_ANEW -> {
-        pvc.setUid(pvc.uid() + "x");
-        pvc.removeHealth();
-        copy = pvc.claim();
-      }
-      default -> {}
-    }
-    oldCopy = pvc.claim();
-    var reports = Map.of(SinglePvc.NAME, step.report);
-    Plan plan = writer.plan(copy, pvc.volume(), reports, now);
-    plan.write().ifPresent(write -> answer(write, step.event));
-  }
+  /** The writer, the PVC and the clock of one history. */
+  private static final class World {
+    private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(SimulatedApi.DRIVER);
+    private final SinglePvc pvc = new SinglePvc("u1");
+    private String oldCopy = pvc.claim();
+    private Instant now = T0;
 
-  private void answer(ClaimWrite write, Event event) {
-    switch (event) {
-      case CONFLICT -> write.completed(409, Map.of(), "{}");
-      case REFUSED -> write.completed(422, Map.of(), "{}");
-      case UNAVAILABLE -> write.completed(503, Map.of(), "");
-      case NEVER_SENT -> {}
-      case STORED_WITHOUT_AN_ANSWER -> {
-        pvc.patch(write);
-        write.failed(new IOException("reset"));
+    private Plan plan(VolumeHealthReport report) {
+      return pvc.plan(writer, report, now);
+    }
+
+    /** Ends all faults, and follows the plans until nothing is left to do. */
+    private void settle(VolumeHealthReport report) {
+      pvc.api.gateEnabled = true;
+      Plan plan = plan(report);
+      for (int i = 0; plan.write().isPresent() || plan.lookAgain().isPresent(); i++) {
+        // A first write that was never sent holds up the others for 30 seconds, one at a time.
+        assertThat(i).as("plans until the claim is right").isLessThan(35);
+        if (plan.write().isPresent()) {
+          plan = pvc.send(plan);
+        } else {
+          now = now.plus(plan.lookAgain().orElseThrow());
+          plan = plan(report);
+        }
       }
-      default -> write.completed(200, Map.of(), pvc.patch(write));
+    }
+
+    private void play(Step step) {
+      now = now.plusSeconds(step.seconds);
+      String copy = pvc.claim();
+      switch (step.event) {
+        case GATE_DISABLED -> pvc.api.gateEnabled = false;
+        case GATE_ENABLED -> pvc.api.gateEnabled = true;
+        case OLD_COPY -> copy = oldCopy;
+        case RESTORED_FROM_A_BACKUP -> {
+          pvc.setVersion(5);
+          pvc.removeHealth();
+        }
+        case MADE_ANEW -> {
+          pvc.setUid(pvc.uid() + "x");
+          pvc.removeHealth();
+          copy = pvc.claim();
+        }
+        default -> {}
+      }
+      oldCopy = pvc.claim();
+      var reports = Map.of(SinglePvc.NAME, step.report);
+      Plan plan = writer.plan(copy, pvc.volume(), reports, now);
+      plan.write().ifPresent(write -> answer(write, step.event));
+    }
+
+    private void answer(ClaimWrite write, Event event) {
+      switch (event) {
+        case CONFLICT -> write.completed(409, Map.of(), "{}");
+        case REFUSED -> write.completed(422, Map.of(), "{}");
+        case UNAVAILABLE -> write.completed(503, Map.of(), "");
+        case NEVER_SENT -> {}
+        case STORED_WITHOUT_AN_ANSWER -> {
+          pvc.patch(write);
+          write.failed(new IOException("reset"));
+        }
+        default -> write.completed(200, Map.of(), pvc.patch(write));
+      }
     }
   }
 
   @Test
   void memoryDoesNotGrow() {
+    var writer = ClaimHealthWriter.forDriver(SimulatedApi.DRIVER);
+    Instant now = T0;
     for (int i = 0; i < 100; i++) {
       var claim = new SinglePvc("u" + i);
       now = now.plusSeconds(60);
