@@ -230,6 +230,32 @@ class OtherObjectsTest {
   }
 
   @Test
+  void jsonMayHaveTwentyThousandLevels() {
+    assertThat(Claim.parse(claimWithLevels(20_000)).name()).isEqualTo("data");
+    assertThatThrownBy(() -> Claim.parse(claimWithLevels(20_001)))
+        .hasMessageStartingWith("JSON beyond the limits: ");
+  }
+
+  private static String claimWithLevels(int levels) {
+    return "{" + SICK + ", \"spec\": " + "[".repeat(levels - 1) + "]".repeat(levels - 1) + "}";
+  }
+
+  @Test
+  void aValueMayHaveTwentyMillionCharacters() {
+    String json = "{" + SICK + ", \"spec\": {\"note\": \"%s\"}}";
+    assertThat(Claim.parse(json.formatted("x".repeat(20_000_000))).name()).isEqualTo("data");
+    assertThatThrownBy(() -> Claim.parse(json.formatted("x".repeat(20_000_001))))
+        .hasMessageStartingWith("JSON beyond the limits: ");
+  }
+
+  @Test
+  void aNumberOfOverAThousandCharactersBecomesAString() throws Exception {
+    ObjectMapper mapper = KubernetesJson.newMapper();
+    assertThat(mapper.readTree("1".repeat(1000)).isNumber()).isTrue();
+    assertThat(mapper.readTree("1".repeat(1001)).textValue()).isEqualTo("1".repeat(1001));
+  }
+
+  @Test
   void anAnnotationBeyondAllMeasureIsOnlyAProblem() {
     Claim claim =
         Claim.parse(
