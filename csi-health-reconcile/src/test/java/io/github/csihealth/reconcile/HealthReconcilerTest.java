@@ -77,6 +77,30 @@ class HealthReconcilerTest {
   }
 
   @Test
+  void anUnknownReportRemovesHealthyAsATransition() {
+    assertThat(reconcile(VolumeHealthStatus.reportedHealthy(T0), UNKNOWN, T1, V1_37))
+        .isEqualTo(ABSENT.since(T1));
+  }
+
+  @Test
+  void anUnknownReportReplacesAStoredUnknownOnlyForVersion138() {
+    var earlier = new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "Earlier", "");
+    var stored = new VolumeHealthStatus(List.of(earlier), T0);
+    assertThat(reconcile(stored, UNKNOWN, T1, V1_37)).isSameAs(stored);
+    assertThat(reconcile(stored, UNKNOWN, T1, V1_38))
+        .isEqualTo(new VolumeHealthStatus(UNKNOWN.unknownConditions(), T1));
+  }
+
+  @Test
+  void aPartlyUnknownReportUpdatesTheMessagesThatItHas() {
+    var report = VolumeHealthReport.combine(List.of(degraded("A:reported"), UNKNOWN));
+    for (String message : List.of("earlier", "stored")) { // They sort before and after the new one.
+      assertThat(reconcile(stored(degraded("A:" + message, "B:kept"), T0), report, T1))
+          .isEqualTo(stored(degraded("A:reported", "B:kept"), T0));
+    }
+  }
+
+  @Test
   void theTransitionTimeIsInWholeSeconds() {
     assertThat(reconcile(ABSENT, degraded("A"), T0.plusNanos(999_999_999)).lastTransitionTime())
         .isEqualTo(T0);

@@ -15,6 +15,8 @@ import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CleanupTest {
   private final ControllerRig rig = new ControllerRig("data");
@@ -24,11 +26,15 @@ class CleanupTest {
     rig.run(10);
   }
 
-  private void leaveAnnotation() {
+  private void storeInAnnotation() {
     rig.api.gateEnabled = false;
     rig.options.annotations(true);
     rig.restart();
     store(OFFLINE);
+  }
+
+  private void leaveAnnotation() {
+    storeInAnnotation();
     rig.options.annotations(false);
     rig.restart();
   }
@@ -102,6 +108,34 @@ class CleanupTest {
     rig.run(10);
     assertThat(rig.stored("data").conditions()).isEmpty();
     assertThat(rig.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void aLostPvcLosesItsAnnotationAfterFiveSeconds() {
+    storeInAnnotation();
+    rig.api.patch("data", "{'status': {'phase': 'Lost'}}");
+
+    rig.run(4);
+    assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
+
+    rig.run(1);
+    assertThat(rig.api.addedAnnotations("data")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aPvcThatIsDeselectedOrHasNoPvKeepsItsAnnotation(boolean isDeselected) {
+    storeInAnnotation();
+    if (isDeselected) {
+      rig.controller.forgetClaim(rig.api.claim("data").uid());
+    } else {
+      rig.controller.forgetVolume("data");
+    }
+
+    rig.run(3600);
+
+    assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
+    assertThat(rig.warnings).singleElement().asString().contains("The health stays");
   }
 
   @Test

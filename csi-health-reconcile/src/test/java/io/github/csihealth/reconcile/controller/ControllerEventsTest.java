@@ -87,6 +87,23 @@ class ControllerEventsTest {
     assertThat(rig.controller.nextWakeUp()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, NotFound", "false, UnknownCondition"})
+  void theWarningOfAMissingOrUnknownVolumeIsRenewedAfter25Minutes(
+      boolean isMissing, String reason) {
+    if (isMissing) {
+      rig.controller.reportMissing(List.of("data"), rig.now);
+    } else {
+      rig.report("data", UNKNOWN);
+    }
+
+    rig.run(1499);
+    assertThat(rig.events("data")).containsExactly(reason + " 1");
+
+    rig.run(1);
+    assertThat(rig.events("data")).containsExactly(reason + " 2");
+  }
+
   @Test
   void aFaultThatEndsBeforeItsEventIsSentStillGetsThatEvent() {
     rig.report("data", LOST);

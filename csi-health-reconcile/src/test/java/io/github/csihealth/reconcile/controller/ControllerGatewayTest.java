@@ -100,6 +100,20 @@ class ControllerGatewayTest {
     assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"/leases", "/events?"})
+  void theHeartbeatAndTheListOfEventsWaitForRetryAfter(String path) {
+    rig.options.heartbeat("storage", Duration.ofMinutes(5));
+    rig.fail(path, new ApiAnswer(429, Map.of("Retry-After", List.of("30")), "slow down"));
+    rig.restart();
+
+    rig.run(29);
+    assertThat(rig.sent(path)).hasSize(1);
+
+    rig.run(7); // The jitter is at most 20%.
+    assertThat(rig.sent(path)).hasSize(2);
+  }
+
   @Test
   void aWatchThatFailsIsNotBlamedOnTheClientAlone() {
     rig.isWatching = false;

@@ -23,6 +23,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The order, rate and concurrency of a controller's requests. */
 class ControllerLimitsTest {
@@ -65,6 +67,21 @@ class ControllerLimitsTest {
   }
 
   @Test
+  void eventsAreSentInOrderOfSeverity() {
+    storeFirstHealth();
+    report("degraded", SLOW);
+    rig.report("data", HEALTHY);
+    report("inaccessible", OFFLINE);
+    report("lost", LOST);
+
+    rig.run(0);
+
+    assertThat(rig.api.events.values())
+        .extracting(event -> event.at("/involvedObject/name").asText())
+        .endsWith("lost", "inaccessible", "data", "degraded");
+  }
+
+  @Test
   void aWaitingPriorityGetsATurnAfterTenOthers() {
     storeFirstHealth();
     List.of("a", "b").forEach(name -> report(name, SLOW));
@@ -82,6 +99,18 @@ class ControllerLimitsTest {
     rig.reportMany(12, LOST);
     rig.run(60);
     assertThat(patched()).hasSize(13).endsWith("healthy");
+  }
+
+  @Test
+  void aWriteOfHealthyGetsATurnAfterAHundredOthers() {
+    rig.options.explicitHealth(true);
+    storeFirstHealth();
+    report("healthy", HEALTHY);
+    rig.reportMany(105, LOST);
+
+    rig.run(60);
+
+    assertThat(patched().indexOf("healthy")).isEqualTo(100);
   }
 
   @Test
@@ -173,6 +202,24 @@ class ControllerLimitsTest {
         },
         () -> rig.now);
     assertThat(rig.now).isEqualTo(start.plusSeconds(12));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"9999, 2", "10000, 1"})
+  void sendDueStartsAnotherRequestOnlyWithinTenSeconds(long millisPerRequest, int requests) {
+    storeFirstHealth();
+    rig.reportMany(5, SLOW);
+    var attempts = new AtomicInteger();
+
+    rig.controller.sendDue(
+        request -> {
+          attempts.incrementAndGet();
+          rig.now = rig.now.plusMillis(millisPerRequest);
+          return rig.api.handle(request);
+        },
+        () -> rig.now);
+
+    assertThat(attempts).hasValue(requests);
   }
 
   @Test

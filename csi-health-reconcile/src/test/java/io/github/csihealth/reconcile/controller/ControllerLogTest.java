@@ -64,6 +64,12 @@ class ControllerLogTest {
   }
 
   @Test
+  void everyTransitionIsLoggedEvenIfManyVolumesFailTogether() {
+    rig.reportMany(30, SLOW);
+    assertThat(infos).hasSize(30).last().isEqualTo("PVC shop/many-29 has [Degraded/Slow]");
+  }
+
+  @Test
   void decisionsAreLoggedAtDebug() {
     List.of("1", "2", "3").forEach(message -> store(degraded("Slow:" + message)));
     assertThat(decisions)

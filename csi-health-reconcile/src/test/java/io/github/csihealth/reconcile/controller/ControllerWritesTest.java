@@ -54,6 +54,19 @@ class ControllerWritesTest {
   }
 
   @Test
+  void aDelayedWriteOfHealthyHasTheTimeOfItsReport() {
+    rig.options.explicitHealth(true);
+    rig.restart();
+    rig.fail(PATCHES, SimulatedApi.status(500));
+    store(HEALTHY);
+
+    rig.heal();
+    rig.run(60);
+
+    assertThat(rig.stored("data")).isEqualTo(VolumeHealthStatus.reportedHealthy(T0));
+  }
+
+  @Test
   void restoredHealthGetsANewTimeOnceTheDriverConfirmsIt() {
     var restored = new VolumeHealthStatus(SLOW.conditions(), T0.minusSeconds(3600));
     rig.api.patch(

@@ -14,6 +14,7 @@ import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
+import io.github.csihealth.reconcile.fixtures.Gateways;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,6 +63,7 @@ class HeartbeatLeaseTest {
   @ParameterizedTest
   @CsvSource({
     "'',          volume-health-disk-example-com-ad03bab0",
+    ",            volume-health-disk-example-com-82de0885",
     "tier=gold,   volume-health-disk-example-com-b785c5b5",
     "tier=silver, volume-health-disk-example-com-d4aa83a9"
   })
@@ -160,7 +162,9 @@ class HeartbeatLeaseTest {
     poll("data", "other");
     assertThat(annotation("unchecked"))
         .matches("\\w+:%s-%s".formatted(T0.getEpochSecond(), T0.getEpochSecond() + 40));
-    rig.now = rig.now.plusSeconds(3600);
+    rig.now = T0.plusSeconds(40 + 3599);
+    poll("data", "other");
+    assertThat(annotation("unchecked")).isNotEmpty();
     poll("data", "other");
     assertThat(annotation("unchecked")).isEmpty();
   }
@@ -172,6 +176,13 @@ class HeartbeatLeaseTest {
     rig.controller.confirm(Set.of("data", "other")::contains, T0, rig.now);
     rig.run(20);
     assertThat(annotation("unchecked")).isEmpty();
+  }
+
+  @Test
+  void theLeaseListsAtMost32UncheckedVolumes() {
+    rig.reportMany(33, SLOW);
+    poll("data", "other");
+    assertThat(annotation("unchecked").split(" ")).hasSize(32);
   }
 
   @ParameterizedTest
@@ -228,12 +239,49 @@ class HeartbeatLeaseTest {
   }
 
   @Test
+  void failedCallsCostAtMostOneLeaseUpdatePerSecond() {
+    rig.controller.confirm(volume -> true, rig.now);
+    rig.run(1);
+    rig.controller.reportFailure("data", rig.now);
+    assertThat(rig.controller.next(rig.now.plusMillis(999))).isEmpty();
+    assertThat(rig.controller.next(rig.now.plusSeconds(1))).isPresent();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"659, FRESH", "660, STALE"})
+  void pvcsAreStaleOnceNoPollHasEndedForTwoIntervalsAndAMinute(int seconds, Freshness expected) {
+    rig.options.heartbeat("storage", Duration.ofMinutes(5));
+    rig.restart();
+    poll("data", "other");
+    rig.now = T0.plusSeconds(seconds);
+    rig.run(0);
+    assertThat(rig.freshness("data")).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"59, false", "60, true"})
+  void aRenewalThatIsAMinuteInTheFutureCountsAsExpired(int secondsAhead, boolean isExpired) {
+    Heartbeat heartbeat = Heartbeat.parseList(rig.api.lease.toString()).get(0);
+    assertThat(heartbeat.isExpired(T0.minusSeconds(secondsAhead))).isEqualTo(isExpired);
+  }
+
+  @Test
   void aLeaseThatCannotBeReadIsNotCreatedAgain() {
     rig.fail(LEASES, SimulatedApi.status(500));
     rig.sent.clear();
     rig.restart();
     rig.run(5);
     assertThat(methods()).containsOnly("GET");
+  }
+
+  @Test
+  void aLeaseIsCreatedAfterAGateways404Too() {
+    rig.api.lease = null;
+    rig.network =
+        request -> request.method().equals("GET") ? Gateways.page(404) : rig.api.handle(request);
+    rig.sent.clear();
+    rig.restart();
+    assertThat(methods()).containsExactly("GET", "POST");
   }
 
   @Test

@@ -63,6 +63,17 @@ class ObjectLifetimeTest {
     assertThat(rig.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/soon");
   }
 
+  @ParameterizedTest
+  @CsvSource({"599, true", "600, false"})
+  void aReportWaitsTenMinutesForItsPvc(int seconds, boolean isStored) {
+    rig.report("late", SLOW);
+    rig.run(seconds);
+    rig.run(0); // Observing a PVC does not tell the controller the time.
+    rig.create("late");
+    rig.run(1);
+    assertThat(rig.stored("late").conditions().equals(SLOW.conditions())).isEqualTo(isStored);
+  }
+
   @Test
   void eventsOfPvcsThatWereDeletedBeforeARestartAreForgotten() {
     rig.report("data", SLOW);

@@ -61,6 +61,18 @@ class SetupCheckTest {
   }
 
   @Test
+  void aWrongSetupIsLoggedAMinuteAfterTheStart() {
+    rig.controller.observe(rig.api.claim("data"));
+    rig.run(59);
+    rig.run(0); // An idle controller checks its setup only when it is called.
+    assertThat(rig.warnings).isEmpty();
+
+    rig.run(1);
+    rig.run(0);
+    assertThat(rig.warnings).hasSize(1);
+  }
+
+  @Test
   void pvcsThatAreNeverObservedAreLoggedOnce() {
     rig.controller.observe(rig.api.volume("data"));
     assertThat(warningsWith(Map.of("data", SLOW)))

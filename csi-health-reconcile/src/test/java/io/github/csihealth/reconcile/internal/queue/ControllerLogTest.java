@@ -9,9 +9,12 @@ class ControllerLogTest {
   @Test
   void aMessageStaysOnOneLine() {
     var lines = new ArrayList<String>();
-    var log =
-        new ControllerLog((level, message) -> lines.add(message.get()), Timeline.withoutJitter());
-    log.info("a\nb\rc\u0085d\u2028e\u2029f");
-    assertThat(lines).containsExactly("a b c d e f");
+    var log = new ControllerLog((level, line) -> lines.add(line.get()), Timeline.withoutJitter());
+    String message = "a\nb\rc\u0085d\u2028e\u2029f";
+    log.debug(() -> message);
+    log.info(message);
+    log.warn(message);
+    log.warnThrottled("topic", message);
+    assertThat(lines).hasSize(4).containsOnly("a b c d e f");
   }
 }
