@@ -21,8 +21,13 @@ class WorkloadHealthTest {
 
   private static PodStorageHealth with(
       VolumeHealthStatusType status, String reason, String message) {
+    return with(status, reason, message, THEN);
+  }
+
+  private static PodStorageHealth with(
+      VolumeHealthStatusType status, String reason, String message, Instant since) {
     var condition = new VolumeHealthCondition(status, reason, message);
-    var finding = new Finding("data", "data", Source.NODE_AGENT, status, condition, THEN, null);
+    var finding = new Finding("data", "data", Source.NODE_AGENT, status, condition, since, null);
     return new PodStorageHealth("c", List.of(finding), false, null);
   }
 
@@ -107,10 +112,10 @@ class WorkloadHealthTest {
   void aWorkloadIsUnhealthySinceItsWorstFindingBegan() {
     var pods =
         Map.of(
-            "db-0",
-            new PodStorageHealth("a", List.of(), true, NOW),
-            "db-1",
-            with(VolumeHealthStatusType.DEGRADED, "Slow", ""));
+            "db-0", new PodStorageHealth("a", List.of(), true, NOW),
+            "db-1", with(VolumeHealthStatusType.DEGRADED, "Slow", "", THEN.minusSeconds(30)),
+            "db-2", with(VolumeHealthStatusType.DATA_LOSS, "Lost", "", THEN.plusSeconds(30)),
+            "db-3", with(VolumeHealthStatusType.DATA_LOSS, "Lost", "", THEN));
     assertThat(new WorkloadHealth(pods, NOW).since()).contains(THEN);
   }
 

@@ -107,6 +107,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
     shop.set(CLAIMS, DATA, "/metadata", "{'ownerReferences': [%s]}", Shop.owner("v1", "Pod"));
     expect(
         Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.REPLACED, Kind.WAITING);
+    assertThat(api.writes).doesNotContain("POST " + DATA);
   }
 
   @ParameterizedTest
@@ -331,7 +332,9 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   void aDecisionAboutAnotherVersionIsNotActedOn(int steps) {
     run(DATA, api, steps);
     decision = new Decision(Reason.SAFE, "", Optional.empty(), "uid", "1");
+    api.writes.clear();
     expect(DATA, Kind.WAITING, Reason.INCOMPLETE_VIEW, "has changed");
+    assertThat(api.writes).isEmpty();
   }
 
   @ParameterizedTest
@@ -340,6 +343,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   void aPvThatIsNotBoundToThePvcIsNotTouched(String change) {
     shop.put(VOLUMES, shop.get(VOLUMES, volume).deepCopy().setAll(Shop.json(change)));
     expect(Kind.WAITING);
+    assertThat(api.writes).isEmpty();
   }
 
   @Test
@@ -370,7 +374,9 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   void aPvThatIsBeingDeletedCannotBeKept(int steps, Kind kind) {
     run(DATA, api, steps);
     shop.terminate(VOLUMES, volume);
+    api.writes.clear();
     expect(DATA, kind, Reason.NOT_REVERSIBLE, "cannot be kept");
+    assertThat(api.writes).isEmpty();
   }
 
   @ParameterizedTest
@@ -526,6 +532,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   void anUnboundPvcIsLeftAlone() {
     shop.set(CLAIMS, DATA, "/spec", "{'volumeName': ''}");
     expect(DATA, Kind.WAITING, Reason.NO_CLAIM, "unbound");
+    assertThat(api.writes).isEmpty();
   }
 
   @Test
@@ -542,8 +549,10 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   void nothingIsWrittenOrApprovedWhileTheReclaimPolicyIsChangedBack() {
     expect(Kind.RETAINING_VOLUME);
     setPolicy("Delete");
+    api.writes.clear();
     engine = engine.beforeEachStep(step -> false);
     expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+    assertThat(api.writes).isEmpty();
   }
 
   @Test

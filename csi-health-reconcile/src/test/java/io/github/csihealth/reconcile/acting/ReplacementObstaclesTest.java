@@ -303,8 +303,12 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
         CLAIMS,
         DATA,
         "/spec",
-        "{'dataSource': {'kind': 'PersistentVolumeClaim', 'name': 'data-db-1'}}");
+        "{'dataSource': %1$s, 'dataSourceRef': %1$s}",
+        "{'kind': 'PersistentVolumeClaim', 'name': 'data-db-1'}");
     assertThat(createCopy()).contains("starts empty");
+    assertThat(api.created.path("spec").fieldNames())
+        .toIterable()
+        .doesNotContain("dataSource", "dataSourceRef");
   }
 
   @Test
@@ -315,6 +319,8 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
         "/spec",
         "{'dataSourceRef': {'kind': 'VolumeSnapshot', 'namespace': 'bank', 'name': 'golden'}}");
     assertThat(createCopy()).contains("starts with the data of");
+    assertThat(api.created.at("/spec/dataSourceRef"))
+        .isEqualTo(Shop.json("{'kind': 'VolumeSnapshot', 'namespace': 'bank', 'name': 'golden'}"));
   }
 
   @Test
@@ -322,6 +328,8 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
     api.forbidden.add("volumesnapshots");
     shop.set(CLAIMS, DATA, "/spec", "{'dataSource': {'kind': 'VolumeSnapshot', 'name': 'golden'}}");
     assertThat(createCopy()).contains("starts with the data of", "allow get on volumesnapshots");
+    assertThat(api.created.at("/spec/dataSource"))
+        .isEqualTo(Shop.json("{'kind': 'VolumeSnapshot', 'name': 'golden'}"));
   }
 
   @Test

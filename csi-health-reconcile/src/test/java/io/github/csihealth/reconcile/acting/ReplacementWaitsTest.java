@@ -226,6 +226,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     shop.remove(VOLUMES, volume);
     expect(DATA, Kind.BLOCKED, Reason.STALLED, "delete that pod, which can destroy");
+    assertThat(api.writes).doesNotContain("EVICT db-0");
   }
 
   @Test
