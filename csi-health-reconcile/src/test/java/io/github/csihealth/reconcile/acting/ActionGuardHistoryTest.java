@@ -159,7 +159,7 @@ class ActionGuardHistoryTest {
             .checkLoneFailure(claim, Set.of(INACCESSIBLE, DEGRADED), Duration.ofMinutes(5), at(now))
             .isSafe()) {
           assertThat(dead.remove(claim.uid()))
-              .as("%s, deleted in minute %d, was dead", claim, now)
+              .as("%s, deleted in minute %s, was dead", claim, now)
               .isTrue();
           replace(claim.uid(), healthy(newUid()));
         }

@@ -518,7 +518,7 @@ class ReplacementOutageTest extends ReplacementFixture {
       shop.put(
           CLAIMS,
           Shop.json(
-              "{'metadata': {'namespace': 'shop', 'name': 'v%d'}, 'status': {'phase': 'Bound', 'healthStatus': %s}}",
+              "{'metadata': {'namespace': 'shop', 'name': 'v%s'}, 'status': {'phase': 'Bound', 'healthStatus': %s}}",
               i, health));
     }
     shop.isMonitoring = false;

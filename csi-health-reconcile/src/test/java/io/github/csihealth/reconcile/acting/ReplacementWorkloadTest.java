@@ -381,7 +381,7 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     budget(
         "db",
         "'selector': {}, 'unhealthyPodEvictionPolicy': '%s'".formatted(unhealthyPolicy),
-        "'observedGeneration': %d, 'currentHealthy': %d, 'desiredHealthy': %d, 'disruptionsAllowed': %d"
+        "'observedGeneration': %s, 'currentHealthy': %s, 'desiredHealthy': %s, 'disruptionsAllowed': %s"
             .formatted(generation, healthy, desired, allowed));
     expect(isEvicted ? Reason.SAFE : Reason.DISRUPTION_BUDGET);
   }
@@ -396,7 +396,7 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     shop.terminate(PODS, "twin");
     expect(Reason.SAFE);
     List<String> unconfirmed =
-        IntStream.rangeClosed(0, 2000).mapToObj("'p%d': ''"::formatted).toList();
+        IntStream.rangeClosed(0, 2000).mapToObj("'p%s': ''"::formatted).toList();
     budget(
         "db",
         "'selector': {}",
