@@ -54,7 +54,7 @@ record Deadline(StepContext context, OldVolume volume) {
       return withLastProgress(step, Optional.of(delay));
     }
     String message =
-        "No progress for %d minutes. %s".formatted(PROGRESS_DEADLINE.toMinutes(), step.message());
+        "No progress for %s minutes. %s".formatted(PROGRESS_DEADLINE.toMinutes(), step.message());
     ReplacementStep blocked = Steps.withClaimUid(step.claimUid(), stalled(message, volume));
     return withLastProgress(blocked, blocked.checkAgain());
   }

@@ -55,7 +55,7 @@ record Deletion(StepContext context, JsonNode claim, OldVolume volume) {
     List<String> neverReady = volumesAwaitingReady(unfinished);
     if (neverReady.size() >= MAX_FAILED_REPLACEMENTS) {
       return stalled(
-          "The PVC was replaced %d times without a Ready pod, and has failed again. Repair the cause, such as its node or storage pool. Then remove the annotation %s from the PVs %s"
+          "The PVC was replaced %s times without a Ready pod, and has failed again. Repair the cause, such as its node or storage pool. Then remove the annotation %s from the PVs %s"
               .formatted(
                   neverReady.size(),
                   RecordAnnotation.AWAITING_READY.key(),
