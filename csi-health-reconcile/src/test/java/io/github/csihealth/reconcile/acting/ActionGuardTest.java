@@ -27,6 +27,7 @@ import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.reconcile.fixtures.Pvcs;
 import io.github.csihealth.reconcile.fixtures.Reachable;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -52,6 +53,11 @@ class ActionGuardTest {
 
   private void expect(Claim claim, int minute, Reason reason) {
     assertThat(check(claim, minute).reason()).isEqualTo(reason);
+  }
+
+  /** Checks for an outage or a settle time, whatever the age of the failure. */
+  private Reason reasonWithoutMinAge(Claim claim, Instant now) {
+    return guard.checkLoneFailure(claim, Set.of(INACCESSIBLE), Duration.ZERO, now).reason();
   }
 
   private void addHealthy(int count) {
@@ -133,6 +139,34 @@ class ActionGuardTest {
     expect(claim, minute + 10, Reason.SAFE);
   }
 
+  @ParameterizedTest
+  @CsvSource({"59, SETTLING", "60, SAFE"})
+  void aFailedPvcThatArrivesInTheFirstMinuteCountsAsListed(int seconds, Reason reason) {
+    watch(healthy("a1"), 0);
+    Instant now = at(0).plusSeconds(seconds);
+    guard.observe(failed("a0", 0), now);
+    assertThat(reasonWithoutMinAge(failed("a0", 0), now)).isEqualTo(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, SAFE", "61, SETTLING"})
+  void aNewPvcWhoseFailureIsOlderThanAMinuteCountsAsListed(int seconds, Reason reason) {
+    watch(healthy("a1"), 0);
+    Instant now = at(30).plusSeconds(seconds);
+    guard.observe(failed("a0", 30), now);
+    assertThat(reasonWithoutMinAge(failed("a0", 30), now)).isEqualTo(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"59, SAFE", "60, SETTLING"})
+  void aListAMinuteAfterTheLastObservationStartsTheSettleTime(int seconds, Reason reason) {
+    watch(healthy("a1"), 0);
+    Claim claim = watch(failed("a0", 30), 30);
+    Instant now = at(30).plusSeconds(seconds);
+    guard.observeListed(claim, now);
+    assertThat(reasonWithoutMinAge(claim, now)).isEqualTo(reason);
+  }
+
   @Test
   void aReplicaHasNoWorkingVolumeWithoutAPvcOrIfItsNodeReportsAFault() {
     for (List<Claim> claims :
@@ -173,6 +207,29 @@ class ActionGuardTest {
     expect(renewed, 7, Reason.SAFE);
     expect(renewed, 13, Reason.UNPROVEN);
     expect(watch(onNodes("a0", 0, node("unhealthy", 0, 60)), 60), 60, Reason.TOO_EARLY);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"300, SAFE", "301, UNPROVEN"})
+  void aNodeReportCountsForFiveMinutesAfterItsLastCheck(int seconds, Reason reason) {
+    Claim claim = watch(onNodes("a0", 0, node("unhealthy", 0, 20)), 20);
+    Instant now = at(20).plusSeconds(seconds);
+    assertThat(guard.checkAge(claim, Set.of(DEGRADED), Duration.ofMinutes(10), now).reason())
+        .isEqualTo(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25, SAFE", "26, TOO_EARLY"})
+  void aGapOfMoreThanFiveMinutesBetweenChecksRestartsTheAge(int minute, Reason reason) {
+    watch(onNodes("a0", 0, node("unhealthy", 0, 20)), 20);
+    expect(watch(onNodes("a0", 0, node("unhealthy", 0, minute)), minute), minute, reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25, UNPROVEN", "26, SAFE"})
+  void aNodeDisputesAFailureForFiveMinutesAfterItsLastCheck(int minute, Reason reason) {
+    Claim claim = onNodes("a0", 0, node("unhealthy", 0, minute), node("healthy", 0, 20));
+    expect(watch(claim, minute), minute, reason);
   }
 
   @Test
@@ -416,6 +473,17 @@ class ActionGuardTest {
     addHealthy(2);
     watch(failed("a1", 0), 0);
     expect(watch(failed("a0", minute), minute), minute + 20, reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1439, OUTAGE, OUTAGE", "1440, SETTLING, SAFE"})
+  void aFailureAtLeastADayLaterOnlyStartsTheSettleTime(
+      int minute, Reason afterNineMinutes, Reason afterTenMinutes) {
+    addHealthy(2);
+    Claim claim = watch(failed("a0", 0), 0);
+    watch(failed("a1", minute), minute);
+    expect(claim, minute + 9, afterNineMinutes);
+    expect(claim, minute + 10, afterTenMinutes);
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ConditionAgesTest {
@@ -135,6 +136,15 @@ class ConditionAgesTest {
     observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
     Claim claim = observe(claim(minute(7), "Inaccessible/PathDown"), 9);
     assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(420));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, 2026-12-01T10:00:00Z", "61, 2026-12-01T10:07:00Z"})
+  void aWatchEventMayArriveAMinuteAfterItsTransition(int seconds, Instant since) {
+    observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
+    Claim claim = claim(minute(7), "Inaccessible/PathDown");
+    ages.observe(claim, T0.plusSeconds(420 + seconds));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(since);
   }
 
   @Test

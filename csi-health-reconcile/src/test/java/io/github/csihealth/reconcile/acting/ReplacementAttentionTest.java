@@ -124,7 +124,9 @@ class ReplacementAttentionTest extends ReplacementEngineFixture {
     shop.podStatus("db-0", "Running");
     assertThat(expect("data-db-1", Kind.WAITING).needsAttention()).isFalse();
 
-    pass(600);
+    pass(599);
+    assertThat(expect("data-db-1", Kind.WAITING).needsAttention()).isFalse();
+    pass(1);
     assertThat(expect("data-db-1", Kind.WAITING).needsAttention()).isTrue();
     assertThat(expect(DATA, Kind.BLOCKED).needsAttention()).isTrue();
   }

@@ -238,7 +238,9 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
     expect(Kind.DECLINED);
     engine = engine.oneAtATime();
     expect(Kind.WAITING);
-    shop.now = shop.now.plusSeconds(600);
+    pass(599);
+    expect(DATA, Kind.WAITING, Reason.OTHER_REPLACEMENT, shop.volumeOf("t0"));
+    pass(1);
     expect(Kind.DECLINED);
   }
 

@@ -305,6 +305,17 @@ class ReplacementEvidenceTest extends ReplacementFixture {
   }
 
   @ParameterizedTest
+  @CsvSource({"1000, SAFE", "1001, INCOMPLETE_VIEW"})
+  void aThousandPvcsMayBeDeletedDuringTheList(int deletions, Reason reason) {
+    deleteDuringTheList("t0");
+    for (int i = 1; i < deletions; i++) {
+      shop.put(CLAIMS, Shop.json("{'metadata': {'namespace': 'bank', 'name': 'scratch'}}"));
+      shop.remove(CLAIMS, "scratch");
+    }
+    assertDecision(shop.check(DATA, policy), reason);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"change", "creation", "deletion", "recreation", "no UID"})
   void aDeliveredDeletionExcusesNothingElse(String missed) {
     deleteDuringTheList("t0");

@@ -165,6 +165,16 @@ class ReplacementOutageTest extends ReplacementFixture {
     expect(reason);
   }
 
+  @ParameterizedTest
+  @CsvSource({"60, OUTAGE", "61, SAFE"})
+  void aVolumeThatTurnedStaleMoreThanAnHourLaterDoesNotCount(int minutes, Reason reason) {
+    shop.tenants(5);
+    shop.health(DATA, INACCESSIBLE);
+    shop.pass(minutes);
+    shop.reports.put("t0", null);
+    expect(reason);
+  }
+
   @Test
   void aFailureThatCannotBeStoredCountsTowardAnOutage() {
     shop.tenants(5);
@@ -191,7 +201,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"31, SAFE", "40, OUTAGE"})
+  @CsvSource({"31, SAFE", "32, SAFE", "33, OUTAGE", "40, OUTAGE"})
   void staleVolumesBeyondTheHeartbeatsLimitCountTowardAnOutage(int stale, Reason reason) {
     shop.tenants(100);
     IntStream.range(0, stale).forEach(i -> shop.reports.put("t" + i, null));
@@ -265,6 +275,18 @@ class ReplacementOutageTest extends ReplacementFixture {
       shop.pass(1);
     }
     expect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"660, SAFE", "661, SETTLING"})
+  void theMonitorMayFindNoWorkingVolumeForTwoPollIntervalsPlusAMinute(int seconds, Reason reason) {
+    shop.pollInterval = Duration.ofMinutes(5);
+    shop.health(DATA, INACCESSIBLE);
+    shop.pass(10);
+    shop.pass(10);
+    shop.poll();
+    shop.now = shop.now.plusSeconds(seconds);
+    expect(reason);
   }
 
   @Test

@@ -464,6 +464,14 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     expect(Kind.EVICTING_POD);
   }
 
+  @ParameterizedTest
+  @CsvSource({"30, IN_PROGRESS", "31, DELETING_CLAIM"})
+  void retainMustLastIfTheClockOfTheRecordIsAtMostThirtySecondsAhead(int seconds, Kind kind) {
+    expect(Kind.RETAINING_VOLUME);
+    pass(-seconds);
+    expect(kind);
+  }
+
   @Test
   void aRecordFromAClockThatIsFarAheadDoesNotHoldUpTheDeletion() {
     expect(Kind.RETAINING_VOLUME);
