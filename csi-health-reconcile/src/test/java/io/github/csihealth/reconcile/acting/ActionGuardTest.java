@@ -200,6 +200,14 @@ class ActionGuardTest {
     expect(watch(vsphere("a0", 0, "inaccessible", 10), 60), 600, Reason.UNPROVEN);
   }
 
+  @ParameterizedTest
+  @CsvSource({"DEGRADED, SAFE", "INACCESSIBLE, NOT_FAILED", "DATA_LOSS, NOT_FAILED"})
+  void aNodeReportCountsOnlyAsDegraded(VolumeHealthStatusType status, Reason reason) {
+    Claim claim = watch(onNodes("a0", 0, node("unhealthy", 0, 20)), 20);
+    assertThat(guard.checkAge(claim, Set.of(status), Duration.ofMinutes(5), at(20)).reason())
+        .isEqualTo(reason);
+  }
+
   @Test
   void aNodeReportCountsOnlyUntilItWasLastChecked() {
     expect(watch(onNodes("a0", 0, node("unhealthy", 0, 3)), 3), 7, Reason.TOO_EARLY);

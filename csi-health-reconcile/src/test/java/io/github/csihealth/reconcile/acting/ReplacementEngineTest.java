@@ -72,6 +72,22 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
         .isEqualTo(Reason.NOT_FAILED);
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "csihealth.github.io/health",
+        "csihealth.github.io/health-claim-uid",
+        "volumehealth.storage.kubernetes.io/health",
+        "csiaddons.openshift.io/volumehealth.n1",
+        "pv.kubernetes.io/bind-completed",
+        "pv.kubernetes.io/bound-by-controller"
+      })
+  void theNewPvcHasNeitherTheHealthNorTheBindingOfTheOldVolume(String annotation) {
+    shop.set(CLAIMS, DATA, "/metadata", "{'annotations': {'c': 'd', '%s': 'x'}}", annotation);
+    replace();
+    assertThat(api.created.at("/metadata/annotations")).isEqualTo(Shop.json("{'c': 'd'}"));
+  }
+
   /** Admission webhooks learn of a dry run only from the URL. */
   @Test
   void aDeclinedReplacementSendsOnlyReadsAndDryRunsInTheUrl() {
@@ -300,7 +316,22 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"NOT_FAILED, ABANDONED", "OUTAGE, ABANDONED", "STALE, WAITING", "SETTLING, WAITING"})
+  @CsvSource({
+    "NOT_FAILED, ABANDONED",
+    "TOO_EARLY, ABANDONED",
+    "UNPROVEN, ABANDONED",
+    "OUTAGE, ABANDONED",
+    "DISRUPTION_BUDGET, ABANDONED",
+    "REPLICA_UNAVAILABLE, ABANDONED",
+    "UNKNOWN_WORKLOAD, ABANDONED",
+    "WORKLOAD_STOPPED, ABANDONED",
+    "ONLY_COPY, ABANDONED",
+    "STALE, WAITING",
+    "NO_HEARTBEAT, WAITING",
+    "SETTLING, WAITING",
+    "INCOMPLETE_VIEW, WAITING",
+    "NO_CLAIM, WAITING"
+  })
   void theDecisionIsCheckedAgainBeforeTheDeletionButNotAfterIt(Reason reason, Kind kind) {
     decision = decision(reason);
     expect(DATA, Kind.WAITING, reason, "Because");
@@ -313,6 +344,59 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
     decision = decision(reason);
     run(DATA, api, 3);
     assertReplacedOnce();
+  }
+
+  @Test
+  void thePvOfAnAbandonedReplacementKeepsRetainAndHasNoLabel() {
+    expect(Kind.RETAINING_VOLUME);
+    decision = decision(Reason.NOT_FAILED);
+    expect(Kind.ABANDONED);
+    assertThat(shop.get(VOLUMES, volume).at("/spec/persistentVolumeReclaimPolicy").asText())
+        .isEqualTo("Retain");
+    assertThat(metadata().path("labels")).isEmpty();
+  }
+
+  @Test
+  void eachPodOfThePvcMustPassTheDryRun() {
+    shop.pod("reader", STATEFUL_SET, DATA);
+    for (String pod : List.of("db-0", "reader")) {
+      RequestSender budget =
+          request ->
+              request.path().contains(pod + "/eviction") ? ShopApi.status(429) : api.send(request);
+      assertThat(reconcile(DATA, budget).reason()).as(pod).isEqualTo(Reason.DISRUPTION_BUDGET);
+    }
+    assertThat(api.writes).isEmpty();
+  }
+
+  @Test
+  void anEvictionNamesThePodsUidAndKeepsItsGracePeriod() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    String uid = shop.get(PODS, "db-0").at("/metadata/uid").asText();
+    var options = new ArrayList<JsonNode>();
+    reconcile(
+        DATA,
+        request -> {
+          if (request.path().endsWith("/eviction")) {
+            options.add(Shop.json(request.body()).path("deleteOptions"));
+          }
+          return api.send(request);
+        });
+    assertThat(options).containsExactly(Shop.json("{'preconditions': {'uid': '%s'}}", uid));
+  }
+
+  @Test
+  void aPvcThatChangesJustBeforeItsDeletionIsNotDeleted() {
+    expect(Kind.RETAINING_VOLUME);
+    Runnable change = () -> shop.set(CLAIMS, DATA, "/status", "{'healthStatus': null}");
+    assertThat(reconcile(DATA, before("DELETE", change)).kind()).isEqualTo(Kind.FAILED);
+    assertThat(api.writes).doesNotContain("DELETE " + DATA);
+  }
+
+  @Test
+  void theReclaimPolicyRecycleDoesNotKeepTheVolumeEither() {
+    expect(Kind.RETAINING_VOLUME);
+    setPolicy("Recycle");
+    expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.acting;
 
+import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
@@ -69,6 +70,30 @@ class ReplacementEvidenceTest extends ReplacementFixture {
     assertDecision(safe, Reason.SAFE, "at least 300s");
     assertThat(safe.claimVersion())
         .isEqualTo(shop.get(CLAIMS, DATA).at("/metadata/resourceVersion").asText());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DEGRADED", "DATA_LOSS", "UNKNOWN"})
+  void aStatusThatThePolicyDoesNotNameIsNoFailure(VolumeHealthStatusType status) {
+    shop.health(DATA, status);
+    shop.pass(10);
+    expect(Reason.NOT_FAILED);
+  }
+
+  @Test
+  void aFaultThatOnlyThePodAndItsCsiNodeReportIsNoFailure() {
+    shop.set(
+        PODS,
+        "db-0",
+        "/status",
+        "{'volumeHealth': [{'name': 'data', 'lastTransitionTime': '%s', 'healthConditions': [{'status': 'Inaccessible', 'reason': 'X'}]}]}",
+        shop.now);
+    shop.put(
+        CSI_NODES,
+        Shop.json(
+            "{'metadata': {'name': 'node-of-db-0'}, 'spec': {'drivers': [{'name': 'disk'}]}, 'status': {'storageHealth': [{'name': 'disk', 'healthConditions': [{'status': 'StorageUnreachable', 'reason': 'X'}]}]}}"));
+    shop.pass(10);
+    expect(Reason.NOT_FAILED);
   }
 
   @Test
@@ -208,6 +233,18 @@ class ReplacementEvidenceTest extends ReplacementFixture {
   void withAFailedCheckOnlyAFailureThatWasFoundAgainIsFresh(
       VolumeHealthStatusType found, Reason reason) {
     shop.health(DATA, INACCESSIBLE, DEGRADED);
+    shop.reports.put(
+        DATA, VolumeHealthReport.combine(List.of(Shop.report(found), VolumeHealthReport.UNKNOWN)));
+    shop.pass(10);
+    expect(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DATA_LOSS, SAFE", "DEGRADED, STALE"})
+  void withAFailedCheckOnlyADataLossThatWasFoundAgainIsFresh(
+      VolumeHealthStatusType found, Reason reason) {
+    policy = ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(DATA_LOSS));
+    shop.health(DATA, DATA_LOSS, DEGRADED);
     shop.reports.put(
         DATA, VolumeHealthReport.combine(List.of(Shop.report(found), VolumeHealthReport.UNKNOWN)));
     shop.pass(10);

@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile.acting;
 
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.STATEFUL_SETS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -190,6 +191,28 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
     assertThat(step.kind()).isEqualTo(Kind.RETAINING_VOLUME);
   }
 
+  @Test
+  void aSingleBare403SkipsNoCheck() {
+    shop.set(
+        STATEFUL_SETS,
+        "db",
+        "/spec",
+        "{'volumeClaimTemplates': [{'metadata': {'name': 'data'}, 'spec': {'volumeMode': 'Block'}}]}");
+
+    ReplacementStep step = reconcile(DATA, outageFrom(".*/statefulsets.*", Gateways.of(403, ""), 1));
+
+    assertThat(step.reason()).isEqualTo(Reason.CANNOT_FINISH);
+  }
+
+  @Test
+  void aSingleBare403ForADryRunAbandonsNoReplacement() {
+    expect(Kind.RETAINING_VOLUME);
+
+    ReplacementStep step = reconcile(DATA, outageFrom(".*/eviction.*", Gateways.of(403, ""), 1));
+
+    assertThat(step.kind()).isEqualTo(Kind.DELETING_CLAIM);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {403, 429})
   void aMockMayRejectAnEvictionWithoutABody(int status) {
@@ -214,6 +237,19 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
     assertThat(deletions).hasValue(1);
     shop.terminate(CLAIMS, DATA);
     expect(DATA, Kind.ABANDONED, Reason.NO_CLAIM, "Someone else has deleted the PVC");
+  }
+
+  @Test
+  void aDeletionWhoseResponseAGatewayHasReplacedIsFinished() {
+    expect(Kind.RETAINING_VOLUME);
+    RequestSender replacing =
+        request -> {
+          ApiAnswer response = api.send(request);
+          return request.method().equals("DELETE") ? Gateways.of(403, "blocked") : response;
+        };
+
+    assertThat(reconcile(DATA, replacing).kind()).isEqualTo(Kind.FAILED);
+    expect(Kind.EVICTING_POD);
   }
 
   static Stream<ApiAnswer> notAboutThePod() {

@@ -97,6 +97,17 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
     expect(DATA, Kind.ABANDONED, Reason.CANNOT_FINISH, copy);
   }
 
+  @Test
+  void anUnfinishedSnapshotIsAnObstacleForAnEphemeralVolumeToo() {
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/metadata",
+        "{'ownerReferences': [%s], 'finalizers': ['snapshot.storage.kubernetes.io/pvc-as-source-protection']}",
+        Shop.owner("v1", "Pod"));
+    expectRefusal("An unfinished VolumeSnapshot");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"ReplicaSet", "ReplicationController"})
   void aPodWhoseSuccessorWouldHaveANodeNameIsLeftAlone(String kind) {
@@ -192,6 +203,54 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "ReadWriteOnce, ReadOnlyMany, CANNOT_FINISH",
+    "ReadWriteOncePod, ReadOnlyMany, CANNOT_FINISH",
+    "ReadOnlyMany, ReadWriteOnce, CANNOT_FINISH",
+    "ReadOnlyMany, ReadWriteMany, SAFE",
+    "ReadWriteOncePod, ReadWriteOnce, SAFE"
+  })
+  void theNextPvcMustStayWritableAndShared(String old, String next, Reason reason) {
+    shop.set(CLAIMS, DATA, "/spec", "{'accessModes': ['%s']}", old);
+    setTemplate("{'accessModes': ['%s']}".formatted(next));
+    assertThat(reconcile(DATA, api).reason()).isEqualTo(reason);
+  }
+
+  @Test
+  void theNextPvcMustStayWritableFromSeveralNodes() {
+    shop.set(CLAIMS, DATA, "/spec", "{'accessModes': ['ReadWriteMany']}");
+    setTemplate("{'accessModes': ['ReadWriteOnce', 'ReadOnlyMany']}");
+    expectRefusal("instead of [ReadWriteMany]");
+  }
+
+  @Test
+  void theNextPvcIsCheckedAgainBeforeTheDeletion() {
+    shop.set(CLAIMS, DATA, "/spec", size("2Gi"));
+    setTemplate(size("2Gi"));
+    expect(Kind.RETAINING_VOLUME);
+    setTemplate(size("1Gi"));
+    expect(DATA, Kind.ABANDONED, Reason.CANNOT_FINISH, "1Gi instead of 2Gi");
+  }
+
+  @Test
+  void theNextPvcIsTheTemplateOrElseTheCopyOrElseTheManifest() {
+    shop.set(CLAIMS, DATA, "/spec", size("3Gi"));
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/metadata/annotations",
+        "{'kubectl.kubernetes.io/last-applied-configuration': '{\\'spec\\': {\\'volumeMode\\': \\'Block\\'}}'}");
+    setTemplate(size("1Gi"));
+    expectRefusal("StatefulSet db would create the PVC with 1Gi");
+
+    runInDeployment("ReplicaSet", "{}");
+    engine = ReplacementEngine.on(shop.view);
+    expectRefusal("The last applied manifest would create the PVC with the volumeMode Block");
+    engine = engine.recreatingClaims();
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"", "missing", "manual"})
   void aPvcThatNamesItsStaticVolumeIsNotCopied(String storageClass) {
     addStorageClass("manual", "kubernetes.io/no-provisioner");
@@ -217,6 +276,42 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
 
     shop.put(VOLUMES, Shop.json(next, DATA));
     replace();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'namespace': 'bank', 'name': 'data-db-0'}",
+        "{'namespace': 'shop', 'name': 'data-db-0', 'uid': 'earlier'}"
+      })
+  void aClaimRefWithAnotherNamespaceOrAUidReservesNothing(String claimRef) {
+    nameTheVolume("");
+    addVolumeFor(claimRef);
+    expectRefusal("chosen by hand");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {'storageClassName': 'local'} | neither a provisioner nor a pool | SAFE
+          {'dataSource': {'kind': 'VolumeSnapshot', 'name': 'expired'}} | would not exist | SAFE
+          {'volumeMode': 'Block'} | the volumeMode Block | CANNOT_FINISH
+          """)
+  void aReservedPvRemovesOnlyTheObstaclesToGettingAVolume(
+      String template, String obstacle, Reason withReservedPv) {
+    addStorageClass("gp2", "disk");
+    shop.set(CLAIMS, DATA, "/spec", "{'storageClassName': 'gp2'}");
+    setTemplate(template);
+    expectRefusal(obstacle);
+    addVolumeFor("{'namespace': 'shop', 'name': 'data-db-0'}");
+    assertThat(reconcile(DATA, api).reason()).isEqualTo(withReservedPv);
+  }
+
+  private void addVolumeFor(String claimRef) {
+    shop.put(VOLUMES, Shop.json("{'metadata': {'name': 'next'}, 'spec': {'claimRef': %s}}", claimRef));
   }
 
   @Test
@@ -419,7 +514,7 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"class", "free PV", "no permission"})
+  @ValueSource(strings = {"class", "free PV", "reserved PV", "no permission"})
   void aDeletedStorageClassIsAnObstacleUntilVolumesCanCome(String remedy) {
     markProvisioned();
     bindInStatefulSet("{'storageClassName': 'gp2'}");
@@ -427,6 +522,7 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
     switch (remedy) {
       case "class" -> addStorageClass("gp2", "disk");
       case "free PV" -> addFreeVolume("gp2");
+      case "reserved PV" -> addVolumeFor("{'namespace': 'shop', 'name': 'data-db-0'}");
       default -> api.forbidden.add("storageclasses");
     }
     replace();

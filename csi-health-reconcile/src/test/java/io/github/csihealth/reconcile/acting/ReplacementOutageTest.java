@@ -19,6 +19,7 @@ import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -124,6 +125,57 @@ class ReplacementOutageTest extends ReplacementFixture {
     expect(Reason.SAFE);
     pin("t0", node + "," + term("kubernetes.io/hostname", "In", "'b'"));
     expect(Reason.OUTAGE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "INACCESSIBLE, INACCESSIBLE, OUTAGE",
+    "DATA_LOSS, INACCESSIBLE, OUTAGE",
+    "UNKNOWN, INACCESSIBLE, OUTAGE",
+    "DEGRADED, INACCESSIBLE, SAFE",
+    "DEGRADED, DEGRADED, OUTAGE"
+  })
+  void anotherVolumeCountsAsFailedIfItIsUnusableOrThePolicyActsOnItsStatus(
+      VolumeHealthStatusType status, VolumeHealthStatusType actedOn, Reason reason) {
+    policy =
+        ReplacementPolicy.after(Duration.ofMinutes(5), EnumSet.of(INACCESSIBLE, actedOn))
+            .allowingOnlyCopy();
+    shop.tenants(5);
+    shop.unselected.add("t0"); // So that only its stored health counts.
+    shop.health("t0", status);
+    fail();
+    expect(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"t0, t1", "t1, t0"})
+  void anOldFailureDoesNotHideOneThatBeganWithThisFailure(String old, String recent) {
+    shop.tenants(20);
+    shop.health(old, INACCESSIBLE);
+    shop.pass(2 * 24 * 60);
+    fail();
+    expect(Reason.SAFE);
+    shop.health(recent, INACCESSIBLE);
+    expect(Reason.OUTAGE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"restart, 1, SETTLING", "restart, 0, SAFE", "relist, 1, SETTLING", "relist, 0, SAFE"})
+  void aGapInTheWatchStartsTheSettleTimeOnlyIfTheDriverHasOtherVolumes(
+      String gap, int otherVolumes, Reason reason) {
+    shop.remove(CLAIMS, "log-db-0");
+    shop.tenants(otherVolumes);
+    fail();
+    if (gap.equals("restart")) {
+      shop.restart();
+    } else {
+      shop.view.listStarted(CLAIMS);
+      shop.view.listEnded(CLAIMS, shop.now);
+    }
+    shop.pass(9);
+    expect(reason);
+    shop.pass(1);
+    expect(Reason.SAFE);
   }
 
   @Test

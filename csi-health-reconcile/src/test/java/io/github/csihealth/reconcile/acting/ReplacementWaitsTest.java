@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.acting;
 
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
@@ -196,6 +197,15 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     expect(Kind.REPLACED);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"{'volumeMode': 'Block'}", "{'accessModes': ['ReadOnlyMany']}"})
+  void aNewPvcOfAnotherKindBlocks(String spec) {
+    shop.set(CLAIMS, DATA, "/spec", "{'accessModes': ['ReadWriteOnce']}");
+    deleteClaimAndPod();
+    createClaim(spec);
+    expect(DATA, Kind.BLOCKED, Reason.STALLED, "instead of");
+  }
+
   @Test
   void aNewPvcThatNamesTheOldVolumeBlocks() {
     deleteClaimAndPod();
@@ -238,7 +248,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"failed, WAITING", "healthy, RETAINING_VOLUME", "not local, RETAINING_VOLUME"})
+  @CsvSource({"failed, WAITING", "healthy, RETAINING_VOLUME", "degraded, RETAINING_VOLUME", "not local, RETAINING_VOLUME"})
   void aFailedLocalVolumeThatCannotBeReplacedBlocksTheOthersOfItsPod(String log, Kind kind) {
     failOnOneNode(DATA, LOG);
     shop.set(
@@ -248,6 +258,8 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
         "{'finalizers': ['snapshot.storage.kubernetes.io/pvc-as-source-protection']}");
     if (log.equals("healthy")) {
       shop.health(LOG);
+    } else if (log.equals("degraded")) {
+      shop.health(LOG, DEGRADED);
     } else if (log.equals("not local")) {
       shop.set(VOLUMES, shop.volumeOf(LOG), "/spec", "{'nodeAffinity': null}");
     }

@@ -58,6 +58,8 @@ class ReplacementWorkloadTest extends ReplacementFixture {
   @CsvSource({
     "StatefulSet, SAFE, SAFE",
     "ReplicaSet, ONLY_COPY, SAFE",
+    "ReplicationController, ONLY_COPY, SAFE",
+    "DaemonSet, ONLY_COPY, SAFE",
     "Job, ONLY_COPY, UNKNOWN_WORKLOAD",
     "'', ONLY_COPY, UNKNOWN_WORKLOAD",
     "Database, UNKNOWN_WORKLOAD, SAFE",
@@ -163,11 +165,12 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     expect(Reason.SAFE);
   }
 
-  @Test
-  void aStrayPodBlocks() {
+  @ParameterizedTest
+  @ValueSource(strings = {"ReplicaSet", "Job", ""})
+  void aStrayPodBlocks(String kind) {
     failDatabase("StatefulSet", 2);
     policy = POLICY.allowingOnlyCopy();
-    shop.pod("rescue", owner("ReplicaSet"), DATA);
+    shop.pod("rescue", owner(kind), DATA);
     expect(Reason.UNKNOWN_WORKLOAD, "different owners");
     shop.remove(PODS, "db-0");
     expect(Reason.UNKNOWN_WORKLOAD, "belongs to StatefulSet db");
@@ -186,6 +189,22 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     shop.remove(PODS, "rescue");
     shop.set(CLAIMS, DATA, "/metadata", "{'ownerReferences': [%s]}", DATABASE);
     expect(Reason.UNKNOWN_WORKLOAD, "may be rescuing");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Pod", "Job"})
+  void aOneOffPodIsTheWorkloadIfItOrItsJobOwnsThePvc(String kind) {
+    failDatabase("Job", 1);
+    policy = POLICY.allowingOnlyCopy();
+    String pointer = kind.equals("Pod") ? "/metadata/uid" : "/metadata/ownerReferences/0/uid";
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/metadata",
+        "{'ownerReferences': [{'kind': '%s', 'uid': '%s'}]}",
+        kind,
+        shop.get(PODS, "db-0").at(pointer).asText());
+    expect(Reason.SAFE);
   }
 
   @ParameterizedTest
@@ -254,6 +273,58 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     expect(Reason.REPLICA_UNAVAILABLE, "in pod db-1");
   }
 
+  @ParameterizedTest
+  @CsvSource({"Inaccessible, REPLICA_UNAVAILABLE", "DataLoss, REPLICA_UNAVAILABLE", "Degraded, SAFE"})
+  void aReplicaNeedsItsOtherVolumesToWorkToo(String status, Reason reason) {
+    shop.database(STATEFUL_SET, 2, "data", "log");
+    shop.set(
+        PODS,
+        "db-1",
+        "/status",
+        "{'volumeHealth': [{'name': 'log', 'healthConditions': [{'status': '%s', 'reason': 'X'}]}]}",
+        status);
+    fail();
+    expect(reason);
+  }
+
+  @Test
+  void aReplicaWithAnUnboundPvcIsNoCopyEvenIfHeartbeatsAreWaived() {
+    shop.database(STATEFUL_SET, 2, "data", "log");
+    shop.isMonitoring = false;
+    policy = POLICY.allowingMissingHeartbeat();
+    fail();
+    expect(Reason.SAFE);
+    shop.set(CLAIMS, "log-db-1", "/status", "{'phase': 'Pending'}");
+    expect(Reason.REPLICA_UNAVAILABLE, "in pod db-1");
+  }
+
+  @Test
+  void noOptionWaivesAnUnreadyReplicaOrABudget() {
+    failDatabase("StatefulSet", 3);
+    policy =
+        POLICY
+            .allowingOnlyCopy()
+            .allowingMissingHeartbeat()
+            .allowingForbiddenCsiNodes()
+            .withCopies(pod -> pod.name().equals("db-1"));
+    expect(Reason.SAFE);
+    shop.podStatus("db-2", "Running");
+    expect(Reason.REPLICA_UNAVAILABLE, "db-2 is not Ready");
+    shop.podStatus("db-2", "Running", "Ready");
+    budget("db", "'selector': {}", "'observedGeneration': 2");
+    expect(Reason.DISRUPTION_BUDGET);
+  }
+
+  @Test
+  void noOtherOptionAllowsTheOnlyCopyOrForbiddenCsiNodes() {
+    failDatabase("StatefulSet", 2);
+    policy = POLICY.allowingMissingHeartbeat().allowingForbiddenCsiNodes().withCopies(pod -> false);
+    expect(Reason.ONLY_COPY);
+    policy = POLICY.allowingMissingHeartbeat().allowingOnlyCopy().withCopies(pod -> true);
+    shop.forbidden.add(CSI_NODES);
+    expect(Reason.INCOMPLETE_VIEW, "allowingForbiddenCsiNodes");
+  }
+
   @Test
   void aDegradedReplicaCountsAsWorkingUnlessThePolicyActsOnDegraded() {
     shop.database(STATEFUL_SET, 2, "data");
@@ -276,7 +347,8 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     "briefRecovery, ONLY_COPY",
     "longRecovery, SAFE",
     "unready, ONLY_COPY",
-    "podHealth, ONLY_COPY"
+    "podHealth, ONLY_COPY",
+    "podAnnotation, ONLY_COPY"
   })
   void aReplicaMustBeOlderThanTheFirstSignOfTrouble(String sign, Reason reason) {
     shop.database(DATABASE, 1, "data");
@@ -299,6 +371,7 @@ class ReplacementWorkloadTest extends ReplacementFixture {
               "/status",
               "{'volumeHealth': [{'name': 'data', 'lastTransitionTime': '%s', 'healthConditions': [{'status': 'Degraded', 'reason': 'X'}]}]}",
               shop.now);
+      case "podAnnotation" -> annotatePodAsDegraded("db-0");
       default -> {}
     }
     shop.pass(1);
@@ -311,6 +384,17 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     expect(reason);
     policy = policy.withCopies(pod -> true);
     expect(Reason.SAFE);
+  }
+
+  private void annotatePodAsDegraded(String name) {
+    ObjectNode pod = shop.get(PODS, name).deepCopy();
+    ObjectNode health =
+        Shop.json(
+            "{'podUid': '%s', 'volumeHealth': [{'name': 'data', 'lastTransitionTime': '%s', 'healthConditions': [{'status': 'Degraded', 'reason': 'X'}]}]}",
+            pod.at("/metadata/uid").asText(), shop.now);
+    pod.withObject("/metadata/annotations")
+        .put("csihealth.github.io/volume-health", health.toString());
+    shop.put(PODS, pod);
   }
 
   @Test
