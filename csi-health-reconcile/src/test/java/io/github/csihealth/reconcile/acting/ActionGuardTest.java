@@ -96,6 +96,23 @@ class ActionGuardTest {
     expect(failed("a0", 0), 70, reason);
   }
 
+  @ParameterizedTest
+  @CsvSource({"9, SAFE", "10, OUTAGE"})
+  void moreThanTenFailuresAreAnOutageEvenIfTheyAreUnrelated(int others, Reason reason) {
+    addHealthy(50);
+    IntStream.rangeClosed(1, others).forEach(i -> watch(failed("a" + i, 0), 0));
+    expect(watch(failed("a0", 2000), 2000), 2005, reason);
+  }
+
+  @Test
+  void failuresOfMostVolumesAreAnOutageEvenIfOthersHaveRecovered() {
+    IntStream.range(1, 5).forEach(i -> watch(failed("a" + i, 0), 0));
+    Claim claim = watch(failed("a0", 2000), 2000);
+    watch(failed("a5", 2000), 2000);
+    watch(healthy("a5"), 2001);
+    expect(claim, 2020, Reason.OUTAGE);
+  }
+
   @Test
   void anAbandonedPvcBlocksNothingUnlessMostVolumesHaveFailed() {
     watch(failed("a1", 0), 0);
@@ -117,6 +134,15 @@ class ActionGuardTest {
     guard.forget(watch(failed("a1", 0), 0), at(60));
     expect(claim, 69, Reason.SETTLING);
     expect(claim, 70, Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"69, SETTLING", "70, SAFE"})
+  void deletingAPvcThatRecoveredWithinTheSettleTimeStartsItAgain(int minute, Reason reason) {
+    Claim claim = watch(failed("a0", 0), 0);
+    watch(failed("a1", 0), 0);
+    guard.forget(watch(healthy("a1"), 60), at(minute));
+    expect(claim, 71, reason);
   }
 
   @Test

@@ -126,6 +126,14 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
     assertThat(api.writes).doesNotContain("POST " + DATA);
   }
 
+  @Test
+  void aPvcThatAnyPodOwnsIsNotRecreated() {
+    shop.set(
+        CLAIMS, DATA, "/metadata", "{'ownerReferences': [{'kind': 'Pod', 'name': 'launcher'}]}");
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.REPLACED);
+    assertThat(api.writes).doesNotContain("POST " + DATA);
+  }
+
   @ParameterizedTest
   @MethodSource("requests")
   void anyRequestMayFailOrLoseItsResponse(int number) {
@@ -301,6 +309,14 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
     expect(DATA, kind, Reason.NOT_REVERSIBLE, "log-db-0");
     run(DATA, api, 5);
     assertThat(api.writes).doesNotContain("EVICT db-0");
+  }
+
+  @Test
+  void eachOtherPvcOfThePodIsCheckedForADeletion() {
+    shop.claim("shop", "cache-db-0");
+    shop.pod("db-0", STATEFUL_SET, DATA, "log-db-0", "cache-db-0");
+    shop.terminate(CLAIMS, "cache-db-0");
+    expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "cache-db-0");
   }
 
   @ParameterizedTest

@@ -199,7 +199,8 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
         "/spec",
         "{'volumeClaimTemplates': [{'metadata': {'name': 'data'}, 'spec': {'volumeMode': 'Block'}}]}");
 
-    ReplacementStep step = reconcile(DATA, outageFrom(".*/statefulsets.*", Gateways.of(403, ""), 1));
+    ReplacementStep step =
+        reconcile(DATA, outageFrom(".*/statefulsets.*", Gateways.of(403, ""), 1));
 
     assertThat(step.reason()).isEqualTo(Reason.CANNOT_FINISH);
   }

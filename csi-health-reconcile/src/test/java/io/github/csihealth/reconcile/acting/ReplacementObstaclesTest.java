@@ -311,7 +311,8 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
   }
 
   private void addVolumeFor(String claimRef) {
-    shop.put(VOLUMES, Shop.json("{'metadata': {'name': 'next'}, 'spec': {'claimRef': %s}}", claimRef));
+    shop.put(
+        VOLUMES, Shop.json("{'metadata': {'name': 'next'}, 'spec': {'claimRef': %s}}", claimRef));
   }
 
   @Test
@@ -468,6 +469,25 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
     expectRefusal("neither a provisioner nor a pool");
     addFreeVolume("local");
     replace();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          /metadata | {'deletionTimestamp': '2026-03-01T00:00:00Z'}
+          /spec | {'claimRef': {'namespace': 'bank', 'name': 'deleted', 'uid': 'earlier'}}
+          /spec | {'claimRef': {'namespace': 'bank', 'name': 'next'}}
+          """)
+  void aPvThatIsTerminatingReleasedOrReservedIsNotFree(String pointer, String change) {
+    addStorageClass("gp2", "disk");
+    shop.set(CLAIMS, DATA, "/spec", "{'storageClassName': 'gp2'}");
+    setTemplate("{'storageClassName': 'local'}");
+    addFreeVolume("local");
+    shop.set(VOLUMES, "free", pointer, change);
+    expectRefusal("neither a provisioner nor a pool");
   }
 
   @ParameterizedTest

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a replacement tells one failure from an outage. */
 class ReplacementOutageTest extends ReplacementFixture {
@@ -63,14 +64,16 @@ class ReplacementOutageTest extends ReplacementFixture {
     expect(Reason.SETTLING, "recovered recently");
   }
 
-  @Test
-  void aVolumeThatOtherPodsShareIsAFailureOfItsOwn() {
+  /** One of these pods is listed before db-0, and one after it. */
+  @ParameterizedTest
+  @ValueSource(strings = {"backup", "export"})
+  void aVolumeThatOtherPodsShareIsAFailureOfItsOwn(String pod) {
     shop.tenants(5);
-    shop.pod("backup", "", "log-db-0");
+    shop.pod(pod, "", "log-db-0");
     shop.health("log-db-0", INACCESSIBLE);
     fail();
     expect(Reason.OUTAGE);
-    shop.podStatus("backup", "Succeeded");
+    shop.podStatus(pod, "Succeeded");
     expect(Reason.SAFE);
   }
 

@@ -248,7 +248,12 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"failed, WAITING", "healthy, RETAINING_VOLUME", "degraded, RETAINING_VOLUME", "not local, RETAINING_VOLUME"})
+  @CsvSource({
+    "failed, WAITING",
+    "healthy, RETAINING_VOLUME",
+    "degraded, RETAINING_VOLUME",
+    "not local, RETAINING_VOLUME"
+  })
   void aFailedLocalVolumeThatCannotBeReplacedBlocksTheOthersOfItsPod(String log, Kind kind) {
     failOnOneNode(DATA, LOG);
     shop.set(
@@ -294,6 +299,17 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
 
     shop.remove(PODS, "next-2");
     expect(Kind.CREATING_CLAIM);
+  }
+
+  @Test
+  void aSharedVolumeGetsOnlyTwoMoreEvictionsThanItHadPods() {
+    shop.pod("reader", STATEFUL_SET, DATA);
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    for (int i = 0; i < 4; i++) {
+      expect(Kind.EVICTING_POD);
+      shop.pod("next-" + i, STATEFUL_SET, DATA);
+    }
+    expect(DATA, Kind.BLOCKED, Reason.STALLED, "nodeName");
   }
 
   @Test

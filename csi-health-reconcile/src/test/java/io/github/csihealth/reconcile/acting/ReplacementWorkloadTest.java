@@ -274,7 +274,11 @@ class ReplacementWorkloadTest extends ReplacementFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"Inaccessible, REPLICA_UNAVAILABLE", "DataLoss, REPLICA_UNAVAILABLE", "Degraded, SAFE"})
+  @CsvSource({
+    "Inaccessible, REPLICA_UNAVAILABLE",
+    "DataLoss, REPLICA_UNAVAILABLE",
+    "Degraded, SAFE"
+  })
   void aReplicaNeedsItsOtherVolumesToWorkToo(String status, Reason reason) {
     shop.database(STATEFUL_SET, 2, "data", "log");
     shop.set(
