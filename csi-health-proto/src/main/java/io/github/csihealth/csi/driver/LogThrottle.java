@@ -32,4 +32,9 @@ final class LogThrottle {
     fullAtNanos = now + nanosUntilFull + NANOS_PER_TOKEN;
     return true;
   }
+
+  /** Fills the bucket. */
+  void refill() {
+    fullAtNanos = ticker.read();
+  }
 }

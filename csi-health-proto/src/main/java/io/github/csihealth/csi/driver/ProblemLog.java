@@ -88,4 +88,12 @@ final class ProblemLog {
       problems.remove(volumeId);
     }
   }
+
+  /** Clears all problems, and resets the rate limit. */
+  void reset() {
+    synchronized (problems) {
+      problems.clear();
+      throttle.refill();
+    }
+  }
 }

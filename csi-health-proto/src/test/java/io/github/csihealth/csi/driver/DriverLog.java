@@ -13,6 +13,7 @@ final class DriverLog extends Handler implements AutoCloseable {
   final List<String> lines = new CopyOnWriteArrayList<>();
 
   DriverLog() {
+    HealthResponses.resetLogs();
     logger.addHandler(this);
     logger.setUseParentHandlers(false);
   }

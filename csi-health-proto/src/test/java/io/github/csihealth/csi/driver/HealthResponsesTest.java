@@ -107,6 +107,11 @@ class HealthResponsesTest {
               assertThatThrownBy(() -> node(volumeId, "")).hasMessageStartingWith(code);
             });
     assertThatThrownBy(() -> node("a", "relative")).hasMessageStartingWith("INVALID_ARGUMENT");
+    var relativeStagingPath =
+        NodeGetVolumeHealthRequest.newBuilder().setVolumeId("a").setStagingTargetPath("relative");
+    assertThatThrownBy(
+            () -> NodeGrpc.newBlockingStub(driver.channel).nodeGetVolumeHealth(relativeStagingPath.build()))
+        .hasMessageStartingWith("INVALID_ARGUMENT");
     assertThatThrownBy(() -> page("", -1)).hasMessageStartingWith("INVALID_ARGUMENT");
     assertThatThrownBy(() -> page("7", 0)).hasMessageStartingWith("ABORTED");
     assertThatThrownBy(this::storage).hasMessageStartingWith("INTERNAL");
@@ -163,12 +168,6 @@ class HealthResponsesTest {
   void aRewrittenReasonRevealsNoCredential() {
     reports.put("a", degraded("wrong sunshine", ""));
     assertThat(get("a")).isEqualTo(degraded("Redacted", ""));
-
-    // The log of HealthResponses is static, and has no second line for a problem that it knows.
-    var request =
-        ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("a").putAllSecrets(SECRETS);
-    var safe = new SafeReports(HealthRequest.of(request.build()), new ProblemLog("volume"));
-    assertThat(safe.sanitizeVolume("a", reports.get("a"))).isEqualTo(degraded("Redacted", ""));
     assertThat(log.lines.toString()).contains("wrong ***").doesNotContainIgnoringCase("sunshine");
   }
 

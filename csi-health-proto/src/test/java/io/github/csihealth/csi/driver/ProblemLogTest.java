@@ -88,9 +88,10 @@ class ProblemLogTest {
         assertThat(HealthResponses.list(request, reports)).isEqualTo(expected);
       }
     }
-    // The log of HealthResponses is static, so other tests may have used up its rate limit.
     assertThat(log.lines)
-        .containsOnlyOnce("list(): a report without a volume ID was left out of the list");
+        .containsExactly(
+            "list(): a report without a volume ID was left out of the list",
+            "HealthResponses.list(): a report without a volume ID was left out of the list");
   }
 
   @Test
@@ -194,10 +195,20 @@ class ProblemLogTest {
   }
 
   @Test
-  void aVolumeThatIsMissingOrUnknownIsNoProblem() {
+  void aMissingVolumeIsNoProblem() {
     source = request -> Optional.empty();
-    get("vol-1");
+    assertThat(get("vol-1")).isEqualTo("there is no such volume");
     assertThat(log.lines).isEmpty();
+  }
+
+  @Test
+  void aWhollyUnknownReportIsLoggedOnceAsAFailedCall() {
+    source = request -> Optional.of(VolumeHealthReport.UNKNOWN);
+    get("vol-1");
+    get("vol-1");
+    assertThat(log.lines)
+        .containsExactly(
+            "volumes() for volume vol-1: INTERNAL: the driver reports only unknown conditions for volume vol-1");
   }
 
   @Test
@@ -220,7 +231,11 @@ class ProblemLogTest {
     }
     assertThat(log.lines).hasSize(5);
 
-    nanos += Duration.ofMinutes(10).toNanos();
+    nanos += Duration.ofSeconds(599).toNanos();
+    problems.report("vol-99", "problem 99", "");
+    assertThat(log.lines).hasSize(5);
+
+    nanos += Duration.ofSeconds(1).toNanos();
     problems.report("vol-99", "problem 99", "");
     problems.report("vol-98", "problem 98", "");
     assertThat(log.lines).hasSize(6).last().asString().contains("vol-99");
