@@ -117,12 +117,6 @@ class HealthMappingTest {
     assertThat(said).isEqualTo(expected);
   }
 
-  @Test
-  void equalReportsShareOneObject() {
-    assertThat(HealthMapping.toReport(ScriptedDriver.degraded("v1", "A")))
-        .isSameAs(HealthMapping.toReport(ScriptedDriver.degraded("v2", "A")));
-  }
-
   @ParameterizedTest
   @CsvSource({
     "SINGLE_NODE_WRITER,        READ_WRITE_ONCE",

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi;
 
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
@@ -52,7 +53,22 @@ class HealthMessagesTest {
 
     var entries = HealthMapping.toMessage("vol-1", report).getHealthStatusesList();
 
-    assertThat(entries).extracting(VolumeHealthEntry::getReason).doesNotHaveDuplicates();
+    assertThat(entries).extracting(VolumeHealthEntry::getReason).hasSize(2).doesNotHaveDuplicates();
+    assertThat(entries).allSatisfy(entry -> assertThat(entry.getReason()).hasSize(128));
+    assertThat(entries.get(0).getMessage()).isEqualTo("m" + "\u20ac".repeat(42));
+  }
+
+  @Test
+  void theReasonsAndMessagesOfTheStorageAreTruncatedToo() {
+    String reason = "R".repeat(200);
+    var report =
+        StorageHealthReport.of(
+            new StorageHealthCondition(STORAGE_DEGRADED, reason + "a", "m" + "\u20ac".repeat(50)),
+            new StorageHealthCondition(STORAGE_DEGRADED, reason + "b", ""));
+
+    var entries = HealthMapping.toMessage(report).getBackendHealthList();
+
+    assertThat(entries).extracting(StorageBackendHealth::getReason).hasSize(2).doesNotHaveDuplicates();
     assertThat(entries).allSatisfy(entry -> assertThat(entry.getReason()).hasSize(128));
     assertThat(entries.get(0).getMessage()).isEqualTo("m" + "\u20ac".repeat(42));
   }
@@ -72,6 +88,26 @@ class HealthMessagesTest {
   /** The kubelet drops a response with more than 16 entries. */
   @Test
   void onlyThe16WorstStorageConditionsAreSent() {
+    var backends = HealthMapping.toMessage(reportWith21Entries()).getBackendHealthList();
+
+    assertThat(backends).hasSize(16);
+    assertThat(backends.get(0).getReason()).isEqualTo("NoPath");
+  }
+
+  @Test
+  void aFailedCheckTakesTheLastOfThe16StorageEntries() {
+    var report =
+        StorageHealthReport.combine(List.of(reportWith21Entries(), StorageHealthReport.UNKNOWN));
+
+    assertThat(HealthMapping.toMessage(report).getBackendHealthList())
+        .extracting(StorageBackendHealth::getReason)
+        .hasSize(16)
+        .startsWith("NoPath")
+        .endsWith("HealthUnknown");
+  }
+
+  /** A condition with only a volume mode takes four entries. */
+  private static StorageHealthReport reportWith21Entries() {
     var conditions = new ArrayList<StorageHealthCondition>();
     for (int i = 0; i < 5; i++) {
       conditions.add(
@@ -79,12 +115,7 @@ class HealthMessagesTest {
               STORAGE_DEGRADED, "Slow" + i, "", null, VolumeMode.BLOCK, null));
     }
     conditions.add(new StorageHealthCondition(STORAGE_UNREACHABLE, "NoPath", ""));
-
-    var backends =
-        HealthMapping.toMessage(StorageHealthReport.of(conditions)).getBackendHealthList();
-
-    assertThat(backends).hasSize(16);
-    assertThat(backends.get(0).getReason()).isEqualTo("NoPath");
+    return StorageHealthReport.of(conditions);
   }
 
   @Test

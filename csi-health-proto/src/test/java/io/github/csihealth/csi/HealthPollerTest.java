@@ -1,5 +1,7 @@
 package io.github.csihealth.csi;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import static java.util.stream.Collectors.joining;
 import static io.github.csihealth.csi.ScriptedDriver.GET;
 import static io.github.csihealth.csi.ScriptedDriver.LIST;
 import static io.github.csihealth.csi.ScriptedDriver.OLD_CONDITION;
@@ -257,25 +259,37 @@ class HealthPollerTest {
       }
     }
 
-    /** Each text is made of "Aa" and "BB", which have the same hash. */
+    /**
+     * "Aa" and "BB" have the same hash, and "Aa" and "Ab" do not. Collisions make a poll a few
+     * times slower at most, but a quadratic poll of this size is hundreds of times slower.
+     */
     @Test
     void aPollIsFastEvenIfAllHashesCollide() {
+      cpuTimeOfPoll("Aa", "Ab"); // Loads and compiles the code.
+      Duration withoutCollisions = cpuTimeOfPoll("Aa", "Ab");
+      Duration withCollisions = cpuTimeOfPoll("Aa", "BB");
+      assertThat(withCollisions).isLessThan(withoutCollisions.multipliedBy(20));
+    }
+
+    /** Polls 65,536 volumes, whose IDs, reasons and messages are all made of two pieces of text. */
+    @CanIgnoreReturnValue
+    private Duration cpuTimeOfPoll(String zero, String one) {
       var entries = new ArrayList<VolumeHealth>();
-      for (int i = 0; i < 1 << 15; i++) {
+      for (int i = 0; i < 1 << 16; i++) {
         int number = i;
         String text =
-            IntStream.range(0, 15)
-                .mapToObj(bit -> (number >> bit & 1) == 0 ? "Aa" : "BB")
-                .reduce("", String::concat);
+            IntStream.range(0, 16)
+                .mapToObj(bit -> (number >> bit & 1) == 0 ? zero : one)
+                .collect(joining());
         entries.add(health(text, entry(1, text, text)));
       }
       driver.lists(page("", entries.toArray(VolumeHealth[]::new)));
+      HealthPoller newPoller = HealthPoller.on(driver.channel, Duration.ofDays(1));
       // The poll runs on this thread, whose CPU time does not depend on the load of the machine.
       var threads = ManagementFactory.getThreadMXBean();
       long start = threads.getCurrentThreadCpuTime();
-      assertThat(poller.poll(NONE, NONE)).hasSize(1 << 15);
-      assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - start))
-          .isLessThan(Duration.ofSeconds(30));
+      assertThat(newPoller.poll(NONE, NONE)).hasSize(1 << 16);
+      return Duration.ofNanos(threads.getCurrentThreadCpuTime() - start);
     }
   }
 

@@ -65,6 +65,9 @@ final class ScriptedDriver extends ControllerGrpc.ControllerImplBase implements 
   /** Receives the volume of each ControllerGetVolumeHealth call, before the driver responds. */
   Consumer<String> onGet = volume -> {};
 
+  /** Runs in each ControllerListVolumeHealth call, before the driver responds. */
+  Runnable onList = () -> {};
+
   /** The calls that hang. Another thread may complete them. */
   final Map<String, StreamObserver<ControllerGetVolumeHealthResponse>> hanging =
       new ConcurrentHashMap<>();
@@ -194,6 +197,7 @@ final class ScriptedDriver extends ControllerGrpc.ControllerImplBase implements 
       ControllerListVolumeHealthRequest request,
       StreamObserver<ControllerListVolumeHealthResponse> observer) {
     lists.add(request);
+    onList.run();
     answer(pages.size() > 1 ? pages.remove() : pages.element(), observer);
   }
 

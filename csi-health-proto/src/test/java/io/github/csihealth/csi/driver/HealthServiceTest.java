@@ -1,5 +1,8 @@
 package io.github.csihealth.csi.driver;
 
+import java.util.concurrent.atomic.AtomicReference;
+import io.github.csihealth.csi.internal.calls.CurrentCall;
+import java.util.List;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -168,6 +171,22 @@ class HealthServiceTest {
   }
 
   @Test
+  void aSourceHasTenSecondsByDefault() {
+    var timeout = new AtomicReference<Duration>();
+    HealthService health =
+        HealthService.on(Runnable::run)
+            .volumes(
+                request -> {
+                  timeout.set(CurrentCall.get().orElseThrow().timeout());
+                  return HEALTHY;
+                });
+    try (var driver = driver(health)) {
+      get(driver, "vol-1");
+    }
+    assertThat(timeout).hasValue(Duration.ofSeconds(10));
+  }
+
+  @Test
   @Timeout(600)
   void aSourceIsCalledAgainAfterACallThatNeverEnds() {
     var calls = new AtomicInteger();
@@ -250,13 +269,21 @@ class HealthServiceTest {
     }
     try (var driver =
         new DriverServer(health.addTo(new NodeGrpc.NodeImplBase() {}.bindService()))) {
-      var request =
+      var node = NodeGrpc.newBlockingStub(driver.channel);
+      var valid =
           NodeGetVolumeHealthRequest.newBuilder()
               .setVolumeId("vol-1")
-              .setVolumePublishPath("pods/1");
-      assertThatThrownBy(
-              () -> NodeGrpc.newBlockingStub(driver.channel).nodeGetVolumeHealth(request.build()))
-          .hasMessageStartingWith("INVALID_ARGUMENT: volume_publish_path");
+              .setVolumePublishPath("/pods/1")
+              .setStagingTargetPath("/staging/1")
+              .build();
+      assertThat(node.nodeGetVolumeHealth(valid).hasVolumeHealth()).isTrue();
+      for (var relative :
+          List.of(
+              valid.toBuilder().setVolumePublishPath("pods/1").build(),
+              valid.toBuilder().setStagingTargetPath("staging/1").build())) {
+        assertThatThrownBy(() -> node.nodeGetVolumeHealth(relative))
+            .hasMessage("INVALID_ARGUMENT: volume_publish_path and staging_target_path must be absolute");
+      }
     }
   }
 

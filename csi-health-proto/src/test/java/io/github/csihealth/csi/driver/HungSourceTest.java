@@ -85,7 +85,8 @@ class HungSourceTest {
   private void hangAndTimeOut(String volumeId) throws InterruptedException {
     CompletableFuture<String> response = get(volumeId);
     entered.take();
-    fireTimer();
+    assertThat(response).isNotDone();
+    assertThat(fireTimer()).isEqualTo(TIMEOUT);
     assertThatThrownBy(response::get).hasMessageContaining("DEADLINE_EXCEEDED");
   }
 

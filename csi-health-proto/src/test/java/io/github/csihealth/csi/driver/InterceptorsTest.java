@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.driver;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.internal.calls.SourceThreads;
@@ -96,27 +97,31 @@ class InterceptorsTest {
   void aCallerThatCancelsDoesNotEndTheSharedCall() throws Exception {
     var contextOfSource = new CompletableFuture<Context>();
     var mayReturn = new CountDownLatch(1);
+    var callsOfSource = new AtomicInteger();
     var calls =
         new SourceCalls<String>(
             "volumes",
             request -> {
+              callsOfSource.incrementAndGet();
               contextOfSource.complete(Context.current());
               mayReturn.await();
               return () -> "healthy";
             },
             new SourceThreads(threads),
-            Duration.ofMinutes(1));
+            Duration.ofDays(1));
     HealthRequest request = HealthRequest.of(REQUEST);
     Context.CancellableContext first = Context.current().withCancellation();
     CompletableFuture<String> abandoned = first.call(() -> calls.call(request));
+    Context shared = contextOfSource.get();
     CompletableFuture<String> second = calls.call(request);
 
     first.cancel(null);
     abandoned.cancel(true);
-    assertThat(contextOfSource.get().isCancelled()).isFalse();
+    assertThat(shared.isCancelled()).isFalse();
     mayReturn.countDown();
 
     assertThat(second.get()).isEqualTo("healthy");
+    assertThat(callsOfSource).hasValue(1);
   }
 
   @Test

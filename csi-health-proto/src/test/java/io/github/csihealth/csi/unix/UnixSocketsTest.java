@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.unix;
 
+import org.junit.jupiter.api.parallel.Isolated;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** {@link UnixChannel} and {@link UnixServer}, each against the other. */
+@Isolated("It looks for threads by name, and other tests start threads with the same names.")
 @Timeout(600)
 @SuppressWarnings("try") // A server is of use by being there.
 class UnixSocketsTest {
@@ -383,7 +385,7 @@ class UnixSocketsTest {
       StreamObserver<GetPluginInfoResponse> mount = running.take();
       var stop = CompletableFuture.runAsync(() -> server.stop(Duration.ofHours(1)));
       while (Files.exists(socket())) {
-        Thread.onSpinWait();
+        Thread.sleep(1);
       }
       assertThat(failure(newcomer).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
       assertThat(stop).isNotDone();
