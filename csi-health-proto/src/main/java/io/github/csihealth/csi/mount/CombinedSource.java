@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount;
 
+import com.google.common.annotations.VisibleForTesting;
 import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
@@ -171,7 +172,8 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
    * Returns how long the report of a mount's fault may wait for the driver's check. A tenth of the
    * service's timeout is reserved for responding.
    */
-  private static Duration timeLeft(CurrentCall call) {
+  @VisibleForTesting
+  static Duration timeLeft(CurrentCall call) {
     return call.remaining().minus(call.timeout().dividedBy(10));
   }
 

@@ -33,11 +33,13 @@ final class RequestCheck {
   private final CheckRunner runner;
   private final MountTableCache tables;
   private final Function<Path, VolumeAccess> access;
+  private final Time time;
 
-  RequestCheck(CheckRunner runner, MountTableCache tables, Function<Path, VolumeAccess> access) {
+  RequestCheck(CheckRunner runner, MountTableCache tables, Function<Path, VolumeAccess> access, Time time) {
     this.runner = runner;
     this.tables = tables;
     this.access = access;
+    this.time = time;
   }
 
   VolumeHealthReport check(HealthRequest request) {
@@ -97,8 +99,8 @@ final class RequestCheck {
     return entries.length == 0;
   }
 
-  private static boolean isNew(File target) {
-    return Instant.ofEpochMilli(target.lastModified()).plus(PUBLISH_TIME).isAfter(Instant.now());
+  private boolean isNew(File target) {
+    return Instant.ofEpochMilli(target.lastModified()).plus(PUBLISH_TIME).isAfter(time.now());
   }
 
   private VolumeHealthReport checkStaged(Path stagingPath) {

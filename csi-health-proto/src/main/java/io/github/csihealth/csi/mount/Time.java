@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount;
 
+import java.time.Instant;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Ticker;
@@ -15,6 +16,11 @@ class Time extends Ticker {
     return System.nanoTime();
   }
 
+  /** Returns the wall-clock time, for a comparison with the times of files. */
+  Instant now() {
+    return Instant.now();
+  }
+
   /** Whether this much time has passed since an earlier value of {@link #read}. */
   boolean hasPassed(Duration duration, long sinceNanos) {
     return Duration.ofNanos(read() - sinceNanos).compareTo(duration) >= 0;
@@ -25,6 +31,15 @@ class Time extends Ticker {
     return CompletableFuture.runAsync(
         () -> {},
         CompletableFuture.delayedExecutor(NANOSECONDS.convert(delay), NANOSECONDS, Runnable::run));
+  }
+
+  /**
+   * Fails the result of a call with a {@code TimeoutException} after the delay.
+   *
+   * @param kind the kind of the call, by which a test selects the calls that time out
+   */
+  void failAfter(Duration delay, Watchdog.Kind kind, CompletableFuture<?> result) {
+    var unused = result.orTimeout(NANOSECONDS.convert(delay), NANOSECONDS);
   }
 
   /** Runs a task in the background after a delay. No check waits for it. */

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount;
 
+import java.util.function.LongConsumer;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
@@ -146,7 +147,7 @@ record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeA
     delete(file);
     FileChannel channel = FileChannel.open(file, CREATE_NEW, WRITE, DELETE_ON_CLOSE);
     try (channel) {
-      writeFully(channel, data);
+      writeFully(channel, data, millis -> Uninterruptibles.sleepUninterruptibly(millis, MILLISECONDS));
       channel.force(true);
     } catch (IOException e) {
       var unused = file.toFile().delete(); // The write's error is the one to report.
@@ -161,7 +162,7 @@ record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeA
    * error.
    */
   @VisibleForTesting
-  static void writeFully(WritableByteChannel channel, ByteBuffer data) throws IOException {
+  static void writeFully(WritableByteChannel channel, ByteBuffer data, LongConsumer sleepMillis) throws IOException {
     int retries = 0;
     while (data.hasRemaining()) {
       if (channel.write(data) > 0) {
@@ -171,7 +172,7 @@ record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeA
         throw new IOException("Resource temporarily unavailable");
       }
       retries++;
-      Uninterruptibles.sleepUninterruptibly(RETRY_PAUSE_MILLIS, MILLISECONDS);
+      sleepMillis.accept(RETRY_PAUSE_MILLIS);
     }
   }
 

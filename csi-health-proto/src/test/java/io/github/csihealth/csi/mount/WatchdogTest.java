@@ -1,9 +1,12 @@
 package io.github.csihealth.csi.mount;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.ArrayList;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Ticker;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.mount.Watchdog.Kind;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
@@ -25,13 +28,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WatchdogTest {
 
+  private static final Duration TIMEOUT = Duration.ofMillis(1);
+
   private final AtomicLong nanos = new AtomicLong();
   private final AtomicInteger calls = new AtomicInteger();
   private final Semaphore returns = new Semaphore(0);
   private final Watchdog watchdog =
       new Watchdog(
-          Duration.ofMillis(1),
-          new Ticker() {
+          TIMEOUT,
+          new Time() {
             @Override
             public long read() {
               return nanos.get();
@@ -59,6 +64,21 @@ class WatchdogTest {
   }
 
   @Test
+  void aLateFailureCountsForTenMinutes() {
+    VolumeHealthReport failure = MountFault.DISCONNECTED.report("Host is down");
+    run(Kind.READ, failure);
+    afterLateReturn(failure);
+
+    nanos.set(Duration.ofSeconds(599).toNanos());
+    assertThat(run(Kind.READ, failure).report()).isEqualTo(failure);
+
+    nanos.set(Duration.ofSeconds(600).toNanos());
+    assertThat(run(Kind.READ, failure).report().conditions())
+        .extracting("reason")
+        .containsExactly("MountHung");
+  }
+
+  @Test
   void aMountThatRespondsLateIsUnresponsiveButNotHung() {
     VolumeHealthReport errors = MountFault.ERRORS.report("");
     run(Kind.READ, errors);
@@ -66,6 +86,39 @@ class WatchdogTest {
     assertThat(afterLateReturn(errors).report().conditions())
         .extracting("reason")
         .containsExactly("FilesystemErrors", "MountUnresponsive");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"READ, MountHung", "WRITE, WriteProbeFailed"})
+  void aCallIsOnlyUnresponsiveUntilAMinuteAfterItsTimeout(Kind kind, String laterReason) {
+    run(kind, VolumeHealthReport.HEALTHY);
+
+    nanos.set(TIMEOUT.plusSeconds(60).toNanos() - 1);
+    assertThat(run(kind, VolumeHealthReport.HEALTHY).report().conditions())
+        .extracting("reason")
+        .containsExactly("MountUnresponsive");
+
+    nanos.incrementAndGet();
+    assertThat(run(kind, VolumeHealthReport.HEALTHY).report().conditions())
+        .extracting("reason")
+        .containsExactly(laterReason);
+  }
+
+  @Test
+  void theTimerOfACallIsSetToTheTimeout() {
+    var delays = new ArrayList<Duration>();
+    var time =
+        new Time() {
+          @Override
+          void failAfter(Duration delay, Kind kind, CompletableFuture<?> result) {
+            delays.add(delay);
+          }
+        };
+    var step = new Watchdog.Step(Kind.READ, "mount", "directory", null);
+
+    new Watchdog(Duration.ofSeconds(7), time).run(step, table, () -> completedFuture(Finding.NOTHING)).join();
+
+    assertThat(delays).containsExactly(Duration.ofSeconds(7));
   }
 
   @Test
@@ -88,7 +141,7 @@ class WatchdogTest {
 
   @Test
   void aCallBehindAnotherSubjectRunsAfterItAndHasItsOwnResult() {
-    var patient = new Watchdog(Duration.ofDays(1), Ticker.systemTicker());
+    var patient = new Watchdog(Duration.ofDays(1), new Time());
     Finding failure = Finding.of(MountFault.STALE.report(""));
     var first =
         patient.run(
@@ -109,6 +162,7 @@ class WatchdogTest {
     assertThat(second.join()).isEqualTo(Finding.NOTHING);
   }
 
+  @CanIgnoreReturnValue
   private Finding afterLateReturn(VolumeHealthReport result) {
     returns.release();
     while (calls.get() < 2) {

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount;
 
+import java.util.concurrent.atomic.AtomicLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -58,17 +59,19 @@ class WriteProbeTest {
   }
 
   @Test
-  void aWriteThatKeepsGettingEagainFails() {
+  void aWriteThatKeepsGettingEagainFailsAfterASecond() {
+    var millis = new AtomicLong();
     assertThatIOException()
-        .isThrownBy(() -> WriteProbe.writeFully(new BusyFile(1000), ByteBuffer.allocate(100)))
+        .isThrownBy(() -> WriteProbe.writeFully(new BusyFile(1000), ByteBuffer.allocate(100), millis::addAndGet))
         .extracting(SystemError::of)
         .isEqualTo(SystemError.AMBIGUOUS);
+    assertThat(millis).hasValue(1000);
   }
 
   @Test
   void aBriefEagainAndShortWritesAreRetried() throws IOException {
     ByteBuffer data = ByteBuffer.allocate(100);
-    WriteProbe.writeFully(new BusyFile(2), data);
+    WriteProbe.writeFully(new BusyFile(2), data, millis -> {});
     assertThat(data.remaining()).isZero();
   }
 
