@@ -138,7 +138,7 @@ class OutageTimingTest {
           backend.callsBeforeOutage = start;
           backend.callsInOutage = length;
           assertThat(backend.poll(20))
-              .as("central: %s, outage of %d calls after %d calls", isCentral, length, start)
+              .as("central: %s, outage of %s calls after %s calls", isCentral, length, start)
               .isEmpty();
         }
       }
@@ -160,7 +160,7 @@ class OutageTimingTest {
       backend.callsInOutage = length;
       backend.poll(150);
       backend.deleted.addAll(List.of("v1", "v3"));
-      assertThat(backend.poll(polls)).as("outage of %d calls", length).isEqualTo(backend.deleted);
+      assertThat(backend.poll(polls)).as("outage of %s calls", length).isEqualTo(backend.deleted);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.github.csihealth.csi.mount;
 
+import java.time.temporal.ChronoUnit;
+import java.time.Instant;
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -41,7 +43,8 @@ class MountHealthTest {
 
   private static final String MOUNTED = "2 1 8:1 / @ rw - xfs /dev/sda1 rw";
 
-  private final AtomicLong seconds = new AtomicLong();
+  private final AtomicLong millis = new AtomicLong();
+  private final Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
   private Path root;
   private Path volume;
   private MountHealth mounts;
@@ -54,7 +57,12 @@ class MountHealthTest {
         new Time() {
           @Override
           public long read() {
-            return Duration.ofSeconds(seconds.get()).toNanos();
+            return Duration.ofMillis(millis.get()).toNanos();
+          }
+
+          @Override
+          Instant now() {
+            return start.plusMillis(millis.get());
           }
         };
     mounts = new MountHealth(new CheckOptions(root, time, Duration.ofDays(1_000_000), Set.of()));
@@ -169,10 +177,19 @@ class MountHealthTest {
     table(MOUNTED);
     assertThat(request(volume, "")).as("mounted after the table was read").isEqualTo("healthy");
     table("");
-    seconds.incrementAndGet();
+    millis.addAndGet(1000);
     assertThat(request(volume, "")).isEqualTo("MountMissing");
     Files.delete(volume);
     assertThat(request(volume, "")).as("unpublished").isEqualTo("healthy");
+  }
+
+  @Test
+  void anEmptyTargetMayAwaitItsMountForTwoMinutes() throws IOException {
+    Files.setLastModifiedTime(volume, FileTime.from(start));
+    millis.set(119_999);
+    assertThat(request(volume, "")).isEqualTo("MountCheckFailed");
+    millis.set(120_000);
+    assertThat(request(volume, "")).isEqualTo("MountMissing");
   }
 
   @Test
@@ -201,7 +218,7 @@ class MountHealthTest {
     assertThat(request("", staging)).isEqualTo("BlockDeviceMissing");
     table("2 1 0:5 /sda " + device + " rw - devtmpfs udev rw");
     write("volumeDevices/publish/pv/pod-2", "");
-    seconds.incrementAndGet();
+    millis.addAndGet(1000);
     assertThat(request("", staging)).isEqualTo("healthy");
   }
 
@@ -230,8 +247,9 @@ class MountHealthTest {
     table("2 1 8:1 / @ rw - xfs a " + superblock);
     String first = request(volume, "");
     Files.delete(root.resolve("proc/self/mountinfo"));
+    millis.set(999);
     assertThat(request(volume, "")).isEqualTo(first).isNotEqualTo("MountCheckFailed");
-    seconds.incrementAndGet();
+    millis.set(1000);
     assertThat(request(volume, "")).isEqualTo("MountCheckFailed");
   }
 
@@ -249,9 +267,11 @@ class MountHealthTest {
     while (!opened.isDone()) {
       assertThat(reason(impatient.check(volume))).isEqualTo("MountUnresponsive");
     }
-    seconds.addAndGet(61);
+    millis.set(59_000);
+    assertThat(reason(impatient.check(volume))).isEqualTo("MountUnresponsive");
+    millis.set(61_000);
     while (!MountFault.HUNG.isIn(impatient.check(volume))) {
-      Thread.onSpinWait();
+      Thread.sleep(1);
     }
     assertThat(impatient.checkAll(List.of(volume.resolve("a"), volume.resolve("b/c"))).values())
         .as("other paths into the mount start no call of their own")

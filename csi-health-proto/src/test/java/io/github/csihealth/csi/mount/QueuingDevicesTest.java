@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount;
 
+import java.util.Set;
 import static io.github.csihealth.csi.mount.RecordedNode.text;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.READ;
@@ -240,10 +241,14 @@ class QueuingDevicesTest {
     var completed = new AtomicInteger();
     node.atEachReadOfTheClock =
         () -> node.replace("sys/devices/sda/stat", "" + completed.addAndGet(perLook));
+    node.callsThatTimeOut = Set.of(Watchdog.Kind.DEVICE);
     try {
-      assertThat(text(node.checks(Duration.ofSeconds(1)).check(volume))).contains(result);
+      assertThat(text(mounts.check(volume))).contains(result);
     } finally {
-      FileChannel.open(pipe, READ, WRITE).close();
+      // Ends the read, which may not have opened the pipe yet.
+      FileChannel bothEnds = FileChannel.open(pipe, READ, WRITE);
+      Files.delete(pipe);
+      bothEnds.close();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount;
 
+import java.util.concurrent.TimeoutException;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -35,6 +36,9 @@ final class RecordedNode implements AutoCloseable {
   volatile ThrowingCallable inEachWait = () -> {};
   volatile ThrowingCallable atEachReadOfTheClock = () -> {};
 
+  /** The calls of these kinds time out at once. Other calls never time out. */
+  volatile Set<Watchdog.Kind> callsThatTimeOut = Set.of();
+
   final Path root;
   private final AtomicLong nanos = new AtomicLong();
   private final Queue<Timer> timers = new ConcurrentLinkedQueue<>();
@@ -50,6 +54,11 @@ final class RecordedNode implements AutoCloseable {
 
   /** Returns mount checks for this node, whose waits take no real time. */
   MountHealth checks(Duration timeout) {
+    return checks().withTimeout(timeout);
+  }
+
+  /** Returns such checks with the default timeout. */
+  MountHealth checks() {
     var time =
         new Time() {
           @Override
@@ -65,11 +74,18 @@ final class RecordedNode implements AutoCloseable {
           }
 
           @Override
+          void failAfter(Duration delay, Watchdog.Kind kind, CompletableFuture<?> result) {
+            if (callsThatTimeOut.contains(kind)) {
+              result.completeExceptionally(new TimeoutException());
+            }
+          }
+
+          @Override
           void schedule(Duration delay, Supplier<CompletableFuture<?>> task) {
             timers.add(new Timer(nanos.get() + delay.toNanos(), task));
           }
         };
-    return new MountHealth(new CheckOptions(root, time, timeout, Set.of()));
+    return MountHealth.defaultsFor(root, time);
   }
 
   private synchronized void runHook(ThrowingCallable hook) {

@@ -74,7 +74,7 @@ class StuckIoTest {
         LongStream.of(stat)
             .mapToObj(number -> "%8s".formatted(Long.toUnsignedString(number)))
             .collect(Collectors.joining(" ", "", "\n")));
-    node.write(device + "inflight", "%8d %8d\n".formatted(reads, writes));
+    node.write(device + "inflight", "%8s %8s\n".formatted(reads, writes));
   }
 
   @CanIgnoreReturnValue
@@ -94,6 +94,20 @@ class StuckIoTest {
     assertThat(mounts.inspectAll(List.of(volume)).get(volume).isStuck()).isFalse();
     requests(8, 0, 0);
     assertThat(check()).isEqualTo("Healthy");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4900, Healthy", "5300, MountUnresponsive"})
+  void byDefaultAReadMayTakeFiveSeconds(int millis, String result) throws IOException {
+    mounts = node.checks();
+    requests(5, 1, 0);
+    node.inEachWait =
+        () -> {
+          if (node.elapsed().toMillis() >= millis) {
+            requests(6, 0, 0);
+          }
+        };
+    assertThat(check()).contains(result);
   }
 
   @Test
@@ -126,6 +140,8 @@ class StuckIoTest {
     assertThat(check()).isEqualTo("Healthy");
     node.advance(58);
     assertThat(check()).isEqualTo("Healthy");
+    node.advance(2);
+    assertThat(check()).startsWith("Degraded/MountUnresponsive: requests");
     node.advance(600);
     assertThat(check()).startsWith("Degraded/MountUnresponsive: requests");
   }
@@ -282,6 +298,43 @@ class StuckIoTest {
     check();
     node.freeze(120);
     assertThat(check()).contains(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"15, MountHung", "16, MountUnresponsive"})
+  void aGapOfMoreThan15SecondsBetweenSamplesRestartsTheMinute(int gap, String reason)
+      throws IOException {
+    node.change("[01]:0:0:0/state=blocked");
+    check();
+    node.freeze(gap);
+    node.advance(60 - gap);
+    assertThat(check()).contains(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, MountHung", "5, MountUnresponsive"})
+  void aRecoveryBetweenChecksIsSeenIfItLastsFiveSeconds(int recovery, String reason)
+      throws IOException {
+    node.change("[01]:0:0:0/state=blocked");
+    check();
+    node.change("[01]:0:0:0/state=running");
+    node.advance(recovery);
+    node.change("[01]:0:0:0/state=blocked");
+    node.advance(60 - recovery);
+    assertThat(check()).contains(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"249, Healthy", "251, StoragePathDown"})
+  void aNewFaultIsReportedIfItLastsAQuarterOfASecond(int millis, String result) throws IOException {
+    node.change("0:0:0:0/state=offline");
+    node.inEachWait =
+        () -> {
+          if (node.elapsed().toMillis() >= millis) {
+            node.change("0:0:0:0/state=running");
+          }
+        };
+    assertThat(check()).contains(result);
   }
 
   @Test

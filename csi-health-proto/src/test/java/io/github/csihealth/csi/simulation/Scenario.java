@@ -93,6 +93,6 @@ final class Scenario {
 
   @Override
   public String toString() {
-    return "%d volumes, %s, %s, %s, seed %d".formatted(size, rpcs, host, parameters, SEED);
+    return "%s volumes, %s, %s, %s, seed %s".formatted(size, rpcs, host, parameters, SEED);
   }
 }
