@@ -62,7 +62,7 @@ final class SafeReports {
   private static final String CHANGED = "the report was changed to make it valid: ";
 
   private static final String MERGED =
-      "%d of %d conditions are not sent, because reasons with a secret all become Redacted, and so no longer differ; keep secrets out of reasons";
+      "%s of %s conditions are not sent, because reasons with a secret all become Redacted, and so no longer differ; keep secrets out of reasons";
 
   private static final String NO_ID = "a report without a volume ID was left out of the list";
 
