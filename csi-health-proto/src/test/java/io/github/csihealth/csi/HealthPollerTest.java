@@ -484,8 +484,10 @@ class HealthPollerTest {
     void eachPollFetchesCapabilitiesAndAFailureClearsNoCondition() {
       driver.lists(page("", degraded("v1", "A")));
       var first = poller.poll(NONE, NONE);
+      assertThat(poller.isConfirmed("v1")).isTrue();
       driver.capabilities = Status.UNAVAILABLE;
       assertThat(poller.poll(NONE, NONE)).isSameAs(first);
+      assertThat(poller.isConfirmed("v1")).isFalse();
       assertThat(poller.problem().orElseThrow()).contains("GetCapabilities", "UNAVAILABLE");
       assertThat(poller.lists()).isTrue();
       driver.capabilities = List.of(GET);

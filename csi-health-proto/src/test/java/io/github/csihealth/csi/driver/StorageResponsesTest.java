@@ -50,6 +50,18 @@ class StorageResponsesTest {
   }
 
   @Test
+  void healthResponsesLogsItToo() {
+    var unused =
+        HealthResponses.storage(
+            NodeGetStorageHealthRequest.getDefaultInstance(), ofBlockVolumes("A", "B", "C", "D", "E"));
+    assertThat(log.lines)
+        .singleElement()
+        .asString()
+        .startsWith("HealthResponses.storage(): ")
+        .endsWith("[StorageDegraded/E volumeMode=Block]");
+  }
+
+  @Test
   void aRepeatedConditionThatDoesNotFitIsLogged() {
     call(ofBlockVolumes("A", "B", "C", "D"));
     call(StorageHealthReport.combine(List.of(ofBlockVolumes("A"), StorageHealthReport.UNKNOWN)));
