@@ -64,6 +64,23 @@ class HealthPollerSecretsTest {
   }
 
   @Test
+  void secretsAreRedactedOnEveryPage() {
+    driver.lists(page("t1"), page("", health("v1", entry(1, "Denied", "with secret-of-all"))));
+    assertThat(poller.poll(NONE, NONE).get("v1").conditions())
+        .hasToString("[Degraded/Denied: with ***]");
+  }
+
+  @Test
+  void truncatingTheProblemLeavesNoStartOfASecret() {
+    driver.capabilities = List.of(GET);
+    for (int padding = 200; padding < 300; padding++) {
+      driver.answers.put("v1", Status.UNAVAILABLE.withDescription("x".repeat(padding) + " secret-of-v1 is wrong"));
+      poller.poll(List.of("v1"), NONE);
+      assertThat(poller.problem().orElseThrow()).contains("xxx").doesNotContain("x s");
+    }
+  }
+
+  @Test
   void aFailedSecretLookupSkipsOnlyItsVolume() {
     driver.capabilities = List.of(GET);
     driver.answers.put("v1", health("v1"));

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
@@ -298,6 +299,13 @@ class RedactedTextTest {
     assertThat(RedactedText.isCredential("pool", "replicated")).isFalse();
     assertThat(RedactedText.isCredential("password", "replicated")).isTrue();
     assertThat(RedactedText.isCredential("pool", "Zq81xW0pLk27")).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pass", "pw", "secret", "key", "token", "cred"})
+  void aKeyThatMentionsACredentialHoldsOneEvenIfItEndsLikeAName(String word) {
+    assertThat(RedactedText.isCredential("poolName", "sunshine")).isFalse();
+    assertThat(RedactedText.isCredential(word + "Name", "sunshine")).isTrue();
   }
 
   @Test

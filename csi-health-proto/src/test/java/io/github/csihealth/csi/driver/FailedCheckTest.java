@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.driver;
 
+import org.jspecify.annotations.Nullable;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,14 +41,20 @@ class FailedCheckTest {
   private final DriverServer driver =
       new DriverServer(
           HealthService.on(MoreExecutors.directExecutor())
-              .nodeVolumes(request -> Optional.of(volume))
+              .nodeVolumes(request -> Optional.ofNullable(volume))
               .storage(request -> storage)
               .addTo(new NodeGrpc.NodeImplBase() {}.bindService()));
 
   @CanIgnoreReturnValue
   private VolumeHealth respond(VolumeHealthReport report) {
+    return respondAt("", report);
+  }
+
+  /** Without a report, the driver does not know the volume. */
+  @CanIgnoreReturnValue
+  private VolumeHealth respondAt(String publishPath, @Nullable VolumeHealthReport report) {
     volume = report;
-    var request = NodeGetVolumeHealthRequest.newBuilder().setVolumeId("v1");
+    var request = NodeGetVolumeHealthRequest.newBuilder().setVolumeId("v1").setVolumePublishPath(publishPath);
     return NodeGrpc.newBlockingStub(driver.channel)
         .nodeGetVolumeHealth(request.build())
         .getVolumeHealth();
@@ -79,6 +86,27 @@ class FailedCheckTest {
     respond(LOST);
     respond(VolumeHealthReport.HEALTHY);
     assertThat(HealthMapping.toReport(respond(PARTIAL)).conditions()).isEqualTo(FULL.conditions());
+  }
+
+  @Test
+  void eachPublishPathHasItsOwnEarlierFindings() {
+    respondAt("/pods/a", LOST);
+    respondAt("/pods/b", VolumeHealthReport.HEALTHY);
+    assertThat(respondAt("/pods/b", PARTIAL).getHealthStatusesList())
+        .map(entry -> entry.getReason())
+        .containsExactly("Full", "HealthUnknown");
+    assertThat(respondAt("/pods/a", PARTIAL).getHealthStatusesList())
+        .map(entry -> entry.getReason())
+        .containsExactly("Lost", "Full", "HealthUnknown");
+  }
+
+  @Test
+  void theFindingsOfAVolumeThatWasNotFoundAreForgotten() {
+    respond(LOST);
+    assertThatThrownBy(() -> respondAt("", null)).hasMessageContaining("NOT_FOUND");
+    assertThat(respond(PARTIAL).getHealthStatusesList())
+        .map(entry -> entry.getReason())
+        .containsExactly("Full", "HealthUnknown");
   }
 
   @Test

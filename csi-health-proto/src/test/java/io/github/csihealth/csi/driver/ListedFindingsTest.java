@@ -100,6 +100,22 @@ class ListedFindingsTest {
     assertThat(list(UNKNOWN)).isEmpty();
   }
 
+  @Test
+  void aListRepeatsTheFindingOfACallWithoutThatCallsSecrets() {
+    list(LOST);
+    backend =
+        Map.of("v1", VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "Denied_hunter2xyzzy", "")));
+    var unused =
+        ControllerGrpc.newBlockingStub(driver.channel)
+            .controllerGetVolumeHealth(
+                ControllerGetVolumeHealthRequest.newBuilder()
+                    .setVolumeId("v1")
+                    .putSecrets("password", "hunter2xyzzy")
+                    .build());
+
+    assertThat(list(UNKNOWN)).containsExactly("Redacted");
+  }
+
   /** A fault that is found again counts as fresh, and could get its volume replaced. */
   @Test
   void thePollerDoesNotTakeARepeatedFindingForANewOne() {
