@@ -1,6 +1,5 @@
 package io.github.csihealth.csi;
 
-import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
@@ -9,6 +8,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.StorageHealthCondition;
@@ -68,7 +68,10 @@ class HealthMessagesTest {
 
     var entries = HealthMapping.toMessage(report).getBackendHealthList();
 
-    assertThat(entries).extracting(StorageBackendHealth::getReason).hasSize(2).doesNotHaveDuplicates();
+    assertThat(entries)
+        .extracting(StorageBackendHealth::getReason)
+        .hasSize(2)
+        .doesNotHaveDuplicates();
     assertThat(entries).allSatisfy(entry -> assertThat(entry.getReason()).hasSize(128));
     assertThat(entries.get(0).getMessage()).isEqualTo("m" + "\u20ac".repeat(42));
   }

@@ -74,7 +74,8 @@ class HealthPollerSecretsTest {
   void truncatingTheProblemLeavesNoStartOfASecret() {
     driver.capabilities = List.of(GET);
     for (int padding = 200; padding < 300; padding++) {
-      driver.answers.put("v1", Status.UNAVAILABLE.withDescription("x".repeat(padding) + " secret-of-v1 is wrong"));
+      driver.answers.put(
+          "v1", Status.UNAVAILABLE.withDescription("x".repeat(padding) + " secret-of-v1 is wrong"));
       poller.poll(List.of("v1"), NONE);
       assertThat(poller.problem().orElseThrow()).contains("xxx").doesNotContain("x s");
     }

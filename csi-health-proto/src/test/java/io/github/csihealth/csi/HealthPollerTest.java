@@ -1,7 +1,5 @@
 package io.github.csihealth.csi;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import static java.util.stream.Collectors.joining;
 import static io.github.csihealth.csi.ScriptedDriver.GET;
 import static io.github.csihealth.csi.ScriptedDriver.LIST;
 import static io.github.csihealth.csi.ScriptedDriver.OLD_CONDITION;
@@ -15,8 +13,10 @@ import static io.github.csihealth.csi.ScriptedDriver.oldPage;
 import static io.github.csihealth.csi.ScriptedDriver.page;
 import static io.github.csihealth.csi.ScriptedDriver.parse;
 import static io.github.csihealth.csi.ScriptedDriver.volume;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import csi.v1.Csi.ListVolumesResponse.Entry;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;

@@ -37,7 +37,12 @@ class NodeCallsPerVolumeTest {
   @BeforeEach
   void start() throws IOException {
     String name = InProcessServerBuilder.generateName();
-    server = InProcessServerBuilder.forName(name).directExecutor().addService(new Node()).build().start();
+    server =
+        InProcessServerBuilder.forName(name)
+            .directExecutor()
+            .addService(new Node())
+            .build()
+            .start();
     channel = InProcessChannelBuilder.forName(name).directExecutor().build();
   }
 
@@ -49,12 +54,20 @@ class NodeCallsPerVolumeTest {
 
   /** After a timeout or a broken connection, the driver may still be working on the first call. */
   @ParameterizedTest
-  @CsvSource({"INTERNAL, /first /other /second", "DEADLINE_EXCEEDED, /first /other", "UNAVAILABLE, /first /other"})
+  @CsvSource({
+    "INTERNAL, /first /other /second",
+    "DEADLINE_EXCEEDED, /first /other",
+    "UNAVAILABLE, /first /other"
+  })
   void aSecondPathIsCalledOnlyOnceTheDriverHasEndedTheFirstCall(Status.Code code, String paths) {
     errorOfFirstCall = code.toStatus();
 
     NodeHealthPoller.on(channel, Duration.ofDays(1))
-        .poll(List.of(new Volume("v1", "/first", ""), new Volume("v1", "/second", ""), new Volume("v2", "/other", "")));
+        .poll(
+            List.of(
+                new Volume("v1", "/first", ""),
+                new Volume("v1", "/second", ""),
+                new Volume("v2", "/other", "")));
 
     assertThat(String.join(" ", calledPaths)).isEqualTo(paths);
   }
@@ -83,7 +96,11 @@ class NodeCallsPerVolumeTest {
       if (path.equals("/other")) {
         answer(errorOfFirstCall, firstCall);
       }
-      answer(NodeGetVolumeHealthResponse.newBuilder().setVolumeHealth(health(request.getVolumeId())).build(), observer);
+      answer(
+          NodeGetVolumeHealthResponse.newBuilder()
+              .setVolumeHealth(health(request.getVolumeId()))
+              .build(),
+          observer);
     }
   }
 }

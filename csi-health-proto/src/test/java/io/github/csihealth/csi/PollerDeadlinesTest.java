@@ -1,14 +1,13 @@
 package io.github.csihealth.csi;
 
-import io.github.csihealth.csi.v1.NodeGetCapabilitiesResponse;
-import io.github.csihealth.csi.v1.NodeGetCapabilitiesRequest;
-import io.grpc.stub.StreamObserver;
 import static io.github.csihealth.csi.ScriptedDriver.health;
 import static io.github.csihealth.csi.ScriptedDriver.page;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.driver.HealthService;
+import io.github.csihealth.csi.v1.NodeGetCapabilitiesRequest;
+import io.github.csihealth.csi.v1.NodeGetCapabilitiesResponse;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -23,6 +22,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -46,7 +46,8 @@ class PollerDeadlinesTest {
       List<String> volumes = List.of("v1");
 
       assertEachCallHas(15, () -> HealthPoller.on(channel).poll(volumes, volumes));
-      assertEachCallHas(40, () -> HealthPoller.on(channel, Duration.ofSeconds(40)).poll(volumes, volumes));
+      assertEachCallHas(
+          40, () -> HealthPoller.on(channel, Duration.ofSeconds(40)).poll(volumes, volumes));
     }
     assertThat(deadlines)
         .containsOnlyKeys(
@@ -77,7 +78,8 @@ class PollerDeadlinesTest {
       var volumes = List.of(new NodeHealthPoller.Volume("v1", "", ""));
 
       assertEachCallHas(15, () -> NodeHealthPoller.on(channel).poll(volumes));
-      assertEachCallHas(40, () -> NodeHealthPoller.on(channel, Duration.ofSeconds(40)).poll(volumes));
+      assertEachCallHas(
+          40, () -> NodeHealthPoller.on(channel, Duration.ofSeconds(40)).poll(volumes));
     } finally {
       toPlugin.shutdownNow();
       server.shutdownNow();

@@ -35,7 +35,8 @@ final class RequestCheck {
   private final Function<Path, VolumeAccess> access;
   private final Time time;
 
-  RequestCheck(CheckRunner runner, MountTableCache tables, Function<Path, VolumeAccess> access, Time time) {
+  RequestCheck(
+      CheckRunner runner, MountTableCache tables, Function<Path, VolumeAccess> access, Time time) {
     this.runner = runner;
     this.tables = tables;
     this.access = access;

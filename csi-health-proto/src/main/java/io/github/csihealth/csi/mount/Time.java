@@ -1,10 +1,10 @@
 package io.github.csihealth.csi.mount;
 
-import java.time.Instant;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.common.base.Ticker;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 

@@ -1,6 +1,5 @@
 package io.github.csihealth.csi.mount;
 
-import java.util.function.LongConsumer;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
@@ -20,6 +19,7 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongConsumer;
 
 /** Writes and syncs a temporary file. It never leaves more than one behind. */
 record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeAccess access) {
@@ -147,7 +147,8 @@ record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeA
     delete(file);
     FileChannel channel = FileChannel.open(file, CREATE_NEW, WRITE, DELETE_ON_CLOSE);
     try (channel) {
-      writeFully(channel, data, millis -> Uninterruptibles.sleepUninterruptibly(millis, MILLISECONDS));
+      writeFully(
+          channel, data, millis -> Uninterruptibles.sleepUninterruptibly(millis, MILLISECONDS));
       channel.force(true);
     } catch (IOException e) {
       var unused = file.toFile().delete(); // The write's error is the one to report.
@@ -162,7 +163,8 @@ record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeA
    * error.
    */
   @VisibleForTesting
-  static void writeFully(WritableByteChannel channel, ByteBuffer data, LongConsumer sleepMillis) throws IOException {
+  static void writeFully(WritableByteChannel channel, ByteBuffer data, LongConsumer sleepMillis)
+      throws IOException {
     int retries = 0;
     while (data.hasRemaining()) {
       if (channel.write(data) > 0) {

@@ -1,6 +1,5 @@
 package io.github.csihealth.csi.driver;
 
-import org.jspecify.annotations.Nullable;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,6 +21,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -54,7 +54,8 @@ class FailedCheckTest {
   @CanIgnoreReturnValue
   private VolumeHealth respondAt(String publishPath, @Nullable VolumeHealthReport report) {
     volume = report;
-    var request = NodeGetVolumeHealthRequest.newBuilder().setVolumeId("v1").setVolumePublishPath(publishPath);
+    var request =
+        NodeGetVolumeHealthRequest.newBuilder().setVolumeId("v1").setVolumePublishPath(publishPath);
     return NodeGrpc.newBlockingStub(driver.channel)
         .nodeGetVolumeHealth(request.build())
         .getVolumeHealth();

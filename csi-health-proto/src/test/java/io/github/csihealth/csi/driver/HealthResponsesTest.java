@@ -110,7 +110,9 @@ class HealthResponsesTest {
     var relativeStagingPath =
         NodeGetVolumeHealthRequest.newBuilder().setVolumeId("a").setStagingTargetPath("relative");
     assertThatThrownBy(
-            () -> NodeGrpc.newBlockingStub(driver.channel).nodeGetVolumeHealth(relativeStagingPath.build()))
+            () ->
+                NodeGrpc.newBlockingStub(driver.channel)
+                    .nodeGetVolumeHealth(relativeStagingPath.build()))
         .hasMessageStartingWith("INVALID_ARGUMENT");
     assertThatThrownBy(() -> page("", -1)).hasMessageStartingWith("INVALID_ARGUMENT");
     assertThatThrownBy(() -> page("7", 0)).hasMessageStartingWith("ABORTED");

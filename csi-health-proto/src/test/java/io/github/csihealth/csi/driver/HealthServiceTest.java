@@ -1,14 +1,12 @@
 package io.github.csihealth.csi.driver;
 
-import java.util.concurrent.atomic.AtomicReference;
-import io.github.csihealth.csi.internal.calls.CurrentCall;
-import java.util.List;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.csihealth.csi.internal.calls.CurrentCall;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
@@ -20,6 +18,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +30,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -282,7 +282,8 @@ class HealthServiceTest {
               valid.toBuilder().setVolumePublishPath("pods/1").build(),
               valid.toBuilder().setStagingTargetPath("staging/1").build())) {
         assertThatThrownBy(() -> node.nodeGetVolumeHealth(relative))
-            .hasMessage("INVALID_ARGUMENT: volume_publish_path and staging_target_path must be absolute");
+            .hasMessage(
+                "INVALID_ARGUMENT: volume_publish_path and staging_target_path must be absolute");
       }
     }
   }

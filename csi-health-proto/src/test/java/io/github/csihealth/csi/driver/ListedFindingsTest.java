@@ -104,7 +104,9 @@ class ListedFindingsTest {
   void aListRepeatsTheFindingOfACallWithoutThatCallsSecrets() {
     list(LOST);
     backend =
-        Map.of("v1", VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "Denied_hunter2xyzzy", "")));
+        Map.of(
+            "v1",
+            VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "Denied_hunter2xyzzy", "")));
     var unused =
         ControllerGrpc.newBlockingStub(driver.channel)
             .controllerGetVolumeHealth(

@@ -53,7 +53,8 @@ class StorageResponsesTest {
   void healthResponsesLogsItToo() {
     var unused =
         HealthResponses.storage(
-            NodeGetStorageHealthRequest.getDefaultInstance(), ofBlockVolumes("A", "B", "C", "D", "E"));
+            NodeGetStorageHealthRequest.getDefaultInstance(),
+            ofBlockVolumes("A", "B", "C", "D", "E"));
     assertThat(log.lines)
         .singleElement()
         .asString()

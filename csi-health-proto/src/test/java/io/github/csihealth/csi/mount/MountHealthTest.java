@@ -1,7 +1,5 @@
 package io.github.csihealth.csi.mount;
 
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

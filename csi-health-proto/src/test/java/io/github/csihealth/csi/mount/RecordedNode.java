@@ -1,6 +1,5 @@
 package io.github.csihealth.csi.mount;
 
-import java.util.concurrent.TimeoutException;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -18,6 +17,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;

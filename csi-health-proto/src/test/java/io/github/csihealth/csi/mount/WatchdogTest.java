@@ -1,9 +1,5 @@
 package io.github.csihealth.csi.mount;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each call returns only when the test lets it, and so after its timeout. */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -116,7 +116,9 @@ class WatchdogTest {
         };
     var step = new Watchdog.Step(Kind.READ, "mount", "directory", null);
 
-    new Watchdog(Duration.ofSeconds(7), time).run(step, table, () -> completedFuture(Finding.NOTHING)).join();
+    new Watchdog(Duration.ofSeconds(7), time)
+        .run(step, table, () -> completedFuture(Finding.NOTHING))
+        .join();
 
     assertThat(delays).containsExactly(Duration.ofSeconds(7));
   }

@@ -1,6 +1,5 @@
 package io.github.csihealth.csi.mount;
 
-import java.util.concurrent.atomic.AtomicLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -14,6 +13,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -62,7 +62,10 @@ class WriteProbeTest {
   void aWriteThatKeepsGettingEagainFailsAfterASecond() {
     var millis = new AtomicLong();
     assertThatIOException()
-        .isThrownBy(() -> WriteProbe.writeFully(new BusyFile(1000), ByteBuffer.allocate(100), millis::addAndGet))
+        .isThrownBy(
+            () ->
+                WriteProbe.writeFully(
+                    new BusyFile(1000), ByteBuffer.allocate(100), millis::addAndGet))
         .extracting(SystemError::of)
         .isEqualTo(SystemError.AMBIGUOUS);
     assertThat(millis).hasValue(1000);
