@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime;
 
+import com.google.common.base.Ticker;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 import static com.google.common.base.Strings.nullToEmpty;
@@ -70,7 +71,7 @@ public class HealthWatcher implements AutoCloseable {
 
   // Not private, and the class is not final, so that Spring can proxy it.
   HealthWatcher(Builder options) {
-    supervisor = new Supervisor(options.logger, options.stallTimeout);
+    supervisor = new Supervisor(options.logger, options.stallTimeout, options.probeTicker);
     api = ApiCallers.supervised(options.api, supervisor);
     clock = options.clock;
     watchesPods = options.watchesPods;
@@ -360,6 +361,7 @@ public class HealthWatcher implements AutoCloseable {
     private final Set<String> driversWithoutHeartbeat = new HashSet<>();
     private final Set<String> unmonitoredDrivers = new HashSet<>();
     private Duration stallTimeout = Supervisor.DEFAULT_STALL_TIMEOUT;
+    private Ticker probeTicker = Ticker.systemTicker();
     private Duration settleTime = ActionGuard.DEFAULT_SETTLE_TIME;
     private String podSelector = "";
     private boolean watchesPods = true;
@@ -447,6 +449,12 @@ public class HealthWatcher implements AutoCloseable {
     /** Sets the stall timeout, for tests. */
     Builder stallTimeout(Duration stallTimeout) {
       this.stallTimeout = stallTimeout;
+      return this;
+    }
+
+    /** Sets the ticker of stalls and of the probes' grace periods, for tests. */
+    Builder probeTicker(Ticker probeTicker) {
+      this.probeTicker = probeTicker;
       return this;
     }
 

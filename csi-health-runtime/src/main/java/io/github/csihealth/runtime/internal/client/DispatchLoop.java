@@ -1,7 +1,6 @@
 package io.github.csihealth.runtime.internal.client;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
 
 import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -44,11 +43,15 @@ public final class DispatchLoop implements AutoCloseable {
    *
    * @param clock supplies the times that the loop passes to its controller
    * @param maxSleep the longest time between two rounds, even if nothing is due or wakes the loop
+   * @param lastRequestTimeout how long {@link DispatchLoop#sendLast} waits for its request
    */
-  public record Timing(Supplier<Instant> clock, Duration maxSleep) {}
+  public record Timing(Supplier<Instant> clock, Duration maxSleep, Duration lastRequestTimeout) {}
+
+  /** Short, because the last request delays a shutdown and the release of the Lease. */
+  public static final Duration LAST_REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
   /** For callers that may pass input to the controller without waking the loop. */
-  private static final Timing EVERY_SECOND = new Timing(Instant::now, Duration.ofSeconds(1));
+  private static final Timing EVERY_SECOND = new Timing(Instant::now, Duration.ofSeconds(1), LAST_REQUEST_TIMEOUT);
 
   private static final Duration FAILED_ROUND_PAUSE = Duration.ofSeconds(1);
 
@@ -64,7 +67,6 @@ public final class DispatchLoop implements AutoCloseable {
    */
   private static final Duration EMPTY_ROUND_PAUSE = Duration.ofMillis(5);
 
-  private static final int LAST_REQUEST_TIMEOUT_SECONDS = 2;
 
   private final HealthController controller;
   private final KubernetesApi api;
@@ -74,6 +76,7 @@ public final class DispatchLoop implements AutoCloseable {
   private final Thread thread;
   private final Supplier<Instant> clock;
   private final Duration maxSleep;
+  private final Duration lastRequestTimeout;
   private final Sleeper sleeper;
 
   /** The actions that pass a response or a failure to the controller. */
@@ -111,6 +114,7 @@ public final class DispatchLoop implements AutoCloseable {
     log = supervisor.log();
     clock = timing.clock();
     maxSleep = timing.maxSleep();
+    lastRequestTimeout = timing.lastRequestTimeout();
     sleeper = new Sleeper(clock);
     thread = Threads.foreground("dispatcher", supervisor.crashOnThrowable(this::run));
   }
@@ -252,7 +256,7 @@ public final class DispatchLoop implements AutoCloseable {
     // The FutureTask only serves to discard the response, or the exception.
     Thread sender = Threads.daemons("last-sender").newThread(new FutureTask<>(() -> call(request)));
     sender.start();
-    Uninterruptibles.joinUninterruptibly(sender, LAST_REQUEST_TIMEOUT_SECONDS, SECONDS);
+    Uninterruptibles.joinUninterruptibly(sender, lastRequestTimeout.toNanos(), NANOSECONDS);
     sender.interrupt();
   }
 }

@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime.internal.election;
 
+import com.google.common.base.Ticker;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.base.Stopwatch;
@@ -28,7 +29,7 @@ public final class Candidate {
 
   /** The time since the Lease was last accessed. It does not run before the first access. */
   @GuardedBy("this")
-  private final Stopwatch sinceLeaseAccess = Stopwatch.createUnstarted();
+  private final Stopwatch sinceLeaseAccess;
 
   @GuardedBy("this")
   private ProbeResult readiness = ProbeResults.failing("waiting for the Lease");
@@ -40,6 +41,11 @@ public final class Candidate {
   /** How many writes in a row were stored although their responses were lost or late. */
   @GuardedBy("this")
   private int lostResponses;
+
+  /** Creates a candidate whose grace period in an outage is measured by this ticker. */
+  public Candidate(Ticker ticker) {
+    sinceLeaseAccess = Stopwatch.createUnstarted(ticker);
+  }
 
   String identity() {
     return identity;

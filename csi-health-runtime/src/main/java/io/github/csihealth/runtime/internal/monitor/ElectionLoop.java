@@ -24,7 +24,7 @@ final class ElectionLoop {
   private final LivenessCheck liveness;
   private final DriverAvailability driver;
   private final Log log;
-  private final Candidate candidate = new Candidate();
+  private final Candidate candidate;
 
   ElectionLoop(
       Settings settings,
@@ -38,6 +38,7 @@ final class ElectionLoop {
     this.liveness = liveness;
     this.driver = driver;
     log = settings.log();
+    candidate = new Candidate(settings.supervisor().ticker());
   }
 
   ProbeResult standbyReadiness() {

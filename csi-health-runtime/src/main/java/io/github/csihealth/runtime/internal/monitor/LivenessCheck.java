@@ -51,7 +51,7 @@ final class LivenessCheck {
 
   /** Keeps the probes failing for a while after this problem has ended the term. */
   void rememberWatchProblem(String cause) {
-    lastWatchProblem = new WatchProblem(cause, Stopwatch.createStarted());
+    lastWatchProblem = new WatchProblem(cause, Stopwatch.createStarted(supervisor.ticker()));
   }
 
   private Optional<String> recentWatchProblem() {

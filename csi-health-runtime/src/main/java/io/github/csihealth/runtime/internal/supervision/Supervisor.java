@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime.internal.supervision;
 
+import com.google.common.base.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,7 @@ public final class Supervisor {
   public final class Task implements AutoCloseable {
     private final String name;
 
-    /** The {@link System#nanoTime} after which the task is stalled. */
+    /** The time after which the task is stalled, by the ticker. */
     private volatile long deadline;
 
     private Task(String name) {
@@ -38,11 +39,11 @@ public final class Supervisor {
 
     /** Reports progress. The task may then be idle for this time plus the stall timeout. */
     public void expectProgressWithin(Duration time) {
-      deadline = System.nanoTime() + Durations.capped(time).toNanos() + stallTimeout.toNanos();
+      deadline = ticker.read() + Durations.capped(time).toNanos() + stallTimeout.toNanos();
     }
 
     public boolean isStalled() {
-      return System.nanoTime() - deadline > 0;
+      return ticker.read() - deadline > 0;
     }
 
     @Override
@@ -53,13 +54,19 @@ public final class Supervisor {
 
   private final Log log;
   private final Duration stallTimeout;
+  private final Ticker ticker;
   private final Set<Task> tasks = ConcurrentHashMap.newKeySet();
 
   /** Completes with the cause of the first crash. */
   private final CompletableFuture<Throwable> crash = new CompletableFuture<>();
 
   public Supervisor(System.Logger logger, Duration stallTimeout) {
+    this(logger, stallTimeout, Ticker.systemTicker());
+  }
+
+  public Supervisor(System.Logger logger, Duration stallTimeout, Ticker ticker) {
     this.stallTimeout = stallTimeout;
+    this.ticker = ticker;
     log = new Log(new SupervisedLogger(logger, this));
   }
 
@@ -75,6 +82,11 @@ public final class Supervisor {
   /** Returns how long a task may be overdue before it counts as stalled. */
   public Duration stallTimeout() {
     return stallTimeout;
+  }
+
+  /** Returns the ticker that measures stalls, and the grace periods of the probes. */
+  public Ticker ticker() {
+    return ticker;
   }
 
   /** Begins a task, whose name is the subject of a sentence, such as "the poll loop". */

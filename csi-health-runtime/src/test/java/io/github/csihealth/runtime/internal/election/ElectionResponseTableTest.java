@@ -32,7 +32,7 @@ class ElectionResponseTableTest {
   private final Gateway gateway = new Gateway(server.url());
   private final ManualTicker ticker = new ManualTicker();
   private final RecordingLogger log = new RecordingLogger();
-  private final Candidate candidate = new Candidate();
+  private final Candidate candidate = new Candidate(ticker);
   private final LeaderElector elector =
       new LeaderElector(
           TestCallers.of(gateway), ELECTION, candidate, ticker, new Log(log), () -> {});

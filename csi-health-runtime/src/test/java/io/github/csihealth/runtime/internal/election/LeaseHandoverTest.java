@@ -38,7 +38,7 @@ class LeaseHandoverTest {
   private final InMemoryApiServer server = InMemoryApiServer.start();
   private final ManualTicker ticker = new ManualTicker();
   private final RecordingLogger log = new RecordingLogger();
-  private final Candidate candidate = new Candidate();
+  private final Candidate candidate = new Candidate(ticker);
   private final AtomicInteger lostTerms = new AtomicInteger();
   private LeaderElector elector;
 

@@ -243,7 +243,7 @@ class IdleDispatchTest {
   private PollContext startAndAwaitSleep() {
     createController(options);
     var clock = new ControllerClock(controller, this::readClock, Ticker.systemTicker());
-    var timing = new DispatchLoop.Timing(clock::advance, DAY);
+    var timing = new DispatchLoop.Timing(clock::advance, DAY, DAY);
     dispatcher = new DispatchLoop(controller, rig.api, this::checkLease, supervisor, timing);
     dispatcher.start();
     awaitSleep();
@@ -275,6 +275,7 @@ class IdleDispatchTest {
         /* election= */ Optional.empty(),
         Ticker.systemTicker(),
         /* heartbeatNamespace= */ Optional.empty(),
+        /* withdrawalTimeout= */ DAY,
         /* controllerOptions= */ builder -> {},
         /* onLeadershipLost= */ () -> {},
         supervisor);
