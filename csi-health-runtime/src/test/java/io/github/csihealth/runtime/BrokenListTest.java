@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime;
 
+import java.util.concurrent.ExecutorService;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -81,7 +82,8 @@ class BrokenListTest {
   void aBrokenListIsRetriedAndDoesNotCountAsWatched(int code, String body) throws Exception {
     var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::answer);
-    server.setExecutor(Executors.newCachedThreadPool());
+    ExecutorService threads = Executors.newCachedThreadPool();
+    server.setExecutor(threads);
     server.start();
     KubernetesApi api = Clients.plain("http://127.0.0.1:" + server.getAddress().getPort());
     Queue<Object> seen = new ConcurrentLinkedQueue<>();
@@ -104,6 +106,7 @@ class BrokenListTest {
       assertThat(seen).as("neither deleted nor repeated").hasSize(1);
     } finally {
       server.stop(0);
+      threads.shutdownNow();
     }
   }
 }

@@ -25,6 +25,7 @@ final class FaultInjector {
   final RecordingLogger lines = new RecordingLogger();
   private final CountDownLatch repaired = new CountDownLatch(1);
   private volatile Fault fault;
+  private volatile String hangingLine;
 
   /** What each new watch sends before it ends; null for a real watch. */
   volatile String watchContent;
@@ -36,8 +37,14 @@ final class FaultInjector {
     fault = new Fault(place, "csi-health-" + thread, kind);
   }
 
+  /** Hangs the logger until the repair, in each line that contains this text. */
+  void hangLoggerAt(String text) {
+    hangingLine = text;
+  }
+
   void repair() {
     fault = null;
+    hangingLine = null;
     watchContent = null;
     losesLeaseResponses = false;
     repaired.countDown();
@@ -61,6 +68,15 @@ final class FaultInjector {
     }
   }
 
+  private void reachLogger(String line) {
+    String text = hangingLine;
+    if (text != null && line.contains(text)) {
+      hits.incrementAndGet();
+      hang();
+    }
+    reach("logger");
+  }
+
   void hang() {
     Uninterruptibles.awaitUninterruptibly(repaired);
   }
@@ -79,13 +95,13 @@ final class FaultInjector {
 
       @Override
       public void log(Level level, ResourceBundle bundle, String message, Throwable thrown) {
-        reach("logger");
+        reachLogger(message);
         lines.log(level, bundle, message, thrown);
       }
 
       @Override
       public void log(Level level, ResourceBundle bundle, String format, Object... parameters) {
-        reach("logger");
+        reachLogger(format);
         lines.log(level, bundle, format, parameters);
       }
     };

@@ -93,7 +93,10 @@ class GatewayTest {
   void anAccessReviewIsRetried(String body) {
     gateway.respondTo(REVIEWS, 200, body);
     rig.launch("");
-    eventually("it responds", () -> gateway.responses.get() > 0);
+    eventually(
+        "the response is read",
+        () -> rig.log.has("waiting for the API server") || rig.monitor().isLeader());
+    assertThat(rig.monitor().isLeader()).isFalse();
 
     gateway.forwardAll();
 

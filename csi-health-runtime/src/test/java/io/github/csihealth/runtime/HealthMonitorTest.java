@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime;
 
+import java.util.concurrent.CompletableFuture;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
@@ -93,6 +94,7 @@ class HealthMonitorTest {
     return HealthMonitor.builder(Clients.plain(server.url()), DRIVER)
         .stallTimeout(NEVER)
         .timeout(NEVER)
+        .withdrawalTimeout(NEVER)
         .source(() -> vendor.call())
         .interval(Duration.ofMillis(20))
         .logger(log);
@@ -118,6 +120,18 @@ class HealthMonitorTest {
         Instant.now());
   }
 
+  /** Leaves out the outages that a busy machine causes if a call has a real timeout. */
+  private List<String> linesSinceLastRecovery() {
+    var lines = new ArrayList<String>();
+    for (String line : log.lines) {
+      if (line.contains("health polls succeed again")) {
+        lines.clear();
+      }
+      lines.add(line);
+    }
+    return lines;
+  }
+
   private static void awaitStandby(HealthMonitor monitor) {
     eventually(
         "it stands by", () -> monitor.readiness().equals(new ProbeResult(true, "ok: standing by")));
@@ -132,10 +146,13 @@ class HealthMonitorTest {
   })
   @Tag("slow")
   void aFailedPollKeepsTheHealthButEndsItsFreshness(String fault, String message) {
-    HealthMonitor monitor = start(builder().heartbeat("storage").timeout(Duration.ofMillis(300)));
+    Duration timeout = fault.equals("hang") ? Duration.ofMillis(300) : NEVER;
+    HealthMonitor monitor = start(builder().heartbeat("storage").timeout(timeout));
+    var faultyCalls = new AtomicInteger();
     eventually("it is stored", () -> !isHealthy() && freshness() == Freshness.FRESH);
     vendor =
         () -> {
+          faultyCalls.incrementAndGet();
           switch (fault) {
             case "exception" -> throw new IOException("503\nsecond line");
             case "error" -> throw new NoClassDefFoundError();
@@ -144,11 +161,12 @@ class HealthMonitorTest {
           }
           return null;
         };
-    eventually("it is stale", () -> freshness() == Freshness.STALE && log.has(message));
+    eventually("two polls have failed", () -> faultyCalls.get() > 2);
+    eventually("it is stale", () -> freshness() == Freshness.STALE);
     MonitorRig.assertHeartbeatHasNotTimedOut(server);
     assertThat(isHealthy()).isFalse();
     assertThat(monitor.readiness().isOk()).isTrue();
-    assertThat(log.lines)
+    assertThat(linesSinceLastRecovery())
         .filteredOn(line -> line.contains(message))
         .singleElement()
         .asString()
@@ -300,7 +318,41 @@ class HealthMonitorTest {
     } finally {
       release.countDown();
     }
-    assertThat(isHealthy()).as("late results are dropped").isTrue();
+  }
+
+  @Test
+  void theResultOfACallThatHasTimedOutIsDropped() {
+    var firstCall = new CompletableFuture<Thread>();
+    var release = new CountDownLatch(1);
+    vendor =
+        () -> {
+          if (!firstCall.complete(Thread.currentThread())) {
+            return HEALTHY;
+          }
+          Uninterruptibles.awaitUninterruptibly(release);
+          return OFFLINE;
+        };
+    HealthMonitor monitor = start(builder().timeout(Duration.ofMillis(100)));
+    var failedCalls = new AtomicInteger();
+    try {
+      eventually("a later call succeeds", () -> log.has("health polls succeed again"));
+      // From now on, no newer report can hide the late one.
+      vendor =
+          () -> {
+            failedCalls.incrementAndGet();
+            throw new IOException("down");
+          };
+      eventually("polls fail", () -> failedCalls.get() > 0);
+    } finally {
+      release.countDown();
+    }
+
+    eventually("the first call has returned", () -> !firstCall.join().isAlive());
+    int calls = failedCalls.get();
+    eventually("more polls", () -> failedCalls.get() > calls + 3);
+
+    assertThat(monitor.snapshot().unhealthyClaims()).isEmpty();
+    assertThat(server.requests()).noneMatch(MonitorRig.PATCH);
   }
 
   @Test

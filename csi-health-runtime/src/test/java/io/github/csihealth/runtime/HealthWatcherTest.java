@@ -453,6 +453,6 @@ class HealthWatcherTest {
             StorageHealthStatusType.STORAGE_UNREACHABLE, "NoRoute", "", null, null, null));
     awaitCondition("False", "NoRoute");
     clock.advance(Duration.ofMinutes(10));
-    assertThat(watcher.mayReplace("shop", "old", POLICY).isSafe()).isFalse();
+    assertThat(watcher.mayReplace("shop", "old", POLICY).reason()).isEqualTo(Reason.NOT_FAILED);
   }
 }

@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime;
 
+import io.github.csihealth.runtime.testing.ManualTicker;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
@@ -199,9 +200,11 @@ class MonitorLivenessTest {
 
   @Test
   void aTermThatWasLeftBehindWritesNothingWhenItWakesUp() {
-    HealthMonitor leader = startLeader(faulty().stallTimeout(SHORT_STALL_TIMEOUT));
-    faults.inject("logger", "dispatcher", Kind.HANG);
+    var ticker = new ManualTicker();
+    HealthMonitor leader = startLeader(faulty().probeTicker(ticker));
+    faults.hangLoggerAt("data-2: WRITE"); // The dispatcher logs this just before it sends the patch.
     provoke("dispatcher");
+    ticker.advance(NEVER.multipliedBy(2));
     HealthMonitor standby = startStandby(LONG_LEASE);
     eventually("the standby leads", standby::isLeader);
     eventuallyReturns("the leader closes", leader::close);
@@ -210,6 +213,8 @@ class MonitorLivenessTest {
     faults.repair();
     eventually("the term has ended", () -> faults.lines.has("leaving"));
     assertThat(server.requests()).noneMatch(request -> request.verb().matches("patch|create"));
+    assertThat(faults.lines.lines)
+        .anyMatch(line -> line.contains("data-2") && line.contains("another replica may be leader"));
   }
 
   @Test
@@ -259,10 +264,14 @@ class MonitorLivenessTest {
   void aLeaderWhoseWatchesOpenOnlyToFailYields(String content) {
     faults.watchContent = content;
     HealthMonitor leader = startLeader(faulty().stallTimeout(Duration.ofSeconds(2)));
+
+    // Until a standby runs, the leader wins again after each release.
+    String release = ".*because this replica cannot work: .* cannot be watched.*";
+    eventually("it yields", () -> faults.lines.lines.stream().anyMatch(line -> line.matches(release)));
+    eventually("it says so", () -> leader.liveness().message().contains("cannot be watched"));
+
     HealthMonitor standby = startStandby(LONG_LEASE);
     eventually("the standby leads", standby::isLeader);
-    assertThat(leader.liveness().message()).contains("cannot be watched");
-    assertThat(faults.lines.has("because this replica cannot work")).isTrue();
   }
 
   @Test

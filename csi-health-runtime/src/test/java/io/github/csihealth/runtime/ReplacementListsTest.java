@@ -124,6 +124,26 @@ class ReplacementListsTest {
   }
 
   @Test
+  void aWatcherOfSeveralNamespacesListsThePvcsOfEach() throws Exception {
+    watcher.close();
+    watcher = builder().trustHeartbeatsIn("storage").inNamespaces("shop", "bank").start();
+    clock.advance(Duration.ofMinutes(10)); // The start began the settle time.
+
+    eventually(
+        "a decision lists PVCs",
+        () -> {
+          server.clearRequests();
+          var unused = decide(POLICY);
+          return server.requestCount("list", "persistentvolumeclaims", "") > 0;
+        });
+
+    assertThat(server.requests())
+        .filteredOn(ApiRequest.matching("list", "persistentvolumeclaims", ""))
+        .extracting(ApiRequest::namespace)
+        .containsExactlyInAnyOrder("shop", "bank");
+  }
+
+  @Test
   void withoutATrustedNamespaceAStaleHeartbeatInAnyBlocksAReplacement() throws Exception {
     watcher.close();
     watcher = builder().start();

@@ -19,4 +19,9 @@ public final class TestCallers {
   public static HealthMonitor.Builder neverStalling(HealthMonitor.Builder builder) {
     return builder.stallTimeout(NEVER);
   }
+
+  /** Makes the end of a term wait until the heartbeat is withdrawn, however long that takes. */
+  public static HealthMonitor.Builder awaitingWithdrawal(HealthMonitor.Builder builder) {
+    return builder.withdrawalTimeout(NEVER);
+  }
 }

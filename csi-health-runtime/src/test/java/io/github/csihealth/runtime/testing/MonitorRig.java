@@ -97,7 +97,7 @@ public final class MonitorRig {
     var builder = HealthMonitor.builder(api, fake.name());
     election.ifPresent(builder::leaderElection);
     monitor =
-        TestCallers.neverStalling(builder)
+        TestCallers.awaitingWithdrawal(TestCallers.neverStalling(builder))
             .source(source.withPoller(poller -> pollerOptions.apply(poller).withMaxCalls(WORKERS)))
             .interval(interval)
             .timeout(timeout)

@@ -41,7 +41,8 @@ class SecretsTest {
 
   private void isRefused(String... reasons) {
     problems.clear();
-    for (int i = 0; i < 3; i++) {
+    for (int seconds : List.of(0, 0, 59)) {
+      ticker.advance(Duration.ofSeconds(seconds));
       assertThatThrownBy(() -> secrets.get(NAME, "volume vol-1"))
           .isInstanceOf(IllegalStateException.class);
     }
@@ -57,8 +58,9 @@ class SecretsTest {
     assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "old"));
     server.delete("secrets", "storage", "backend");
     TestSecrets.secret(server, NAME.name(), "key", "new");
+    ticker.advance(Duration.ofSeconds(59));
     assertThat(secrets.get(NAME, "volume vol-2")).isEqualTo(Map.of("key", "old"));
-    later();
+    ticker.advance(Duration.ofSeconds(1));
     assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "new"));
     assertThat(server.requests())
         .hasSize(2)
@@ -96,12 +98,12 @@ class SecretsTest {
     TestSecrets.secret(server, NAME.name(), "key", "old");
     secrets.get(NAME, "volume vol-1");
     server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(500, "InternalError"));
-    for (int read = 0; read < 5; read++) {
-      ticker.advance(Duration.ofMinutes(11));
+    for (int minutes : List.of(11, 12, 12, 12, 12)) {
+      ticker.advance(Duration.ofMinutes(minutes));
       assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "old"));
     }
     assertThat(problems).isNotEmpty().allMatch(line -> line.contains("using its last content"));
-    ticker.advance(Duration.ofMinutes(11));
+    ticker.advance(Duration.ofMinutes(1));
     isRefused("500");
     server.clearFaults();
     later();
