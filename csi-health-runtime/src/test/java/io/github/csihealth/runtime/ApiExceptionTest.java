@@ -1,5 +1,7 @@
 package io.github.csihealth.runtime;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -30,6 +32,14 @@ class ApiExceptionTest {
   void anErrorInAWatchHasItsRetryAfterInTheBody() {
     var status = new ApiAnswer(429, Map.of(), "{\"details\": {\"retryAfterSeconds\": 3}}");
     assertThat(ApiException.of(status).retryAfter()).hasSeconds(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3599, 3599", "3601, 3600"})
+  void aRetryAfterInTheBodyIsHonoredUpToAnHour(int requested, int honored) {
+    String body = "{\"details\": {\"retryAfterSeconds\": " + requested + "}}";
+
+    assertThat(ApiException.of(new ApiAnswer(429, Map.of(), body)).retryAfter()).hasSeconds(honored);
   }
 
   @Test

@@ -207,7 +207,10 @@ class HealthWatcherTest {
         "it is seen",
         () -> watcher.claim("shop", "data-db-0").get().equals(server.claim("shop", "data-db-0")));
     assertThat(condition(null).status()).isEqualTo("True");
-    clock.advance(Duration.ofSeconds(30));
+    clock.advance(Duration.ofSeconds(29));
+    assertThat(condition(null).status()).isEqualTo("True");
+
+    clock.advance(Duration.ofSeconds(1));
     assertThat(condition(null).reason()).isEqualTo("HealthStale");
   }
 

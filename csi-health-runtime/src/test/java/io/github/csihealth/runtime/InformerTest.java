@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime;
 
+import java.util.concurrent.FutureTask;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
@@ -274,6 +275,25 @@ class InformerTest {
     server.failNext(99, LIST_VOLUMES, retryAfter == 0 ? busy : busy.withRetryAfter(retryAfter));
     assertThatThrownBy(informer(ApiPaths.VOLUMES).build()::list).hasMessageStartingWith("429 ");
     assertThat(server.requests()).filteredOn(LIST_VOLUMES).hasSize(attempts);
+  }
+
+  @Test
+  void aSingleListWaitsForARetryAfterOfAMinute() {
+    server.failNext(1, LIST_VOLUMES, Fault.status(429, "Busy").withRetryAfter(60));
+    Informer volumes =
+        informer(ApiPaths.VOLUMES).supervisor(new Supervisor(volumesLog, NEVER)).build();
+    var list =
+        new FutureTask<>(
+            () -> {
+              volumes.list();
+              return true;
+            });
+    new Thread(list).start();
+
+    eventually("the response is read", () -> list.isDone() || !volumesLog.lines.isEmpty());
+    list.cancel(/* mayInterruptIfRunning= */ true);
+
+    assertThat(volumesLog.has("throttles requests for persistentvolumes; retrying")).isTrue();
   }
 
   @Test

@@ -20,6 +20,11 @@ class WatchStateTest {
   }
 
   @Test
+  void byDefaultAWatchMayBeSilentForSeventySeconds() {
+    assertThat(ListWatcher.builder(ApiPaths.CLAIMS).requestOptions().idleLimit()).hasSeconds(70);
+  }
+
+  @Test
   void silentWatchesWork() {
     watch(70, false);
     watch(70, false);

@@ -173,6 +173,21 @@ class LeaseHandoverTest {
   }
 
   @Test
+  void aStandbyStaysReadyForAMinuteOfAnOutage() {
+    createLeaseOfAnotherReplica();
+    assertCannotAcquire(1, () -> true);
+    server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(503, "Unavailable"));
+
+    ticker.advance(Duration.ofSeconds(59));
+    assertCannotAcquire(1, () -> true);
+    assertThat(candidate.readiness().isOk()).isTrue();
+
+    ticker.advance(Duration.ofSeconds(1));
+    assertCannotAcquire(1, () -> true);
+    assertThat(candidate.readiness().message()).contains("cannot be used (503");
+  }
+
+  @Test
   void aReplicaThatHasNeverReachedTheLeaseIsNotReady() {
     server.failNext(1, request -> true, Fault.status(503, "Unavailable"));
 

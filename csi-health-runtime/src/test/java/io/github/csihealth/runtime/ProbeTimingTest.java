@@ -1,0 +1,203 @@
+package io.github.csihealth.runtime;
+
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.runtime.FaultInjector.Kind;
+import io.github.csihealth.runtime.testing.ManualTicker;
+import io.github.csihealth.runtime.testing.RecordingLogger;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** How long the probes of a monitor and a watcher tolerate each problem. */
+@Timeout(600)
+@Execution(ExecutionMode.CONCURRENT)
+class ProbeTimingTest {
+  private static final LeaderElection LONG_LEASE =
+      LeaderElection.in("storage").withTiming(NEVER.multipliedBy(2), NEVER, Duration.ofMillis(50));
+
+  private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final FaultInjector faults = new FaultInjector();
+  private final ManualTicker ticker = new ManualTicker();
+  private final List<Runnable> closers = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    faults.repair();
+    server.clearFaults();
+    closers.forEach(closer -> eventuallyReturns("it closes", closer));
+    server.close();
+  }
+
+  private HealthMonitor.Builder monitor() {
+    return HealthMonitor.builder(Clients.plain(server.url()), "csi.vendor.com")
+        .source(() -> Map.of())
+        .interval(Duration.ofMillis(20))
+        .probeTicker(ticker)
+        .logger(faults.logger());
+  }
+
+  private HealthWatcher.Builder watcher() {
+    return HealthWatcher.builder(Clients.plain(server.url()))
+        .probeTicker(ticker)
+        .logger(faults.logger());
+  }
+
+  private HealthMonitor startReady(HealthMonitor.Builder builder) {
+    HealthMonitor monitor = builder.start();
+    closers.add(monitor::close);
+    eventually("it is ready", () -> monitor.readiness().isOk());
+    return monitor;
+  }
+
+  private HealthMonitor startLeader(HealthMonitor.Builder builder) {
+    HealthMonitor leader = startReady(builder);
+    eventually("it polls", () -> faults.lines.has("with a poll every"));
+    return leader;
+  }
+
+  private HealthWatcher start(HealthWatcher.Builder builder) throws Exception {
+    HealthWatcher watcher = builder.start();
+    closers.add(watcher::close);
+    return watcher;
+  }
+
+  /** Ends the watch of a resource, and fails each further list and watch of it. */
+  private void breakWatchOf(String resource) {
+    server.failNext(
+        Integer.MAX_VALUE,
+        request -> request.resource().equals(resource) && request.verb().matches("list|watch"),
+        Fault.status(503, "Unavailable"));
+    eventually(
+        "a watch fails",
+        () -> {
+          server.closeWatches();
+          return faults.lines.has(resource + " cannot be watched: 503");
+        });
+  }
+
+  private void passSeconds(int seconds) {
+    ticker.advance(Duration.ofSeconds(seconds));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"persistentvolumeclaims", "persistentvolumes"})
+  void aMonitorStaysReadyForAMinuteWithoutAWatch(String resource) {
+    HealthMonitor monitor = startLeader(monitor());
+    breakWatchOf(resource);
+
+    passSeconds(59);
+    assertThat(monitor.readiness().isOk()).isTrue();
+
+    passSeconds(1);
+    assertThat(monitor.readiness().message()).startsWith("waiting to re-establish the watches");
+  }
+
+  @Test
+  void aMonitorWithoutAnElectionStaysLiveForAnHourOfAnOutage() {
+    HealthMonitor monitor = startLeader(monitor().stallTimeout(NEVER));
+    breakWatchOf("persistentvolumeclaims");
+
+    passSeconds(3599);
+    assertThat(monitor.liveness().isOk()).isTrue();
+
+    passSeconds(1);
+    assertThat(monitor.liveness().message()).contains("cannot be watched");
+  }
+
+  @Test
+  void aMonitorStaysLiveForTwoMinutesOfAStall() {
+    HealthMonitor monitor = startLeader(monitor());
+    faults.inject("observer", "monitor", Kind.HANG);
+    monitor.onObservation(sample -> faults.reach("observer"));
+    eventually("the observer hangs", () -> faults.hits.get() > 0);
+
+    passSeconds(119);
+    assertThat(monitor.liveness().isOk()).isTrue();
+
+    passSeconds(2);
+    assertThat(monitor.liveness().message()).contains("an observer of the metrics");
+    assertThat(monitor.readiness().isOk()).isFalse();
+  }
+
+  @Test
+  void aLeaderYieldsAfterTwoMinutesWithoutAWatchAndFailsItsProbesForSixMore() {
+    HealthMonitor leader = startLeader(monitor().leaderElection(LONG_LEASE));
+    breakWatchOf("persistentvolumeclaims");
+
+    passSeconds(119);
+    assertThat(leader.liveness().isOk()).isTrue();
+
+    // A hung logger keeps the replica from rejoining the election once it has released the Lease.
+    faults.hangLoggerAt("because this replica cannot work");
+    passSeconds(1);
+    eventually("it has released the Lease", () -> faults.hits.get() > 0);
+    String lease = LeaderElection.defaultLeaseName("csi.vendor.com");
+    assertThat(server.get("leases", "storage", lease).orElseThrow()).doesNotContain("holderIdentity");
+    server.patch(
+        "leases",
+        "storage",
+        lease,
+        "{\"spec\": {\"holderIdentity\": \"other\", \"leaseDurationSeconds\": 86400}}");
+    faults.repair();
+
+    // A request that is in flight while time passes counts as stalled until it ends.
+    passSeconds(359);
+    eventually("it names the watch", () -> leader.liveness().message().contains("cannot be watched"));
+
+    passSeconds(1);
+    eventually("it is ready", () -> leader.readiness().isOk());
+  }
+
+  @Test
+  void aWatcherStaysReadyForThirtySecondsWithoutAWatch() throws Exception {
+    HealthWatcher watcher = start(watcher());
+    breakWatchOf("persistentvolumeclaims");
+
+    passSeconds(29);
+    assertThat(watcher.readiness().isOk()).isTrue();
+
+    passSeconds(1);
+    assertThat(watcher.readiness().message()).isEqualTo("waiting to re-establish the watches");
+  }
+
+  @Test
+  void aWatcherStaysLiveForAnHourOfAnOutage() throws Exception {
+    HealthWatcher watcher = start(watcher().stallTimeout(NEVER));
+    breakWatchOf("persistentvolumeclaims");
+
+    passSeconds(3599);
+    assertThat(watcher.liveness().isOk()).isTrue();
+
+    passSeconds(1);
+    assertThat(watcher.liveness().message()).contains("cannot be watched");
+  }
+
+  @Test
+  void aWatcherStaysLiveForTwoMinutesOfAStall() throws Exception {
+    HealthWatcher watcher = start(watcher());
+    faults.inject("listener", "informer-persistentvolumeclaims", Kind.HANG);
+    watcher.onClaimChange(claim -> faults.reach("listener"));
+    server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
+    eventually("the listener hangs", () -> faults.hits.get() > 0);
+
+    passSeconds(119);
+    assertThat(watcher.liveness().isOk()).isTrue();
+
+    passSeconds(2);
+    assertThat(watcher.liveness().message()).contains("a listener of the health watcher");
+  }
+}
