@@ -277,9 +277,10 @@ class InformerTest {
     assertThat(server.requests()).filteredOn(LIST_VOLUMES).hasSize(attempts);
   }
 
-  @Test
-  void aSingleListWaitsForARetryAfterOfAMinute() {
-    server.failNext(1, LIST_VOLUMES, Fault.status(429, "Busy").withRetryAfter(60));
+  @ParameterizedTest
+  @CsvSource({"60, true", "61, false"})
+  void aSingleListWaitsForARetryAfterOfUpToAMinute(int seconds, boolean waits) {
+    server.failNext(1, LIST_VOLUMES, Fault.status(429, "Busy").withRetryAfter(seconds));
     Informer volumes =
         informer(ApiPaths.VOLUMES).supervisor(new Supervisor(volumesLog, NEVER)).build();
     var list =
@@ -293,7 +294,7 @@ class InformerTest {
     eventually("the response is read", () -> list.isDone() || !volumesLog.lines.isEmpty());
     list.cancel(/* mayInterruptIfRunning= */ true);
 
-    assertThat(volumesLog.has("throttles requests for persistentvolumes; retrying")).isTrue();
+    assertThat(volumesLog.has("throttles requests for persistentvolumes; retrying")).isEqualTo(waits);
   }
 
   @Test
