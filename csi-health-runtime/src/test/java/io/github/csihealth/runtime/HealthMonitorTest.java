@@ -1,5 +1,7 @@
 package io.github.csihealth.runtime;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import java.util.concurrent.CompletableFuture;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
@@ -373,6 +375,76 @@ class HealthMonitorTest {
     MonitorRig.assertHeartbeatHasNotTimedOut(server);
     assertThat(isHealthy()).isFalse();
     assertThat(handles).containsOnly(List.of("vol-1"));
+  }
+
+  /** A replacement waits for a poll that began after the failure had reached the minimum age. */
+  @Test
+  void theHeartbeatSaysWhenTheLastPollBegan() {
+    var calledAt = new CompletableFuture<Instant>();
+    vendor =
+        () -> {
+          calledAt.complete(Instant.now());
+          Thread.sleep(50);
+          return HEALTHY;
+        };
+
+    start(builder().heartbeat("storage").interval(NEVER));
+
+    eventually("it is fresh", () -> freshness() == Freshness.FRESH);
+    Matcher pollStart = Pattern.compile("poll-start\":\"([^\"]+)").matcher(server.list("leases").get(0));
+    assertThat(pollStart.find()).isTrue();
+    assertThat(Instant.parse(pollStart.group(1))).isAfter(Instant.EPOCH).isBeforeOrEqualTo(calledAt.join());
+  }
+
+  @Test
+  void theHealthOfAPvcWhosePvIsDeletedStaysAndIsLogged() {
+    HealthMonitor monitor = start(builder());
+    eventually("it is stored", () -> monitor.snapshot().writesTotal() > 0);
+    String volume = server.claim("shop", "data").volumeName();
+
+    server.patch("persistentvolumes", "", volume, "{\"metadata\": {\"finalizers\": null}}");
+    server.delete("persistentvolumes", "", volume);
+
+    eventually("a warning", () -> log.has("its PV is missing"));
+    assertThat(monitor.snapshot().monitoredClaims()).isZero();
+    assertThat(isHealthy()).isFalse();
+  }
+
+  @Test
+  void aRestartedMonitorReadsItsEventsAndEmitsTheMissingRecovery() {
+    HealthMonitor first = start(builder());
+    eventually("it is reported", () -> !isHealthy() && hasEvent("VolumeHealthAbnormal"));
+    stop(first);
+    recoverWithoutAnEvent();
+
+    start(builder());
+
+    eventually("the recovery is reported", () -> hasEvent("VolumeHealthRecovered"));
+  }
+
+  @Test
+  void theNextTermEmitsTheMissingRecoveryWithoutReadingEvents() {
+    HealthMonitor monitor =
+        start(builder().leaderElection(PATIENT).controller(options -> options.eventHistory(false)));
+    eventually("it is reported", () -> !isHealthy() && monitor.snapshot().eventsTotal() > 0);
+    String lease = LeaderElection.defaultLeaseName(DRIVER);
+    server.patch("leases", "storage", lease, "{\"spec\": {\"holderIdentity\": \"other\"}}");
+    eventually("the term has ended", () -> log.has("leaving 1 unhealthy PVCs"));
+    recoverWithoutAnEvent();
+
+    server.delete("leases", "storage", lease);
+
+    eventually("the recovery is reported", () -> hasEvent("VolumeHealthRecovered"));
+  }
+
+  private boolean hasEvent(String reason) {
+    return server.list("events").stream().anyMatch(event -> event.contains(reason));
+  }
+
+  /** As if a monitor had stored the recovery, and was killed before it could emit the Event. */
+  private void recoverWithoutAnEvent() {
+    vendor = () -> HEALTHY;
+    server.patchStatus(MonitorRig.CLAIMS, "shop", "data", "{\"status\": {\"healthStatus\": null}}");
   }
 
   @Test

@@ -309,6 +309,17 @@ class HealthWatcherTest {
     eventually("it is " + expected, () -> reason.get() == expected);
   }
 
+  @Test
+  void aGapInTheWatchOfPvcsStartsTheSettleTimeAgain() {
+    failForFiveMinutes();
+    awaitReason(Reason.SAFE);
+
+    server.expireWatches();
+    server.boundClaim("bank", "data", "other.example.com", "vol-1");
+
+    assertThat(awaitReason(Reason.SETTLING).message()).contains("not watched");
+  }
+
   @ParameterizedTest
   @EnumSource
   @Tag("slow")

@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime;
 
+import org.junit.jupiter.api.Test;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -41,6 +42,17 @@ class ListResponseTest {
     assertThatThrownBy(() -> list(body))
         .isInstanceOf(ApiException.class)
         .hasMessageContaining("the response is not a list");
+  }
+
+  @Test
+  void anObjectWithALongKeyAndDeepNestingIsRead() {
+    String fields = "{'f:a': ".repeat(2000) + "{}" + "}".repeat(2000);
+    String item =
+        "{'metadata': {'name': 'odd', 'uid': '1', 'managedFields': [{'fieldsV1': %s}]}, '%s': 1}"
+            .formatted(fields, "k".repeat(100_000));
+
+    assertThatCode(() -> list("{'metadata': {'resourceVersion': '7'}, 'items': [" + item + "]}"))
+        .doesNotThrowAnyException();
   }
 
   private static void list(String singleQuotedJson) throws Exception {

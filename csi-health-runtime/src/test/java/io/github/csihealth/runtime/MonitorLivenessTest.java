@@ -42,7 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever fails, a monitor either goes on working, or says so and yields. */
 @Timeout(600)
-@Tag("slow")
 class MonitorLivenessTest {
   private static final String DRIVER = "csi.vendor.com";
   private static final Duration SHORT_STALL_TIMEOUT = Duration.ofSeconds(1);
@@ -146,6 +145,7 @@ class MonitorLivenessTest {
     "client, informer-persistentvolumes",
     "client, informer-persistentvolumeclaims"
   })
+  @Tag("slow")
   void whatUserCodeThrowsStopsNothing(String place, String thread) {
     HealthMonitor leader = startLeader(faulty());
     for (Kind kind : List.of(Kind.EXCEPTION, Kind.ERROR)) {
@@ -168,6 +168,7 @@ class MonitorLivenessTest {
     "client, leader-election, a request of the Kubernetes client",
     "client, informer-persistentvolumes, a request of the Kubernetes client"
   })
+  @Tag("slow")
   void aLeaderWhoseUserCodeHangsYieldsUntilItReturns(String place, String thread, String cause) {
     HealthMonitor leader =
         startLeader(faulty().stallTimeout(SHORT_STALL_TIMEOUT).timeout(Duration.ofMillis(100)));
@@ -187,6 +188,7 @@ class MonitorLivenessTest {
   }
 
   @Test
+  @Tag("slow")
   void aRequestThatHangsWithoutATimeoutHoldsUpNoOther() {
     startLeader(faulty());
     faults.inject("client", "sender", Kind.HANG);
@@ -261,6 +263,7 @@ class MonitorLivenessTest {
 
   @ParameterizedTest
   @ValueSource(strings = {WATCH_ERROR, "{\"type\": \"ERROR\", \"object\": {\"code\": 410}}", ""})
+  @Tag("slow")
   void aLeaderWhoseWatchesOpenOnlyToFailYields(String content) {
     faults.watchContent = content;
     HealthMonitor leader = startLeader(faulty().stallTimeout(Duration.ofSeconds(2)));
@@ -275,6 +278,7 @@ class MonitorLivenessTest {
   }
 
   @Test
+  @Tag("slow")
   void aLeaderThatCanWatchPvsButNotPvcsSaysSo() {
     server.failNext(
         Integer.MAX_VALUE,
@@ -289,6 +293,7 @@ class MonitorLivenessTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutAnElectionBrokenWatchesFailTheLivenessUntilTheyWork() {
     faults.watchContent = WATCH_ERROR;
     HealthMonitor monitor =
@@ -305,6 +310,7 @@ class MonitorLivenessTest {
   }
 
   @Test
+  @Tag("slow")
   void aLeaderWhoseRenewalsLoseTheirResponsesLetsAStandbyLead() {
     var election =
         LONG_LEASE.withTiming(Duration.ofMinutes(10), Duration.ofSeconds(2), Duration.ofMillis(50));
@@ -318,6 +324,7 @@ class MonitorLivenessTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void aFailingOnLeadershipLostDoesNotKeepTheMonitorFromCompeting(Kind kind) {
     HealthMonitor leader =
         startLeader(faulty().onLeadershipLost(() -> faults.reach("onLeadershipLost")));
@@ -329,6 +336,7 @@ class MonitorLivenessTest {
   }
 
   @Test
+  @Tag("slow")
   void aRejectedListAtTakeoverIsRetried() {
     HealthMonitor leader = startLeader(faulty());
     HealthMonitor standby = startStandby(LONG_LEASE);
@@ -342,6 +350,7 @@ class MonitorLivenessTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void aCrashedThreadStopsTheMonitorAndFreesItsLease(boolean failsInOnFailure) {
     HealthMonitor.Builder builder = faulty();
     if (failsInOnFailure) {

@@ -164,14 +164,22 @@ class ProbeTimingTest {
 
   @Test
   void aWatcherStaysReadyForThirtySecondsWithoutAWatch() throws Exception {
+    server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
+    server.runPod("shop", "db", "node-1", "data");
     HealthWatcher watcher = start(watcher());
     breakWatchOf("persistentvolumeclaims");
 
     passSeconds(29);
     assertThat(watcher.readiness().isOk()).isTrue();
+    assertThat(conditionReason(watcher)).isNotEqualTo("WatchDown");
 
     passSeconds(1);
     assertThat(watcher.readiness().message()).isEqualTo("waiting to re-establish the watches");
+    assertThat(conditionReason(watcher)).isEqualTo("WatchDown");
+  }
+
+  private static String conditionReason(HealthWatcher watcher) {
+    return watcher.ofPods("shop", "").toCondition("StorageHealthy", 1, null).reason();
   }
 
   @Test

@@ -422,7 +422,6 @@ class WatcherScopeTest {
   }
 
   @Test
-  @Tag("slow")
   void noDecisionCausesARequestDuringARelist() throws Exception {
     replica("db-0");
     claim("shop", "healthy");

@@ -227,6 +227,16 @@ class LeaseHandoverTest {
   }
 
   @Test
+  void aStandbyWaitsForARetryAfter() {
+    server.failNext(1, request -> true, Fault.status(429, "Busy").withRetryAfter(1));
+    var time = Stopwatch.createStarted();
+
+    assertCannotAcquire(1, () -> true);
+
+    assertThat(time.elapsed()).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+  }
+
+  @Test
   void aLeaderPausesBetweenFailingRenewals() throws Exception {
     compete(PAUSING);
     elector.await(() -> true);

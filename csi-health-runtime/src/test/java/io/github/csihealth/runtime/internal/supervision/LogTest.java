@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime.internal.supervision;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.runtime.testing.ManualTicker;
@@ -64,6 +65,19 @@ class LogTest {
     }
     log.errorThrottled("failed", new CompletionException(new ConnectException()));
     assertThat(logger.lines).hasSize(4).last().asString().contains("ConnectException");
+  }
+
+  @Test
+  void textFromADriverCannotForgeALine() {
+    var logger = new RecordingLogger();
+    var log = new Log(logger);
+    String text = "slow\r\nINFO forged\u2028line";
+
+    log.info(text);
+    log.warnThrottled("topic", text, Optional.of(new IOException()));
+    log.error(text, new IOException());
+
+    assertThat(logger.lines).hasSize(3).allMatch(line -> line.contains("slow INFO forged line"));
   }
 
   @Test
