@@ -57,7 +57,7 @@ class RedirectTest {
         """
         apiVersion: v1
         kind: Config
-        clusters: [{name: test, cluster: {server: "http://127.0.0.1:%d"}}]
+        clusters: [{name: test, cluster: {server: "http://127.0.0.1:%s"}}]
         users: [{name: test, user: {token: token}}]
         contexts: [{name: test, context: {cluster: test, user: test}}]
         current-context: test

@@ -65,7 +65,7 @@ class ReplacementHistoryTest {
     policy = ReplacementPolicy.after(MIN_AGE, Set.of(INACCESSIBLE));
     policy = kind == Kind.StatefulSet ? policy : policy.withReplicaOwners("Database"::equals);
     policy = mayLoseOnlyCopy ? policy.allowingOnlyCopy() : policy;
-    story.add("%d pods of a %s, only copy %s".formatted(cluster.wanted, kind, mayLoseOnlyCopy));
+    story.add("%s pods of a %s, only copy %s".formatted(cluster.wanted, kind, mayLoseOnlyCopy));
     api = new StallingApi(Clients.plain(cluster.server.url()));
     restart();
 

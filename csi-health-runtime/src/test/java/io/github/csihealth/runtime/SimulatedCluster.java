@@ -202,7 +202,7 @@ final class SimulatedCluster implements AutoCloseable {
           "db",
           """
           {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "db", "uid": "owner"},
-           "spec": {"replicas": %d, "volumeClaimTemplates": [{"metadata": {"name": "data"}}]}}
+           "spec": {"replicas": %s, "volumeClaimTemplates": [{"metadata": {"name": "data"}}]}}
           """
               .formatted(wanted));
     }
@@ -215,7 +215,7 @@ final class SimulatedCluster implements AutoCloseable {
             : """
             {"kind": "PodDisruptionBudget", "metadata": {"namespace": "shop", "name": "db", "generation": 1},
              "spec": {"selector": {"matchExpressions": [{"key": "app", "operator": "In", "values": ["db"]}]}},
-             "status": {"observedGeneration": %d, "currentHealthy": %d, "desiredHealthy": %d, "disruptionsAllowed": %d}}
+             "status": {"observedGeneration": %s, "currentHealthy": %s, "desiredHealthy": %s, "disruptionsAllowed": %s}}
             """
                 .formatted(
                     isBudgetComputed ? 1 : 0,
@@ -270,7 +270,7 @@ final class SimulatedCluster implements AutoCloseable {
         ? ""
         : """
         {"kind": "Pod", "metadata": {"namespace": "shop", "name": "%s"%s%s},
-         "spec": {"nodeName": "node-%d", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "%s"}}]},
+         "spec": {"nodeName": "node-%s", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "%s"}}]},
          "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "%s"}], "volumeHealth": [%s]}}
         """
             .formatted(

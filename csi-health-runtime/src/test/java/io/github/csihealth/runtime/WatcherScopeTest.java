@@ -98,7 +98,7 @@ class WatcherScopeTest {
         IntStream.range(0, claims.size())
             .mapToObj(
                 i ->
-                    "{\"name\": \"v%d\", \"persistentVolumeClaim\": {\"claimName\": \"%s\"}}"
+                    "{\"name\": \"v%s\", \"persistentVolumeClaim\": {\"claimName\": \"%s\"}}"
                         .formatted(i, claims.get(i)))
             .toList();
     server.create(

@@ -115,7 +115,7 @@ class LeaseHandoverTest {
         () -> {
           ticker.advance(Duration.ofSeconds(10));
           patchSpec(
-              "\"renewTime\": \"2001-01-01T00:00:0%d.000000Z\""
+              "\"renewTime\": \"2001-01-01T00:00:0%s.000000Z\""
                   .formatted(renewals.incrementAndGet()));
           return true;
         });
