@@ -33,7 +33,7 @@ final class OmittedVolumes {
       log.warnThrottled(
           "omitted volumes",
           """
-          the last %d polls had no report, or null, for %d volumes, such as %s, so their \
+          the last %s polls had no report, or null, for %s volumes, such as %s, so their \
           health is stale. Return VolumeHealthReport.HEALTHY for a healthy volume, with its \
           spec.csi.volumeHandle as the key\
           """

@@ -21,7 +21,7 @@ final class PollLog {
 
   void logStart(String driver, long claims, Duration interval) {
     log.info(
-        "monitoring %d PVCs of driver %s, with a poll every %s"
+        "monitoring %s PVCs of driver %s, with a poll every %s"
             .formatted(claims, driver, describe(interval)));
   }
 

@@ -167,6 +167,6 @@ public final class Supervisor {
       return Optional.empty();
     }
     return Optional.of(
-        "stalled for over %ds: %s".formatted(stallTimeout.toSeconds(), String.join(", ", stalled)));
+        "stalled for over %ss: %s".formatted(stallTimeout.toSeconds(), String.join(", ", stalled)));
   }
 }
