@@ -1,11 +1,11 @@
 package io.github.csihealth.runtime;
 
-import com.google.common.base.Ticker;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Ticker;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.Pod;

@@ -1,7 +1,5 @@
 package io.github.csihealth.runtime;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -12,6 +10,8 @@ import javax.net.ssl.SSLHandshakeException;
 import okhttp3.internal.http2.ErrorCode;
 import okhttp3.internal.http2.StreamResetException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ApiExceptionTest {
 
@@ -39,7 +39,8 @@ class ApiExceptionTest {
   void aRetryAfterInTheBodyIsHonoredUpToAnHour(int requested, int honored) {
     String body = "{\"details\": {\"retryAfterSeconds\": " + requested + "}}";
 
-    assertThat(ApiException.of(new ApiAnswer(429, Map.of(), body)).retryAfter()).hasSeconds(honored);
+    assertThat(ApiException.of(new ApiAnswer(429, Map.of(), body)).retryAfter())
+        .hasSeconds(honored);
   }
 
   @Test

@@ -4,16 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.runtime.internal.election.ElectionSettings;
 import io.github.csihealth.runtime.internal.monitor.Settings;
-import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.kubernetes.client.openapi.ApiClient;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Map;
-import okhttp3.OkHttpClient;
-import okhttp3.Protocol;
-import okhttp3.Response;
-import okhttp3.ResponseBody;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,5 @@
 package io.github.csihealth.runtime;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.concurrent.CompletableFuture;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
@@ -37,11 +34,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -391,9 +391,12 @@ class HealthMonitorTest {
     start(builder().heartbeat("storage").interval(NEVER));
 
     eventually("it is fresh", () -> freshness() == Freshness.FRESH);
-    Matcher pollStart = Pattern.compile("poll-start\":\"([^\"]+)").matcher(server.list("leases").get(0));
+    Matcher pollStart =
+        Pattern.compile("poll-start\":\"([^\"]+)").matcher(server.list("leases").get(0));
     assertThat(pollStart.find()).isTrue();
-    assertThat(Instant.parse(pollStart.group(1))).isAfter(Instant.EPOCH).isBeforeOrEqualTo(calledAt.join());
+    assertThat(Instant.parse(pollStart.group(1)))
+        .isAfter(Instant.EPOCH)
+        .isBeforeOrEqualTo(calledAt.join());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.github.csihealth.runtime;
 
-import java.util.concurrent.FutureTask;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -294,7 +294,8 @@ class InformerTest {
     eventually("the response is read", () -> list.isDone() || !volumesLog.lines.isEmpty());
     list.cancel(/* mayInterruptIfRunning= */ true);
 
-    assertThat(volumesLog.has("throttles requests for persistentvolumes; retrying")).isEqualTo(waits);
+    assertThat(volumesLog.has("throttles requests for persistentvolumes; retrying"))
+        .isEqualTo(waits);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.github.csihealth.runtime;
 
-import org.junit.jupiter.api.Test;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +8,7 @@ import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
 import io.github.csihealth.runtime.internal.client.ApiPaths;
 import java.io.ByteArrayInputStream;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,6 +1,5 @@
 package io.github.csihealth.runtime;
 
-import io.github.csihealth.runtime.testing.ManualTicker;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
@@ -12,6 +11,7 @@ import com.google.common.collect.Maps;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.runtime.FaultInjector.Kind;
+import io.github.csihealth.runtime.testing.ManualTicker;
 import io.github.csihealth.runtime.testing.MonitorRig;
 import io.github.csihealth.runtime.testing.Provisioned;
 import io.github.csihealth.runtime.testing.RecordingLogger;
@@ -204,7 +204,8 @@ class MonitorLivenessTest {
   void aTermThatWasLeftBehindWritesNothingWhenItWakesUp() {
     var ticker = new ManualTicker();
     HealthMonitor leader = startLeader(faulty().probeTicker(ticker));
-    faults.hangLoggerAt("data-2: WRITE"); // The dispatcher logs this just before it sends the patch.
+    faults.hangLoggerAt(
+        "data-2: WRITE"); // The dispatcher logs this just before it sends the patch.
     provoke("dispatcher");
     ticker.advance(NEVER.multipliedBy(2));
     HealthMonitor standby = startStandby(LONG_LEASE);
@@ -216,7 +217,8 @@ class MonitorLivenessTest {
     eventually("the term has ended", () -> faults.lines.has("leaving"));
     assertThat(server.requests()).noneMatch(request -> request.verb().matches("patch|create"));
     assertThat(faults.lines.lines)
-        .anyMatch(line -> line.contains("data-2") && line.contains("another replica may be leader"));
+        .anyMatch(
+            line -> line.contains("data-2") && line.contains("another replica may be leader"));
   }
 
   @Test
@@ -270,7 +272,8 @@ class MonitorLivenessTest {
 
     // Until a standby runs, the leader wins again after each release.
     String release = ".*because this replica cannot work: .* cannot be watched.*";
-    eventually("it yields", () -> faults.lines.lines.stream().anyMatch(line -> line.matches(release)));
+    eventually(
+        "it yields", () -> faults.lines.lines.stream().anyMatch(line -> line.matches(release)));
     eventually("it says so", () -> leader.liveness().message().contains("cannot be watched"));
 
     HealthMonitor standby = startStandby(LONG_LEASE);

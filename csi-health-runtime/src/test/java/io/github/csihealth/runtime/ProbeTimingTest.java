@@ -1,7 +1,5 @@
 package io.github.csihealth.runtime;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
@@ -9,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.runtime.FaultInjector.Kind;
 import io.github.csihealth.runtime.testing.ManualTicker;
-import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
@@ -21,6 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How long the probes of a monitor and a watcher tolerate each problem. */
 @Timeout(600)
@@ -146,7 +145,8 @@ class ProbeTimingTest {
     passSeconds(1);
     eventually("it has released the Lease", () -> faults.hits.get() > 0);
     String lease = LeaderElection.defaultLeaseName("csi.vendor.com");
-    assertThat(server.get("leases", "storage", lease).orElseThrow()).doesNotContain("holderIdentity");
+    assertThat(server.get("leases", "storage", lease).orElseThrow())
+        .doesNotContain("holderIdentity");
     server.patch(
         "leases",
         "storage",
@@ -156,7 +156,8 @@ class ProbeTimingTest {
 
     // A request that is in flight while time passes counts as stalled until it ends.
     passSeconds(359);
-    eventually("it names the watch", () -> leader.liveness().message().contains("cannot be watched"));
+    eventually(
+        "it names the watch", () -> leader.liveness().message().contains("cannot be watched"));
 
     passSeconds(1);
     eventually("it is ready", () -> leader.readiness().isOk());

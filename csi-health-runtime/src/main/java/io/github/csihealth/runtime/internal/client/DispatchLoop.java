@@ -51,7 +51,8 @@ public final class DispatchLoop implements AutoCloseable {
   public static final Duration LAST_REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
   /** For callers that may pass input to the controller without waking the loop. */
-  private static final Timing EVERY_SECOND = new Timing(Instant::now, Duration.ofSeconds(1), LAST_REQUEST_TIMEOUT);
+  private static final Timing EVERY_SECOND =
+      new Timing(Instant::now, Duration.ofSeconds(1), LAST_REQUEST_TIMEOUT);
 
   private static final Duration FAILED_ROUND_PAUSE = Duration.ofSeconds(1);
 
@@ -66,7 +67,6 @@ public final class DispatchLoop implements AutoCloseable {
    * round for each of its reports.
    */
   private static final Duration EMPTY_ROUND_PAUSE = Duration.ofMillis(5);
-
 
   private final HealthController controller;
   private final KubernetesApi api;

@@ -1,9 +1,9 @@
 package io.github.csihealth.runtime.internal.election;
 
-import com.google.common.base.Ticker;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.base.Ticker;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.ProbeResult;

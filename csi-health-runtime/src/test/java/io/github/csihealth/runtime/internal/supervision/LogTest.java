@@ -1,6 +1,5 @@
 package io.github.csihealth.runtime.internal.supervision;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.runtime.testing.ManualTicker;
@@ -10,6 +9,7 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.IntFunction;
