@@ -31,7 +31,7 @@ final class DriverTexts {
     int bytes = text.getBytes(UTF_8).length;
     if (bytes > MAX_TEXT_BYTES) {
       throw RuleEndedException.failed(
-          "the %s %s has %d bytes, but CSI allows %d"
+          "the %s %s has %s bytes, but CSI allows %s"
               .formatted(field, quote(text), bytes, MAX_TEXT_BYTES));
     }
   }

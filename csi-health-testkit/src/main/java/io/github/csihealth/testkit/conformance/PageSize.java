@@ -71,7 +71,7 @@ final class PageSize {
       throws RuleEndedException {
     int largest = pages.stream().mapToInt(entryCount).max().orElse(0);
     if (largest > smallest) {
-      throw failed("with max_entries %d, a page has %d entries".formatted(smallest, largest));
+      throw failed("with max_entries %s, a page has %s entries".formatted(smallest, largest));
     }
   }
 

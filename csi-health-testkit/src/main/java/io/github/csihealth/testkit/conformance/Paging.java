@@ -47,7 +47,7 @@ final class Paging {
   static void requireEnd(int maxEntries, String lastToken) throws RuleEndedException {
     if (!lastToken.isEmpty()) {
       throw failed(
-          "with max_entries %d, the list does not end: the next_token %s repeats or never gets empty"
+          "with max_entries %s, the list does not end: the next_token %s repeats or never gets empty"
               .formatted(maxEntries, DriverTexts.quote(lastToken)));
     }
   }

@@ -91,7 +91,7 @@ final class ApiFaultSteps {
     rule.require(
         context.getOrCreateClaim().writes() <= GATE_POLLS / 2,
         () ->
-            "%d writes in %d polls, although the API server drops them. Pause after a 200 response that lacks the healthStatus, and try again within two hours"
+            "%s writes in %s polls, although the API server drops them. Pause after a 200 response that lacks the healthStatus, and try again within two hours"
                 .formatted(context.getOrCreateClaim().writes(), GATE_POLLS));
     server.setVolumeHealthEnabled(true);
     if (!environment.time().isSimulated()) {

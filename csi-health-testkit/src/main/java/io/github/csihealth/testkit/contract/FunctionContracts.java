@@ -36,7 +36,7 @@ final class FunctionContracts {
   }
 
   static String describeHistory(long seed) {
-    return "\nFound by a random history (replay with -D%s=%d)"
+    return "\nFound by a random history (replay with -D%s=%s)"
         .formatted(ContractOptions.SEED_PROPERTY, seed);
   }
 
@@ -48,6 +48,6 @@ final class FunctionContracts {
   private static String abbreviate(String text) {
     return LONG_TEXT
         .matcher(text)
-        .replaceAll(run -> "%s{%d times}".formatted(run.group().charAt(0), run.group().length()));
+        .replaceAll(run -> "%s{%s times}".formatted(run.group().charAt(0), run.group().length()));
   }
 }

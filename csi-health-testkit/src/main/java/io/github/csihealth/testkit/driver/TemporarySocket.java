@@ -50,7 +50,7 @@ final class TemporarySocket {
       }
     }
     throw new IOException(
-        "%s is too long for the path of a socket: set java.io.tmpdir to a path of at most %d bytes"
+        "%s is too long for the path of a socket: set java.io.tmpdir to a path of at most %s bytes"
             .formatted(temporary, MAX_PARENT_BYTES));
   }
 

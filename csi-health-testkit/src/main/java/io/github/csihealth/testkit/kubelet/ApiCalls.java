@@ -83,7 +83,7 @@ final class ApiCalls {
       String message = json.path("message").asText(response.body());
       throw new ApiCallException(
           response.status(),
-          "the API server answered %d: %s".formatted(response.status(), message));
+          "the API server answered %s: %s".formatted(response.status(), message));
     }
     return json;
   }

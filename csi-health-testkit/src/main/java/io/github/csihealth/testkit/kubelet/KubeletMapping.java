@@ -107,7 +107,7 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
       List<StorageBackendHealth> entries) {
     if (entries.size() > MAX_CONDITIONS) {
       problems.accept(
-          "a response with %d storage conditions is dropped: send %d at most"
+          "a response with %s storage conditions is dropped: send %s at most"
               .formatted(entries.size(), MAX_CONDITIONS));
       return Optional.empty();
     }
@@ -171,7 +171,7 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
 
   private void reportTooManyConditions() {
     problems.accept(
-        "only the first %d conditions are kept: send the worst first".formatted(MAX_CONDITIONS));
+        "only the first %s conditions are kept: send the worst first".formatted(MAX_CONDITIONS));
   }
 
   private void reportUnknownStatus(String reason, int statusNumber, String outcome) {
@@ -182,7 +182,7 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
             ? "this entry says that one of the driver's checks has failed"
             : "use one that csi.proto names";
     problems.accept(
-        "%s %s, since Kubernetes does not know the status %d: %s"
+        "%s %s, since Kubernetes does not know the status %s: %s"
             .formatted(reason, outcome, statusNumber, advice));
   }
 
