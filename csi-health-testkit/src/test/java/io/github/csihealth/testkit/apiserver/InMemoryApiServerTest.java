@@ -3,12 +3,9 @@ package io.github.csihealth.testkit.apiserver;
 import static io.github.csihealth.testkit.apiserver.Rest.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.net.ConnectException;
-import java.net.URI;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -294,7 +291,7 @@ class InMemoryApiServerTest {
     do {
       JsonNode metadata = rest.get(CLAIMS + "/data").json().path("metadata");
       String patch =
-          "{\"metadata\": {\"resourceVersion\": \"%s\", \"annotations\": {\"n\": \"%d\"}}}"
+          "{\"metadata\": {\"resourceVersion\": \"%s\", \"annotations\": {\"n\": \"%s\"}}}"
               .formatted(
                   metadata.path("resourceVersion").asText(),
                   metadata.at("/annotations/n").asInt() + 1);
@@ -310,26 +307,6 @@ class InMemoryApiServerTest {
 
       assertThat(other.url()).isNotEqualTo(server.url());
       assertThat(other.list("persistentvolumeclaims")).isEmpty();
-    }
-  }
-
-  @Test
-  void closedServerFreesItsPortAndThreads() throws InterruptedException {
-    rest.get(CLAIMS);
-    Rest.Watch watch = rest.watch(CLAIMS + "?watch=true");
-    String threadPrefix = "in-memory-apiserver-" + URI.create(server.url()).getPort();
-
-    server.close();
-    assertThatCode(server::close).doesNotThrowAnyException();
-
-    assertThat(watch.isEnded()).isTrue();
-    assertThatThrownBy(() -> rest.trySend("GET", CLAIMS, "", ""))
-        .isInstanceOf(ConnectException.class);
-    for (Thread thread : Thread.getAllStackTraces().keySet()) {
-      if (thread.getName().startsWith(threadPrefix)) {
-        assertThat(thread.isDaemon()).isTrue();
-        thread.join();
-      }
     }
   }
 

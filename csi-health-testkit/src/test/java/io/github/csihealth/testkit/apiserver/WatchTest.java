@@ -5,6 +5,8 @@ import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -99,8 +101,8 @@ class WatchTest extends ServerFixture {
     server.boundClaim("shop", "b", "disk.example.com", "v");
 
     assertThat(byNamespace.nextEvent()).isEqualTo("ADDED a");
-    assertThat(byName.nextEvent()).isEqualTo("ADDED b");
-    assertThat(byPath.next().at("/object/metadata/namespace").asText()).isEqualTo("shop");
+    assertThat(describe(byName.next())).isEqualTo("ADDED shop/b");
+    assertThat(describe(byPath.next())).isEqualTo("ADDED shop/b");
   }
 
   @Test
@@ -189,9 +191,14 @@ class WatchTest extends ServerFixture {
               "",
               "");
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-      byte[] head = socket.getInputStream().readNBytes("HTTP/1.1 200 OK".length());
+      var response =
+          new BufferedReader(
+              new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+      List<String> head = response.lines().takeWhile(line -> !line.isEmpty()).toList();
 
-      assertThat(new String(head, StandardCharsets.US_ASCII)).isEqualTo("HTTP/1.1 200 OK");
+      assertThat(head)
+          .startsWith("HTTP/1.1 200 OK")
+          .anyMatch("Content-Length: 0"::equalsIgnoreCase);
     }
     assertThat(server.requestCount("watch", "*", "*")).isZero();
   }
@@ -202,6 +209,15 @@ class WatchTest extends ServerFixture {
 
   private static List<String> types(JsonNode... events) {
     return List.of(events).stream().map(event -> event.path("type").asText()).toList();
+  }
+
+  /** Returns {@code type namespace/name}. */
+  private static String describe(JsonNode event) {
+    return "%s %s/%s"
+        .formatted(
+            event.path("type").asText(),
+            event.at("/object/metadata/namespace").asText(),
+            event.at("/object/metadata/name").asText());
   }
 
   private static long version(JsonNode event) {

@@ -12,6 +12,7 @@ import static io.github.csihealth.testkit.driver.FakeDriver.page;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
@@ -60,11 +61,25 @@ class BrokenDriversTest {
    *
    * @param fault makes it of a good one
    * @param rules what it breaks
+   * @param ambiguous those of the rules that only warn, although they are required, because the
+   *     injector could have caused the same
    */
-  record Broken(String driver, Function<VolumeDriver, ClientInterceptor> fault, Set<String> rules) {
+  record Broken(
+      String driver,
+      Function<VolumeDriver, ClientInterceptor> fault,
+      Set<String> rules,
+      Set<String> ambiguous) {
+
+    Broken(String driver, Function<VolumeDriver, ClientInterceptor> fault, Set<String> rules) {
+      this(driver, fault, rules, Set.of());
+    }
 
     Broken(String driver, ClientInterceptor fault, String... rules) {
       this(driver, good -> fault, Set.of(rules));
+    }
+
+    Broken withAmbiguous(String... names) {
+      return new Broken(driver, fault, rules, Set.of(names));
     }
 
     @Override
@@ -85,11 +100,27 @@ class BrokenDriversTest {
               .map(conformance::check)
               .toList();
 
-      assertThat(results.stream().filter(BrokenDriversTest::isBroken).map(RuleResult::rule))
+      Map<String, Verdict> verdicts =
+          results.stream()
+              .filter(BrokenDriversTest::isBroken)
+              .collect(Collectors.toMap(RuleResult::rule, RuleResult::verdict));
+      assertThat(verdicts)
           .as("%s", results.stream().filter(result -> result.verdict() != Verdict.PASS).toList())
-          .containsExactlyInAnyOrderElementsOf(driver.rules);
+          .containsExactlyInAnyOrderEntriesOf(expectedVerdicts(driver));
       assertThat(results.toString()).doesNotContain(SECRETS.get("password"));
     }
+  }
+
+  /** A required rule fails the user's build, and an optional rule only warns. */
+  private static Map<String, Verdict> expectedVerdicts(Broken driver) {
+    return Maps.toMap(
+        driver.rules,
+        rule -> isRequired(rule) && !driver.ambiguous.contains(rule) ? Verdict.FAIL : Verdict.WARN);
+  }
+
+  private static boolean isRequired(String name) {
+    return DriverConformance.rules().stream()
+        .anyMatch(rule -> rule.name().equals(name) && rule.isRequired());
   }
 
   private static boolean isBroken(RuleResult result) {
@@ -264,18 +295,21 @@ class BrokenDriversTest {
             "ControllerListVolumeHealth has at most max_entries on a page"));
     drivers.add(
         new Broken(
-            "without max_entries there is only one page",
-            Lie.about(
-                LIST_VOLUME_HEALTH,
-                (request, good) ->
-                    request.getMaxEntries() == 0
-                        ? good.apply(request.toBuilder().setMaxEntries(1).build()).toBuilder()
-                            .clearNextToken()
-                            .build()
-                        : good.apply(request)),
-            "ControllerListVolumeHealth lists the same volumes with any max_entries",
-            "ControllerListVolumeHealth " + LyingDriversTest.APART,
-            "ControllerListVolumeHealth " + LyingDriversTest.OUTAGE));
+                "without max_entries there is only one page",
+                Lie.about(
+                    LIST_VOLUME_HEALTH,
+                    (request, good) ->
+                        request.getMaxEntries() == 0
+                            ? good.apply(request.toBuilder().setMaxEntries(1).build()).toBuilder()
+                                .clearNextToken()
+                                .build()
+                            : good.apply(request)),
+                "ControllerListVolumeHealth lists the same volumes with any max_entries",
+                "ControllerListVolumeHealth " + LyingDriversTest.APART,
+                "ControllerListVolumeHealth " + LyingDriversTest.OUTAGE)
+            .withAmbiguous(
+                "ControllerListVolumeHealth " + LyingDriversTest.APART,
+                "ControllerListVolumeHealth " + LyingDriversTest.OUTAGE));
     drivers.add(
         new Broken(
             "long tokens",
@@ -377,19 +411,20 @@ class BrokenDriversTest {
       var known = new HashMap<String, VolumeHealth>();
       drivers.add(
           new Broken(
-              call + " does not forget",
-              good ->
-                  reporting(
-                      call,
-                      health -> {
-                        if (health.getHealthStatusesCount() > 0) {
-                          known.put(health.getVolumeId(), health);
-                        }
-                        return known.getOrDefault(health.getVolumeId(), health);
-                      }),
-              call == HealthCall.STORAGE // It stays faulty, so later rules are inconclusive.
-                  ? Set.of(call + " reports no conditions after a recovery")
-                  : withChangeRules(call, "reports no conditions after a recovery")));
+                  call + " does not forget",
+                  good ->
+                      reporting(
+                          call,
+                          health -> {
+                            if (health.getHealthStatusesCount() > 0) {
+                              known.put(health.getVolumeId(), health);
+                            }
+                            return known.getOrDefault(health.getVolumeId(), health);
+                          }),
+                  call == HealthCall.STORAGE // It stays faulty, so later rules are inconclusive.
+                      ? Set.of(call + " reports no conditions after a recovery")
+                      : withChangeRules(call, "reports no conditions after a recovery"))
+              .withAmbiguous("NodeGetVolumeHealth " + LyingDriversTest.APART));
     }
   }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** All health calls that take secrets get them, and no result tells them. */
 @Timeout(600)
@@ -66,10 +66,14 @@ class SecretsTest {
         .anyMatch(result -> result.verdict() == Verdict.FAIL);
   }
 
-  /** The second has characters that protobuf escapes, and the third two parts of a reason. */
+  /**
+   * The second secret has characters that protobuf escapes, and the third two parts of a reason.
+   *
+   * @param fragment a part of the secret that escaping does not change
+   */
   @ParameterizedTest
-  @ValueSource(strings = {"open sesame", "pä\"ss\\word", "path-to-the-treasure"})
-  void noResultTellsWhatTheDriverRepeats(String secret) {
+  @CsvSource({"open sesame, sesame", "pä\"ss\\Zq8x, Zq8x", "path-to-the-treasure, treasure"})
+  void noResultTellsWhatTheDriverRepeats(String secret, String fragment) {
     driver.fake.healthy("a").healthy("b").healthy("c");
     var echo =
         new FaultInjector() {
@@ -102,6 +106,7 @@ class SecretsTest {
     assertThat(results)
         .extracting(RuleResult::detail)
         .noneMatch(detail -> detail.contains(firstWord))
+        .noneMatch(detail -> detail.contains(fragment))
         .anyMatch(detail -> detail.contains("repeated a secret"));
     assertThat(results)
         .filteredOn(result -> result.verdict() == Verdict.FAIL)
@@ -121,7 +126,8 @@ class SecretsTest {
 
     assertThat(conformance.secrets(Map.of("password", "open sesame")).run())
         .extracting(RuleResult::detail)
-        .noneMatch(detail -> detail.contains("x open"));
+        .noneMatch(detail -> detail.contains("x open"))
+        .anyMatch(detail -> detail.contains("another volume_id"));
   }
 
   @Test

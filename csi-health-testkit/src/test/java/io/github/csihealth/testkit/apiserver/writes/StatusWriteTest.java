@@ -76,7 +76,7 @@ class StatusWriteTest extends ServerFixture {
     String first = rest.patch(STATUS, MERGE, DEGRADED).resourceVersion();
     String second = rest.patch(STATUS, MERGE, DEGRADED).resourceVersion();
 
-    assertThat(second).isEqualTo(first);
+    assertThat(second).isNotEmpty().isEqualTo(first);
   }
 
   @Test
@@ -84,7 +84,7 @@ class StatusWriteTest extends ServerFixture {
     String first = rest.patch(STATUS + "?fieldManager=a", MERGE, DEGRADED).resourceVersion();
     String second = rest.patch(STATUS + "?fieldManager=b", MERGE, DEGRADED).resourceVersion();
 
-    assertThat(second).isEqualTo(first);
+    assertThat(second).isNotEmpty().isEqualTo(first);
   }
 
   @Test
@@ -135,7 +135,9 @@ class StatusWriteTest extends ServerFixture {
             MERGE,
             "{\"metadata\": {\"labels\": {\"a\": \"b\"}}}");
 
+    assertThat(answer.code()).isEqualTo(200);
     assertThat(answer.json().at("/metadata").has("labels")).isFalse();
+    assertThat(server.get("csinodes", "", "n").orElseThrow()).doesNotContain("\"labels\"");
   }
 
   @Test
@@ -281,7 +283,8 @@ class StatusWriteTest extends ServerFixture {
   @Test
   void dryRunIsRefused() {
     assertThat(rest.patch(STATUS + "?dryRun=All", MERGE, DEGRADED).code()).isEqualTo(400);
-    assertThat(rest.get(CLAIMS + "/data").json().at("/status").has("healthStatus")).isFalse();
+    assertThat(server.get("persistentvolumeclaims", "shop", "data").orElseThrow())
+        .doesNotContain("healthStatus");
   }
 
   @Test
