@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.apiserver;
 
 import static io.github.csihealth.testkit.apiserver.Rest.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
@@ -92,14 +93,13 @@ class FaultTest extends ServerFixture {
 
     CompletableFuture<Void> hung =
         CompletableFuture.runAsync(() -> rest.patch(STATUS, MERGE, LOST));
-    while (server.requestCount("patch", "*", "*") == 0) {
-      Thread.onSpinWait();
-    }
+    eventually("the request arrives", () -> server.requestCount("patch", "*", "*") > 0);
     assertThat(hung).isNotDone();
     assertThat(phase()).isEqualTo("Bound");
     server.close();
 
-    assertThat(hung).failsWithin(Duration.ofMinutes(1));
+    eventually("the request ends", hung::isDone);
+    assertThat(hung).isCompletedExceptionally();
   }
 
   @Test
@@ -110,13 +110,12 @@ class FaultTest extends ServerFixture {
     server.failNext(1, request -> true, Fault.delay(Duration.ofDays(1)));
     CompletableFuture<Void> late =
         CompletableFuture.runAsync(() -> rest.patch(STATUS, MERGE, LOST.replace("Lost", "Bound")));
-    while (!phase().equals("Bound")) {
-      Thread.onSpinWait();
-    }
+    eventually("the patch is stored", () -> phase().equals("Bound"));
     assertThat(late).isNotDone();
     server.close();
 
-    assertThat(late).failsWithin(Duration.ofMinutes(1));
+    eventually("the request ends", late::isDone);
+    assertThat(late).isCompletedExceptionally();
   }
 
   @Test
@@ -136,7 +135,7 @@ class FaultTest extends ServerFixture {
     CompletableFuture<Rest.Answer> held =
         CompletableFuture.supplyAsync(() -> rest.patch(STATUS, MERGE, LOST));
 
-    hasCome.await();
+    eventually("the request arrives", () -> hasCome.getCount() == 0);
     assertThat(rest.get(CLAIMS).code()).isEqualTo(200);
     assertThat(server.unusedFaults()).hasSize(1);
     isOver.countDown();

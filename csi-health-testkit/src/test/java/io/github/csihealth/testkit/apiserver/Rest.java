@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.apiserver;
 
+import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -9,9 +11,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /** Plain HTTP requests to a server, for tests. */
@@ -23,6 +28,9 @@ public final class Rest {
   public static final String CLAIMS = "/api/v1/namespaces/shop/persistentvolumeclaims";
 
   private static final ObjectMapper MAPPER = new ObjectMapper();
+
+  /** Only guards against a hang, in tests whose own limit is hours. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private final HttpClient client;
   private final String url;
@@ -92,6 +100,7 @@ public final class Rest {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(url + path))
             .header("Authorization", "Bearer " + token)
+            .timeout(TIMEOUT)
             .method(method, HttpRequest.BodyPublishers.ofString(body));
     if (!contentType.isEmpty()) {
       request.header("Content-Type", contentType);
@@ -130,6 +139,9 @@ public final class Rest {
     }
 
     public JsonNode next() {
+      if (isEnded()) {
+        throw new NoSuchElementException("the watch has ended");
+      }
       return Rest.json(lines.next());
     }
 
@@ -139,8 +151,11 @@ public final class Rest {
       return event.path("type").asText() + " " + event.at("/object/metadata/name").asText();
     }
 
+    /** Waits for the next event or the end. On Java 17, an interrupt would not end that read. */
     boolean isEnded() {
-      return !lines.hasNext();
+      var hasNext = new AtomicBoolean();
+      eventuallyReturns("the watch sends an event or ends", () -> hasNext.set(lines.hasNext()));
+      return !hasNext.get();
     }
   }
 

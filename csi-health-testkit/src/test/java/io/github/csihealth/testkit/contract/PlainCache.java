@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.contract;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.testkit.contract.PlainController.Bug;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class PlainCache implements AutoCloseable {
 
   private static final JsonMapper JSON = new JsonMapper();
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(5);
 
   private final ContractEnvironment env;
   private final String path;
@@ -61,12 +63,13 @@ final class PlainCache implements AutoCloseable {
       var response =
           PlainController.send(env, "GET", path + "?limit=50&continue=" + token, "none", "");
       if (response.statusCode() != 200) {
-        isStopped |=
-            bugs.contains(
-                response.statusCode() == 410
-                    ? Bug.STOPS_AT_AN_EXPIRED_PAGE
-                    : Bug.STOPS_AT_A_FAILED_READ);
-        isStopped |= bugs.contains(Bug.STOPS_IF_THE_FIRST_READ_FAILS) && version.isEmpty();
+        stopIfItHas(
+            response.statusCode() == 410
+                ? Bug.STOPS_AT_AN_EXPIRED_PAGE
+                : Bug.STOPS_AT_A_FAILED_READ);
+        if (version.isEmpty()) {
+          stopIfItHas(Bug.STOPS_IF_THE_FIRST_READ_FAILS);
+        }
         throw new IOException(response.body());
       }
       page = JSON.readTree(response.body());
@@ -90,9 +93,15 @@ final class PlainCache implements AutoCloseable {
         }
         watchOnce();
       } catch (Exception e) {
-        // It is retried.
+        Uninterruptibles.sleepUninterruptibly(RETRY_PAUSE);
       }
-      isStopped |= bugs.contains(Bug.WATCHES_ONCE);
+      stopIfItHas(Bug.WATCHES_ONCE);
+    }
+  }
+
+  private void stopIfItHas(Bug bug) {
+    if (bugs.contains(bug)) {
+      isStopped = true;
     }
   }
 
@@ -115,7 +124,7 @@ final class PlainCache implements AutoCloseable {
         switch (event.get("type").asText()) {
           case "ADDED", "MODIFIED" -> objects.put(keyOf(object), object);
           case "DELETED" -> objects.remove(keyOf(object));
-          case "BOOKMARK" -> isStopped |= bugs.contains(Bug.DIES_ON_A_BOOKMARK); // It has no name.
+          case "BOOKMARK" -> stopIfItHas(Bug.DIES_ON_A_BOOKMARK); // It has no name.
           default -> {}
         }
       }

@@ -9,6 +9,7 @@ import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static io.github.csihealth.testkit.driver.FakeDriver.health;
 import static io.github.csihealth.testkit.driver.FakeDriver.page;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -296,9 +297,7 @@ class FakeDriverTest {
           .fail(GET_VOLUME_HEALTH, DriverFault.cut(), FakeDriverTest::isVolume2);
       var hung = getLater(driver.channel(), "vol-1");
       var hungElsewhere = getLater(other.channel(), "vol-1");
-      while (driver.calls(GET_VOLUME_HEALTH) < 2) {
-        Thread.onSpinWait();
-      }
+      eventually("both calls arrive", () -> driver.calls(GET_VOLUME_HEALTH) >= 2);
       assertFails(() -> get("vol-2"), Status.Code.UNAVAILABLE);
       assertFails(() -> Futures.getUnchecked(hung), Status.Code.UNAVAILABLE);
       assertThat(list()).isEmpty();
