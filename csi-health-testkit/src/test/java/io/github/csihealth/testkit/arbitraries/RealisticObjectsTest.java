@@ -89,7 +89,8 @@ class RealisticObjectsTest {
 
     for (var times : List.of(ofVolumes, ofStorage)) {
       assertThat(times.filter(Objects::nonNull))
-          .contains(now)
+          .contains(now, now.plus(1, DAYS))
+          .allSatisfy(time -> assertThat(time).isBetween(now.minus(1000, DAYS), now.plus(1, DAYS)))
           .anyMatch(time -> time.isBefore(now.minus(366, DAYS)))
           .anyMatch(time -> time.isAfter(now) && time.isBefore(now.plusSeconds(300)))
           .anyMatch(time -> time.isAfter(now.plusSeconds(300)));

@@ -10,6 +10,7 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -84,6 +85,15 @@ class LiveClusterTest {
 
     assertThat(claim().uid()).isEqualTo(uid);
     assertThat(claim().health().conditions()).isEqualTo(FAULT);
+  }
+
+  @Test
+  void aMinutePassesAfterAStep() {
+    Instant before = cluster.clock().instant();
+
+    cluster.finishStep();
+
+    assertThat(cluster.clock().instant()).isEqualTo(before.plusSeconds(60));
   }
 
   @Test

@@ -14,12 +14,14 @@ import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.NodePublishVolumeResponse;
 import io.github.csihealth.csi.v1.NodeUnpublishVolumeResponse;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.testkit.DeadlineRecorder;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.grpc.ClientInterceptors;
 import io.grpc.Status;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,16 @@ class SetupTest {
     var progress = new ArrayList<RuleResult>();
     assertThat(conformance.run(progress::add)).noneMatch(RuleResult::isNotEnabled);
     return progress.stream().filter(result -> result.verdict() != Verdict.PASS).toList();
+  }
+
+  @Test
+  void anRpcTimesOutAfter15SecondsByDefault() {
+    var recorder = new DeadlineRecorder();
+    var channel = ClientInterceptors.intercept(driver.fake.channel(), recorder);
+
+    DriverConformance.of(channel).check(DriverConformance.rules().get(0));
+
+    recorder.assertEachCallHadTimeout(Duration.ofSeconds(15));
   }
 
   @Test

@@ -15,12 +15,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** When a stepped controller in simulated time gets real time as well. */
+/** How much simulated time a stepped controller gets, and when it gets real time as well. */
 @Timeout(600)
 class ControllerRunnerTest {
   private static final Duration FOR_EVER = Duration.ofDays(1);
@@ -65,6 +66,46 @@ class ControllerRunnerTest {
   private boolean getsRealTime() throws Exception {
     int beyondSimulatedTime = polls.size() + 30;
     return runner.await(REPORTS_ARE_STORED, () -> polls.size() > beyondSimulatedTime);
+  }
+
+  @Test
+  void aReportIsLateAfterSixMinutesOfPollsEveryTenSeconds() throws Exception {
+    start(FOR_EVER, () -> read("persistentvolumeclaims"));
+    Instant reported = env.time().now();
+
+    assertThat(runner.awaitWithoutBackoff(REPORTS_ARE_STORED, () -> false)).isFalse();
+
+    assertThat(intervalsInSeconds()).containsOnly(10L);
+    assertThat(env.time().now()).isEqualTo(reported.plus(Duration.ofMinutes(6)).plusSeconds(10));
+  }
+
+  @Test
+  void aControllerThatPollsRarelyGetsTenPollsToStoreAReport() throws Exception {
+    start(FOR_EVER, () -> read("persistentvolumeclaims"));
+    isIdle = () -> env.clock().instant().isBefore(polls.get(polls.size() - 1).plusSeconds(600));
+    int before = polls.size();
+
+    assertThat(runner.awaitWithoutBackoff(REPORTS_ARE_STORED, () -> false)).isFalse();
+
+    assertThat(polls).hasSize(before + 10);
+  }
+
+  @Test
+  void theIntervalsOfAWaitGrowToElevenMinutesAndOutlastTwoHours() throws Exception {
+    start(FOR_EVER, () -> read("persistentvolumeclaims"));
+    Instant start = env.time().now();
+
+    assertThat(runner.await(REPORTS_ARE_STORED, () -> false)).isFalse();
+
+    assertThat(intervalsInSeconds()).startsWith(10L, 20L, 40L).endsWith(640L, 640L);
+    assertThat(Duration.between(start, env.time().now()))
+        .isBetween(Duration.ofHours(2), Duration.ofHours(3));
+  }
+
+  private List<Long> intervalsInSeconds() {
+    return IntStream.range(1, polls.size())
+        .mapToObj(i -> Duration.between(polls.get(i - 1), polls.get(i)).toSeconds())
+        .toList();
   }
 
   @Test

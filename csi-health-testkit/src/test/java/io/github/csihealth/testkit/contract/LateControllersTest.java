@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.contract;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +9,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,7 +64,9 @@ class LateControllersTest {
   @Test
   void holdingWritesBackForTenMinutesFails() {
     assertThatThrownBy(() -> check(new Periodic(10, true), ContractRule.REPORTS_ARE_NOT_DELAYED))
-        .hasMessageContainingAll("REPORTS_ARE_NOT_DELAYED is violated", "no cause to pause");
+        .hasMessageContainingAll(
+            "REPORTS_ARE_NOT_DELAYED is violated",
+            "no cause to pause for over 6 simulated minutes");
   }
 
   @ParameterizedTest
@@ -70,6 +75,33 @@ class LateControllersTest {
     assertThatCode(
             () -> check(new Periodic(minutes, pollsInBetween), ContractRule.REPORTS_ARE_STORED))
         .doesNotThrowAnyException();
+  }
+
+  @Test
+  void duringAnOutageTheTimeBetweenPollsGrowsToADay() throws Exception {
+    var intervals = new TreeSet<Duration>();
+    var recording =
+        new ControllerContract() {
+          @Override
+          protected ControllerUnderTest start(ContractEnvironment env) throws Exception {
+            var controller = new PlainController(env, Set.of(), false);
+            var lastPoll = new AtomicReference<>(env.clock().instant());
+            return ControllerUnderTest.stepped(
+                () -> {
+                  Instant now = env.clock().instant();
+                  intervals.add(Duration.between(lastPoll.getAndSet(now), now));
+                  controller.poll();
+                });
+          }
+        };
+
+    check(
+        recording,
+        ContractRule.DRIVER_OUTAGES_ARE_SURVIVED,
+        ContractRule.DRIVERS_WITHOUT_LIST_ARE_POLLED,
+        ContractRule.HUNG_RPCS_TIME_OUT);
+
+    assertThat(intervals.last()).isEqualTo(Duration.ofDays(1));
   }
 
   /** The recovery takes two lists. */
