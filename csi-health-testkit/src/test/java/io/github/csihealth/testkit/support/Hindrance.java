@@ -73,7 +73,7 @@ enum Hindrance {
       if (successors.stream().allMatch(pod -> pod.path("metadata").has("deletionTimestamp"))) {
         scene.server.create(
             """
-            {"kind": "Pod", "metadata": {"namespace": "shop", "name": "successor-%d", "finalizers": ["example.com/stopping"]},
+            {"kind": "Pod", "metadata": {"namespace": "shop", "name": "successor-%s", "finalizers": ["example.com/stopping"]},
              "spec": {"nodeName": "elsewhere", "containers": [{"name": "db", "image": "db"}],
                "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "%s"}}]}}
             """

@@ -131,7 +131,7 @@ public final class StorageAccidents implements AutoCloseable {
   private void crashDuringTheNextReplacement() {
     int requests = random.nextInt(40);
     boolean hasEffect = random.nextBoolean();
-    story.add("a crash after %d requests, with effect %s".formatted(requests, hasEffect));
+    story.add("a crash after %s requests, with effect %s".formatted(requests, hasEffect));
     server.clearFaults();
     requestsUntilCrash.set(Integer.MAX_VALUE);
     Predicate<ApiRequest> isLast =

@@ -115,7 +115,7 @@ final class LifecycleComparison {
         uids.add(uid);
       }
       boolean hasGeneration = kind == Kind.BUDGET || kind == Kind.WIDGET;
-      return "%s (object %d), tier %s, applied %s, finalizers %s, Terminating %s, generation %s"
+      return "%s (object %s), tier %s, applied %s, finalizers %s, Terminating %s, generation %s"
           .formatted(
               metadata.path("name"),
               uids.indexOf(uid),

@@ -18,23 +18,23 @@ final class RandomLifecycle {
 
   /** A kind of object, with what it needs beside its metadata, and a change of that content. */
   enum Kind {
-    CONFIG_MAP("v1", "ConfigMap", "'data': {'a': 'b'}", "'data': {'size': '%d'}"),
+    CONFIG_MAP("v1", "ConfigMap", "'data': {'a': 'b'}", "'data': {'size': '%s'}"),
     CLAIM(
         "v1",
         "PersistentVolumeClaim",
         "'spec': {'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}",
-        "'spec': {'resources': {'requests': {'storage': '%dGi'}}}"),
+        "'spec': {'resources': {'requests': {'storage': '%sGi'}}}"),
     POD(
         "v1",
         "Pod",
         "'spec': {'containers': [{'name': 'app', 'image': 'registry.example.com/app'}]}",
-        "'metadata': {'annotations': {'size': '%d'}}"),
+        "'metadata': {'annotations': {'size': '%s'}}"),
     BUDGET(
         "policy/v1",
         "PodDisruptionBudget",
         "'spec': {'maxUnavailable': 1}",
-        "'spec': {'maxUnavailable': %d}"),
-    WIDGET("example.com/v1", "Widget", "'spec': {'size': 1}", "'spec': {'size': %d}");
+        "'spec': {'maxUnavailable': %s}"),
+    WIDGET("example.com/v1", "Widget", "'spec': {'size': 1}", "'spec': {'size': %s}");
 
     private final String apiVersion;
     private final String name;

@@ -63,7 +63,7 @@ final class StrategicPatches {
   private ObjectNode volumeHealth(boolean areConditionsMerged) {
     ObjectNode health = Json.object();
     list(health, CONDITIONS, areConditionsMerged, "status", VOLUME_STATUSES, this::condition);
-    maybe(health, "lastTransitionTime", "2025-01-01T00:00:0%dZ".formatted(random.nextInt(10)));
+    maybe(health, "lastTransitionTime", "2025-01-01T00:00:0%sZ".formatted(random.nextInt(10)));
     return withDirectives(health, 15);
   }
 
