@@ -10,6 +10,7 @@ import io.github.csihealth.testkit.LoggedWarnings;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries;
 import io.github.csihealth.testkit.cluster.ClusterHistory;
 import io.github.csihealth.testkit.cluster.LiveCluster;
+import io.github.csihealth.testkit.support.TryTimeout;
 import java.util.List;
 import java.util.TreeSet;
 import net.jqwik.api.Arbitrary;
@@ -17,9 +18,11 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.statistics.Statistics;
 
 /** The monitor of a {@link FakeCluster} stores each fault that a test reports, or else warns. */
+@AddLifecycleHook(TryTimeout.class)
 class NoFaultVanishesInTheClusterTest {
 
   enum Setup {

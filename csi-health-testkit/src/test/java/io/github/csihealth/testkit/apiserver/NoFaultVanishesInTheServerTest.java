@@ -13,6 +13,7 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.LoggedWarnings;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries;
 import io.github.csihealth.testkit.internal.HealthSchema;
+import io.github.csihealth.testkit.support.TryTimeout;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeSet;
@@ -23,9 +24,11 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.statistics.Statistics;
 
 /** The server stores each condition that a test gives it, or else throws or logs a warning. */
+@AddLifecycleHook(TryTimeout.class)
 class NoFaultVanishesInTheServerTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final String CLAIMS = "persistentvolumeclaims";

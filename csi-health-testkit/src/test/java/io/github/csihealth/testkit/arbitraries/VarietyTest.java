@@ -15,6 +15,7 @@ import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.cluster.ClusterProvider;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
+import io.github.csihealth.testkit.support.TryTimeout;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -25,6 +26,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Shrinkable;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.providers.ArbitraryProvider;
 import net.jqwik.api.providers.TypeUsage;
 import net.jqwik.api.statistics.Statistics;
@@ -32,6 +34,7 @@ import net.jqwik.api.statistics.StatisticsReport;
 
 /** Conditions explore their grammar and its boundaries, and pods and PVs vary as real ones do. */
 @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
+@AddLifecycleHook(TryTimeout.class)
 class VarietyTest {
   private static <T> List<T> samples(Arbitrary<T> arbitrary, int count) {
     return arbitrary.generator(1000).stream(new Random(1))

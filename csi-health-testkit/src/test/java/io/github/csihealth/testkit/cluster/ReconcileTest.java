@@ -12,6 +12,7 @@ import io.github.csihealth.reconcile.ClaimWrite;
 import io.github.csihealth.reconcile.HealthReconciler;
 import io.github.csihealth.reconcile.Plan;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.support.TryTimeout;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,8 +25,10 @@ import java.time.Instant;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** The update rule and the claim writer in random clusters. */
+@AddLifecycleHook(TryTimeout.class)
 class ReconcileTest {
 
   private final HttpClient http = HttpClient.newHttpClient();

@@ -12,12 +12,15 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.ConditionAges;
 import io.github.csihealth.reconcile.HealthChange;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.support.TryTimeout;
 import java.time.Instant;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 
+@AddLifecycleHook(TryTimeout.class)
 class TestClusterTest {
 
   @Property

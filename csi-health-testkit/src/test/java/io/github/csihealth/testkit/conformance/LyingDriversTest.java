@@ -23,6 +23,7 @@ import io.github.csihealth.csi.v1.Volume;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import io.github.csihealth.testkit.support.DynamicTestTimeout;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.Status;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Crosses each way to misreport a change, or to report it late but honestly, with each RPC. */
 @Timeout(600)
+@ExtendWith(DynamicTestTimeout.class)
 class LyingDriversTest {
 
   static final String FOLLOWS = "follows repeated faults and repairs";

@@ -14,6 +14,7 @@ import static io.github.csihealth.testkit.contract.Habits.ClockReads.ONLY_TO_WRI
 import static io.github.csihealth.testkit.contract.Habits.Source.GET;
 import static io.github.csihealth.testkit.contract.Habits.Source.LIST;
 import static io.github.csihealth.testkit.contract.Habits.Source.VENDOR_API;
+import static java.util.concurrent.TimeUnit.HOURS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,6 +39,7 @@ import org.opentest4j.TestAbortedException;
 
 /** The default contract accepts a correct controller, whatever its habits. */
 @Tag("slow")
+@Timeout(value = 1, unit = HOURS) // Most tests run the whole contract.
 class CorrectControllersTest {
 
   static List<Habits> eachHabit() {

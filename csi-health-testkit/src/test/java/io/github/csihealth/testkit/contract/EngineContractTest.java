@@ -5,12 +5,22 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.testkit.support.DynamicTestTimeout;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The SDK's engine also keeps the optional rules. */
 @Tag("slow")
 class EngineContractTest extends ControllerContract {
+  private static final int HISTORIES = Integer.getInteger("csihealth.histories", 100) / 20;
+
+  /** One test plays all histories, which are thousands in the nightly build. */
+  @RegisterExtension
+  static final DynamicTestTimeout TIMEOUT =
+      DynamicTestTimeout.extendedBy(Duration.ofSeconds(3).multipliedBy(HISTORIES));
+
   @Override
   protected ControllerUnderTest start(ContractEnvironment env) {
     var controller = ClaimHealthController.builder(env.driverName()).eventHistory(false).build();
@@ -40,8 +50,6 @@ class EngineContractTest extends ControllerContract {
 
   @Override
   protected void configure(ContractOptions options) {
-    options
-        .enable(ContractRule.values())
-        .histories(Integer.getInteger("csihealth.histories", 100) / 20);
+    options.enable(ContractRule.values()).histories(HISTORIES);
   }
 }

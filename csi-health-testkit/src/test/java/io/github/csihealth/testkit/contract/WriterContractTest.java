@@ -11,11 +11,14 @@ import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.HealthReconciler;
+import io.github.csihealth.testkit.support.DynamicTestTimeout;
 import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The engine keeps every rule on each version, and writers that do not use it pass too. */
+@ExtendWith(DynamicTestTimeout.class)
 class WriterContractTest {
   private abstract static class EngineOnPods extends PodWriterContract {
     @Override

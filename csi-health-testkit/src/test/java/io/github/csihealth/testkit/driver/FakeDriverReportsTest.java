@@ -32,6 +32,7 @@ import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries;
+import io.github.csihealth.testkit.support.TryTimeout;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -54,8 +55,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 
 /** A fake driver with reports responds as a real {@link HealthService} with the same reports. */
+@AddLifecycleHook(TryTimeout.class)
 class FakeDriverReportsTest {
   private static final Map<String, String> SECRETS = Map.of("password", "hunter2hunter2");
   private static final VolumeHealthReport SLOW =

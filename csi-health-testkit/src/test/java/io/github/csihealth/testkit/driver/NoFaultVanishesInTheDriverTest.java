@@ -17,15 +17,18 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.TracedFaults;
 import io.github.csihealth.testkit.TracedFaults.Fault;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries;
+import io.github.csihealth.testkit.support.TryTimeout;
 import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AfterProperty;
 
 /** Each fault that a test gives a {@link FakeDriver} reaches a poller, or its loss is named. */
+@AddLifecycleHook(TryTimeout.class)
 class NoFaultVanishesInTheDriverTest {
   private static final NodeHealthPoller.Volume MOUNT = new NodeHealthPoller.Volume("vol", "/a", "");
 

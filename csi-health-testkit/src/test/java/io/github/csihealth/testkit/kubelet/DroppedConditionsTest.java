@@ -9,6 +9,7 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import io.github.csihealth.testkit.support.TryTimeout;
 import java.util.List;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
@@ -18,10 +19,12 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tag;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AfterContainer;
 
 /** Whatever a driver says, and in whatever order: what is not stored has a reason. */
 @Tag("slow")
+@AddLifecycleHook(TryTimeout.class)
 class DroppedConditionsTest {
 
   private static final FakeDriver DRIVER = FakeDriver.start();

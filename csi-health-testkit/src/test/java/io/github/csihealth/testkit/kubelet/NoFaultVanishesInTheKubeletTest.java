@@ -12,18 +12,21 @@ import io.github.csihealth.testkit.TracedFaults.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.kubelet.FakeKubelet.Problem;
+import io.github.csihealth.testkit.support.TryTimeout;
 import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AfterProperty;
 
 /**
  * Each fault of a driver is stored, or the poll names its loss. The node has a second driver, whose
  * kubelet polls before and after.
  */
+@AddLifecycleHook(TryTimeout.class)
 class NoFaultVanishesInTheKubeletTest {
   private static final String CSI_NODE =
       """

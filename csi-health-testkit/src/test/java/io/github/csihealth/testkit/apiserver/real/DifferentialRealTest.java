@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.apiserver.real;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static java.util.concurrent.TimeUnit.HOURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Random writes and deletions get the same responses from the server in memory and from a real one,
@@ -95,6 +97,7 @@ class DifferentialRealTest {
   }
 
   @Test
+  @Timeout(value = 3, unit = HOURS) // The nightly build compares 40 times as many objects.
   void writesOfHealthHaveTheSameOutcome() throws Exception {
     if (inMemory.version() == V1_37) {
       ToolsCondition.assume("kube-apiserver-oldest");
@@ -254,7 +257,7 @@ class DifferentialRealTest {
             default -> "{\"drivers\": []}";
           };
       String object =
-          "{\"metadata\": {\"name\": \"object-%d\"}, \"spec\": %s}".formatted(seed, spec);
+          "{\"metadata\": {\"name\": \"object-%s\"}, \"spec\": %s}".formatted(seed, spec);
       String path = collection + "/object-" + seed;
       for (Rest server : List.of(real, simple)) {
         assertThat(server.post(collection, object).code()).isEqualTo(201);
