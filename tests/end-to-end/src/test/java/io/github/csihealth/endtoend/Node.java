@@ -3,8 +3,8 @@ package io.github.csihealth.endtoend;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 
 import com.google.common.collect.MoreCollectors;
-import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.support.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.examples.monitor.MonitorProcess;
-import io.github.csihealth.examples.monitor.Ports;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.support.NeedsTools;
+import io.github.csihealth.testkit.support.Ports;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;

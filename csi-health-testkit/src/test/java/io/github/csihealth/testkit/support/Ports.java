@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor;
+package io.github.csihealth.testkit.support;
 
 import java.io.IOException;
 import java.net.ServerSocket;
