@@ -13,10 +13,10 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
+import io.github.csihealth.testkit.support.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -172,10 +172,7 @@ class MyControllerOnAClusterTest {
   }
 
   private Replica start(Path kubeconfig, Path vendor) throws IOException {
-    int port;
-    try (var free = new ServerSocket(0)) {
-      port = free.getLocalPort();
-    }
+    int port = Ports.free();
     Path log = folder.resolve(port + ".log");
     var command =
         new ProcessBuilder(

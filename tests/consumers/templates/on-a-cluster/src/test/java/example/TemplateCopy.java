@@ -3,10 +3,9 @@ package example;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
+import io.github.csihealth.testkit.support.Ports;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,10 +72,7 @@ final class TemplateCopy {
 
   /** Starts a script. The shell replaces itself with java, so that signals reach the program. */
   Program start(String script, String kubeconfig) throws IOException {
-    int port;
-    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = Ports.free();
     Path log = folder.resolveSibling("log-" + programs.size());
     Path config = Files.writeString(folder.resolveSibling("config-" + programs.size()), kubeconfig);
     var shell = new ProcessBuilder("sh", "-ec", script.replaceAll("(?m)^java ", "exec java "));
