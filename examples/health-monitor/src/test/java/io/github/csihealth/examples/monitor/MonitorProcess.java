@@ -2,7 +2,6 @@ package io.github.csihealth.examples.monitor;
 
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Suppliers;
@@ -127,19 +126,28 @@ public final class MonitorProcess {
 
   /** Waits for the process to end by itself. */
   public int exitCode() throws InterruptedException {
-    if (!process.waitFor(60, SECONDS)) {
-      throw new AssertionError("it does not end: " + output());
+    try {
+      eventually("the monitor exits", () -> !process.isAlive());
+    } catch (AssertionError e) {
+      throw new AssertionError("it does not end: " + output(), e);
     }
-    return process.exitValue();
+    return process.waitFor();
   }
 
-  /** Ends it by SIGTERM, and kills it if that is not enough. */
+  /** Ends it by SIGTERM, unless it has exited. Fails if its shutdown does not complete. */
   public void stop() throws InterruptedException {
-    process.destroy();
-    if (!process.waitFor(20, SECONDS)) {
-      process.destroyForcibly().waitFor();
-      throw new AssertionError("it did not end after SIGTERM: " + output());
+    if (!process.isAlive()) {
+      return;
     }
+    int earlierOutput = output().length();
+    process.destroy();
+    try {
+      exitCode();
+    } finally {
+      kill();
+    }
+    // A shutdown that hangs also ends in an exit, after the grace period, but without this line.
+    assertThat(output().substring(earlierOutput)).as("the log after SIGTERM").contains("stopped");
   }
 
   /** Ends it at once. */

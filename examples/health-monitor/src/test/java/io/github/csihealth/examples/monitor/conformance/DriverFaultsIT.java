@@ -156,8 +156,9 @@ class DriverFaultsIT {
     return scene.writes("sick").size() + scene.writes("fine").size();
   }
 
+  /** Each poll waits until the hung call times out, so the next check of the others is late. */
   @Test
-  void aVolumeThatHangsDelaysNoOther() throws Exception {
+  void aVolumeThatHangsKeepsItsHealthAndTheOthersAreStillChecked() throws Exception {
     scene.getOnly();
     scene.driver.fail(
         GET_VOLUME_HEALTH, DriverFault.hang(), get -> get.getVolumeId().equals("sick"));

@@ -66,6 +66,13 @@ final class Scene {
     driver.close();
   }
 
+  /** Ends the monitor without a shutdown, which would wait for its writes. */
+  void killMonitor() {
+    if (monitor != null) {
+      monitor.kill();
+    }
+  }
+
   // ---- The driver
 
   /** What the driver says of a volume from now on; nothing for healthy. */

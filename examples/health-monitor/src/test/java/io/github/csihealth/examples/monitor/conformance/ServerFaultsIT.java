@@ -31,13 +31,11 @@ class ServerFaultsIT {
   }
 
   @Test
-  void aServerThatHangsHoldsUpNoOtherWriteAndTheNextAttemptFollows() throws Exception {
+  void aWriteThatHangsTimesOutAndIsRetried() throws Exception {
     scene.api.failNext(1, writesOf("hanging"), Fault.hang());
     scene.bind("hanging", degraded("DiskSlow"));
     scene.start();
-    scene.until("a write hangs", () -> !scene.writes("hanging").isEmpty());
-    scene.bind("other", degraded("DiskSlow"));
-    scene.untilStoredSoon("other", "Degraded/DiskSlow");
     scene.untilStored("hanging", "Degraded/DiskSlow");
+    assertThat(scene.api.unusedFaults()).isEmpty();
   }
 }

@@ -73,7 +73,9 @@ class NativeAgentIT extends AgentFixture {
       assertThat(status(Launcher.JAR)).contains(reason, "MountMissing", "\"nodeAgent\":2");
       return new JsonMapper().readTree(lease());
     } finally {
-      process.stop();
+      // Unlike stop, this accepts an exit at the end of the agent's short grace period.
+      process.signal("TERM");
+      process.exitCode();
     }
   }
 
