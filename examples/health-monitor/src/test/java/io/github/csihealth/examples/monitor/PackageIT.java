@@ -216,21 +216,22 @@ class PackageIT {
   @Test
   @EnabledOnOs({OS.LINUX, OS.MAC})
   void sigtermStopsTheSidecar() throws Exception {
-    String kubeconfig =
-        """
-        clusters: [{name: test, cluster: {server: "http://127.0.0.1:1"}}]
-        contexts: [{name: test, context: {cluster: test}}]
-        current-context: test
-        """;
-    Files.writeString(folder.resolve("kubeconfig"), kubeconfig);
-    Process monitor = start(Map.of(), "run", "--kubeconfig=kubeconfig", "--csi-address=/none");
-    try {
-      BufferedReader log = monitor.errorReader(UTF_8);
-      assertThat(log.readLine()).contains(" health-monitor ").containsPattern(", release \\d+$");
-      monitor.destroy();
-      assertThat(monitor.waitFor()).isEqualTo(143);
-    } finally {
-      monitor.destroyForcibly();
+    try (var server = InMemoryApiServer.start();
+        var driver = FakeDriver.start()) {
+      Files.writeString(folder.resolve("kubeconfig"), server.kubeconfig());
+      Process monitor =
+          start(Map.of(), "run", "--kubeconfig=kubeconfig", "--csi-address=" + driver.endpoint());
+      try {
+        BufferedReader log = monitor.errorReader(UTF_8);
+        assertThat(log.readLine()).contains(" health-monitor ").containsPattern(", release \\d+$");
+        // A shell would exit with the same code, and leave the JVM running.
+        assertThat(monitor.descendants()).as("the JVM has replaced the launcher").isEmpty();
+        monitor.destroy();
+        assertThat(monitor.waitFor()).isEqualTo(143);
+      } finally {
+        monitor.descendants().forEach(ProcessHandle::destroyForcibly);
+        monitor.destroyForcibly();
+      }
     }
   }
 
