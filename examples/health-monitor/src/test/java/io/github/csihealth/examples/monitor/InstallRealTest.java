@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.github.csihealth.testkit.support.NeedsTools;
 import java.nio.file.Files;
@@ -208,28 +209,29 @@ class InstallRealTest {
 
   @ParameterizedTest
   @CsvSource({
-    "statefulset, sidecar, annotations, persistentvolumeclaims, patch",
-    "statefulset, sidecar, secrets, secrets, get",
-    "deployment, component, annotations, persistentvolumeclaims, patch",
-    "deployment, component, secrets, secrets, get"
+    "statefulset, sidecar, annotations, HEALTH_MONITOR_ANNOTATE_CLAIMS, persistentvolumeclaims, patch",
+    "statefulset, sidecar, secrets, HEALTH_MONITOR_USE_VOLUME_SECRETS, secrets, get",
+    "deployment, component, annotations, HEALTH_MONITOR_ANNOTATE_CLAIMS, persistentvolumeclaims, patch",
+    "deployment, component, secrets, HEALTH_MONITOR_USE_VOLUME_SECRETS, secrets, get"
   })
   void optionalComponentsSetAVariableAndAddAPermission(
-      String driver, String component, String other, String resource, String verb)
+      String driver, String component, String other, String variable, String resource, String verb)
       throws Exception {
     build(driver(driver), "", component);
-    int variables = monitors.get(0).path("env").size();
+    List<JsonNode> expected = Lists.newArrayList(monitors.get(0).path("env"));
+    expected.add(yaml("{name: %s, value: 'true'}".formatted(variable)));
     Map<String, JsonNode> after = build(driver(driver), "", component, other);
     assertThat(monitors).hasSize(1);
     assertThat(containersBehind).isZero();
-    assertThat(monitors.get(0).path("env")).hasSize(variables + 1);
+    assertThat(monitors.get(0).path("env")).containsExactlyInAnyOrderElementsOf(expected);
     assertThat(after.entrySet())
         .filteredOn(object -> object.getKey().matches("ClusterRole .*health-monitor.*"))
         .singleElement()
         .satisfies(
             role -> {
               JsonNode added = Iterables.getLast(role.getValue().path("rules"));
-              assertThat(added.at("/resources/0").asText()).isEqualTo(resource);
-              assertThat(added.at("/verbs/0").asText()).isEqualTo(verb);
+              String rule = "{apiGroups: [''], resources: [%s], verbs: [%s]}";
+              assertThat(added).isEqualTo(yaml(rule.formatted(resource, verb)));
             });
   }
 
@@ -255,8 +257,8 @@ class InstallRealTest {
     assertThat(parse(new Shell(folder, "").run("kubectl kustomize " + folder)))
         .isEqualTo(withoutSecrets);
     assertThat(containersBehind).isZero();
-    assertThat(Iterables.getOnlyElement(monitors).path("env").findValuesAsText("name"))
-        .contains("HEALTH_MONITOR_USE_VOLUME_SECRETS");
+    assertThat(Iterables.getOnlyElement(monitors).path("env"))
+        .contains(yaml("{name: HEALTH_MONITOR_USE_VOLUME_SECRETS, value: 'true'}"));
   }
 
   @ParameterizedTest

@@ -52,16 +52,17 @@ class InstallRealIT {
     String before = shell.run(pods);
     shell.run(Shell.readme("--type=json"));
     assertThat(shell.run(pods)).contains("\"image\":\"health-monitor:latest\"");
-    eventually("it may write", () -> mayWrite("storage:disk-csi-controller-sa"));
+    awaitPermissions("storage:disk-csi-controller-sa", "yes", "yes");
+    awaitPermissions("file-csi:file-csi", "yes", "yes");
 
     shell.run(Shell.readme("kubectl delete"));
     shell.run("kubectl delete -k " + folder.resolve("scraped"));
     assertThat(shell.run(pods)).isEqualTo(before);
-    eventually("the right has gone", () -> !mayWrite("storage:disk-csi-controller-sa"));
-    eventually("the right has gone", () -> !mayWrite("file-csi:file-csi"));
+    awaitPermissions("storage:disk-csi-controller-sa", "no", "no");
+    awaitPermissions("file-csi:file-csi", "no", "no");
     assertThat(
             List.of("storage:nas-csi", "storage:pool-csi", "block-csi:block-csi-driver-controller"))
-        .allMatch(this::mayWrite);
+        .allSatisfy(account -> assertThat(permissions(account)).containsExactly("yes", "yes"));
   }
 
   @ParameterizedTest
@@ -117,8 +118,15 @@ class InstallRealIT {
     return kustomization;
   }
 
-  /** Whether a service account may write health and take the lease in its namespace. */
-  private boolean mayWrite(String account) {
+  private void awaitPermissions(String account, String mayWriteHealth, String mayUpdateLease) {
+    List<String> expected = List.of(mayWriteHealth, mayUpdateLease);
+    eventually(
+        "the permissions of " + account + " are " + expected,
+        () -> permissions(account).equals(expected));
+  }
+
+  /** Whether a service account may write health, and whether it may update a Lease: yes or no. */
+  private List<String> permissions(String account) {
     String namespace = account.substring(0, account.indexOf(':'));
     String question =
         "kubectl auth can-i --as=system:serviceaccount:%s -n %s ".formatted(account, namespace);
@@ -129,7 +137,8 @@ class InstallRealIT {
                   + "patch persistentvolumeclaims --subresource=status || true; "
                   + question
                   + "update leases.coordination.k8s.io || true")
-          .equals("yes\nyes\n");
+          .lines()
+          .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
