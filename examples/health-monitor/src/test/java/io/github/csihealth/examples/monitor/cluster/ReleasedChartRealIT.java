@@ -2,7 +2,12 @@ package io.github.csihealth.examples.monitor.cluster;
 
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Streams;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.csi.mount.MountHealth;
@@ -19,17 +24,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** The values and the RBAC of a released chart keep working. */
 @OnRealCluster
@@ -66,22 +76,62 @@ class ReleasedChartRealIT {
         }) {
       String released = shell.run(template.formatted(baseline.resolve("chart"), baseline, values));
       String current = shell.run(template.formatted("chart", baseline, values));
-      assertThat(settings(current)).as(values).containsAll(settings(released).toList());
+      assertThat(missing("", objects(released), objects(current))).as(values).isEmpty();
     }
   }
 
+  /** Parses manifests into one tree, with a field for each object. */
+  private static JsonNode objects(String manifests) {
+    var json = new JsonMapper();
+    ObjectNode objects = json.createObjectNode();
+    for (Object each : new Load(LoadSettings.builder().build()).loadAllFromString(manifests)) {
+      if (each != null) {
+        JsonNode object = json.valueToTree(each);
+        objects.set(
+            object.path("kind").asText() + " " + object.at("/metadata/name").asText(), object);
+      }
+    }
+    return objects;
+  }
+
   /**
-   * The lines of manifests, without the chart's version, the prose that may be reworded, and the
-   * rules' expressions and the PVC alerts' {@code keep_firing_for}, whose behavior the tests of the
-   * alerts check.
+   * Returns the path and value of each released setting that the current tree lacks. The current
+   * tree may have more fields and list items, in any order.
    */
-  private static Stream<String> settings(String manifests) {
-    return manifests
-        .replaceAll("(?m)^( +)(expr:.*|keep_firing_for: 15m)\n(\\1 .*\n)*", "")
-        .lines()
-        .map(String::strip)
-        .filter(line -> !line.startsWith("helm.sh/chart:"))
-        .filter(line -> line.matches("(- )?(\\S+:)? ?\\S+") && !line.startsWith("#"));
+  private static List<String> missing(String path, JsonNode released, JsonNode current) {
+    if (released.equals(current) || mayChange(path, released)) {
+      return List.of();
+    }
+    var missing = new ArrayList<String>();
+    if (released.isObject() && current.isObject()) {
+      for (Map.Entry<String, JsonNode> field : released.properties()) {
+        String name = field.getKey();
+        missing.addAll(missing(path + "/" + name, field.getValue(), current.path(name)));
+      }
+    } else if (released.isArray() && current.isArray()) {
+      for (int i = 0; i < released.size(); i++) {
+        missing.addAll(missingInClosestItem(path + "/" + i, released.get(i), current));
+      }
+    } else {
+      missing.add(path + ": " + released);
+    }
+    return missing;
+  }
+
+  private static List<String> missingInClosestItem(String path, JsonNode released, JsonNode items) {
+    return Streams.stream(items)
+        .map(item -> missing(path, released, item))
+        .min(Comparator.comparingInt(List::size))
+        .orElse(List.of(path + ": " + released));
+  }
+
+  /**
+   * Whether this is the chart's version, prose that may be reworded, a rule's expression or a PVC
+   * alert's {@code keep_firing_for}. The tests of the alerts check the behavior of the last two.
+   */
+  private static boolean mayChange(String path, JsonNode released) {
+    return path.matches(".*/(helm.sh/chart|summary|description|message|expr)")
+        || (path.endsWith("/keep_firing_for") && released.asText().equals("15m"));
   }
 
   @ParameterizedTest
@@ -108,26 +158,30 @@ class ReleasedChartRealIT {
     var thread = Executors.newSingleThreadExecutor();
     try (var connection = ApiConnection.open(Config.fromKubeconfig(kubeconfigOfAgentOn(node)));
         var agent = new NodeAgent(connection, settingsFor(node), Optional.empty())) {
-      var unused =
+      Future<Boolean> result =
           thread.submit(
               () -> {
                 agent.run();
                 return true;
               });
-      for (int count = 1; count <= 2; count++) {
-        awaitEvent(namespace, "VolumeHealthAbnormal", count);
-        eventually("the pod is annotated", () -> isAnnotated(pod));
-        Files.delete(mount);
-        Files.createSymbolicLink(mount, Path.of("/proc"));
-        awaitEvent(namespace, "VolumeHealthRecovered", count);
-        eventually("the annotation is removed", () -> !isAnnotated(pod));
-        Files.delete(mount);
-        Files.createDirectory(mount);
+      try {
+        for (int count = 1; count <= 2; count++) {
+          awaitEvent(namespace, "VolumeHealthAbnormal", count);
+          eventually("the pod is annotated", () -> isAnnotated(pod));
+          Files.delete(mount);
+          Files.createSymbolicLink(mount, Path.of("/proc"));
+          awaitEvent(namespace, "VolumeHealthRecovered", count);
+          eventually("the annotation is removed", () -> !isAnnotated(pod));
+          Files.delete(mount);
+          Files.createDirectory(mount);
+        }
+        assertThat(agent.readiness()).isEqualTo(new ProbeResult(true, "ok"));
+      } finally {
+        thread.shutdownNow();
+        eventually("the agent stops", thread::isTerminated);
+        // If the agent has failed, this replaces the failure of a wait with its cause.
+        assertThatThrownBy(result::get).cause().isInstanceOf(InterruptedException.class);
       }
-      assertThat(agent.readiness()).isEqualTo(new ProbeResult(true, "ok"));
-    } finally {
-      thread.shutdownNow();
-      assertThat(thread.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
     }
   }
 
