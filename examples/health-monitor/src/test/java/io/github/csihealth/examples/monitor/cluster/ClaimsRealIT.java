@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.examples.monitor.cluster.ApiProxy.Request;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
@@ -43,15 +44,18 @@ class ClaimsRealIT {
     monitor.bind("data", SLOW);
     monitor.untilStored("data", "Degraded/DiskSlow: 5 s");
     PersistentVolumeClaim before = withoutHealth("data");
-    String since = since("data");
+    Instant firstWrite = since("data");
+    // Stored times are whole seconds, so a new time could equal that of the first write.
+    Instant anHourEarlier = firstWrite.minus(Duration.ofHours(1));
+    setSince("data", anHourEarlier);
 
     monitor.driver.setHealth("data", entry(DEGRADED, "DiskSlow", "7 s"));
     monitor.untilStored("data", "Degraded/DiskSlow: 7 s");
-    assertThat(since("data")).as("only the message has changed").isEqualTo(since);
+    assertThat(since("data")).as("only the message has changed").isEqualTo(anHourEarlier);
 
     monitor.driver.setHealth("data", SLOW, entry(DATA_LOSS, "BlocksLost", "17 blocks"));
     monitor.untilStored("data", "DataLoss/BlocksLost: 17 blocks", "Degraded/DiskSlow: 5 s");
-    assertThat(Instant.parse(since("data"))).isBetween(Instant.parse(since), Instant.now());
+    assertThat(since("data")).isBetween(firstWrite, Instant.now());
 
     monitor.driver.setHealth(
         "data",
@@ -70,8 +74,19 @@ class ClaimsRealIT {
     return monitor.claim(claim).get().getStatus().getHealthStatus();
   }
 
-  private String since(String claim) {
-    return monitor.claim(claim).get().getStatus().getHealthStatus().getLastTransitionTime();
+  private Instant since(String claim) {
+    return Instant.parse(
+        monitor.claim(claim).get().getStatus().getHealthStatus().getLastTransitionTime());
+  }
+
+  /** Changes the stored lastTransitionTime, and waits until the monitor has seen that. */
+  private void setSince(String claim, Instant time) {
+    monitor.patchStatus(
+        claim,
+        "{\"status\": {\"healthStatus\": {\"lastTransitionTime\": \"%s\"}}}".formatted(time));
+    // The watch delivers changes in order.
+    monitor.bind("after-" + claim, SLOW);
+    monitor.untilStored("after-" + claim, "Degraded/DiskSlow: 5 s");
   }
 
   private PersistentVolumeClaim withoutHealth(String name) {
