@@ -5,8 +5,6 @@ import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static io.github.csihealth.testkit.driver.FakeDriver.health;
 import static io.github.csihealth.testkit.driver.FakeDriver.page;
-import static io.github.csihealth.testkit.support.Eventually.eventually;
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -16,28 +14,30 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.examples.monitor.cluster.ApiProxy.Request;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
- * Replicas of the monitor, whose drivers report something else at each poll, so that the leader
- * always writes. Each test ends the leader. Then another one leads, also in the next test.
+ * A leader and a standby, whose drivers report something else at each poll, so that the leader
+ * always writes. Each test ends the leader.
  */
 @OnRealCluster
 @Order(1)
 class LeaderElectionRealIT {
 
-  private static final long LEASE = SECONDS.toNanos(6);
-  private static final long RENEW_DEADLINE = SECONDS.toNanos(4);
+  private static final Duration SHORT_LEASE = Duration.ofSeconds(6);
+  private static final Duration SHORT_DEADLINE = Duration.ofSeconds(4);
+
+  /** Neither expires during a test. */
+  private static final Duration LONG_LEASE = Duration.ofHours(2);
+
+  private static final Duration LONG_DEADLINE = Duration.ofHours(1);
 
   /**
    * How often a standby may read a Lease before it takes it. Reads are at least a second apart, so
@@ -48,35 +48,50 @@ class LeaderElectionRealIT {
 
   private static final int LEASE_LOST = 11;
 
-  /** One for each test, and one that is left. */
-  private static final int REPLICAS = 5;
-
   private final RealCluster cluster = RealCluster.shared();
-  private final String namespace = cluster.newNamespace();
   private final AtomicInteger changes = new AtomicInteger();
-  private final List<Replica> replicas = new ArrayList<>();
   private Replica leader;
+  private Replica standby;
 
-  @BeforeAll
-  void start() throws Exception {
-    for (int i = 0; i < REPLICAS; i++) {
-      replicas.add(startReplica());
-    }
-    for (Replica each : replicas) {
-      each.until("it sees the lease", () -> !each.api.requests(Request::isOfLease).isEmpty());
-    }
-    replicas.get(0).bindTo("data", "vol-1");
-    leader = nextLeader();
+  @BeforeEach
+  void createReplicas() throws IOException {
+    leader = new Replica(cluster);
+    standby = new Replica(cluster, leader.namespace);
+    leader.bindTo("data", "vol-1");
   }
 
-  private Replica startReplica() throws IOException {
-    var replica = new Replica(cluster, namespace);
+  @AfterEach
+  void close() throws IOException {
+    leader.close();
+    standby.close();
+  }
+
+  /**
+   * Starts both replicas, with this timing for the leader. The standby starts first, so that the
+   * leader need not meet a short deadline while another JVM starts. Until the leader has written,
+   * the standby cannot reach the Lease.
+   */
+  private void start(Duration lease, Duration renewDeadline) throws IOException {
+    standby.api.divert(
+        request -> request.isOfLease() && leader.patches("data").isEmpty(),
+        exchange -> exchange.sendResponseHeaders(503, -1));
+    startReplica(standby, LONG_LEASE, LONG_DEADLINE);
+    standby.until("the standby tries to read the Lease", () -> reads(standby).count() > 0);
+    startReplica(leader, lease, renewDeadline);
+    leader.until("the leader writes", () -> !leader.patches("data").isEmpty());
+    standby.until(
+        "the standby reads the Lease",
+        () -> reads(standby).anyMatch(time -> time > firstWrite(leader)));
+  }
+
+  private void startReplica(Replica replica, Duration lease, Duration renewDeadline)
+      throws IOException {
     reportChanges(replica);
-    return replica.start(
+    replica.start(
         "--leader-election",
         "--leader-election-namespace=" + RealCluster.DEPLOYED,
-        "--leader-election-lease-duration=6s",
-        "--leader-election-renew-deadline=4s",
+        "--leader-election-lease-duration=" + lease.toSeconds() + "s",
+        "--leader-election-renew-deadline=" + renewDeadline.toSeconds() + "s",
         "--leader-election-retry-period=1s");
   }
 
@@ -87,28 +102,14 @@ class LeaderElectionRealIT {
             page("", health("vol-1", entry(DEGRADED, "Change" + changes.incrementAndGet(), ""))));
   }
 
-  /** Waits until another one leads. */
-  private Replica nextLeader() {
-    Predicate<Replica> leads = each -> each != leader && !each.patches("data").isEmpty();
-    eventually("another one leads", () -> replicas.stream().anyMatch(leads));
-    return replicas.stream().filter(leads).findAny().orElseThrow();
+  private void awaitStandbyWrites() {
+    standby.until("the standby writes", () -> !standby.patches("data").isEmpty());
   }
 
-  @AfterEach
-  void onlyOneHasWrittenAtATime() throws Exception {
-    Replica next = nextLeader();
+  private void assertOnlyOneHasWrittenAtATime() {
+    awaitStandbyWrites();
     assertThat(leader.process().isAlive()).isFalse();
-    assertThat(lastWrite(leader)).isLessThan(firstWrite(next));
-    leader.close();
-    replicas.remove(leader);
-    leader = next;
-  }
-
-  @AfterAll
-  void close() throws Exception {
-    for (Replica each : replicas) {
-      each.close();
-    }
+    assertThat(lastWrite(leader)).isLessThan(firstWrite(standby));
   }
 
   private static long firstWrite(Replica replica) {
@@ -133,12 +134,10 @@ class LeaderElectionRealIT {
         .mapToLong(Request::time);
   }
 
-  /**
-   * Waits for the next leader, and returns when it took the Lease. That is its last attempt,
-   * because it may have lost the race for an earlier takeover.
-   */
+  /** Waits until the standby leads, and returns when it took the Lease. */
   private long takeover() {
-    return nextLeader().api.requests(Request::isOfLease).stream()
+    awaitStandbyWrites();
+    return standby.api.requests(Request::isOfLease).stream()
         .filter(this::isAcquisition)
         .mapToLong(Request::time)
         .max()
@@ -154,10 +153,18 @@ class LeaderElectionRealIT {
     return spec.getAcquireTime().equals(spec.getRenewTime());
   }
 
-  /** How often the next leader read the Lease from this time until it took the Lease. */
+  /** How often the standby read the Lease from this time until it took the Lease. */
   private long readsBeforeTakeover(long since) {
     long takeover = takeover();
-    return reads(nextLeader()).filter(time -> time > since && time < takeover).count();
+    return reads(standby).filter(time -> time > since && time < takeover).count();
+  }
+
+  private String holder() {
+    return lease().get().getSpec().getHolderIdentity();
+  }
+
+  private void releaseLease() {
+    setHolder("");
   }
 
   private void setHolder(String identity) {
@@ -173,62 +180,65 @@ class LeaderElectionRealIT {
         .admin
         .leases()
         .inNamespace(RealCluster.DEPLOYED)
-        .withName("external-health-monitor-leader-" + namespace + "-csihealth-example");
+        .withName("external-health-monitor-leader-" + leader.namespace + "-csihealth-example");
   }
 
   @Test
   void aStandbyLeadsAtOnceAfterTheLeaderIsTerminated() throws Exception {
+    start(LONG_LEASE, LONG_DEADLINE);
     leader.process().stop();
     // The leader has released the Lease, so the first read after its exit finds the Lease free.
     assertThat(readsBeforeTakeover(System.nanoTime())).isLessThanOrEqualTo(1);
+    assertOnlyOneHasWrittenAtATime();
   }
 
+  /** The Lease outlasts any pause of the machine, but not the leader's stall timeout. */
   @Test
   void aLeaderThatCannotRenewWritesNoMoreAndEndsBeforeTheLeaseDoes() throws Exception {
+    start(Duration.ofMinutes(1), SHORT_DEADLINE);
+    String identity = holder();
     var end = new CountDownLatch(1);
     long start = System.nanoTime();
     leader.api.divert(Request::isOfLease, exchange -> Uninterruptibles.awaitUninterruptibly(end));
-    assertThat(leader.process().exitCode()).isEqualTo(LEASE_LOST);
+    try {
+      assertThat(leader.process().exitCode()).isEqualTo(LEASE_LOST);
+    } finally {
+      end.countDown();
+    }
     long ended = System.nanoTime();
-    end.countDown();
+    assertThat(holder()).as("the Lease has not expired").isEqualTo(identity);
     long renewed = renewals(leader).filter(time -> time < start).max().orElseThrow();
     // The renew deadline starts between the read and the write of a renewal.
     long read = reads(leader).filter(time -> time < renewed).max().orElseThrow();
-    assertThat(ended - read).isGreaterThanOrEqualTo(RENEW_DEADLINE);
-    long takeover = takeover();
-    assertThat(lastWrite(leader)).isLessThan(takeover);
-    assertThat(ended).isLessThan(takeover);
+    assertThat(ended - read).isGreaterThanOrEqualTo(SHORT_DEADLINE.toNanos());
     assertThat(leader.process().output()).contains("error: Lease " + RealCluster.DEPLOYED);
+
+    releaseLease();
+    assertThat(lastWrite(leader)).isLessThan(takeover());
+    assertOnlyOneHasWrittenAtATime();
   }
 
-  /**
-   * The leader gets its Lease back after one read, so a leader that waited for its renew deadline
-   * would never exit.
-   */
   @Test
   void aLeaderExitsWhenItsLeaseIsTaken() throws Exception {
-    Replica replica = leader;
-    String identity = lease().get().getSpec().getHolderIdentity();
+    start(LONG_LEASE, LONG_DEADLINE);
     setHolder("somebody else");
-    replica.api.divert(
-        request -> request.isOfLease() && request.method().equals("GET"),
-        exchange -> {
-          replica.api.pass(exchange);
-          setHolder(identity);
-        });
-    assertThat(replica.process().exitCode()).isEqualTo(LEASE_LOST);
+    assertThat(leader.process().exitCode()).isEqualTo(LEASE_LOST);
+
+    releaseLease();
+    assertOnlyOneHasWrittenAtATime();
   }
 
   /** For the others, it is the same as if the leader was killed. */
   @Test
   void aLeaderThatIsSuspendedIsReplacedAfterTheLeaseAndWritesNothingWhenItGoesOn()
       throws Exception {
+    start(SHORT_LEASE, SHORT_DEADLINE);
     leader.driver.recover(LIST_VOLUME_HEALTH); // So that no write is under way.
     leader.awaitPolls(2);
     leader.process().signal("STOP");
     long takeover = takeover();
     long renewed = renewals(leader).max().orElseThrow();
-    assertThat(takeover - renewed).isGreaterThanOrEqualTo(LEASE);
+    assertThat(takeover - renewed).isGreaterThanOrEqualTo(SHORT_LEASE.toNanos());
     assertThat(readsBeforeTakeover(renewed)).isLessThanOrEqualTo(MAX_READS_OF_A_LEASE);
 
     int writes = leader.patches("data").size();
@@ -236,5 +246,6 @@ class LeaderElectionRealIT {
     leader.process().signal("CONT");
     assertThat(leader.process().exitCode()).isEqualTo(LEASE_LOST);
     assertThat(leader.patches("data")).hasSize(writes);
+    assertOnlyOneHasWrittenAtATime();
   }
 }
