@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor.cluster;
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
 import static io.github.csihealth.examples.monitor.cluster.RealCluster.DEPLOYED;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,10 +13,12 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.authorization.v1.SubjectAccessReviewBuilder;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBinding;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import io.fabric8.kubernetes.api.model.rbac.Role;
+import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -44,9 +47,10 @@ class AccessRealIT {
 
   @Test
   void aFaultAndItsRecoveryEmitTwoEventsAndUseEveryGrantedPermission() throws Exception {
+    createAccountWithTheDeployedRoles("audited");
     try (var monitor = new Replica(cluster)) {
       monitor.bind("data");
-      monitor.start("--leader-election", "--leader-election-namespace=" + DEPLOYED);
+      monitor.startAs("audited", "--leader-election", "--leader-election-namespace=" + DEPLOYED);
       for (int i = 0; i < 2; i++) {
         monitor.driver.setHealth("data", entry(DEGRADED, "DiskSlow", "5 s"));
         monitor.untilStored("data", "Degraded/DiskSlow: 5 s");
@@ -61,7 +65,7 @@ class AccessRealIT {
                       Set.of("Warning VolumeHealthAbnormal 2", "Normal VolumeHealthRecovered 2")));
       monitor.process().stop();
     }
-    List<JsonNode> requests = cluster.requestsOf(RealCluster.ACCOUNT);
+    List<JsonNode> requests = cluster.requestsOf("audited");
     assertThat(requests)
         .extracting(request -> request.at("/responseStatus/code").asInt())
         .doesNotContain(401, 403);
@@ -71,6 +75,56 @@ class AccessRealIT {
                 .filter(right -> !right.equals("create selfsubjectaccessreviews")) // Open to all.
                 .collect(Collectors.toSet()))
         .isEqualTo(granted());
+  }
+
+  /** Other test classes use the deployed account, so its audit log has their requests too. */
+  private void createAccountWithTheDeployedRoles(String account) {
+    var name = new ObjectMetaBuilder().withNamespace(DEPLOYED).withName(account).build();
+    ClusterRoleBinding clusterBinding = object(ClusterRoleBinding.class);
+    clusterBinding.setMetadata(name);
+    clusterBinding.getSubjects().get(0).setName(account);
+    RoleBinding binding = object(RoleBinding.class);
+    binding.setMetadata(name);
+    binding.getSubjects().get(0).setName(account);
+    cluster
+        .admin
+        .resourceList(
+            new ServiceAccountBuilder().withMetadata(name).build(), clusterBinding, binding)
+        .create();
+    awaitRoles(account);
+  }
+
+  /** Waits until the API server has loaded the account's ClusterRole and its Role for Leases. */
+  private void awaitRoles(String account) {
+    eventually(
+        "the roles of " + account + " apply",
+        () ->
+            isAllowed(account, "", "persistentvolumeclaims", "list")
+                && isAllowed(account, "coordination.k8s.io", "leases", "update"));
+  }
+
+  private boolean isAllowed(String account, String group, String resource, String verb) {
+    var review =
+        new SubjectAccessReviewBuilder()
+            .withNewSpec()
+            .withUser("system:serviceaccount:" + DEPLOYED + ":" + account)
+            .withNewResourceAttributes()
+            .withNamespace(DEPLOYED)
+            .withGroup(group)
+            .withResource(resource)
+            .withName("mine") // The only Lease that the role in UPSTREAM allows.
+            .withVerb(verb)
+            .endResourceAttributes()
+            .endSpec()
+            .build();
+    return cluster
+        .admin
+        .authorization()
+        .v1()
+        .subjectAccessReview()
+        .create(review)
+        .getStatus()
+        .getAllowed();
   }
 
   private Set<String> events(String namespace) {
@@ -189,6 +243,7 @@ class AccessRealIT {
   @Test
   void upstreamRbacSufficesWithOneMorePermissionAndOneLease() throws Exception {
     cluster.admin.load(new ByteArrayInputStream(UPSTREAM.getBytes(UTF_8))).create();
+    awaitRoles("upstream");
     try (var monitor = new Replica(cluster)) {
       monitor.bind("data", entry(DEGRADED, "DiskSlow", "5 s"));
       monitor.startAs(
