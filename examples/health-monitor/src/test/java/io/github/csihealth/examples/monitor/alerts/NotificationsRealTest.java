@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,8 +76,8 @@ class NotificationsRealTest {
 
   private final ListMultimap<String, String> notifications =
       Multimaps.synchronizedListMultimap(ArrayListMultimap.create());
-  private final AtomicInteger minute = new AtomicInteger();
   private final AtomicInteger lossyScrapes = new AtomicInteger();
+  private volatile IntSupplier minute = () -> 0;
 
   @Test
   void eachFaultNotifiesOnceAndResolvesAfterItsRepair(@TempDir Path folder) throws Exception {
@@ -88,10 +89,7 @@ class NotificationsRealTest {
     try (var alertmanager = startAlertmanager(folder.resolve("alertmanager"), address)) {
       for (int until : List.of(RESTART_OF_PROMETHEUS, END)) {
         try (var prometheus = startPrometheus(folder, address, alertmanager.address())) {
-          while (minute.get() < until) {
-            Thread.sleep(MINUTE.toMillis());
-            minute.incrementAndGet();
-          }
+          runClockUntil(until);
           assertThat(prometheus.get("/api/v1/rules").findValuesAsText("health")).containsOnly("ok");
         }
       }
@@ -104,6 +102,19 @@ class NotificationsRealTest {
             "both", "recreated", "moved", "agent-restarts", "scrapes-are-lost", "data-loss")
         .allSatisfy(
             (pvc, received) -> assertThat(received).as(pvc).containsExactly("firing", "resolved"));
+  }
+
+  /**
+   * Lets the minutes pass in real time, as they do for Prometheus, even if this thread is late. The
+   * clock then stands still, so that no fault begins or ends while Prometheus restarts.
+   */
+  private void runClockUntil(int last) throws InterruptedException {
+    int first = minute.getAsInt();
+    long start = System.nanoTime();
+    minute = () -> Math.min(last, first + (int) ((System.nanoTime() - start) / MINUTE.toNanos()));
+    while (minute.getAsInt() < last) {
+      Thread.sleep(100);
+    }
   }
 
   /** Alertmanager sends one notification per group. */
@@ -178,7 +189,7 @@ class NotificationsRealTest {
 
   private void scrape(HttpExchange exchange) throws IOException {
     String target = exchange.getRequestURI().getPath().substring("/metrics/".length());
-    int now = minute.get();
+    int now = minute.getAsInt();
     boolean isLost = target.equals("lossy") && lossyScrapes.incrementAndGet() % 10 == 0;
     boolean isRestarting = target.equals("restarted") && now >= 10 && now < 12;
     String samples =
@@ -198,7 +209,7 @@ class NotificationsRealTest {
     for (JsonNode alert : new JsonMapper().readTree(exchange.getRequestBody()).path("alerts")) {
       String pvc = alert.at("/labels/persistentvolumeclaim").asText();
       String status = alert.path("status").asText();
-      boolean isPremature = status.equals("resolved") && minute.get() < REPAIR;
+      boolean isPremature = status.equals("resolved") && minute.getAsInt() < REPAIR;
       // The other alerts say that these targets lack the metrics about the monitors themselves.
       if (!pvc.isEmpty()) {
         notifications.put(pvc, isPremature ? "resolved before the repair" : status);
