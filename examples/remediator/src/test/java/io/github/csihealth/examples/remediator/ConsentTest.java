@@ -1,10 +1,14 @@
 package io.github.csihealth.examples.remediator;
 
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.model.VolumeHealthStatusType;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -17,7 +21,18 @@ class ConsentTest {
   @ParameterizedTest
   @EnumSource(names = "UNKNOWN", mode = EnumSource.Mode.EXCLUDE)
   void eachKnownStatusIsAcceptedAndNamedInTheError(VolumeHealthStatusType status) {
-    assertThat(consentTo(status.value()).statuses()).contains(status);
+    assertThat(consentTo(status.value()).statuses()).containsOnly(INACCESSIBLE, status);
     assertThatThrownBy(() -> consentTo("other")).hasMessageContaining(status.value());
+  }
+
+  @Test
+  void withoutReplaceOnOnlyInaccessibleCounts() {
+    assertThat(Consent.of(Map.of(Remediator.REPLACE_AFTER, "5m")))
+        .contains(new Consent(Set.of(INACCESSIBLE), Duration.ofMinutes(5)));
+  }
+
+  @Test
+  void replaceOnAloneIsNoConsent() {
+    assertThat(Consent.of(Map.of(Remediator.REPLACE_ON, "Degraded"))).isEmpty();
   }
 }

@@ -134,6 +134,10 @@ final class Database {
             .build());
   }
 
+  Instant failureTime(String name) {
+    return Instant.parse(claim(name).getStatus().getHealthStatus().getLastTransitionTime());
+  }
+
   void repairDisk(String name) {
     setHealth(name, null);
   }

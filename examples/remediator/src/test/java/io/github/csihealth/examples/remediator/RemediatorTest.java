@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -462,13 +463,23 @@ class RemediatorTest {
 
   @Test
   void nothingIsDoneBeforeTheLimit() throws Exception {
-    database.start("db-0", Map.of(Remediator.REPLACE_AFTER, "2s"));
+    database.start("db-0", CONSENT);
     database.failDisk("db-0", Duration.ZERO);
-    Instant failure =
-        Instant.parse(database.claim("db-0").getStatus().getHealthStatus().getLastTransitionTime());
-    startRemediator(false);
-    database.await(() -> !database.events().isEmpty());
-    assertThat(Instant.now()).isAfterOrEqualTo(failure.plusSeconds(2));
+    database.start("db-1", Map.of(Remediator.REPLACE_AFTER, "soon")); // For awaitLooks.
+    var clock = new ManualClock(database.failureTime("db-0").plusSeconds(299));
+    operator =
+        RunningRemediator.start(
+            RunningRemediator.clientOf(server),
+            clock,
+            Duration.ofMillis(20),
+            "--act",
+            "--settle-time=0s");
+    awaitLooks(5);
+    assertThat(database.events("data-db-0")).isEmpty();
+
+    clock.advance(Duration.ofSeconds(1));
+    database.await(() -> !database.events("data-db-0").isEmpty());
+    assertThat(database.events("data-db-0")).first().isEqualTo("ReplacingVolume");
   }
 
   @Test

@@ -25,7 +25,7 @@ record RunningRemediator(Operator operator, HealthWatcher health) {
     return start(clientOf(server), clock, pause, arguments);
   }
 
-  private static RunningRemediator start(
+  static RunningRemediator start(
       KubernetesClient client, InstantSource clock, Duration pause, String... arguments) {
     Flags flags = Flags.parse(arguments);
     var operator =

@@ -1,0 +1,170 @@
+package io.github.csihealth.examples.remediator;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.runtime.HealthWatcher;
+import io.github.csihealth.testkit.ManualClock;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When a replacement begins. Each test moves the clock and calls the reconciler itself. */
+class SafetyChecksTest {
+  private static final Map<String, String> CONSENT = Map.of(Remediator.REPLACE_AFTER, "5m");
+  private static final Duration RESYNC = Duration.ofMinutes(1);
+
+  private final ManualClock clock = new ManualClock(Instant.parse("2026-12-01T12:00:00Z"));
+  private final InMemoryApiServer server = InMemoryApiServer.start(clock);
+  private final KubernetesClient client = RunningRemediator.clientOf(server);
+  private final Database database = new Database(client);
+  private HealthWatcher health;
+  private Remediator remediator;
+
+  @AfterEach
+  void stop() {
+    health.close();
+    client.close();
+    server.close();
+  }
+
+  @Test
+  void aVolumeIsReplacedOnceItHasFailedForReplaceAfter() throws Exception {
+    startFailedDatabase("db-0", CONSENT, INACCESSIBLE);
+    startRemediator("--act", "--settle-time=0s");
+
+    clock.advance(Duration.ofMinutes(4).plusSeconds(59));
+    reconcile("db-0");
+    assertThat(database.events()).isEmpty();
+
+    clock.advance(Duration.ofSeconds(1));
+    reconcile("db-0");
+    assertThat(database.events()).containsExactly("ReplacingVolume");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--act, 600", "--act --settle-time=30m, 1800"})
+  void noVolumeIsReplacedDuringTheSettleTimeAfterAStart(String flags, int seconds)
+      throws Exception {
+    startFailedDatabase("db-0", CONSENT, INACCESSIBLE);
+    database.start("db-1", Map.of()); // It may just have recovered from an outage.
+    clock.advance(Duration.ofHours(1));
+    startRemediator(flags.split(" "));
+    reconcile("db-0");
+
+    clock.advance(Duration.ofSeconds(seconds - 1));
+    reconcile("db-0");
+    assertThat(database.events()).doesNotContain("ReplacingVolume");
+
+    clock.advance(Duration.ofSeconds(1));
+    reconcile("db-0");
+    assertThat(database.events()).contains("ReplacingVolume");
+  }
+
+  @Test
+  void aLongWaitEndsAtTheNextResync() throws Exception {
+    startFailedDatabase("db-0", CONSENT, INACCESSIBLE);
+    startRemediator("--act", "--settle-time=0s");
+    assertThat(reconcile("db-0")).isEqualTo(RESYNC);
+
+    clock.advance(Duration.ofMinutes(4).plusSeconds(50));
+    assertThat(reconcile("db-0")).isEqualTo(Duration.ofSeconds(10));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DATA_LOSS,    ,         false",
+    "DEGRADED,     ,         false",
+    "DATA_LOSS,    Degraded, false",
+    "DEGRADED,     DataLoss, false",
+    "DATA_LOSS,    DataLoss, true",
+    "DEGRADED,     Degraded, true",
+    "INACCESSIBLE, DataLoss, true"
+  })
+  void aStatusOtherThanInaccessibleCountsOnlyIfReplaceOnNamesIt(
+      VolumeHealthStatusType status, String replaceOn, boolean isReplaced) throws Exception {
+    startFailedDatabase("db-0", CONSENT, status);
+    if (replaceOn != null) {
+      database.annotate("db-0", Map.of(Remediator.REPLACE_ON, replaceOn));
+    }
+    clock.advance(Duration.ofHours(1));
+    startRemediator("--act", "--settle-time=0s");
+
+    reconcile("db-0");
+    assertThat(database.events().contains("ReplacingVolume")).isEqualTo(isReplaced);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--dry-run, DryRun", "--act --require-heartbeat, NotReplacingVolume"})
+  void aDryRunOrAMissingHeartbeatChangesNoPv(String flags, String event) throws Exception {
+    startFailedDatabase("db-0", CONSENT, INACCESSIBLE);
+    clock.advance(Duration.ofHours(1));
+    startRemediator((flags + " --settle-time=0s --heartbeat-namespace=storage").split(" "));
+    server.clearRequests();
+
+    reconcile("db-0");
+    assertThat(database.events()).containsExactly(event);
+    assertThat(server.requestCount("update", "persistentvolumes", "")).isZero();
+  }
+
+  @Test
+  void aReplacementDoesNotBeginWithoutItsEvent() throws Exception {
+    startFailedDatabase("db-0", CONSENT, INACCESSIBLE);
+    clock.advance(Duration.ofHours(1));
+    startRemediator("--act", "--settle-time=0s");
+    server.clearRequests();
+    server.failNext(1, ApiRequest.matching("create", "events", ""), Fault.status(400, "Denied"));
+
+    reconcile("db-0");
+    assertThat(server.requestCount("update", "persistentvolumes", "")).isZero();
+
+    reconcile("db-0");
+    assertThat(server.requestCount("update", "persistentvolumes", "")).isOne();
+  }
+
+  @Test
+  void consentThatWasWithdrawnDuringTheCheckDoesNotCount() throws Exception {
+    startFailedDatabase("db-0", CONSENT, INACCESSIBLE);
+    Claim before = server.claim("shop", "data-db-0");
+    database.annotate("db-0", Map.of(Remediator.REPLACE_AFTER, "24h"));
+    clock.advance(Duration.ofHours(1));
+    startRemediator("--act", "--settle-time=0s");
+
+    Decision decision = new Preflight(health, new Events(client, false), false).check(before);
+    assertThat(decision.reason()).isEqualTo(Decision.Reason.INCOMPLETE_VIEW);
+    assertThat(decision.message()).isEqualTo("The PVC has changed");
+  }
+
+  private void startFailedDatabase(
+      String name, Map<String, String> annotations, VolumeHealthStatusType status) {
+    database.start(name, annotations);
+    server.setHealth(
+        "shop",
+        "data-" + name,
+        clock.instant(),
+        new VolumeHealthCondition(status, "DiskFailure", ""));
+  }
+
+  private void startRemediator(String... arguments) throws Exception {
+    Flags flags = Flags.parse(arguments);
+    health = flags.watcher(client).clock(clock).start();
+    remediator = Remediator.of(client, health, flags, RESYNC);
+  }
+
+  /** Returns the delay until the next reconciliation. */
+  private Duration reconcile(String name) {
+    return remediator.reconcile(database.volume(database.claim(name).getSpec().getVolumeName()));
+  }
+}
