@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.scaler;
 
+import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -75,6 +76,32 @@ class ScalerTest {
   }
 
   @Test
+  void aPollOneSecondBeforeTheTenMinutesStopsNothing() {
+    clock.advance(Duration.ofSeconds(1));
+    report("data-db-1", INACCESSIBLE);
+    clock.advance(Duration.ofMinutes(9).plusSeconds(59));
+    expect(2);
+  }
+
+  @Test
+  void otherStatusesStopNothing() {
+    report("data-db-1", DEGRADED, DATA_LOSS);
+    clock.advance(Duration.ofMinutes(11));
+    expect(2);
+  }
+
+  @Test
+  void theClusterIsPolledEveryThirtySeconds() {
+    report("data-db-1", INACCESSIBLE);
+    clock.advance(Duration.ofMinutes(10));
+    report("data-db-1");
+    clock.advance(Duration.ofSeconds(29));
+    assertThat(database.replicas()).isZero();
+    clock.advance(Duration.ofSeconds(1));
+    assertThat(database.replicas()).isEqualTo(2);
+  }
+
+  @Test
   void itStartsAgainWhenTheVolumeIsAccessible() {
     report("data-db-1", INACCESSIBLE);
     clock.advance(Duration.ofMinutes(10));
@@ -119,7 +146,7 @@ class ScalerTest {
     database.patch(
         """
         {'spec': {'replicas': 0}, 'metadata': {'annotations': {'scaler.example.com/replicas': '2',
-          'scaler.example.com/generation': '%d', 'scaler.example.com/unbound-claims': '%s'}}}
+          'scaler.example.com/generation': '%s', 'scaler.example.com/unbound-claims': '%s'}}}
         """
             .formatted(generation, unbound));
     clock.advance(Duration.ofMinutes(1));
@@ -217,12 +244,21 @@ class ScalerTest {
   void aSharedPvcStopsAndRestartsTheSet() {
     share("backups");
     report("backups", INACCESSIBLE);
-    fail();
-    recover();
+    clock.advance(Duration.ofMinutes(11));
     expect(0, "ScaledDown");
     report("backups");
     recover();
     expect(2, "ScaledDown", "ScaledUp");
+  }
+
+  @Test
+  void aSharedPvcThatAClaimTemplateOverridesDoesNotCount() {
+    createClaim("unused");
+    database.patch(
+        "{'spec': {'template': {'spec': {'volumes': [{'name': 'data', 'persistentVolumeClaim': {'claimName': 'unused'}}]}}}}");
+    report("unused", INACCESSIBLE);
+    clock.advance(Duration.ofMinutes(11));
+    expect(2);
   }
 
   @Test
@@ -278,6 +314,15 @@ class ScalerTest {
     fail();
     database.claim("data-db-0").delete();
     recover();
+    expect(0, "ScaledDown", "NotScalingUp");
+  }
+
+  @Test
+  void itNeverRestartsOnATerminatingPvc() {
+    fail();
+    database.claim("data-db-0").delete();
+    report("data-db-1");
+    clock.advance(Duration.ofMinutes(1));
     expect(0, "ScaledDown", "NotScalingUp");
   }
 

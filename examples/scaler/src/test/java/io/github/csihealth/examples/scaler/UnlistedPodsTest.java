@@ -61,7 +61,7 @@ class UnlistedPodsTest {
         "shop",
         "db",
         """
-        {"status": {"observedGeneration": %d, "replicas": 2, "updatedReplicas": %d,
+        {"status": {"observedGeneration": %s, "replicas": 2, "updatedReplicas": %s,
           "currentRevision": "db-1", "updateRevision": "%s"}}
         """
             .formatted(observedGeneration, updated, updateRevision));
