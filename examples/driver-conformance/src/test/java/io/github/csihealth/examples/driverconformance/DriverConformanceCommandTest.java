@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.csi.v1.GetPluginInfoResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
@@ -20,6 +21,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +112,19 @@ class DriverConformanceCommandTest {
   }
 
   @Test
+  void theTimeoutIsFifteenSecondsUnlessTheOptionSetsIt() {
+    assertThat(timeoutOf(endpoint)).hasSeconds(15);
+    assertThat(timeoutOf(endpoint, "--timeout=40")).hasSeconds(40);
+    assertThat(timeoutOf("preview", endpoint, "--timeout=40")).hasSeconds(40);
+  }
+
+  private static Duration timeoutOf(String... arguments) {
+    var commandLine = DriverConformanceCommand.commandLine();
+    commandLine.parseArgs(arguments);
+    return commandLine.<DriverConformanceCommand>getCommand().timeout();
+  }
+
+  @Test
   @EnabledOnOs(OS.WINDOWS)
   void aShellCommandIsRejectedOnWindows() {
     assertThat(console.run(endpoint, "--inject=true")).isEqualTo(2);
@@ -150,6 +165,17 @@ class DriverConformanceCommandTest {
         .isEqualTo(
             "fake.csihealth.example 1.0.0 offers ControllerGetVolumeHealth,"
                 + " ControllerListVolumeHealth, NodeGetVolumeHealth, NodeGetStorageHealth.\n");
+  }
+
+  @Test
+  void aDriversNameCannotForgeALine() {
+    driver.answer(
+        CsiMethods.GET_PLUGIN_INFO,
+        request ->
+            GetPluginInfoResponse.newBuilder().setName("a\nPASS").setVendorVersion("1\r").build());
+    console.run(endpoint, "--volume-id=a");
+    assertThat(console.err.toString()).startsWith("a?PASS 1? offers").hasLineCount(1);
+    assertThat(console.out.toString()).doesNotContain("a\nPASS");
   }
 
   @Test
@@ -288,12 +314,17 @@ class DriverConformanceCommandTest {
   @Test
   void badOptionsAreNamed() {
     assertThat(console.run("--endpoint=tcp://localhost")).isEqualTo(2);
-    assertThat(console.err.toString()).contains("tcp").contains("Usage: driver-conformance");
+    assertThat(console.err.toString().lines().findFirst().orElseThrow()).contains("tcp");
+    assertThat(console.err.toString()).contains("Usage: driver-conformance");
     assertThat(console.run(endpoint, "--secrets=no/such/file")).isEqualTo(2);
     assertThat(console.err.toString())
         .contains(Path.of("no/such/file") + ": there is no such file");
+  }
+
+  @Test
+  void aMissingEndpointIsNamed() {
     assertThat(console.run()).isEqualTo(2);
-    assertThat(console.err.toString()).contains("--endpoint");
+    assertThat(console.err.toString()).startsWith("Missing required option: '--endpoint");
   }
 
   @Test

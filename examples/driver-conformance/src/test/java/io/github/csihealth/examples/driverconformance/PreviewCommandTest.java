@@ -196,9 +196,9 @@ class PreviewCommandTest {
   @Test
   void badOptionsAreNamed() {
     assertThat(console.run("preview", "vol-1")).isEqualTo(2);
-    assertThat(console.err.toString()).contains("--endpoint");
+    assertThat(console.err.toString()).startsWith("Missing required option: '--endpoint");
     assertThat(console.run("preview", endpoint, "--inject=true")).isEqualTo(2);
-    assertThat(console.err.toString()).contains("--inject");
+    assertThat(console.err.toString()).contains("Unknown option: '--inject=true'");
   }
 
   @Test
@@ -220,6 +220,6 @@ class PreviewCommandTest {
   void anUnsupportedVersionIsRejected() {
     assertThat(console.run("preview", endpoint, "--kubernetes-version=1.36")).isEqualTo(2);
     assertThat(console.err.toString())
-        .contains("--kubernetes-version", "expected 1.37 or 1.38, but was '1.36'");
+        .contains("option '--kubernetes-version'", "expected 1.37 or 1.38, but was '1.36'");
   }
 }
