@@ -80,17 +80,23 @@ class NullArgumentsTest {
   @ParameterizedTest
   @ValueSource(strings = {"io.github.csihealth.model", "io.github.csihealth.reconcile"})
   void eachAllowedNullIsAccepted(String packageName) throws Exception {
+    var rejected = new ArrayList<String>();
+    int checked = 0;
     for (Class<?> type : publicTypes(packageName)) {
       for (Executable member : entryPoints(type)) {
         for (Parameter parameter : member.getParameters()) {
           if (parameter.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
-            assertThat(callWithNull(type, member, parameter) instanceof NullPointerException)
-                .as("%s rejects a null %s", member, parameter.getName())
-                .isFalse();
+            checked++;
+            Throwable thrown = callWithNull(type, member, parameter);
+            if (thrown != null) {
+              rejected.add("%s with a null %s: %s".formatted(member, parameter.getName(), thrown));
+            }
           }
         }
       }
     }
+    assertThat(checked).isGreaterThan(10);
+    assertThat(String.join("\n", rejected)).isEmpty();
   }
 
   private static List<Class<?>> publicTypes(String packageName) throws IOException {
@@ -120,7 +126,7 @@ class NullArgumentsTest {
       throws Exception {
     var arguments = new ArrayList<>();
     for (Parameter parameter : member.getParameters()) {
-      arguments.add(parameter.equals(missing) ? null : sample(parameter.getType()));
+      arguments.add(parameter.equals(missing) ? null : argumentFor(parameter));
     }
     Object receiver =
         member instanceof Method && !Modifier.isStatic(member.getModifiers()) ? sample(type) : null;
@@ -134,6 +140,13 @@ class NullArgumentsTest {
     } catch (InvocationTargetException e) {
       return e.getCause();
     }
+  }
+
+  private static Object argumentFor(Parameter parameter) throws Exception {
+    if (parameter.getType() == Map.class && parameter.getName().equals("checks")) {
+      return Map.of("mount", VolumeHealthReport.HEALTHY); // An empty map of checks is rejected.
+    }
+    return sample(parameter.getType());
   }
 
   /** Returns a new value of this type. */
