@@ -26,9 +26,12 @@ class LinkageTest {
     assertLinks(type -> !type.getName().matches(".*([eE]mbedded|BlockingV2Stub).*"), ".*");
   }
 
-  /** Before Jackson 2.14 the call links, but takes a JSON pointer for the name of a property. */
+  /**
+   * Before Jackson 2.14 the call links, but takes a JSON pointer for the name of a property. {@link
+   * OldJacksonTest} runs the calls in these classes, so add a test there for a new one.
+   */
   @Test
-  void theLibraryPassesNoPointerToWithArray() {
+  void onlyReviewedClassesCallWithArray() {
     assertThat(PUBLISHED.stream().flatMap(type -> type.getMethodCallsFromSelf().stream()))
         .filteredOn(call -> call.getName().equals("withArray"))
         .extracting(call -> call.getOriginOwner().getSimpleName())

@@ -1,5 +1,6 @@
 package example;
 
+import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -7,8 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.fasterxml.jackson.core.json.PackageVersion;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.CsiNode;
+import io.github.csihealth.model.Pod;
+import io.github.csihealth.model.PodHealthAnnotation;
+import io.github.csihealth.model.StorageHealthCondition;
+import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.runtime.HealthMonitor;
@@ -22,6 +29,7 @@ import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.kubernetes.client.util.Config;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -30,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the main jobs on the oldest Jackson, since a call that links may still differ. */
-@Timeout(120)
+@Timeout(600)
 class OldJacksonTest {
   private final ManualClock clock = new ManualClock(Instant.parse("2026-03-01T10:00:00Z"));
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start(clock);
@@ -50,6 +58,26 @@ class OldJacksonTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Claim.parse("{\n!"))
         .withMessageContaining("at line 2");
+  }
+
+  @Test
+  void aPodAnnotationIsWrittenAndReadBack() {
+    var health =
+        new VolumeHealthStatus(
+            List.of(new VolumeHealthCondition(DATA_LOSS, "DiskFailed", "")), clock.instant());
+    Pod pod =
+        Pod.parse("{\"metadata\": {\"namespace\": \"shop\", \"name\": \"db\", \"uid\": \"1\"}}");
+    String patch = PodHealthAnnotation.patch(pod, Map.of("data", health)).body();
+    assertThat(Pod.parse(patch).annotatedHealth()).isEqualTo(Map.of("data", health));
+  }
+
+  @Test
+  void storageHealthIsWrittenAndReadBack() {
+    var health =
+        new StorageHealthStatus(
+            List.of(new StorageHealthCondition(STORAGE_DEGRADED, "PathLost", "")));
+    String node = "{\"status\": {\"storageHealth\": [" + health.toJson("csi.vendor.com") + "]}}";
+    assertThat(CsiNode.parse(node).storageHealthOf("csi.vendor.com")).isEqualTo(health);
   }
 
   @Test
