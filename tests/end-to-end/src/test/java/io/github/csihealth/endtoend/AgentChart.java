@@ -61,7 +61,7 @@ final class AgentChart {
     shell.run(
         """
         "$HELM" template %1$s chart -n %2$s --set image.repository=%3$s,image.pullPolicy=Never \\
-          --set 'annotatePods=true,kubeletDir=%4$s,port=%5$d' %6$s |
+          --set 'annotatePods=true,kubeletDir=%4$s,port=%5$s' %6$s |
           sed 's/--http-endpoint=/&127.0.0.1/' | kubectl apply -f -
         kubectl patch daemonset %1$s -n %2$s --patch-file='%7$s'
         """

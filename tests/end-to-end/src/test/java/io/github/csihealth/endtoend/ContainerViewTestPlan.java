@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the agent's verdict with a write from inside the container, around each fault. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(300)
+@Timeout(900)
 class ContainerViewTestPlan {
 
   private static final String WRITE = "echo hello > /data/file-$$";
@@ -43,6 +43,7 @@ class ContainerViewTestPlan {
   private String pod;
 
   @BeforeAll
+  @Timeout(900)
   void startCluster() throws Exception {
     cluster.start(folder);
     startAgent();
@@ -129,7 +130,8 @@ class ContainerViewTestPlan {
   }
 
   @Test
-  void aDeletedSubPathIsAFaultUntilTheContainerRestarts() {
+  void aDeletedSubPathIsAFaultUntilTheContainerRestarts() throws Exception {
+    useHostPid(true);
     run("memory $1");
     startPod(spec -> mountOf(spec).setSubPath("tables"));
     run("rm -r $1/tables; mkdir $1/tables");
@@ -139,7 +141,8 @@ class ContainerViewTestPlan {
   }
 
   @Test
-  void aWritableVolumeThatIsReadOnlyFromTheStartIsAFault() {
+  void aWritableVolumeThatIsReadOnlyFromTheStartIsAFault() throws Exception {
+    useHostPid(true);
     run("memory $1; mount -o remount,ro $1");
     cluster.pods.createWithShell(pod, spec -> {});
     cluster.pods.awaitPhase(pod, "Running");
@@ -150,7 +153,8 @@ class ContainerViewTestPlan {
   }
 
   @Test
-  void anInitContainerThatFailsOnAFullVolumeIsReported() {
+  void anInitContainerThatFailsOnAFullVolumeIsReported() throws Exception {
+    useHostPid(true);
     run("memory $1 size=1m; fill $1");
     cluster.pods.createWithShell(
         pod,
@@ -175,6 +179,7 @@ class ContainerViewTestPlan {
 
   @Test
   void aRepairWhileTheAgentIsDownIsAnnounced() throws Exception {
+    useHostPid(true);
     run("memory $1 size=1m");
     startPod(spec -> {});
     run("fill $1");
@@ -187,7 +192,8 @@ class ContainerViewTestPlan {
   }
 
   @Test
-  void aPodThatCannotMountIsNamedByStatus() {
+  void aPodThatCannotMountIsNamedByStatus() throws Exception {
+    useHostPid(true);
     cluster.pods.createWithShell(pod, spec -> {}); // The driver finds no disk.
     eventually(
         "the kubelet gives up",

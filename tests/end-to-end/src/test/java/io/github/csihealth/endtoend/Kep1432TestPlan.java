@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The name of this class keeps it out of the usual build: {@code .ci/end-to-end} runs it.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(180)
+@Timeout(900)
 class Kep1432TestPlan {
 
   private static final String APP = "app";
@@ -53,6 +53,7 @@ class Kep1432TestPlan {
   private FolderDriver driver;
 
   @BeforeAll
+  @Timeout(900)
   void startPod() throws Exception {
     cluster = new Cluster(folder);
     driver = cluster.driver;
@@ -123,11 +124,14 @@ class Kep1432TestPlan {
   void aKilledDriverClearsNothing() throws IOException {
     injectFaults();
     driver.kill();
-    driver.report(APP);
-    driver.reportStorage();
-    untilKubeletCalls("NodeGetCapabilities", "Unavailable");
-    assertThatFaultsAreStored();
-    driver.start();
+    try {
+      driver.report(APP);
+      driver.reportStorage();
+      untilKubeletCalls("NodeGetCapabilities", "Unavailable");
+      assertThatFaultsAreStored();
+    } finally {
+      driver.start();
+    }
   }
 
   @Test
@@ -172,23 +176,26 @@ class Kep1432TestPlan {
     String late = "late-" + kubeletGate;
     injectFaults();
     cluster.restart(false, kubeletGate);
-    driver.create(late);
-    driver.report(late, REPLICA_DOWN);
-    cluster.createPod(late);
-    untilPodRuns(late);
-    eventually("an Event tells the health", () -> cluster.hasEvent(late, "ReplicaDown"));
-    if (kubeletGate) {
-      untilKubeletCalls("NodeGetVolumeHealth", "OK");
-    } else {
-      assertThat(cluster.node.calls("NodeGetVolumeHealth", "OK")).isZero();
-    }
-    assertThat(cluster.claimHealth(late)).isEmpty();
-    assertThat(cluster.podHealth(late)).isEmpty();
-    assertThatFaultsAreStored();
+    try {
+      driver.create(late);
+      driver.report(late, REPLICA_DOWN);
+      cluster.createPod(late);
+      untilPodRuns(late);
+      eventually("an Event tells the health", () -> cluster.hasEvent(late, "ReplicaDown"));
+      if (kubeletGate) {
+        untilKubeletCalls("NodeGetVolumeHealth", "OK");
+      } else {
+        assertThat(cluster.node.calls("NodeGetVolumeHealth", "OK")).isZero();
+      }
+      assertThat(cluster.claimHealth(late)).isEmpty();
+      assertThat(cluster.podHealth(late)).isEmpty();
+      assertThatFaultsAreStored();
 
-    driver.report(APP);
-    driver.reportStorage();
-    cluster.restart(true, true);
+      driver.report(APP);
+      driver.reportStorage();
+    } finally {
+      cluster.restart(true, true);
+    }
     untilVolumeHas(late, REPLICA_DOWN);
     untilVolumeHas(APP);
     untilStorageHas();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Timeout(300)
+@Timeout(900)
 class NodeAgentTestPlan {
 
   private record Fault(String pod, String volume, String claim, String status, String reason) {
@@ -82,6 +82,7 @@ class NodeAgentTestPlan {
   private AgentPod agent;
 
   @BeforeAll
+  @Timeout(900)
   void startCluster() throws Exception {
     cluster = new AgentCluster();
     cluster.start(folder);

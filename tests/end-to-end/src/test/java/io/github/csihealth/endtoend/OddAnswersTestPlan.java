@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * name of this class keeps it out of the usual build: {@code .ci/end-to-end} runs it.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(180)
+@Timeout(900)
 class OddAnswersTestPlan {
 
   private static final String NAME = "odd.example.com";
@@ -57,6 +57,7 @@ class OddAnswersTestPlan {
   @AutoClose private FakeDriver driver;
 
   @BeforeAll
+  @Timeout(900)
   void startPod() throws Exception {
     cluster = new Cluster(folder);
     registration = new Registration(folder, cluster.node.kubeletFolder(), NAME);

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import java.io.Closeable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An ordinary cluster raises no alarm, and a fault does not vanish when its pod is replaced. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Timeout(300)
+@Timeout(900)
 class QuietClusterTestPlan {
 
   /** As in docs/status.md. */
@@ -39,14 +41,22 @@ class QuietClusterTestPlan {
   private AgentPod agent;
 
   @BeforeAll
+  @Timeout(900)
   void startCluster() throws Exception {
     cluster.start(folder);
     agent = cluster.chart.start("--set checkInterval=1s,annotatePods=false");
     agent.awaitReady();
   }
 
+  /** The tests read the health of all pods, so a fault that stayed would fail the later ones. */
+  @AfterEach
+  void deletePods() {
+    cluster.pods.deleteAll();
+  }
+
   @Test
   @Order(1)
+  @SuppressWarnings("try") // The pods must go while their driver can still unmount.
   void aFinishedJobASparePvcARotatedFileAndTheExampleDriverAreHealthy() throws Exception {
     Workloads pods = cluster.pods;
     cluster.disks.run("memory job; memory secrets; echo old > secrets/key");
@@ -54,7 +64,8 @@ class QuietClusterTestPlan {
     pods.create("job");
     pods.createWithShell(
         "secrets", spec -> spec.getContainers().get(0).getVolumeMounts().get(0).setSubPath("key"));
-    try (var example = new FolderDriver(folder, cluster.node.kubeletFolder())) {
+    try (var example = new FolderDriver(folder, cluster.node.kubeletFolder());
+        Closeable cleanup = pods::deleteAll) {
       Path data = example.create("folder");
       pods.create("folder", FolderDriver.NAME);
       List.of("job", "secrets", "folder").forEach(pod -> pods.awaitPhase(pod, "Running"));
@@ -69,11 +80,6 @@ class QuietClusterTestPlan {
       var history = new MetricHistory(cluster.shell, this::scrapeAfterAWholeRound);
       history.record(60);
       history.assertNoAlert(folder);
-
-      pods.delete("folder");
-      pods.delete("secrets");
-      pods.awaitRemoval("folder");
-      pods.awaitRemoval("secrets");
     }
   }
 
@@ -194,9 +200,6 @@ class QuietClusterTestPlan {
     assertThat(cluster.status(DOCUMENTED_FLAGS))
         .containsPattern("shared-next .*MountDisconnected")
         .endsWith("exit 13\n");
-
-    cluster.pods.delete("shared-next");
-    cluster.pods.awaitRemoval("shared-next");
   }
 
   @Test

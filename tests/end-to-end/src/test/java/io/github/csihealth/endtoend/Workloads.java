@@ -123,6 +123,16 @@ record Workloads(KubernetesClient client) {
     client.pods().inNamespace(NAMESPACE).withName(name).delete();
   }
 
+  /** Deletes all pods, and waits until they are gone. */
+  void deleteAll() {
+    List<String> names =
+        client.pods().inNamespace(NAMESPACE).list().getItems().stream()
+            .map(pod -> pod.getMetadata().getName())
+            .toList();
+    names.forEach(this::delete);
+    names.forEach(this::awaitRemoval);
+  }
+
   void awaitPhase(String name, String phase) {
     await(name, pod -> pod.getStatus().getPhase().equals(phase));
   }
