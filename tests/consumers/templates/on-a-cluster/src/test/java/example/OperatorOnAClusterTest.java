@@ -33,17 +33,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the operator, as packaged and with its RBAC, beside a real controller manager and monitor.
  */
-@Timeout(300)
-@TestMethodOrder(MethodOrderer.MethodName.class) // The second needs volumes that it cannot see.
+@Timeout(300) // Any longer, and the default of replaceAfterSeconds could hide a bug.
 class OperatorOnAClusterTest {
   private static final Path OPERATOR = Path.of("templates/operator");
 
@@ -164,6 +161,7 @@ class OperatorOnAClusterTest {
         roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: database-operator}
         subjects: [{kind: ServiceAccount, namespace: kube-system, name: database-operator-volumes}]
         """);
+    createVolumeInAnotherNamespace();
     startOperator(kubeconfig, Map.of("WATCH_NAMESPACE", "shop", "TRUSTED_DRIVER", DRIVER));
     createDatabase("witness");
     createDatabase("db");
@@ -184,6 +182,20 @@ class OperatorOnAClusterTest {
       polls.shutdownNow();
     }
     assertWasReplaced(failed);
+  }
+
+  /** The operator sees its PV, but has no permission to read its PVC. */
+  private static void createVolumeInAnotherNamespace() throws InterruptedException {
+    apply("apiVersion: v1\nkind: Namespace\nmetadata: {name: bank}");
+    apply(
+        """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: ledger, namespace: bank}
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+        """);
+    var claim = admin.persistentVolumeClaims().inNamespace("bank").withName("ledger");
+    cluster.await(() -> "Bound".equals(claim.get().getStatus().getPhase()));
   }
 
   /** Without pings, the framework would reopen its watch only after this test's timeout. */
