@@ -14,6 +14,7 @@ import io.github.csihealth.testkit.driver.FakeDriver;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -134,7 +135,9 @@ class NativeImageTest {
   void theDriverTemplateFreesLargeBuffers() throws Exception {
     Files.write(
         folder.resolve("disks"),
-        IntStream.range(0, 10_000).mapToObj("pvc-%036d=offline"::formatted).toList());
+        IntStream.range(0, 10_000)
+            .mapToObj(i -> String.format(Locale.ROOT, "pvc-%036d=offline", i))
+            .toList());
     Process driver =
         shell("\"$PROJECT/driver/target/driver\" \"$PWD/csi.sock\" disks disk-1 >log 2>&1").start();
     try (var socket = UnixChannel.dial(UnixEndpoint.parse(folder.resolve("csi.sock").toString()))) {

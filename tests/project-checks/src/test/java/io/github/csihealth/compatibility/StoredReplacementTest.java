@@ -84,7 +84,7 @@ class StoredReplacementTest extends ControllerFixture {
   /** What e18fcb60 adds from the first eviction on. */
   private static final String EVICTED =
       """
-      {"annotations": {"csihealth.github.io/evictions-left": "%d"}}
+      {"annotations": {"csihealth.github.io/evictions-left": "%s"}}
       """;
 
   /** What 315081a7 adds when a rejected deletion makes the replacement pending again. */

@@ -74,7 +74,7 @@ class JavadocExamplesTest {
     if (code.matches("(?s)(@|class |private ).*")) {
       return code;
     }
-    return "%s example%d() throws Exception {\n%s}\n"
+    return "%s example%s() throws Exception {\n%s}\n"
         .formatted(code.contains("\nreturn ") ? "Object" : "void", id, code);
   }
 

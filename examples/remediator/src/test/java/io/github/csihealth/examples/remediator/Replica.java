@@ -42,7 +42,7 @@ record Replica(KubernetesClient client, String name) {
     create(
         """
         {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: %s},
-         spec: {replicas: %d, selector: {matchLabels: {app: db}}, volumeClaimTemplates: [%s],
+         spec: {replicas: %s, selector: {matchLabels: {app: db}}, volumeClaimTemplates: [%s],
            template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: db}]}}}}
         """,
         name,
