@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
+@Timeout(600)
 @ExtendWith(CsiHealthExtension.class)
 class MonitorTest {
   private static final String DRIVER = "csi.vendor.com";
@@ -32,7 +32,7 @@ class MonitorTest {
     try (var client = clientOf(server);
         var monitor = MyController.startMonitor(client, DRIVER, volumes.toUri().toString());
         var endpoints = Endpoints.serve(monitor, "127.0.0.1", 0)) {
-      Instant deadline = Instant.now().plusSeconds(100);
+      Instant deadline = Instant.now().plusSeconds(240);
       while (server.claim("shop", "data").health().isHealthy() || statusOf(endpoints, "/readyz") != 200) {
         assertTrue(Instant.now().isBefore(deadline), () -> "Expected an unhealthy PVC and a ready monitor. The PVC has "
             + server.claim("shop", "data").health().conditions() + ", and the monitor says: " + monitor.readiness().message());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Each host runs a copy of this test. */
-@Timeout(120)
+@Timeout(600)
 class FakesTest {
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
 

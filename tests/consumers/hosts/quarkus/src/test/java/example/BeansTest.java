@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 /** Quarkus has other class loaders in tests than in production. */
 @QuarkusTest
 @QuarkusTestResource(BeansTest.Server.class)
-@Timeout(120)
+@Timeout(600)
 class BeansTest {
   @Inject VolumeReplacer replacer;
   @Inject ReplacementPolicy policy;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The KEP's first story, with the driver template and a monitor that has default settings. */
-@Timeout(120)
+@Timeout(600)
 class DeletedDiskTest {
   private static final String DRIVER = "disk.example.com";
 

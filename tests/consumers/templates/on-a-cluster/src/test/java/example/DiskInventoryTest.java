@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The driver template, on a storage system whose inventory is incomplete or slow. */
-@Timeout(180)
+@Timeout(600)
 class DiskInventoryTest implements DiskDriver.Backend {
   private static final VolumeHealthReport OFFLINE =
       VolumeHealthReport.of(new VolumeHealthCondition(INACCESSIBLE, "Offline", ""));

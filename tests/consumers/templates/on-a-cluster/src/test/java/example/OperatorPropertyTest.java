@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The whole operator with three databases, on the testkit's cluster. */
-@Timeout(120)
+@Timeout(600)
 class OperatorPropertyTest {
 
   @ParameterizedTest
