@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,8 +47,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The script {@code go-back} on one real control plane. The tests take turns between dash and
- * BusyBox, unless {@code -Dcsihealth.shell} names a {@link Shell} for all.
+ * The script {@code go-back} on one real control plane. Each test's name selects dash or BusyBox,
+ * unless {@code -Dcsihealth.shell} names a {@link Shell} for all.
  */
 @NeedsTools({"etcd", "kube-apiserver", "kube-controller-manager", "kubectl"})
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -64,7 +66,6 @@ class GoBackRealTest {
   private HealthWatcher health;
   private VolumeReplacer replacer;
   private Shell shell;
-  private int tests;
   private int replicas;
 
   @BeforeAll
@@ -85,9 +86,9 @@ class GoBackRealTest {
   }
 
   @BeforeEach
-  void takeTheNextShell() {
-    String next = List.of(Shell.DASH, Shell.BUSYBOX).get(tests++ % 2).name();
-    shell = Shell.valueOf(System.getProperty("csihealth.shell", next));
+  void chooseShell(TestInfo test) {
+    Shell byName = test.getDisplayName().hashCode() % 2 == 0 ? Shell.DASH : Shell.BUSYBOX;
+    shell = Shell.valueOf(System.getProperty("csihealth.shell", byName.name()));
     cluster.setProvisioning(true);
   }
 
@@ -213,16 +214,19 @@ class GoBackRealTest {
     List<String> old = List.of(db.createOldVolume("data"), db.createOldVolume("wal"));
 
     int interruptions = 0;
+    var restartedOn = new HashSet<List<String>>();
     while (isInterrupted(old)) {
       interruptions++;
       db.pod().withGracePeriod(0).delete();
-      // The cluster runs during this call too.
-      succeeds("--help");
+      cluster.await(() -> db.isRunning("data", "wal") || isHeld(db, "data") || isHeld(db, "wal"));
       if (db.isRunning("data", "wal")) {
-        assertThat(db.volumeNames("data", "wal")).isIn(present, old);
+        List<String> volumes = db.volumeNames("data", "wal");
+        assertThat(volumes).isIn(present, old);
+        restartedOn.add(volumes);
       }
     }
 
+    assertThat(restartedOn).containsExactlyInAnyOrder(present, old);
     assertThat(interruptions).isGreaterThan(8);
     awaitBack(db, old, "data", "wal");
     present.forEach(name -> assertIsKept(db.volume(name)));
@@ -231,6 +235,14 @@ class GoBackRealTest {
         .filteredOn(volume -> volume.getSpec().getClaimRef().getNamespace().equals(db.name()))
         .filteredOn(volume -> volume.getMetadata().getLabels().containsKey(LABEL))
         .hasSize(2);
+  }
+
+  /** Whether the script's finalizer keeps this PVC Terminating, so that its pod cannot start. */
+  private static boolean isHeld(Replica db, String volume) {
+    var claim = db.claim(volume).get();
+    return claim != null
+        && claim.isMarkedForDeletion()
+        && claim.hasFinalizer("csihealth.github.io/going-back");
   }
 
   @Test
