@@ -50,7 +50,7 @@ record Summary(List<RuleResult> results, int notEnabled, boolean failsOnWarnings
       parts.add(notEnabled + " not enabled");
     }
     String text =
-        "%s: of %d rules, %s."
+        "%s: of %s rules, %s."
             .formatted(outcome().sentence, results.size() + notEnabled, String.join(", ", parts));
     return note.isEmpty() ? text : text + " " + note;
   }
