@@ -47,7 +47,9 @@ class ReplacementAttentionTest extends ReplacementEngineFixture {
         "NO_HEARTBEAT",
         "UNKNOWN_WORKLOAD",
         "WORKLOAD_STOPPED",
-        "ONLY_COPY"
+        "ONLY_COPY",
+        "CANNOT_FINISH",
+        "NOT_REVERSIBLE"
       })
   void aWaitThatTimeDoesNotEndDoes(Reason reason) {
     decision = decision(reason);
@@ -115,6 +117,13 @@ class ReplacementAttentionTest extends ReplacementEngineFixture {
     assertThat(reconcile(DATA, failing).needsAttention()).isFalse();
     pass(600);
     assertThat(reconcile(DATA, failing).needsAttention()).isTrue();
+  }
+
+  @Test
+  void aBlockedStepDoesBeforeTheDeadline() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    api.evictionStatus = 429;
+    assertThat(expect(DATA, Kind.BLOCKED).needsAttention()).isTrue();
   }
 
   @Test

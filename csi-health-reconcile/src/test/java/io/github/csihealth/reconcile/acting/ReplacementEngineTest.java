@@ -210,6 +210,26 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
     expect("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, "is being replaced");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5})
+  void theNextReplicaWaitsAtEachStepOfAReplacementThatItsViewHasNotSeen(int steps) {
+    run(DATA, api, steps);
+    engine = ReplacementEngine.on(new Shop().view);
+    expect("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, volume);
+  }
+
+  @Test
+  void aReplacementGivesWayToALaterOneThatAwaitsAReadyPod() {
+    expect(Kind.RETAINING_VOLUME);
+    shop.podStatus("db-1", "Running");
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("data-db-1"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/awaiting-ready': 'true'}");
+    expect(DATA, Kind.ABANDONED, Reason.OTHER_REPLACEMENT, "no Ready pod yet");
+  }
+
   @Test
   void theNextReplicaWaitsForAReadyPodButTheSamePodDoesNot() {
     replace();
@@ -220,6 +240,29 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
     expect("log-db-0", Kind.DECLINED);
     shop.podStatus("db-0", "Running", "Ready");
     expect("data-db-1", Kind.DECLINED);
+  }
+
+  @Test
+  void aTerminatingPodDoesNotCountAsReady() {
+    replace();
+    api.podsEnd = false;
+    shop.pod("db-0", STATEFUL_SET, DATA);
+    shop.terminate(PODS, "db-0");
+    expect(Kind.IN_PROGRESS);
+    expect("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, "no Ready pod yet");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"same, RETAINING_VOLUME", "one more, WAITING", "one less, WAITING", "none, WAITING"})
+  void twoPvcsAreReplacedTogetherOnlyIfTheyHaveTheSamePods(String pods, Kind kind) {
+    switch (pods) {
+      case "one more" -> shop.pod("reader", STATEFUL_SET, "log-db-0");
+      case "one less" -> shop.pod("reader", STATEFUL_SET, DATA);
+      case "none" -> shop.remove(PODS, "db-0");
+      default -> {}
+    }
+    expect(Kind.RETAINING_VOLUME);
+    expect("log-db-0", kind);
   }
 
   @Test
@@ -235,6 +278,22 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
     expect(Kind.RETAINING_VOLUME);
     expect("log-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, volume);
     expect("data-db-1", Kind.RETAINING_VOLUME);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5})
+  void anotherStatefulSetWaitsNeitherForTheDeletionNorForAReadyPod(int steps) {
+    shop.pod("db-1", STATEFUL_SET.replace("'db'", "'cache'"), "data-db-1");
+    run(DATA, api, steps);
+    expect("data-db-1", Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void aPvcOfTwoWorkloadsTakesTurnsWithTheSecondToo() {
+    shop.pod("reader", DATABASE, DATA);
+    shop.pod("db-1", DATABASE, "data-db-1");
+    expect(Kind.RETAINING_VOLUME);
+    expect("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, volume);
   }
 
   @ParameterizedTest
@@ -302,6 +361,17 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDeletionByAnotherClientThatIsCompleteAbandonsTheReplacement(boolean hasNewClaim) {
+    expect(Kind.RETAINING_VOLUME);
+    shop.remove(CLAIMS, DATA);
+    if (hasNewClaim) {
+      shop.claim("shop", DATA);
+    }
+    expect(DATA, Kind.ABANDONED, Reason.NO_CLAIM, "Someone else");
+  }
+
+  @ParameterizedTest
   @CsvSource({"0, WAITING", "1, ABANDONED", "2, BLOCKED"})
   void deletionOfAnotherPvcOfThePodPreventsTheEviction(int steps, Kind kind) {
     run(DATA, api, steps);
@@ -317,6 +387,42 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
     shop.pod("db-0", STATEFUL_SET, DATA, "log-db-0", "cache-db-0");
     shop.terminate(CLAIMS, "cache-db-0");
     expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "cache-db-0");
+  }
+
+  @Test
+  void theOtherPvcsOfEachPodAreCheckedForADeletion() {
+    shop.claim("shop", "cache");
+    shop.pod("reader", STATEFUL_SET, DATA, "cache");
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+    shop.pod("db-0", STATEFUL_SET, DATA);
+    shop.terminate(CLAIMS, "cache");
+    expect(DATA, Kind.BLOCKED, Reason.NOT_REVERSIBLE, "its PVC cache");
+  }
+
+  @Test
+  void aDeletedPvcOfThePodWhosePvIsGonePreventsTheEviction() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.terminate(CLAIMS, "log-db-0");
+    shop.remove(VOLUMES, shop.volumeOf("log-db-0"));
+    expect(DATA, Kind.BLOCKED, Reason.NOT_REVERSIBLE, "log-db-0");
+  }
+
+  @Test
+  void aPodThatHasEndedStillHoldsThePvcAndIsEvicted() {
+    shop.pod("backup", "", DATA);
+    shop.podStatus("backup", "Succeeded");
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.EVICTING_POD);
+    assertThat(api.writes).contains("EVICT backup", "EVICT db-0");
+  }
+
+  @Test
+  void anEvictionThatCannotBeCountedIsNotReportedAsRejected() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    assertThat(reconcile(DATA, failing("PUT", 403)).kind()).isEqualTo(Kind.EVICTING_POD);
+  }
+
+  private RequestSender failing(String method, int status) {
+    return request -> request.method().equals(method) ? ShopApi.status(status) : api.send(request);
   }
 
   @ParameterizedTest
@@ -369,6 +475,26 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
     expect(Kind.ABANDONED);
     assertThat(shop.get(VOLUMES, volume).at("/spec/persistentVolumeReclaimPolicy").asText())
         .isEqualTo("Retain");
+    assertThat(metadata().path("labels")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {403, 504})
+  void aReplacementThatIsAbandonedAfterAFailedDeletionLeavesOnlyRetain(int status) {
+    expect(Kind.RETAINING_VOLUME);
+    reconcile(DATA, failing("DELETE", status));
+    decision = decision(Reason.NOT_FAILED);
+    expect(Kind.ABANDONED);
+    assertThat(metadata().path("labels")).isEmpty();
+    assertThat(metadata().toString()).doesNotContain("csihealth.github.io");
+    assertThat(shop.get(VOLUMES, volume).at("/spec/persistentVolumeReclaimPolicy").asText())
+        .isEqualTo("Retain");
+  }
+
+  @Test
+  void aRejectedDeletionLeavesNoLabel() {
+    expect(Kind.RETAINING_VOLUME);
+    reconcile(DATA, failing("DELETE", 403));
     assertThat(metadata().path("labels")).isEmpty();
   }
 
@@ -426,6 +552,17 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
         };
     assertThat(engine.reconcile("shop", DATA, lateDeletion, api, shop.now).kind())
         .isEqualTo(Kind.WAITING);
+    expect(Kind.EVICTING_POD);
+  }
+
+  @Test
+  void theDeletionOfAnotherInstanceIsNotAbandonedForARejectedDryRun() {
+    expect(Kind.RETAINING_VOLUME);
+    reconcile(DATA, failing("DELETE", 504));
+    api.evictionStatus = 429;
+    assertThat(reconcile(DATA, before("POST", () -> shop.terminate(CLAIMS, DATA))).kind())
+        .isEqualTo(Kind.WAITING);
+    api.evictionStatus = 201;
     expect(Kind.EVICTING_POD);
   }
 
@@ -490,6 +627,14 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
 
     expect(DATA, kind, Reason.NOT_REVERSIBLE, "only stands in for a volume of the host cluster");
     assertThat(api.writes).isEqualTo(writes);
+  }
+
+  @Test
+  void theLabelOfAPlaceholderCountsWithAnyValueAndEvenWithRetain() {
+    setPolicy("Retain");
+    shop.set(VOLUMES, volume, "/metadata/labels", "{'vcluster.loft.sh/fake-pv': ''}");
+
+    expect(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "only stands in");
   }
 
   @ParameterizedTest

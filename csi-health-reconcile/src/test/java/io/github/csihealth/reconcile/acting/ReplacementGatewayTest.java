@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile.acting;
 
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.STATEFUL_SETS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -78,6 +80,16 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
     assertThat(reconcile(DATA, always(".*/" + OTHER, response)).kind()).isEqualTo(Kind.FAILED);
   }
 
+  @Test
+  void anotherPvcThatTheViewHasIsNotGoneIfItsReadsAndItsListFail() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.terminate(CLAIMS, OTHER);
+    RequestSender broken =
+        always(".*/(log-db-0|persistentvolumeclaims\\?.*)", Gateways.of(404, ""));
+
+    assertThat(reconcile(DATA, broken).kind()).isEqualTo(Kind.FAILED);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"persistentvolumeclaims", "persistentvolumes"})
   void aResourceWithoutARouteFailsEachStep(String resource) {
@@ -118,6 +130,43 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
 
     assertThat(step.kind()).isEqualTo(Kind.FAILED);
     assertThat(step.message()).contains("from a gateway or proxy");
+  }
+
+  @Test
+  void aSecond404ThatIsAWebPageDoesNotShowThatASnapshotIsGone() {
+    beginWithASnapshot();
+    var reads = new AtomicInteger();
+    RequestSender gateway =
+        request -> {
+          if (!request.path().contains("/volumesnapshots")) {
+            return api.send(request);
+          }
+          return reads.getAndIncrement() == 0 ? Gateways.of(404, "") : Gateways.page(404);
+        };
+
+    assertThat(reconcile(DATA, gateway).kind()).isEqualTo(Kind.FAILED);
+  }
+
+  @Test
+  void aListShowsThatAPvcIsGoneEvenIfAnotherHasALongerName() {
+    shop.claim("shop", DATA + "-copy");
+
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"services, log-db-0", "persistentvolumeclaims, other"})
+  void a404AboutAnotherObjectDoesNotShowThatAPvcIsGone(String kind, String name) {
+    var response =
+        Gateways.of(404, "{'details': {'kind': '%s', 'name': '%s'}}".formatted(kind, name));
+
+    assertThat(reconcile(DATA, always(".*/" + OTHER, response)).kind()).isEqualTo(Kind.FAILED);
+  }
+
+  @ParameterizedTest
+  @MethodSource("responses")
+  void aListFailsIfALaterPageDoes(ApiAnswer response) {
+    assertThat(reconcile(DATA, always(".*continue=.*", response)).kind()).isEqualTo(Kind.FAILED);
   }
 
   @Test
@@ -169,6 +218,30 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
     assertThat(reconcile(DATA, sender).kind()).isEqualTo(Kind.FAILED);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"<html></html>", "OK", "{}", ""})
+  void noDeletionEvictionOrCreationIsTakenFromAGateway(String body) {
+    RequestSender gateway =
+        request -> {
+          boolean isReal = !request.path().endsWith("dryRun=All");
+          return isReal && request.method().matches("DELETE|POST")
+              ? Gateways.of(200, body)
+              : api.send(request);
+        };
+    expect(Kind.RETAINING_VOLUME);
+    for (Kind next : List.of(Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM)) {
+      assertThat(reconcile(DATA, gateway).kind()).isEqualTo(Kind.FAILED);
+      expect(next);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {400, 401, 409, 429})
+  void onlyA403SkipsACheck(int status) {
+    assertThat(reconcile(DATA, always(".*/statefulsets.*", ShopApi.status(status))).kind())
+        .isEqualTo(Kind.FAILED);
+  }
+
   @Test
   void aWebPageDoesNotSkipACheckThatRbacMayForbid() {
     assertThat(reconcile(DATA, always(".*/statefulsets.*", Gateways.page(403))).kind())
@@ -214,6 +287,25 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
     assertThat(step.kind()).isEqualTo(Kind.DELETING_CLAIM);
   }
 
+  @Test
+  void aSingleBare429ForADryRunAbandonsNoReplacement() {
+    expect(Kind.RETAINING_VOLUME);
+
+    ReplacementStep step = reconcile(DATA, outageFrom(".*/eviction.*", Gateways.of(429, ""), 1));
+
+    assertThat(step.kind()).isEqualTo(Kind.DELETING_CLAIM);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {403, 429})
+  void anEvictionIsSentOnceEvenIfItsRejectionHasNoBody(int status) {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+
+    ReplacementStep step = reconcile(DATA, outageFrom(".*/eviction", Gateways.of(status, ""), 1));
+
+    assertThat(step.reason()).isEqualTo(Reason.DISRUPTION_BUDGET);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {403, 429})
   void aMockMayRejectAnEvictionWithoutABody(int status) {
@@ -221,8 +313,15 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
         .isEqualTo(Reason.DISRUPTION_BUDGET);
   }
 
-  @Test
-  void aDeletionThatAGatewayHasBlockedIsSentOnceAndCountsAsNotMade() {
+  static Stream<ApiAnswer> clientErrorsOfGateways() {
+    return IntStream.of(400, 401, 403, 404, 408, 409, 429, 499)
+        .boxed()
+        .flatMap(status -> Stream.of(Gateways.of(status, "blocked"), Gateways.page(status)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("clientErrorsOfGateways")
+  void aDeletionThatAGatewayHasBlockedIsSentOnceAndCountsAsNotMade(ApiAnswer error) {
     expect(Kind.RETAINING_VOLUME);
     var deletions = new AtomicInteger();
     RequestSender blocking =
@@ -231,7 +330,7 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
             return api.send(request);
           }
           deletions.incrementAndGet();
-          return Gateways.of(403, "blocked");
+          return error;
         };
 
     assertThat(reconcile(DATA, blocking).kind()).isEqualTo(Kind.FAILED);
@@ -240,16 +339,66 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
     expect(DATA, Kind.ABANDONED, Reason.NO_CLAIM, "Someone else has deleted the PVC");
   }
 
-  @Test
-  void aDeletionWhoseResponseAGatewayHasReplacedIsFinished() {
+  @ParameterizedTest
+  @MethodSource("clientErrorsOfGateways")
+  void aDeletionWhoseResponseAGatewayHasReplacedIsFinished(ApiAnswer error) {
     expect(Kind.RETAINING_VOLUME);
     RequestSender replacing =
         request -> {
           ApiAnswer response = api.send(request);
-          return request.method().equals("DELETE") ? Gateways.of(403, "blocked") : response;
+          return request.method().equals("DELETE") ? error : response;
         };
 
     assertThat(reconcile(DATA, replacing).kind()).isEqualTo(Kind.FAILED);
+    expect(Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, CREATING_CLAIM", "true, REPLACED"})
+  void aDeletionWhoseResponseAGatewayHasReplacedIsFinishedIfThePvcIsGoneAtOnce(
+      boolean hasNewClaim, Kind next) {
+    shop.remove(PODS, "db-0");
+    expect(Kind.RETAINING_VOLUME);
+    RequestSender replacing =
+        request -> {
+          ApiAnswer response = api.send(request);
+          if (!request.method().equals("DELETE")) {
+            return response;
+          }
+          shop.remove(CLAIMS, DATA);
+          if (hasNewClaim) {
+            shop.claim("shop", DATA);
+          }
+          return Gateways.page(403);
+        };
+
+    assertThat(reconcile(DATA, replacing).kind()).isEqualTo(Kind.FAILED);
+    expect(next);
+  }
+
+  @Test
+  void aDeletionIsFinishedIfAGatewayAlsoBlocksTheReadThatWouldShowIt() {
+    expect(Kind.RETAINING_VOLUME);
+    RequestSender replacing =
+        request -> {
+          ApiAnswer response = api.send(request);
+          boolean isDeleted = api.writes.contains("DELETE " + DATA);
+          return isDeleted && request.path().endsWith(DATA) ? Gateways.page(403) : response;
+        };
+
+    assertThat(reconcile(DATA, replacing).kind()).isEqualTo(Kind.FAILED);
+    expect(Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {500, 502, 504})
+  void aDeletionThatTakesEffectAfterAGatewayHasGivenUpIsFinished(int status) {
+    expect(Kind.RETAINING_VOLUME);
+    reconcile(
+        DATA,
+        request -> request.method().equals("DELETE") ? Gateways.page(status) : api.send(request));
+    shop.terminate(CLAIMS, DATA);
+
     expect(Kind.EVICTING_POD);
   }
 
@@ -260,7 +409,12 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
         Stream.of(
             throttled,
             Gateways.page(403),
+            Gateways.page(429),
             Gateways.page(500),
+            Gateways.of(302, ""),
+            Gateways.of(400, "blocked"),
+            Gateways.of(500, "{}"),
+            new ApiAnswer(403, Map.of(), "{\"message\": \"\\\"system:anonymous\\\" cannot\"}"),
             Gateways.of(200, "{'kind': 'Status', 'metadata': {}, 'status': 'Failure'}")));
   }
 
@@ -274,12 +428,23 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {403, 429, 500})
+  @ValueSource(ints = {400, 403, 422, 429, 500})
   void theApiServersOwnRejectionOfAnEvictionCounts(int status) {
     var rejection =
         new ApiAnswer(status, Map.of("Retry-After", List.of("10")), ShopApi.status(status).body());
 
     assertThat(reconcile(DATA, always(".*/eviction.*", rejection)).reason())
+        .isEqualTo(Reason.DISRUPTION_BUDGET);
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    ReplacementStep step = reconcile(DATA, always(".*/eviction", rejection));
+    assertThat(step.kind()).isEqualTo(Kind.BLOCKED);
+    assertThat(step.reason()).isEqualTo(Reason.DISRUPTION_BUDGET);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{'message': 'no'}", "{'reason': 'No'}", "{'details': {}}"})
+  void oneFieldOfAStatusIsEnoughToRejectAnEviction(String body) {
+    assertThat(reconcile(DATA, always(".*/eviction.*", Gateways.of(500, body))).reason())
         .isEqualTo(Reason.DISRUPTION_BUDGET);
   }
 }

@@ -8,6 +8,7 @@ import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
 import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementEngine;
@@ -23,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each wait of a replacement has an age and an end. */
@@ -102,6 +104,22 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     expectStall(api, Kind.WAITING, "Because");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"SETTLING", "NO_HEARTBEAT", "INCOMPLETE_VIEW", "NO_CLAIM"})
+  void aDecisionThatStaysUnsafeForAnotherPassingCauseStalls(Reason reason) {
+    expect(Kind.RETAINING_VOLUME);
+    decision = decision(reason);
+    expectStall(api, Kind.WAITING, "Because");
+  }
+
+  @Test
+  void aReplacementStallsEvenIfTheWatchHasNotShownIt() {
+    shop.isWatching = false;
+    expect(Kind.RETAINING_VOLUME);
+    setPolicy("Delete");
+    expectStall(api, Kind.WAITING, "changed back");
+  }
+
   @Test
   void aDeletionThatIsAlwaysRejectedStalls() {
     expect(Kind.RETAINING_VOLUME);
@@ -177,12 +195,36 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @Test
+  void aChangeOfThePvIsNoProgressForARecordWithoutATime() {
+    decision = decision(Reason.NOT_FAILED);
+    shop.podStatus("db-0", "Running");
+    shop.set(
+        VOLUMES, volume, "/metadata/annotations", "{'csihealth.github.io/awaiting-ready': 'true'}");
+    pass(600);
+    shop.set(VOLUMES, volume, "/metadata/labels", "{'team': 'db'}");
+    expect(Kind.BLOCKED);
+  }
+
+  @Test
   void theAgeOfAWaitSurvivesARestart() {
     replace();
     pass(600);
     shop.restart();
     engine = ReplacementEngine.on(shop.view);
     expect(DATA, Kind.BLOCKED, Reason.STALLED, "Ready pod");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void theAgeOfEachEarlierWaitSurvivesARestart(int steps) {
+    run(DATA, api, steps);
+    pass(599);
+    shop.restart();
+    engine = ReplacementEngine.on(shop.view);
+    RequestSender failing = request -> ShopApi.status(500);
+    assertThat(reconcile(DATA, failing).kind()).isEqualTo(Kind.FAILED);
+    pass(1);
+    assertThat(reconcile(DATA, failing).kind()).isEqualTo(Kind.BLOCKED);
   }
 
   @Test
@@ -204,6 +246,28 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     deleteClaimAndPod();
     createClaim(spec);
     expect(DATA, Kind.BLOCKED, Reason.STALLED, "instead of");
+  }
+
+  @Test
+  void aNewPvcWithoutAVolumeModeCannotFollowABlockVolume() {
+    shop.pod("db-0", Shop.DATABASE, DATA);
+    shop.set(CLAIMS, DATA, "/spec", "{'volumeMode': 'Block'}");
+    deleteClaimAndPod();
+    createClaim("{}");
+    expect(DATA, Kind.BLOCKED, Reason.STALLED, "Filesystem instead of Block");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ReadWriteMany, ReadWriteOnce, BLOCKED",
+    "ReadOnlyMany, ReadWriteOnce, BLOCKED",
+    "ReadWriteOnce, ReadWriteMany, REPLACED"
+  })
+  void aNewPvcBlocksIfNodesCanNoLongerShareIt(String old, String next, Kind kind) {
+    shop.set(CLAIMS, DATA, "/spec", "{'accessModes': ['%s']}", old);
+    deleteClaimAndPod();
+    createClaim("{'accessModes': ['%s']}".formatted(next));
+    expect(kind);
   }
 
   @Test
@@ -229,6 +293,16 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     assertThat(reconcile(DATA, request -> null).kind())
         .as("without a request")
         .isEqualTo(Kind.WAITING);
+  }
+
+  @Test
+  void anOldVolumeThatVanishesBeforeTheDeletionIsReportedUntilARestart() {
+    expect(Kind.RETAINING_VOLUME);
+    shop.remove(VOLUMES, volume);
+    expect(DATA, Kind.BLOCKED, Reason.STALLED, volume + " was deleted");
+    shop.restart();
+    engine = ReplacementEngine.on(shop.view);
+    expect(Kind.WAITING);
   }
 
   @Test
@@ -313,6 +387,29 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @Test
+  void aRejectedEvictionIsRetriedWithoutALimit() {
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    api.evictionStatus = 429;
+    for (int i = 0; i < 5; i++) {
+      expect(DATA, Kind.BLOCKED, Reason.DISRUPTION_BUDGET, "is retried");
+    }
+    api.evictionStatus = 201;
+    expect(Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"db-0", "reader"})
+  void eachTerminatingPodIsCheckedForALostNode(String lost) {
+    api.podsEnd = false;
+    shop.pod("reader", STATEFUL_SET, DATA);
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.terminate(PODS, lost);
+    pass(30 + 121);
+    expect(Kind.EVICTING_POD);
+    expect(DATA, Kind.BLOCKED, Reason.REPLICA_UNAVAILABLE, "node-of-" + lost);
+  }
+
+  @Test
   void allPodsOfASharedVolumeAreEvicted() {
     IntStream.range(0, 9).forEach(i -> shop.pod("web-" + i, STATEFUL_SET, DATA));
     run(DATA, api, 12);
@@ -344,6 +441,44 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
       oldClaims.add(shop.get(CLAIMS, DATA));
     }
     expect(LOG, Kind.RETAINING_VOLUME);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop, BLOCKED", "bank, RETAINING_VOLUME"})
+  void theUnsuccessfulReplacementsInAnotherNamespaceDoNotCount(String namespace, Kind kind) {
+    for (String name : List.of("first", "second")) {
+      shop.put(
+          VOLUMES,
+          Shop.json(
+              """
+              {'metadata': {'name': '%s', 'annotations': {'csihealth.github.io/awaiting-ready': 'true'}},
+               'spec': {'claimRef': {'namespace': '%s', 'name': 'data-db-0', 'uid': '%1$s'}}}
+              """,
+              name, namespace));
+    }
+    shop.podStatus("db-0", "Running");
+    expect(kind);
+  }
+
+  @Test
+  void replacementsThatGaveAReadyPodDoNotCount() {
+    for (int i = 0; i < 3; i++) {
+      replace();
+      shop.pod("db-0", STATEFUL_SET, DATA);
+      expect(Kind.FINISHED);
+      oldClaims.add(shop.get(CLAIMS, DATA));
+    }
+  }
+
+  @Test
+  void replacementsOfAnEphemeralVolumeDoNotCount() {
+    for (int i = 0; i < 3; i++) {
+      shop.set(CLAIMS, DATA, "/metadata", "{'ownerReferences': [%s]}", Shop.owner("v1", "Pod"));
+      expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.REPLACED);
+      shop.replica("db-0", STATEFUL_SET, "data");
+      shop.podStatus("db-0", "Running");
+      oldClaims.add(shop.get(CLAIMS, DATA));
+    }
   }
 
   @Test
@@ -382,6 +517,15 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @Test
+  void aFailedReadCountsAgainstTheDeadlineOfTheLatestReplacement() {
+    replace();
+    pass(3600);
+    oldClaims.add(shop.get(CLAIMS, DATA));
+    expect(Kind.RETAINING_VOLUME);
+    assertThat(reconcile(DATA, request -> ShopApi.status(500)).kind()).isEqualTo(Kind.FAILED);
+  }
+
+  @Test
   void theFailedVolumesOfAPodAreReplacedWithOneEviction() {
     failOnOneNode(DATA, LOG);
     expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
@@ -391,6 +535,35 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     expect(LOG, Kind.DELETING_CLAIM);
     expect(Kind.EVICTING_POD, Kind.CREATING_CLAIM);
     expect(LOG, Kind.CREATING_CLAIM);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"INACCESSIBLE", "DATA_LOSS", "DEGRADED"})
+  void anEvictionWaitsForEachLocalVolumeWithTheSameStatus(VolumeHealthStatusType status) {
+    shop.replica("db-0", STATEFUL_SET, "cache");
+    shop.pod("db-0", STATEFUL_SET, DATA, LOG, "cache-db-0");
+    failOnOneNode(DATA, "cache-db-0");
+    shop.health(DATA, status);
+    shop.health("cache-db-0", status);
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    expect(DATA, Kind.IN_PROGRESS, Reason.SAFE, "replacement of PVC cache-db-0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {DATA, LOG})
+  void anEvictionWaitsForALocalVolumeEvenIfOnlyOneIsAlsoDegraded(String degraded) {
+    failOnOneNode(DATA, LOG);
+    shop.health(degraded, DEGRADED, INACCESSIBLE);
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.IN_PROGRESS);
+  }
+
+  @Test
+  void onlyTheFirstEvictionWaitsForAnotherVolumeOfThePod() {
+    shop.pod("reader", STATEFUL_SET, DATA, LOG);
+    failOnOneNode(DATA, LOG);
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    pass(600);
+    expect(Kind.EVICTING_POD, Kind.EVICTING_POD);
   }
 
   @Test
@@ -410,11 +583,12 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"healthy", "not local", "ephemeral", "shared"})
+  @ValueSource(strings = {"healthy", "degraded", "not local", "ephemeral", "shared"})
   void anEvictionDoesNotWaitForAVolumeThatIsNotReplacedWithIt(String what) {
     failOnOneNode(DATA, LOG);
     switch (what) {
       case "healthy" -> shop.health(LOG);
+      case "degraded" -> shop.health(LOG, DEGRADED);
       case "not local" -> shop.set(VOLUMES, shop.volumeOf(LOG), "/spec", "{'nodeAffinity': null}");
       case "ephemeral" ->
           shop.set(CLAIMS, LOG, "/metadata", "{'ownerReferences': [%s]}", Shop.owner("v1", "Pod"));
@@ -441,7 +615,15 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"600, 3600, 30", "0, 3600, 5", "12, 3600, 12", "600, 0, 5", "600, 20, 20"})
+  @CsvSource({
+    "600, 3600, 30",
+    "0, 3600, 5",
+    "12, 3600, 12",
+    "600, 0, 5",
+    "600, 20, 20",
+    "12, 20, 12",
+    "20, 12, 12"
+  })
   void retainMustLastBeforeTheDeletion(int settleSeconds, int failureSeconds, int seconds) {
     shop.settleTime = Duration.ofSeconds(settleSeconds);
     shop.restart();
@@ -471,6 +653,61 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
     expect(Kind.IN_PROGRESS);
     pass(1);
     expect(Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void retainMustLastAgainInTheSecondReplacementOfAPvc() {
+    replace();
+    oldClaims.add(shop.get(CLAIMS, DATA));
+    expect(Kind.RETAINING_VOLUME);
+    pass(30);
+    for (String policy : List.of("Delete", "Retain")) {
+      shop.set(
+          VOLUMES, shop.volumeOf(DATA), "/spec", "{'persistentVolumeReclaimPolicy': '%s'}", policy);
+    }
+    expect(DATA, Kind.IN_PROGRESS, Reason.SAFE, "stays Retain");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void retainMustLastEvenIfTheViewHasNotSeenItSet(boolean restarts) {
+    shop.isWatching = false;
+    expect(Kind.RETAINING_VOLUME);
+    pass(29);
+    if (restarts) {
+      shop.restart();
+      engine = ReplacementEngine.on(shop.view);
+    }
+    expect(Kind.IN_PROGRESS);
+    pass(1);
+    expect(Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void retainMustLastAgainBeforeEachEviction() {
+    shop.pod("reader", STATEFUL_SET, DATA);
+    expect(Kind.RETAINING_VOLUME);
+    pass(30);
+    expect(Kind.DELETING_CLAIM);
+    for (int i = 0; i < 2; i++) {
+      setPolicy("Delete");
+      expect(Kind.RETAINING_VOLUME, Kind.IN_PROGRESS);
+      pass(29);
+      expect(Kind.IN_PROGRESS);
+      pass(1);
+      expect(Kind.EVICTING_POD);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Delete", "Recycle"})
+  void retainIsSetAgainWhileTheEvictedPodIsTerminating(String policy) {
+    api.podsEnd = false;
+    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+    setPolicy(policy);
+    expect(DATA, Kind.RETAINING_VOLUME, Reason.NOT_REVERSIBLE, "set to Retain again");
+    assertThat(shop.get(VOLUMES, volume).at("/spec/persistentVolumeReclaimPolicy").asText())
+        .isEqualTo("Retain");
   }
 
   @Test
@@ -516,6 +753,7 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
           403 | {'message': 'unable to create new content in namespace shop because it is being terminated'} | FINISHED
           404 | {'details': {'kind': 'namespaces'}} | FINISHED
           403 | {'message': 'exceeded quota'} | FAILED
+          404 | {'message': 'no route'} | FAILED
           """)
   void aReplacementEndsWithItsNamespace(int status, String body, Kind kind) {
     deleteClaimAndPod();
