@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.controller;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
@@ -54,6 +55,34 @@ class BlockedEventTest {
         .filteredOn(sent -> sent.request().body().contains("Lost"))
         .hasSize(4);
     assertThat(rig.controller.snapshot().pendingEvents()).isZero();
+  }
+
+  /** The blocked Event fails three times, is overtaken, and then gets three more attempts. */
+  @ParameterizedTest
+  @CsvSource({
+    "2, 2, Lost Lost Lost Slow",
+    "3, 2, Lost Lost Lost Slow Lost Slow",
+    "5, 2, Lost Lost Lost Slow Lost Lost Lost Slow",
+    "6, 1, Lost Lost Lost Slow Lost Lost Lost Slow"
+  })
+  void theCurrentStateIsRepeatedIfTheOvertakenEventSucceedsInTime(int failures, int stored, String attempts) {
+    rig.network =
+        request ->
+            request.path().contains(EVENTS)
+                    && request.body().contains("Lost")
+                    && attemptedReasons().stream().filter("Lost"::equals).count() <= failures
+                ? Gateways.page(503)
+                : rig.api.handle(request);
+    rig.report("data", LOST);
+    report(SLOW, 600);
+    assertThat(String.join(" ", attemptedReasons())).isEqualTo(attempts);
+    assertThat(messages()).hasSize(stored).endsWith("The driver reports Degraded/Slow");
+  }
+
+  private List<String> attemptedReasons() {
+    return rig.sent(EVENTS).stream()
+        .map(sent -> sent.request().body().contains("Lost") ? "Lost" : "Slow")
+        .toList();
   }
 
   @Test

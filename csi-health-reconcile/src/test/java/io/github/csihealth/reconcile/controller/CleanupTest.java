@@ -1,5 +1,9 @@
 package io.github.csihealth.reconcile.controller;
 
+import io.github.csihealth.model.VolumeMode;
+import io.github.csihealth.model.PersistentVolume;
+import java.util.Set;
+import java.util.List;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
@@ -120,6 +124,83 @@ class CleanupTest {
 
     rig.run(1);
     assertThat(rig.api.addedAnnotations("data")).isEmpty();
+  }
+
+  @Test
+  void aLostPvcIsNoLongerMarkedHealthy() {
+    rig.options.explicitHealth(true);
+    rig.restart();
+    store(HEALTHY);
+    rig.api.patch("data", "{'status': {'phase': 'Lost'}}");
+    rig.run(10);
+    assertThat(rig.stored("data")).isEqualTo(VolumeHealthStatus.ABSENT);
+    assertThat(rig.warnings).singleElement().asString().contains("shop/data", "lost its volume");
+  }
+
+  @Test
+  void aLostPvcLosesBothItsStatusAndItsAnnotation() {
+    storeInAnnotation();
+    var health = new VolumeHealthStatus(OFFLINE.conditions(), T0);
+    rig.api.gateEnabled = true;
+    rig.api.patch("data", "{'status': {'phase': 'Lost', 'healthStatus': %s}}".formatted(health.toJson()));
+    rig.run(10);
+    assertThat(rig.api.claim("data").healthByPlace()).isEmpty();
+  }
+
+  @Test
+  void aPvcThatIsBrieflyLostKeepsItsHealth() {
+    store(OFFLINE);
+    for (String phase : List.of("Lost", "Bound", "Lost", "Bound", "Bound")) {
+      rig.api.patch("data", "{'status': {'phase': '%s'}}".formatted(phase));
+      rig.run(4);
+    }
+    assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
+    assertThat(rig.warnings).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aPvcWhosePvIsReleasedOrBoundToAnotherKeepsItsHealthAndIsLoggedOnce(boolean isBound) {
+    store(OFFLINE);
+    String claimUid = isBound ? "another" : rig.api.claim("data").uid();
+    var volume =
+        new PersistentVolume("data", SimulatedApi.DRIVER, "data", claimUid, isBound, Set.of(), VolumeMode.FILESYSTEM);
+    for (int i = 0; i < 3; i++) {
+      rig.controller.observe(volume);
+      store(HEALTHY);
+    }
+    assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
+    assertThat(rig.warnings).singleElement().asString().contains("shop/data", "not bound to it");
+  }
+
+  @Test
+  void aPvThatIsMissingSinceBeforeARestartIsLogged() {
+    store(OFFLINE);
+    rig.controller = rig.options.build();
+    rig.controller.observe(rig.api.claim("data"));
+    rig.run(10);
+    assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
+    assertThat(rig.warnings).singleElement().asString().contains("its PV is missing");
+  }
+
+  @Test
+  void eachPvcWithLeftoverHealthIsLoggedAndNoOther() {
+    store(HEALTHY);
+    rig.reportMany(12, OFFLINE);
+    rig.run(10);
+    rig.api.claims.keySet().forEach(rig.controller::forgetVolume);
+    rig.run(10);
+    assertThat(rig.warnings).hasSize(12).allMatch(line -> line.contains("shop/many-"));
+  }
+
+  @Test
+  void aPvcThatIsDeselectedJustAfterItIsLostKeepsItsHealth() {
+    store(OFFLINE);
+    rig.api.patch("data", "{'status': {'phase': 'Lost'}}");
+    rig.run(1);
+    rig.controller.forgetClaim(rig.api.claim("data").uid());
+    rig.run(10);
+    assertThat(rig.stored("data").conditions()).isEqualTo(OFFLINE.conditions());
   }
 
   @ParameterizedTest

@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile.controller;
 
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
+import java.time.Duration;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
@@ -85,6 +87,40 @@ class ControllerEventsTest {
     assertThat(rig.events("data")).containsExactly("Abnormal 3");
     announce(HEALTHY);
     assertThat(rig.controller.nextWakeUp()).isEmpty();
+  }
+
+  @Test
+  void pollsAndFailedChecksDoNotMoveTheRenewals() {
+    for (int minute = 0; minute < 50; minute++) {
+      rig.report("data", SLOW);
+      rig.run(30);
+      rig.controller.reportFailure("data", rig.now);
+      rig.run(30);
+    }
+    assertThat(rig.sent(EVENTS))
+        .extracting(sent -> Duration.between(T0, sent.time()).toSeconds())
+        .containsExactly(0L, 1500L, 3000L);
+  }
+
+  @Test
+  void aRenewalThatFailsIsRetriedWithBackoff() {
+    announce(SLOW);
+    rig.fail(EVENTS, SimulatedApi.status(500));
+    rig.run(1500);
+    rig.heal();
+    rig.run(10);
+    assertThat(rig.sent(EVENTS)).hasSize(6);
+    assertThat(rig.events("data")).containsExactly("Abnormal 2");
+  }
+
+  @Test
+  void aWarningIsStillRenewedAfterItsPvWasMissing() {
+    announce(SLOW);
+    rig.controller.forgetVolume("data");
+    rig.controller.observe(rig.api.volume("data"));
+    announce(SLOW);
+    rig.run(1500);
+    assertThat(rig.events("data")).containsExactly("Abnormal 2");
   }
 
   @ParameterizedTest
@@ -222,6 +258,31 @@ class ControllerEventsTest {
   }
 
   @Test
+  void anotherReasonWithTheSameStatusIsAnnouncedAtOnce() {
+    List.of(degraded("A"), degraded("A", "B"), degraded("A", "C")).forEach(this::announce);
+    assertThat(messages())
+        .containsExactly(
+            "The driver reports Degraded/A",
+            "The driver reports Degraded/A, Degraded/B",
+            "The driver reports Degraded/A, Degraded/C");
+  }
+
+  @Test
+  void aReportThatIsUnknownInPartAnnouncesItsFault() {
+    announce(LOST.plus(UNKNOWN));
+    assertThat(messages()).containsExactly("The driver reports DataLoss/Lost");
+  }
+
+  @Test
+  void aWaitingDegradedEventIsWorseThanAWaitingRecovery() {
+    announce(LOST);
+    List.of(HEALTHY, SLOW).forEach(report -> rig.report("data", report));
+    announce(HEALTHY);
+    assertThat(messages())
+        .endsWith("The driver reports Degraded/Slow", "The driver reports no condition");
+  }
+
+  @Test
   void aWaitingTransitionThatReturnsOrGetsWorseIsSentOnce() {
     List.of(SLOW, OFFLINE, HEALTHY).forEach(report -> rig.report("data", report));
     announce(OFFLINE);
@@ -325,6 +386,95 @@ class ControllerEventsTest {
     rig.api.eventsOf("data").get(0).put("reason", "Resized");
     rig.restart();
     assertThat(rig.controller.unhealthyVolumes()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, NotFound 1", "false, UnknownCondition 1"})
+  void aMissingOrUnknownVolumeIsNotAnnouncedAgainAfterARestart(boolean isMissing, String event) {
+    for (int i = 0; i < 2; i++) {
+      rig.restart();
+      if (isMissing) {
+        rig.controller.reportMissing(List.of("data"), rig.now);
+      } else {
+        rig.report("data", UNKNOWN);
+      }
+      rig.run(10);
+    }
+    assertThat(rig.events("data")).containsExactly(event);
+  }
+
+  @Test
+  void theEventsOfTheConfiguredSourceAreListedInAllNamespaces() {
+    rig.options.eventSource("monitor");
+    rig.restart();
+    assertThat(rig.sent)
+        .extracting(sent -> sent.request().path())
+        .containsExactly("/api/v1/events?limit=500&fieldSelector=source%3Dmonitor");
+  }
+
+  @Test
+  void aListWhoseTokenHasExpiredStartsAgain() {
+    rig.api.gateEnabled = false;
+    rig.reportMany(4, SLOW);
+    rig.run(1);
+    rig.fail("continue=", SimulatedApi.status(500));
+    rig.restart();
+    rig.heal();
+    rig.sent.clear();
+    rig.run(10);
+    assertThat(rig.sent("/events?").get(0).request().path()).doesNotContain("continue=");
+    assertThat(rig.controller.unhealthyVolumes()).hasSize(4);
+  }
+
+  @Test
+  void theCountOfAnEventContinuesAfterARestart() {
+    List.of(SLOW, HEALTHY, SLOW).forEach(this::announce);
+    rig.restart();
+    announce(SLOW);
+    rig.run(1500);
+    assertThat(rig.events("data")).containsExactly("Recovered 1", "Abnormal 3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2036-01-01T00:00:00Z, 1500", "never, 0"})
+  void aForgedTimeDoesNotPutOffTheRenewal(String lastTimestamp, int seconds) {
+    announce(SLOW);
+    rig.api.eventsOf("data").get(0).put("lastTimestamp", lastTimestamp);
+    rig.restart();
+    rig.report("data", SLOW);
+    rig.run(seconds);
+    assertThat(rig.events("data")).containsExactly("Abnormal 2");
+  }
+
+  @Test
+  void anEventInAnotherNamespaceDoesNotCountAsAnnounced() {
+    announce(SLOW);
+    rig.api.eventsOf("data").get(0).withObject("/metadata").put("namespace", "tenant");
+    rig.restart();
+    announce(SLOW);
+    assertThat(rig.events("data")).containsExactly("Abnormal 1", "Abnormal 1");
+  }
+
+  @Test
+  void aForgedWarningIsNeitherStoredNorKeptByAnUnknownReport() {
+    announce(LOST);
+    rig.api.stripHealth("data");
+    rig.restart();
+    announce(UNKNOWN);
+    assertThat(rig.stored("data").conditions()).isEmpty();
+    assertThat(rig.controller.snapshot().unhealthyClaims()).isEmpty();
+  }
+
+  @Test
+  void aForgedRecoveryClearsNothingAndIsFollowedByTheWarning() {
+    announce(LOST);
+    rig.api.eventsOf("data").get(0).put("reason", "VolumeHealthRecovered");
+    rig.restart();
+    rig.run(10);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(rig.controller.unhealthyVolumes()).containsExactly("data");
+    announce(LOST);
+    assertThat(rig.events("data")).containsExactly("Recovered 1", "Abnormal 1");
   }
 
   @ParameterizedTest

@@ -1,5 +1,10 @@
 package io.github.csihealth.reconcile.controller;
 
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import io.github.csihealth.model.VolumeHealthStatus;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.util.Map;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
@@ -48,6 +53,10 @@ class ControllerLimitsTest {
     rig.sent.clear();
   }
 
+  private List<String> announced() {
+    return rig.sent(EVENTS).stream().map(sent -> sent.request().body()).toList();
+  }
+
   @Test
   void patchesAreSentInOrderOfSeverity() {
     rig.options.explicitHealth(true);
@@ -82,6 +91,131 @@ class ControllerLimitsTest {
   }
 
   @Test
+  void theWorstConditionOfAVolumeDecidesItsPriority() {
+    storeFirstHealth();
+    report("inaccessible", OFFLINE);
+    report("lost", SLOW.plus(LOST));
+    rig.run(0);
+    assertThat(patched()).containsExactly("lost", "inaccessible");
+    assertThat(announced().get(0)).contains("DataLoss/Lost");
+  }
+
+  @Test
+  void anUrgentEventTakesTheRecoveryThatPrecedesItAheadOfABacklog() {
+    storeFirstHealth();
+    rig.reportMany(3, OFFLINE);
+    rig.report("data", HEALTHY);
+    rig.report("data", LOST);
+    rig.run(0);
+    assertThat(announced().get(0)).contains("VolumeHealthRecovered");
+    assertThat(announced().get(1)).contains("DataLoss/Lost");
+  }
+
+  @Test
+  void aMissingVolumeIsAnnouncedLikeAnInaccessibleOneAndUnknownHealthLast() {
+    storeFirstHealth();
+    report("unknown", UNKNOWN);
+    report("degraded", SLOW);
+    rig.report("data", HEALTHY);
+    rig.create("missing");
+    rig.controller.reportMissing(List.of("missing"), rig.now);
+    report("lost", LOST);
+    rig.run(0);
+    assertThat(rig.api.events.values())
+        .extracting(event -> event.at("/involvedObject/name").asText())
+        .endsWith("lost", "missing", "data", "degraded", "unknown");
+  }
+
+  @Test
+  void theRenewalOfDataLossWaitsForANewDegradedEvent() {
+    rig.report("data", LOST);
+    rig.run(60);
+    rig.sent.clear();
+    rig.now = rig.now.plus(Duration.ofMinutes(25));
+    report("degraded", SLOW);
+    rig.run(0);
+    assertThat(announced())
+        .satisfiesExactly(
+            event -> assertThat(event).contains("Degraded/Slow"),
+            event -> assertThat(event).contains("DataLoss/Lost"));
+  }
+
+  @Test
+  void retriesOfPatchesKeepTheirPriority() {
+    storeFirstHealth();
+    rig.fail(PATCHES, SimulatedApi.status(500));
+    report("degraded", SLOW);
+    rig.run(0);
+    rig.now = rig.now.plusMillis(500);
+    report("lost", LOST);
+    rig.run(0);
+    rig.heal();
+    rig.sent.clear();
+    rig.now = rig.now.plusSeconds(10);
+    rig.run(0);
+    assertThat(patched()).containsExactly("lost", "degraded");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {403, 422})
+  void theRetryOfARejectedPatchWaitsForOtherPvcs(int code) {
+    storeFirstHealth();
+    rig.fail(PATCHES, SimulatedApi.status(code));
+    report("rejected", LOST);
+    rig.run(0);
+    rig.heal();
+    rig.sent.clear();
+    rig.now = rig.now.plusSeconds(10);
+    rig.api.patch("rejected", "{'metadata': {'labels': {'team': 'till'}}}");
+    report("degraded", SLOW);
+    rig.run(0);
+    assertThat(patched()).containsExactly("degraded", "rejected");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {PATCHES, EVENTS})
+  void retriesGetHalfOfTheConcurrentRequests(String path) {
+    rig.options.maxConcurrentRequests(4);
+    storeFirstHealth();
+    rig.fail(path, SimulatedApi.status(500));
+    rig.reportMany(6, LOST);
+    rig.run(0);
+    rig.fail(path, null);
+    rig.sent.clear();
+    rig.run(20);
+    assertThat(rig.sent(path)).hasSize(2);
+  }
+
+  @Test
+  void aFailedCheckCancelsNoPendingPatchOrEvent() {
+    rig.report("data", LOST);
+    rig.controller.reportFailure("data", rig.now);
+    rig.controller.report(Map.of(), rig.now);
+    rig.run(1);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void aPatchThatWaitsHasTheTimeOfTheFirstReportOfItsFault() {
+    rig.report("data", degraded("Slow:1"));
+    rig.now = T0.plusSeconds(30);
+    rig.report("data", degraded("Slow:2"));
+    rig.run(1);
+    assertThat(rig.stored("data"))
+        .isEqualTo(new VolumeHealthStatus(degraded("Slow:2").conditions(), T0));
+  }
+
+  @Test
+  void aReportThatWaitsForItsPvcKeepsItsTime() {
+    rig.report("late", LOST);
+    rig.run(30);
+    rig.create("late");
+    rig.run(1);
+    assertThat(rig.stored("late")).isEqualTo(new VolumeHealthStatus(LOST.conditions(), T0));
+  }
+
+  @Test
   void aWaitingPriorityGetsATurnAfterTenOthers() {
     storeFirstHealth();
     List.of("a", "b").forEach(name -> report(name, SLOW));
@@ -89,6 +223,18 @@ class ControllerLimitsTest {
     rig.run(60);
     assertThat(patched().indexOf("a")).isEqualTo(10);
     assertThat(patched().indexOf("b")).isEqualTo(21);
+  }
+
+  @Test
+  void everyWaitingPriorityGetsItsTurn() {
+    storeFirstHealth();
+    rig.report("data", degraded("Slow:new"));
+    report("degraded", SLOW);
+    report("inaccessible", OFFLINE);
+    rig.reportMany(25, LOST);
+    rig.run(60);
+    assertThat(patched().subList(10, 13))
+        .containsExactlyInAnyOrder("inaccessible", "degraded", "data");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.controller;
 
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
@@ -67,6 +68,81 @@ class ControllerLogTest {
   void everyTransitionIsLoggedEvenIfManyVolumesFailTogether() {
     rig.reportMany(30, SLOW);
     assertThat(infos).hasSize(30).last().isEqualTo("PVC shop/many-29 has [Degraded/Slow]");
+  }
+
+  @Test
+  void everyTransitionOfAFlappingVolumeIsLogged() {
+    for (int i = 0; i < 15; i++) {
+      List.of(SLOW, LOST, HEALTHY).forEach(report -> rig.report("data", report));
+    }
+    assertThat(infos).hasSize(45);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {403, 500})
+  void failingEventsOfManyPvcsAreOneLineInTenMinutes(int code) {
+    rig.fail(EVENTS, SimulatedApi.status(code));
+    rig.reportMany(3, SLOW);
+    rig.run(599);
+    assertThat(rig.warnings).hasSize(1);
+    rig.run(400);
+    assertThat(rig.warnings).hasSize(2).allMatch(line -> line.contains("cannot emit an Event"));
+  }
+
+  @Test
+  void rejectedRenewalsOfManyPvcsAreOneLine() {
+    rig.fail(EVENTS + "/", SimulatedApi.status(403));
+    rig.reportMany(3, SLOW);
+    rig.run(1510);
+    assertThat(rig.warnings).singleElement().asString().contains("cannot update an Event");
+  }
+
+  @Test
+  void oneKindOfProblemDoesNotHideAnother() {
+    rig.fail("/shop/", SimulatedApi.status(500));
+    store(SLOW);
+    rig.fail("/shop/", SimulatedApi.status(403));
+    rig.run(60);
+    assertThat(rig.warnings).filteredOn(line -> line.contains("is not written")).hasSize(2);
+    assertThat(rig.warnings).filteredOn(line -> line.contains("cannot emit an Event")).hasSize(2);
+  }
+
+  @Test
+  void rejectedHealthOfManyPvcsIsTenLines() {
+    rig.fail(PATCHES, SimulatedApi.status(422));
+    rig.reportMany(30, SLOW);
+    rig.run(60);
+    assertThat(rig.warnings).hasSize(10);
+  }
+
+  @Test
+  void droppedWritesOfManyPvcsAreOneLine() {
+    store(SLOW);
+    rig.api.stripped.addAll(List.of("many-0", "many-1"));
+    rig.reportMany(2, SLOW);
+    rig.run(60);
+    assertThat(rig.warnings).filteredOn(line -> line.contains("dropped the health")).hasSize(1);
+  }
+
+  @Test
+  void undoneWritesOfManyPvcsAreTenLines() {
+    rig.reportMany(12, SLOW);
+    for (int round = 0; round < 8; round++) {
+      rig.run(100);
+      IntStream.range(0, 12).forEach(i -> rig.api.stripHealth("many-" + i));
+    }
+    assertThat(rig.warnings).filteredOn(line -> line.contains("keep being undone")).hasSize(10);
+  }
+
+  @Test
+  void newMessagesDoNotEndTheBackoffOfAConflict() {
+    for (int second = 0; second < 100; second++) {
+      rig.report("data", degraded("Slow:" + second));
+      rig.run(1);
+      rig.api.stripHealth("data");
+      rig.deliver();
+    }
+    assertThat(rig.sent(PATCHES)).hasSizeBetween(5, 10);
   }
 
   @Test

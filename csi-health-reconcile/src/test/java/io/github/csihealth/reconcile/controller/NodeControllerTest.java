@@ -243,6 +243,93 @@ class NodeControllerTest {
     assertThat(rig.pod("web").volumeHealth()).containsOnlyKeys("data", "logs");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"STATUS", "ANNOTATION"})
+  void podsAreWrittenInTheOrderOfTheirWorstVolume(HealthPlace place) {
+    storeIn(place);
+    List.of("message", "degraded", "inaccessible", "lost").forEach(rig::createPod);
+    rig.report("message", "data", Map.of("mount", LOST.plus(degraded("Slow:1"))));
+    report(SLOW);
+    rig.sent.clear();
+
+    rig.report("message", "data", Map.of("mount", LOST.plus(degraded("Slow:2"))));
+    rig.report("degraded", "data", Map.of("mount", SLOW));
+    rig.report("web", "data", Map.of("mount", HEALTHY));
+    rig.report("inaccessible", "data", Map.of("mount", OFFLINE));
+    rig.report("lost", "data", Map.of("mount", SLOW));
+    rig.report("lost", "logs", Map.of("mount", LOST));
+    rig.run(1);
+
+    assertThat(rig.sent("/pods/"))
+        .extracting(sent -> sent.request().path().replaceFirst(".*/pods/(\\w+).*", "$1"))
+        .containsSubsequence("lost", "inaccessible", "web", "degraded", "message");
+  }
+
+  @Test
+  void aBackendGoesFirstAndARecoveryPrecedesDegraded() {
+    rig.options.storageEvents(true);
+    storeIn(HealthPlace.STATUS);
+    List.of("degraded", "inaccessible").forEach(rig::createPod);
+    report(SLOW);
+    rig.sent.clear();
+
+    rig.report("degraded", "data", Map.of("mount", SLOW));
+    rig.report("web", "data", Map.of("mount", HEALTHY));
+    rig.report("inaccessible", "data", Map.of("mount", OFFLINE));
+    reportStorage(PATH_LOST);
+
+    assertThat(rig.sent("/status").get(0).request().path()).contains(CSI_NODE);
+    assertThat(rig.api.events.values())
+        .extracting(event -> event.at("/involvedObject/name").asText())
+        .endsWith("node-1", "inaccessible", "web", "degraded");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STATUS", "ANNOTATION"})
+  void removedHealthIsRestoredWithBackoffWhateverItsMessage(HealthPlace place) {
+    storeIn(place);
+    for (int second = 0; second < 50; second++) {
+      report(degraded("Slow:" + second));
+      change("web", "{'metadata': {'annotations': null}, 'status': {'volumeHealth': null}}");
+    }
+    assertThat(rig.sent(POD)).hasSizeBetween(5, 10);
+    rig.run(100);
+    assertThat(stored(place)).isEqualTo(new VolumeHealthStatus(degraded("Slow:49").conditions(), T0));
+  }
+
+  @Test
+  void theRemovedHealthOfABackendIsRestoredWithBackoff() {
+    storeIn(HealthPlace.STATUS);
+    for (int second = 0; second < 50; second++) {
+      reportStorage(pathLost("attempt " + second));
+      change(NodeRig.NODE, "{'status': null}");
+    }
+    assertThat(rig.sent(CSI_NODE)).hasSizeBetween(5, 10);
+    rig.run(100);
+    assertThat(storedBackend().state()).isEqualTo(UNHEALTHY);
+  }
+
+  @Test
+  void theWarningsOfEachVolumeAndBackendAreRenewedAfter25Minutes() {
+    rig.options.storageEvents(true);
+    rig.restart();
+    List.of("data", "logs").forEach(volume -> rig.report("web", volume, Map.of("mount", SLOW)));
+    List.of("disk", "file").forEach(driver -> rig.controller.reportStorage(driver, PATH_LOST, rig.now));
+    rig.run(1499);
+    assertThat(events()).hasSize(4).allMatch(event -> event.endsWith("Abnormal 1"));
+    rig.run(1);
+    assertThat(events()).hasSize(4).allMatch(event -> event.endsWith("Abnormal 2"));
+  }
+
+  @Test
+  void everyTransitionOfAVolumeOrABackendIsLoggedOnOneLine() {
+    for (int i = 0; i < 10; i++) {
+      List.of(degraded("Slow:a\nb"), HEALTHY).forEach(this::report);
+      List.of(pathLost("a\nb"), StorageHealthReport.HEALTHY).forEach(this::reportStorage);
+    }
+    assertThat(infos).hasSize(40).noneMatch(line -> line.contains("\n"));
+  }
+
   @Test
   void aCheckThatFailsOrIsOmittedKeepsOnlyItsOwnConditions() {
     report(Map.of("mount", SLOW, "driver", OFFLINE));
@@ -383,6 +470,7 @@ class NodeControllerTest {
     storeIn(HealthPlace.ANNOTATION);
     report(SLOW);
     storeIn(HealthPlace.STATUS);
+    change("web", "{'metadata': {'labels': {'a': 'b'}}}");
     assertThat(rig.warnings)
         .singleElement()
         .asString()
@@ -531,6 +619,37 @@ class NodeControllerTest {
         .extracting(sent -> sent.request().path())
         .containsExactly(
             "/api/v1/namespaces/shop/events?limit=500&fieldSelector=source%3Dhealth-monitor-node");
+  }
+
+  @Test
+  void aRestartRepeatsNoWarningInAnyNamespace() {
+    rig.options.storageEvents(true);
+    rig.createPod("ledger");
+    change("ledger", "{'metadata': {'namespace': 'bank'}}");
+    for (int i = 0; i < 2; i++) {
+      rig.sent.clear();
+      restartWithEventHistory();
+      rig.report("ledger", "logs", Map.of("mount", LOST));
+      report(SLOW);
+      reportStorage(PATH_LOST);
+    }
+    assertThat(rig.sent)
+        .extracting(sent -> sent.request().path().replaceFirst("\\?.*", ""))
+        .containsExactly(
+            "/api/v1/namespaces/bank/events",
+            "/api/v1/namespaces/default/events",
+            "/api/v1/namespaces/shop/events");
+  }
+
+  @Test
+  void anEarlierWarningIsNotTakenAsHealth() {
+    report(LOST);
+    rig.options.annotations();
+    restartWithEventHistory();
+    assertThat(rig.health("web", "data")).isEmpty();
+    report(UNKNOWN);
+    assertThat(rig.health("web", "data")).isEmpty();
+    assertThat(rig.sent(POD)).isEmpty();
   }
 
   @Test

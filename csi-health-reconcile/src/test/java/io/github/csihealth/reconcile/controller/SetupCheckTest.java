@@ -102,6 +102,44 @@ class SetupCheckTest {
   }
 
   @Test
+  void twoBriefProblemsCauseNoWarning() {
+    for (int i = 0; i < 2; i++) {
+      rig.controller.observeAll(List.of(rig.api.claim("data")), List.of());
+      rig.now = rig.now.plusSeconds(60);
+      rig.run(0);
+      observeBoth();
+      assertThat(warningsWith(Map.of())).isEmpty();
+    }
+  }
+
+  @Test
+  void aSelectorThatMatchesOnlySomePvcsCausesNoWarning() {
+    observeBoth();
+    rig.api.create("other");
+    rig.controller.observe(rig.api.volume("other"));
+    assertThat(warningsWith(Map.of())).isEmpty();
+    assertThat(warningsWith(Map.of("other", SLOW, "without-a-pv", SLOW))).isEmpty();
+  }
+
+  @Test
+  void aSecondMistakeIsNotLogged() {
+    observeBoth();
+    assertThat(warningsWith(Map.of("wrong", SLOW))).hasSize(1);
+    assertThat(warningsWith(Map.of("also-wrong", SLOW))).hasSize(1);
+  }
+
+  @Test
+  void aReportForTheVolumeOfAnotherDriverProvesNothing() {
+    observeBoth();
+    rig.controller.observe(
+        new PersistentVolume("pv", "other.example.com", "foreign", "", false, Set.of(), VolumeMode.BLOCK));
+    assertThat(warningsWith(Map.of("foreign", SLOW)))
+        .singleElement()
+        .asString()
+        .contains("no report matches");
+  }
+
+  @Test
   void aWrongNodeNameAndAMissingCsiNodeAreEachLoggedOnce() {
     var node = new NodeRig();
     node.controller =

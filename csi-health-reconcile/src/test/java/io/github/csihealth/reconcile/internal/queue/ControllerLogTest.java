@@ -17,4 +17,17 @@ class ControllerLogTest {
     log.warnThrottled("topic", message);
     assertThat(lines).hasSize(4).containsOnly("a b c d e f");
   }
+
+  @Test
+  void noControlCharacterGetsIntoAnyKindOfLine() {
+    var lines = new ArrayList<String>();
+    var log = new ControllerLog((level, line) -> lines.add(line.get()), Timeline.withoutJitter());
+    String message = "a\033b\bc\0d\013e\177f\u009bg\n\nh";
+    log.warnOnce("once", message);
+    log.warnPerObject("warning", message);
+    log.infoPerObject("info", message);
+    log.warnThrottled("throttled", message);
+    log.warnThrottled("throttled", message);
+    assertThat(lines).hasSize(5).containsOnly("a b c d e f g  h");
+  }
 }
