@@ -1,6 +1,5 @@
 package io.github.csihealth.reconcile.controller;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An Event that keeps failing is overtaken by the next one, and an outage loses no Event. */
@@ -65,7 +65,8 @@ class BlockedEventTest {
     "5, 2, Lost Lost Lost Slow Lost Lost Lost Slow",
     "6, 1, Lost Lost Lost Slow Lost Lost Lost Slow"
   })
-  void theCurrentStateIsRepeatedIfTheOvertakenEventSucceedsInTime(int failures, int stored, String attempts) {
+  void theCurrentStateIsRepeatedIfTheOvertakenEventSucceedsInTime(
+      int failures, int stored, String attempts) {
     rig.network =
         request ->
             request.path().contains(EVENTS)

@@ -1,9 +1,5 @@
 package io.github.csihealth.reconcile.controller;
 
-import io.github.csihealth.model.VolumeMode;
-import io.github.csihealth.model.PersistentVolume;
-import java.util.Set;
-import java.util.List;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
@@ -12,12 +8,16 @@ import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -142,7 +142,8 @@ class CleanupTest {
     storeInAnnotation();
     var health = new VolumeHealthStatus(OFFLINE.conditions(), T0);
     rig.api.gateEnabled = true;
-    rig.api.patch("data", "{'status': {'phase': 'Lost', 'healthStatus': %s}}".formatted(health.toJson()));
+    rig.api.patch(
+        "data", "{'status': {'phase': 'Lost', 'healthStatus': %s}}".formatted(health.toJson()));
     rig.run(10);
     assertThat(rig.api.claim("data").healthByPlace()).isEmpty();
   }
@@ -164,7 +165,14 @@ class CleanupTest {
     store(OFFLINE);
     String claimUid = isBound ? "another" : rig.api.claim("data").uid();
     var volume =
-        new PersistentVolume("data", SimulatedApi.DRIVER, "data", claimUid, isBound, Set.of(), VolumeMode.FILESYSTEM);
+        new PersistentVolume(
+            "data",
+            SimulatedApi.DRIVER,
+            "data",
+            claimUid,
+            isBound,
+            Set.of(),
+            VolumeMode.FILESYSTEM);
     for (int i = 0; i < 3; i++) {
       rig.controller.observe(volume);
       store(HEALTHY);

@@ -1,7 +1,5 @@
 package io.github.csihealth.reconcile.controller;
 
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
-import java.time.Duration;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
@@ -10,6 +8,7 @@ import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,6 +19,7 @@ import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.Reachable;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -514,6 +514,50 @@ class ControllerEventsTest {
     assertThat(rig.controller.unhealthyVolumes()).containsExactly("data");
     announce(HEALTHY);
     assertThat(rig.events("data")).containsExactly("Abnormal 1", "Recovered 1");
+  }
+
+  @Test
+  void aWarningIsHandedOnThroughASuccessorThatGotNoReportAndIsThenRepeated() {
+    rig.api.gateEnabled = false;
+    rig.api.mayListEvents = false;
+    announce(SLOW);
+    for (int i = 0; i < 2; i++) {
+      rig.options.after(rig.controller);
+      rig.restart();
+    }
+    assertThat(rig.controller.unhealthyVolumes()).containsExactly("data");
+    announce(SLOW);
+    assertThat(rig.events("data")).containsExactly("Abnormal 1", "Abnormal 1");
+  }
+
+  @Test
+  void aReportThatArrivesBeforeTheListOfEventsRepeatsNoWarning() {
+    rig.api.gateEnabled = false;
+    rig.reportMany(7, SLOW);
+    rig.run(1);
+    rig.restartWithoutRunning();
+    IntStream.range(0, 7).forEach(i -> rig.report("many-" + i, SLOW));
+    rig.run(10);
+    assertThat(rig.sent(EVENTS)).hasSize(7);
+  }
+
+  @Test
+  void aWarningOfARecreatedPvcIsAnnouncedAlthoughItsPredecessorHadTheSame() {
+    announce(SLOW);
+    rig.api.create("data");
+    rig.restart();
+    announce(SLOW);
+    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void aDeselectedPvcGetsNoPendingRequestAndNoRenewal() {
+    announce(SLOW);
+    rig.sent.clear();
+    rig.report("data", LOST);
+    rig.controller.forgetClaim(rig.api.claim("data").uid());
+    rig.run(3000);
+    assertThat(rig.sent).isEmpty();
   }
 
   @Test

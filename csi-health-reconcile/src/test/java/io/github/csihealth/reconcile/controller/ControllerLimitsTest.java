@@ -1,23 +1,21 @@
 package io.github.csihealth.reconcile.controller;
 
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
-import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
-import io.github.csihealth.model.VolumeHealthStatus;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.Map;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
@@ -26,10 +24,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The order, rate and concurrency of a controller's requests. */
 class ControllerLimitsTest {
@@ -209,7 +209,8 @@ class ControllerLimitsTest {
   @Test
   void aReportThatWaitsForItsPvcKeepsItsTime() {
     rig.report("late", LOST);
-    rig.run(30);
+    rig.now = T0.plusSeconds(30);
+    rig.run(0);
     rig.create("late");
     rig.run(1);
     assertThat(rig.stored("late")).isEqualTo(new VolumeHealthStatus(LOST.conditions(), T0));

@@ -1,12 +1,13 @@
 package io.github.csihealth.reconcile.controller;
 
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -271,6 +272,59 @@ class ControllerLogTest {
     assertThat(snapshot.unhealthyClaims()).containsOnlyKeys("shop/data");
     assertThat(snapshot.conflictsTotal()).isZero();
     assertThat(snapshot.pendingWrites()).isZero();
+  }
+
+  @Test
+  void theSnapshotFollowsTheReportsOfMonitoredPvcsWhileWritesFail() {
+    store(SLOW);
+    rig.fail(PATCHES, SimulatedApi.status(500));
+    rig.reportMany(2, LOST);
+    store(HEALTHY);
+    rig.controller.forgetVolume("many-1");
+    assertThat(rig.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/many-0");
+
+    rig.controller.forgetVolume("data");
+    assertThat(rig.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/many-0");
+  }
+
+  @Test
+  void removedHealthIsRestoredWhileChecksFail() {
+    List.of(LOST, UNKNOWN).forEach(this::store);
+    rig.api.stripHealth("data");
+    rig.run(1);
+    assertThat(rig.stored("data")).isEqualTo(new VolumeHealthStatus(LOST.conditions(), T0));
+  }
+
+  @Test
+  void aSingleRemovedConditionIsRestored() {
+    store(LOST.plus(SLOW));
+    storeByAnotherWriter(LOST);
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.plus(SLOW).conditions());
+  }
+
+  @Test
+  void aRemovedHealthyIsRestoredWithBackoff() {
+    rig.options.explicitHealth(true);
+    rig.restart();
+    for (int second = 0; second < 100; second++) {
+      rig.report("data", HEALTHY);
+      rig.run(1);
+      rig.api.stripHealth("data");
+    }
+    assertThat(rig.sent(PATCHES)).hasSizeBetween(5, 10);
+    rig.run(100);
+    assertThat(rig.stored("data").isReportedHealthy()).isTrue();
+  }
+
+  @Test
+  void aConflictThatLastsForHoursStaysBackedOff() {
+    store(SLOW);
+    for (int round = 0; round < 720; round++) {
+      rig.api.stripHealth("data");
+      rig.run(10);
+    }
+    assertThat(rig.sent(PATCHES)).hasSizeBetween(30, 40);
+    assertThat(rig.warnings).filteredOn(line -> line.contains("keep being undone")).hasSize(1);
   }
 
   @Test

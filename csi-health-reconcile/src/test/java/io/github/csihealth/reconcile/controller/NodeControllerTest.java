@@ -294,7 +294,8 @@ class NodeControllerTest {
     }
     assertThat(rig.sent(POD)).hasSizeBetween(5, 10);
     rig.run(100);
-    assertThat(stored(place)).isEqualTo(new VolumeHealthStatus(degraded("Slow:49").conditions(), T0));
+    assertThat(stored(place))
+        .isEqualTo(new VolumeHealthStatus(degraded("Slow:49").conditions(), T0));
   }
 
   @Test
@@ -314,7 +315,8 @@ class NodeControllerTest {
     rig.options.storageEvents(true);
     rig.restart();
     List.of("data", "logs").forEach(volume -> rig.report("web", volume, Map.of("mount", SLOW)));
-    List.of("disk", "file").forEach(driver -> rig.controller.reportStorage(driver, PATH_LOST, rig.now));
+    List.of("disk", "file")
+        .forEach(driver -> rig.controller.reportStorage(driver, PATH_LOST, rig.now));
     rig.run(1499);
     assertThat(events()).hasSize(4).allMatch(event -> event.endsWith("Abnormal 1"));
     rig.run(1);
@@ -328,6 +330,39 @@ class NodeControllerTest {
       List.of(pathLost("a\nb"), StorageHealthReport.HEALTHY).forEach(this::reportStorage);
     }
     assertThat(infos).hasSize(40).noneMatch(line -> line.contains("\n"));
+  }
+
+  @Test
+  void aFaultThatFollowsAnotherIsLoggedAndAnnouncedWithItsMessage() {
+    rig.options.storageEvents(true);
+    rig.restart();
+    List.of(degraded("A:one"), degraded("B:two")).forEach(this::report);
+    reportStorage(pathLost("three"));
+    reportStorage(
+        StorageHealthReport.of(new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "four")));
+    assertThat(infos).hasSize(4);
+    assertThat(rig.api.events.values())
+        .extracting(event -> event.path("message").asText().replaceFirst(".* has ", ""))
+        .containsExactly(
+            "Degraded/A: one",
+            "Degraded/B: two",
+            "StorageDegraded/PathLost: three",
+            "StorageDegraded/Busy: four");
+  }
+
+  @Test
+  void aNewMessageOfAVolumeOrABackendGetsIntoItsEventAfterFiveMinutes() {
+    rig.options.storageEvents(true);
+    rig.restart();
+    for (String message : List.of("old", "new")) {
+      report(degraded("Slow:" + message));
+      reportStorage(pathLost(message));
+    }
+    assertThat(events()).containsExactly("VolumeHealthAbnormal 1", "StorageHealthAbnormal 1");
+    rig.run(300);
+    assertThat(rig.api.events.values())
+        .hasSize(2)
+        .allMatch(event -> event.path("message").asText().endsWith(": new"));
   }
 
   @Test

@@ -132,7 +132,8 @@ class SetupCheckTest {
   void aReportForTheVolumeOfAnotherDriverProvesNothing() {
     observeBoth();
     rig.controller.observe(
-        new PersistentVolume("pv", "other.example.com", "foreign", "", false, Set.of(), VolumeMode.BLOCK));
+        new PersistentVolume(
+            "pv", "other.example.com", "foreign", "", false, Set.of(), VolumeMode.BLOCK));
     assertThat(warningsWith(Map.of("foreign", SLOW)))
         .singleElement()
         .asString()
