@@ -1,5 +1,7 @@
 package io.github.csihealth.runtime;
 
+import io.github.csihealth.runtime.internal.client.Responses;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -53,5 +55,41 @@ class ApiExceptionTest {
   @Test
   void aResponseWithoutAStatusCodeIsRetried() {
     assertThat(ApiException.of(new ApiAnswer(0, Map.of(), "")).isRetryable()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "302, false", "400, false", "401, false", "403, false", "404, false", "428, false",
+    "429, true", "499, false", "500, true", "501, true", "503, true", "504, true"
+  })
+  void onlyThrottlingAndServerErrorsAreRetryable(int status, boolean isRetryable) {
+    assertThat(ApiException.of(new ApiAnswer(status, Map.of(), "")).isRetryable())
+        .isEqualTo(isRetryable);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "403, '', true",
+    "403, access denied, true",
+    "403, {}, true",
+    "403, '{\"message\": \"user 1 <a@example.com> cannot list\"}', true",
+    "403, '{\"message\": \"User \\\"system:anonymous\\\" cannot list\"}', false",
+    "403, '{\"message\": \"User \\\"system:unauthenticated\\\" cannot list\"}', false",
+    "403, <html>, false",
+    "403, '  <!DOCTYPE html>', false",
+    "403, <h1>Forbidden</h1>, false",
+    "401, {}, false",
+    "404, {}, false"
+  })
+  void onlyA403ThatIsNoWebPageAndHasAUserMeansAMissingPermission(
+      int status, String body, boolean isForbidden) {
+    assertThat(Responses.isForbidden(ApiException.of(new ApiAnswer(status, Map.of(), body))))
+        .isEqualTo(isForbidden);
+  }
+
+  @Test
+  void theRetryAfterHeaderSurvivesAWebPageAndTheNameOfTheRequest() {
+    var response = new ApiAnswer(503, Map.of("Retry-After", List.of("7")), "<html>");
+    assertThat(ApiException.of(response).forRequest("GET", "/api").retryAfter()).hasSeconds(7);
   }
 }

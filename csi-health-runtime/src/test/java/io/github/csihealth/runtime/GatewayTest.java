@@ -1,5 +1,7 @@
 package io.github.csihealth.runtime;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.runtime.testing.MonitorRig.SLOW;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
@@ -180,5 +182,45 @@ class GatewayTest {
 
       assertThat(decision.message()).contains("cannot be read: 403").doesNotContain("Grant");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "access denied", "{}"})
+  void a403ThatIsNoWebPageMakesAWatcherDoWithoutPvs(String body) throws Exception {
+    gateway.respondTo("GET /api/v1/persistentvolumes.*", 403, body);
+    HealthWatcher.builder(gateway).inNamespaces("shop").logger(rig.log).start().close();
+    assertThat(rig.log.has("so no volume can be replaced")).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"persistentvolumes, 401", "persistentvolumes, 404", "csinodes, 404"})
+  void anotherRejectionMakesAWatcherDoWithoutNothing(String resource, int status) {
+    gateway.respondTo("GET .*/" + resource + "\\?.*", status, "{}");
+    assertThatThrownBy(() -> HealthWatcher.builder(gateway).inNamespaces("shop").start().close())
+        .hasMessageStartingWith(String.valueOf(status));
+  }
+
+  @Test
+  void aWatcherStartsDespiteAServerErrorInItsCheckOfAccess() throws Exception {
+    gateway.respondTo("GET .*limit=1", 502, Gateway.PAGE);
+    HealthWatcher.builder(gateway).inNamespaces("shop").logger(rig.log).start().close();
+    assertThat(gateway.responses).hasPositiveValue();
+    assertThat(rig.log.has("no permission")).isFalse();
+  }
+
+  @Test
+  void aGatewayMayHaveNoRouteForAccessReviews() {
+    gateway.respondTo(REVIEWS, 404, Gateway.PAGE);
+    rig.launch("");
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+  }
+
+  @Test
+  void aRejectedListDoesNotStopAMonitorThatHasWonItsElection() {
+    gateway.respondTo("GET /api/v1/persistentvolumes\\?limit=500", 403, "{}");
+    compete();
+    eventually("it is logged", () -> rig.log.has("persistentvolumes cannot be watched"));
+    gateway.forwardAll();
+    rig.awaitHealth("data", "Degraded/DiskSlow");
   }
 }

@@ -229,7 +229,6 @@ class InformerTest {
 
   @ParameterizedTest
   @CsvSource({"list, 429", "list, 503", "watch, 429", "watch, 503"})
-  @Tag("slow")
   void retryAfterIsWaitedFor(String verb, int status) throws Exception {
     var times = new CopyOnWriteArrayList<Long>();
     KubernetesApi api = Clients.plain(server.url());

@@ -188,7 +188,6 @@ class MonitorLivenessTest {
   }
 
   @Test
-  @Tag("slow")
   void aRequestThatHangsWithoutATimeoutHoldsUpNoOther() {
     startLeader(faulty());
     faults.inject("client", "sender", Kind.HANG);

@@ -1,5 +1,7 @@
 package io.github.csihealth.runtime;
 
+import io.github.csihealth.runtime.testing.Gateway;
+import org.junit.jupiter.params.provider.CsvSource;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,6 +42,7 @@ class ReplacementListsTest {
   private final InMemoryApiServer server = InMemoryApiServer.start(clock);
   private final FakeCluster cluster =
       FakeCluster.on(server).runStatefulSets().bindNewClaims().readyNewPods();
+  private final Gateway gateway = new Gateway(server.url());
   private HealthWatcher watcher;
 
   @BeforeEach
@@ -58,7 +61,7 @@ class ReplacementListsTest {
   }
 
   private HealthWatcher.Builder builder() {
-    return HealthWatcher.builder(Clients.plain(server.url()))
+    return HealthWatcher.builder(gateway)
         .withoutPods()
         .clock(clock)
         .logger(new RecordingLogger());
@@ -119,7 +122,7 @@ class ReplacementListsTest {
     assertThat(server.requests())
         .filteredOn(request -> request.verb().equals("list"))
         .extracting(request -> request.resource() + " in " + request.namespace())
-        .contains("persistentvolumeclaims in ", "pods in shop", "leases in storage")
+        .contains("persistentvolumeclaims in ", "pods in shop", "leases in storage", "leases in spare", "statefulsets in shop", "poddisruptionbudgets in shop")
         .doesNotContain("pods in ", "leases in ");
   }
 
@@ -187,5 +190,46 @@ class ReplacementListsTest {
 
     assertThat(Thread.interrupted()).isTrue();
     assertThat(decision.isSafe()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "leases, 403, <html>",
+    "leases, 404, {}",
+    "leases, 200, {}",
+    "csinodes, 403, <html>",
+    "csinodes, 401, {}",
+    "csinodes, 404, {}",
+    "poddisruptionbudgets, 404, {}",
+    "poddisruptionbudgets, 200, {}",
+    "statefulsets, 404, {}"
+  })
+  void aGatewaysResponseToAListCannotBeWaived(String resource, int status, String body) {
+    gateway.respondTo("GET .*/" + resource + "\\?.*", status, body);
+
+    Decision decision = decide(LENIENT);
+    assertThat(decision.isSafe()).isFalse();
+    assertThat(decision.message()).contains("cannot be read").doesNotContain("Grant");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"storage, spare", "spare, storage", "another, storage"})
+  void theHeartbeatCountsWhereverItsNamespaceIsNamed(String first, String second) throws Exception {
+    watcher.close();
+    watcher = builder().trustHeartbeatsIn(first, second).start();
+    gateway.respondTo("GET .*/(spare|another)/leases.*", 403, "{}");
+    cluster.monitor().kill();
+    clock.advance(Duration.ofHours(1));
+
+    assertThat(decide(LENIENT).reason()).isEqualTo(Reason.STALE);
+  }
+
+  @Test
+  void aHeartbeatOutsideTheTrustedNamespacesDoesNotCount() throws Exception {
+    watcher.close();
+    watcher = builder().trustHeartbeatsIn("spare").start();
+    clock.advance(Duration.ofHours(1));
+
+    assertThat(decide(POLICY).reason()).isEqualTo(Reason.NO_HEARTBEAT);
   }
 }

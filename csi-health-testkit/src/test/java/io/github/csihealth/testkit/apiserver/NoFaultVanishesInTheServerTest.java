@@ -265,4 +265,24 @@ class NoFaultVanishesInTheServerTest {
         HealthArbitraries.podJson(HealthArbitraries.volumeStatuses(V1_38), V1_38),
         HealthArbitraries.csiNodeJson(HealthArbitraries.storageStatuses()));
   }
+
+  @Example
+  void aStoredFaultDoesNotStandForOneThatDiffersInOneField() {
+    String fault =
+        """
+        "storageHealth": [{"name": "disk.example.com", "healthConditions": [
+          {"status": "StorageDegraded", "reason": "Slow", "message": "old",
+           "accessMode": "ReadWriteOnce", "volumeMode": "Block"}]}]
+        """;
+    try (var server = startWithObjects(V1_37)) {
+      assertThat(patch(server, Mistake.NONE, "csinodes", "node-a", fault)).isEmpty();
+      for (String value :
+          List.of(DRIVER, "StorageDegraded", "Slow", "old", "ReadWriteOnce", "Block")) {
+        String other = fault.replace(value, "Other");
+        assertThat(patch(server, Mistake.NOT_THE_STATUS_SUBRESOURCE, "csinodes", "node-a", other))
+            .as(value)
+            .hasSize(1);
+      }
+    }
+  }
 }

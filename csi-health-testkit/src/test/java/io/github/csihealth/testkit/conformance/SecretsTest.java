@@ -142,4 +142,16 @@ class SecretsTest {
         .contains(Verdict.PASS)
         .isEqualTo(verdicts);
   }
+
+  @Test
+  void eachOfSeveralSecretsIsRedactedHoweverShort() {
+    driver.fake.fail(
+        CsiMethods.LIST_VOLUME_HEALTH, Status.INTERNAL.withDescription("wrong Zq8x7 or Tk4w9"));
+    var secrets = Map.of("password", "Zq8x7", "token", "Tk4w9");
+
+    assertThat(DriverConformance.of(driver.fake.channel()).secrets(secrets).run())
+        .extracting(RuleResult::detail)
+        .anyMatch(detail -> detail.contains("wrong *** or ***"))
+        .noneMatch(detail -> detail.contains("Zq8x7") || detail.contains("Tk4w9"));
+  }
 }

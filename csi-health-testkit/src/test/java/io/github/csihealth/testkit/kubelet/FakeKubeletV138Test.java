@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.kubelet;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -155,5 +157,20 @@ class FakeKubeletV138Test {
 
   private static StorageBackendHealth degraded(String reason) {
     return StorageBackendHealth.newBuilder().setStatusValue(1).setReason(reason).build();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"16, 0", "17, 1"})
+  void theFirst16ConditionsAreKeptInsteadOfTheWorst(int sent, int problems) {
+    driver.setHealth(
+        "vol-1",
+        IntStream.range(0, sent)
+            .mapToObj(i -> FakeDriver.entry(i < 16 ? 1 : 2, "R" + i, ""))
+            .toList());
+
+    assertThat(kubelet.poll()).hasSize(problems);
+    assertThat(server.pod("shop", "web").volumeHealthOf("data").conditions())
+        .hasSize(16)
+        .allMatch(condition -> condition.statusText().equals("Degraded"));
   }
 }

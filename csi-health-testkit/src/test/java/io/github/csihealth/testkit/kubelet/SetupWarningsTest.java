@@ -112,4 +112,26 @@ class SetupWarningsTest {
     driver.setStorageHealth(UNREACHABLE);
     assertThat(warningsOfTwoPolls(kubelet)).isEmpty();
   }
+
+  @Test
+  void aSkippedVolumeIsNotLoggedIfAnotherIsPolled() {
+    server.boundClaim("shop", "data", "disks", "vol-1");
+    server.runPod("shop", "web", "node-a", "unbound", "data");
+    assertThat(warningsOfTwoPolls(kubelet)).isEmpty();
+  }
+
+  @Test
+  void aTerminatedPodIsLoggedIfThatLeavesNoVolume() {
+    server.boundClaim("shop", "data", "disks", "vol-1");
+    server.runPod("shop", "web", "node-a", "data");
+    server.patchStatus("pods", "shop", "web", "{\"status\": {\"phase\": \"Failed\"}}");
+    assertWarnsOfNoVolume(kubelet);
+  }
+
+  @Test
+  void aVolumeOfAnotherDriverDoesNotCountAsPolled() {
+    server.boundClaim("shop", "files", "shares", "share-1");
+    server.runPod("shop", "web", "node-a", "files", "unbound");
+    assertWarnsOfNoVolume(kubelet);
+  }
 }

@@ -1,5 +1,8 @@
 package io.github.csihealth.runtime.internal.client;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -133,5 +136,61 @@ class WatchResponseTableTest {
 
     assertThat(server.requestCount("list", "leases", "")).isEqualTo(4);
     assertThat(log.lines).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"200, <html>", "200, {}", "429, ''", "500, ''", "502, <html>", "504, {}"})
+  void anOutageDoesNotEndTheStart(int status, String body) throws Exception {
+    createLease("first");
+    gateway.respondTo(FIRST_PAGE, status, body);
+    assertIsLoggedAndCatchesUp(start(/* retriesRejections= */ false));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {302, 400, 401, 403, 404})
+  void aRedirectOrA4xxEndsTheStart(int status) {
+    gateway.respondTo(FIRST_PAGE, status, Gateway.PAGE);
+    Future<?> start = start(/* retriesRejections= */ false);
+    eventually("it ends or retries", () -> start.isDone() || gateway.responses.get() > 1);
+
+    assertThat(gateway.responses).hasValue(1);
+    assertThatThrownBy(start::get).hasMessageContainingAll(status + " ", "<html>");
+  }
+
+  @Test
+  void aFailedSecondPageOfARelistDeletesNothing() throws Exception {
+    createTwoPages();
+    watcher =
+        ListWatcher.builder(ApiPaths.leases("shop"))
+            .onDelete(deleted::add)
+            .build(TestCallers.of(gateway), new Supervisor(log, NEVER));
+    watcher.list();
+    server.delete("leases", "shop", "lease-0");
+    createLease("a");
+    createLease("b");
+
+    gateway.respondTo(SECOND_PAGE, 200, "{}");
+    assertThatThrownBy(watcher::list).hasMessageContaining("not a list");
+    assertThat(deleted).isEmpty();
+    gateway.forwardAll();
+    watcher.list();
+    assertThat(deleted).extracting(ObjectId::name).containsExactly("lease-0");
+  }
+
+  @Test
+  void anEventWithALongKeyAndDeepNestingIsRead() throws Exception {
+    String fields = "{\"f:a\": ".repeat(2000) + "{}" + "}".repeat(2000);
+    gateway.respondTo(
+        WATCH,
+        200,
+        """
+        {"type": "ADDED", "object": {"%s": 1, "metadata": {"name": "odd", "resourceVersion": "1",
+         "managedFields": [{"fieldsV1": %s}]}}}
+        """
+            .formatted("k".repeat(100_000), fields));
+    start(/* retriesRejections= */ false).get();
+
+    eventually("it is read", () -> !seen.isEmpty() || log.has("cannot be watched"));
+    assertThat(seen).containsExactly("odd");
   }
 }

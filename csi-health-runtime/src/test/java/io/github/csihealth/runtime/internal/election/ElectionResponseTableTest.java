@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime.internal.election;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -188,5 +189,57 @@ class ElectionResponseTableTest {
 
     assertThat(catchThrowable(() -> client.writeAndGet(client.read())).toString())
         .endsWith("[POST /apis/coordination.k8s.io/v1/namespaces/shop/leases]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"other", ""})
+  void aRenewedLeaseThatDoesNotNameTheReplicaMakesNoLeader(String holder) throws Exception {
+    gateway.respondTo("(POST|PUT) .*", 200, renewedLease(holder));
+    assertThat(compete(1)).as("after a creation").isFalse();
+    createLease("");
+    assertThat(compete(1)).as("after an update").isFalse();
+  }
+
+  @Test
+  void aRenewedLeaseThatNamesNoHolderIsNoRenewal() throws Exception {
+    assertThat(compete(1)).isTrue();
+    assertNoRenewalCounts(200, renewedLease(""));
+  }
+
+  @Test
+  void aCachedCopyOfItsOwnOldLeaseMakesNoLeader() throws Exception {
+    server.create(renewedLease(candidate.identity()));
+    gateway.respondTo("PUT .*", 200, lease());
+    assertThat(compete(1)).isFalse();
+  }
+
+  private static String renewedLease(String holder) {
+    return """
+    {"kind": "Lease", "apiVersion": "coordination.k8s.io/v1",
+     "metadata": {"namespace": "shop", "name": "lease"},
+     "spec": {"holderIdentity": "%s", "renewTime": "2026-01-01T00:00:00.000000Z"}}
+    """
+        .formatted(holder);
+  }
+
+  @Test
+  void theLeaseOfANewLeaderHasItsDuration() throws Exception {
+    createLease("");
+    server.patch("leases", "shop", "lease", "{\"spec\": {\"leaseDurationSeconds\": 1}}");
+    assertThat(compete(1)).isTrue();
+    assertThat(lease()).contains("\"leaseDurationSeconds\":15");
+  }
+
+  @Test
+  void aStandbyBehindAProxyThatCachesTheLeaseLogsItsConflicts() throws Exception {
+    createLease("other");
+    gateway.respondTo("GET .*", 200, lease());
+    server.patch("leases", "shop", "lease", "{\"spec\": {\"leaseTransitions\": 1}}");
+    assertThat(compete(1)).isFalse();
+    ticker.advance(Duration.ofSeconds(16));
+
+    assertThat(compete(ATTEMPTS)).isFalse();
+    assertThat(log.has("each write gets 409 Conflict")).isTrue();
+    assertThat(lease()).contains("\"other\"");
   }
 }

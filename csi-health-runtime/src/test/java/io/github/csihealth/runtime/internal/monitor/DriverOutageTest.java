@@ -1,5 +1,10 @@
 package io.github.csihealth.runtime.internal.monitor;
 
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
+import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import io.github.csihealth.model.VolumeHealthCondition;
+import java.time.Instant;
 import static io.github.csihealth.runtime.testing.MonitorRig.SLOW;
 import static io.github.csihealth.testkit.driver.CsiMethods.CONTROLLER_GET_CAPABILITIES;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
@@ -65,5 +70,33 @@ class DriverOutageTest {
 
     rig.fake.recover(GET_VOLUME_HEALTH);
     down.forEach(rig::awaitHealth);
+  }
+
+  @Test
+  void aStoredFaultThatListsOmitEndsOnlyWithACallForItsVolume() {
+    rig.claim("data", SLOW);
+    rig.server.setHealth(
+        "shop", "data", Instant.now(), new VolumeHealthCondition(DEGRADED, "DiskSlow", ""));
+    rig.fake.answer(
+        LIST_VOLUME_HEALTH, list -> ControllerListVolumeHealthResponse.getDefaultInstance());
+    rig.fake.fail(GET_VOLUME_HEALTH, Status.UNAVAILABLE);
+    rig.start();
+    rig.awaitPolls(3);
+    assertThat(rig.conditions("data")).containsExactly("Degraded/DiskSlow");
+
+    rig.fake.healthy("data").recover(GET_VOLUME_HEALTH);
+    rig.awaitHealth("data");
+  }
+
+  @Test
+  void aDeletedVolumeGetsAnEventAndKeepsItsFault() {
+    rig.claim("data", SLOW);
+    rig.claim("other", SLOW);
+    rig.start();
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+
+    rig.fake.forget("data");
+    eventually("an Event", () -> rig.server.list("events").toString().contains("NotFound"));
+    assertThat(rig.conditions("data")).containsExactly("Degraded/DiskSlow");
   }
 }

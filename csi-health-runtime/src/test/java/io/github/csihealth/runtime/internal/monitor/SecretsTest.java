@@ -1,5 +1,7 @@
 package io.github.csihealth.runtime.internal.monitor;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -171,5 +173,111 @@ class SecretsTest {
     later();
     gateway.respondTo(".*", 200, "{\"data\": {\"key\": \"bmV3\"}}");
     assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "new"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "200, <html>",
+    "403, <html>",
+    "404, <html>",
+    "404, default backend",
+    "404, '{\"kind\": \"Status\", \"details\": {\"name\": \"another\"}}'",
+    "429, slow down",
+    "502, ''"
+  })
+  void theLastContentIsUsedForOnlyAnHourWhileAGatewayResponds(int status, String body) {
+    TestSecrets.secret(server, NAME.name(), "key", "old");
+    secrets.get(NAME, "lists");
+    gateway.respondTo(".*", status, body);
+
+    for (int minute = 1; minute < 60; minute++) {
+      ticker.advance(Duration.ofMinutes(1));
+      assertThat(secrets.get(NAME, "lists")).isEqualTo(Map.of("key", "old"));
+    }
+    ticker.advance(Duration.ofMinutes(1));
+    isRefused(status == 200 ? "not a Secret" : "storage/backend");
+  }
+
+  @Test
+  void aPausedReadDoesNotExtendTheHour() {
+    TestSecrets.secret(server, NAME.name(), "key", "old");
+    secrets.get(NAME, "lists");
+    gateway.respondTo(".*", 200, Gateway.PAGE);
+    ticker.advance(Duration.ofMinutes(59));
+    assertThatThrownBy(() -> secrets.get(new SecretName("storage", "other"), "lists"))
+        .isInstanceOf(IllegalStateException.class);
+    assertThat(secrets.get(NAME, "lists")).isEqualTo(Map.of("key", "old"));
+
+    ticker.advance(Duration.ofMinutes(1));
+    isRefused("not a Secret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"old", "new"})
+  void theHourCountsFromTheLatestRead(String latest) {
+    TestSecrets.secret(server, NAME.name(), "key", "old");
+    secrets.get(NAME, "lists");
+    server.delete("secrets", "storage", "backend");
+    TestSecrets.secret(server, NAME.name(), "key", latest);
+    ticker.advance(Duration.ofMinutes(30));
+    secrets.get(NAME, "lists");
+
+    gateway.respondTo(".*", 404, "");
+    ticker.advance(Duration.ofMinutes(59));
+    assertThat(secrets.get(NAME, "lists")).isEqualTo(Map.of("key", latest));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "403, ''",
+    "403, access denied",
+    "403, {}",
+    "404, '{\"kind\": \"Status\", \"details\": {\"name\": \"backend\"}}'"
+  })
+  void aForbiddenOrDeletedSecretIsDroppedAtOnceAndForGood(int status, String body) {
+    TestSecrets.secret(server, NAME.name(), "key", "old");
+    secrets.get(NAME, "lists");
+
+    later();
+    gateway.respondTo(".*", status, body);
+    isRefused(status == 403 ? "allow get" : "does not exist");
+    later();
+    gateway.respondTo(".*", 503, "");
+    isRefused("503");
+  }
+
+  @Test
+  void anErrorForOneSecretDelaysNoOther() {
+    var other = new SecretName("storage", "other");
+    TestSecrets.secret(server, other.name(), "key", "old");
+    secrets.get(other, "lists");
+    server.delete("secrets", "storage", "other");
+    TestSecrets.secret(server, other.name(), "key", "new");
+    later();
+    gateway.respondTo(".*/backend", 503, "");
+    assertThatThrownBy(() -> secrets.get(NAME, "lists")).isInstanceOf(IllegalStateException.class);
+
+    assertThat(secrets.get(other, "lists")).isEqualTo(Map.of("key", "new"));
+  }
+
+  @Test
+  void secretsOfTheSameNameInTwoNamespacesKeepAllTheirOwnValues() {
+    TestSecrets.secret(server, NAME.name(), "key", "of storage");
+    server.create(
+        """
+        {"kind": "Secret", "metadata": {"namespace": "shop", "name": "backend"},
+         "data": {"user": "YWRtaW4=", "key": "w6Q="}}
+        """);
+
+    assertThat(secrets.get(NAME, "lists")).isEqualTo(Map.of("key", "of storage"));
+    assertThat(secrets.get(new SecretName("shop", "backend"), "lists"))
+        .isEqualTo(Map.of("user", "admin", "key", "\u00e4"));
+  }
+
+  @Test
+  void aTruncatedSecretIsNotQuoted() {
+    gateway.respondTo(".*", 200, "{\"data\": {\"key\": \"czNjcmV0");
+    isRefused("not a Secret");
+    assertThat(problems.get(0)).doesNotContain("czNjcmV0");
   }
 }

@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A driver that needs time for each volume: when it is asked, and when its reports count. */
 @Timeout(600)
-@Tag("slow")
 class SlowDriverTest {
 
   private static final Duration LONG = Duration.ofHours(1);

@@ -71,7 +71,7 @@ class LogTest {
   void textFromADriverCannotForgeALine() {
     var logger = new RecordingLogger();
     var log = new Log(logger);
-    String text = "slow\r\nINFO forged\u2028line";
+    String text = "slow\r\nINFO forged\u2028\u2029\u0085\u001bline";
 
     log.info(text);
     log.warnThrottled("topic", text, Optional.of(new IOException()));

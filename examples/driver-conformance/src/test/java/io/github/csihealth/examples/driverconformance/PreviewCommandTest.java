@@ -222,4 +222,17 @@ class PreviewCommandTest {
     assertThat(console.err.toString())
         .contains("option '--kubernetes-version'", "expected 1.37 or 1.38, but was '1.36'");
   }
+
+  @Test
+  void aSecretInTheNodesTextsIsRedactedAndNoLineIsForged(@TempDir Path temp) throws IOException {
+    Path secrets = Files.writeString(temp.resolve("secrets.yaml"), "userKey: Zq8xT4mw9\n");
+    driver.fail(
+        CsiMethods.NODE_GET_STORAGE_HEALTH,
+        Status.INTERNAL.withDescription("wrong Zq8xT4mw9\u001b[2J\nforged"));
+
+    assertThat(console.run("preview", endpoint, "--secrets=" + secrets)).isZero();
+    assertThat(console.out.toString())
+        .contains("wrong ***")
+        .doesNotContain("Zq8x", "\u001b", "\nforged");
+  }
 }

@@ -353,4 +353,17 @@ class ChartRealTest {
     return object.path("kind").asText()
         + (object.at("/metadata/name").asText().startsWith("lease.") ? " for Leases" : "");
   }
+
+  @Test
+  void onlyTheValuePrivilegedMakesTheAgentPrivileged() throws Exception {
+    String others = "--set writeProbe=true,annotatePods=true,driverSockets[0].name=disk";
+    JsonNode agent =
+        byKind(shell.run(TEMPLATE + IMAGE + others + ",driverSockets[0].path=/run/disk/csi.sock"))
+            .get("DaemonSet");
+
+    assertThat(agent.findValues("privileged")).isEmpty();
+    assertThat(agent.findValuesAsText("runAsGroup")).containsExactly("65533");
+    assertThat(agent.findValuesAsText("readOnly")).containsExactly("true", "true", "true");
+    assertThat(shell.run(TEMPLATE + IMAGE + "--set privileged=true")).contains("privileged: true");
+  }
 }

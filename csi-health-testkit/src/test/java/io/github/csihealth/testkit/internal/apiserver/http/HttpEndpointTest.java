@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.internal.apiserver.http;
 
+import org.assertj.core.api.InstanceOfAssertFactories;
+import com.sun.net.httpserver.HttpServer;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -104,5 +106,12 @@ class HttpEndpointTest {
             .max()
             .orElse(stack.size());
     return stack.subList(depth, stack.size());
+  }
+
+  @Test
+  void itListensOnlyOnLoopback() {
+    assertThat(endpoint)
+        .extracting("server", InstanceOfAssertFactories.type(HttpServer.class))
+        .returns("127.0.0.1", server -> server.getAddress().getAddress().getHostAddress());
   }
 }

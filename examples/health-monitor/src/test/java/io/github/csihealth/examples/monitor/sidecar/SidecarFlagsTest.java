@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.sidecar;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH;
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
@@ -82,13 +83,17 @@ class SidecarFlagsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void theSecretOfAPvIsSentOnlyOnRequest(boolean isSent) throws IOException {
+  @CsvSource({
+    "--use-volume-secrets=true, true",
+    "--use-volume-secrets=false, false",
+    "--list-volumes-secret=storage/volume, false"
+  })
+  void theSecretOfAPvIsSentOnlyOnRequest(String flag, boolean isSent) throws IOException {
     driver.controllerCapabilities(GET_VOLUME_HEALTH).healthy("vol-1");
     server.boundClaim("shop", "data", driver.name(), "vol-1");
     TestSecrets.nameSecret(server, "data", "volume");
     TestSecrets.secret(server, "volume", "key", "password");
-    start("--use-volume-secrets=" + isSent, "--monitor-interval=20ms");
+    start(flag, "--monitor-interval=20ms");
     eventually("it polls the volume", () -> driver.calls(CsiMethods.GET_VOLUME_HEALTH) > 0);
     assertThat(driver.requests(CsiMethods.GET_VOLUME_HEALTH).get(0).getSecretsMap())
         .isEqualTo(isSent ? Map.of("key", "password") : Map.of());
@@ -180,4 +185,6 @@ class SidecarFlagsTest {
     int before = driver.calls(CsiMethods.LIST_VOLUME_HEALTH);
     eventually("more polls", () -> driver.calls(CsiMethods.LIST_VOLUME_HEALTH) > before + 5);
   }
+
+
 }

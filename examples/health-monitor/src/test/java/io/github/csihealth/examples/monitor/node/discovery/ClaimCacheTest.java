@@ -93,4 +93,19 @@ class ClaimCacheTest {
     ticker.advanceSeconds(2);
     assertThat(driverInNextRound()).isEqualTo("plain");
   }
+
+  @Test
+  void aPvcWithALongKeyAndDeepNestingIsRead() throws Exception {
+    String fields = "{\"f:a\": ".repeat(2000) + "{}" + "}".repeat(2000);
+    String claim =
+        """
+        {"metadata": {"name": "data", "managedFields": [{"fieldsV1": %s}]}, "%s": 1,
+         "spec": {"volumeName": "%s"}}
+        """
+            .formatted(fields, "k".repeat(100_000), volume);
+    gateway.intercept(
+        request -> request.contains("/persistentvolumeclaims/"), new ApiAnswer(200, Map.of(), claim));
+
+    assertThat(driverInNextRound()).isEqualTo("plain");
+  }
 }

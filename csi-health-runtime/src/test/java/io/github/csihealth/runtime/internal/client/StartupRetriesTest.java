@@ -1,0 +1,26 @@
+package io.github.csihealth.runtime.internal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.ApiException;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class StartupRetriesTest {
+
+  @ParameterizedTest
+  @CsvSource({"503, 401", "503, 404", "503, 302", "429, 403", "403, 403"})
+  void aRejectionIsFinalUnlessItIsA403AfterAnOutage(int earlier, int status) {
+    var retries = new StartupRetries();
+    retries.recordFailure(error(earlier));
+    retries.recordFailure(error(status));
+
+    assertThat(retries.shouldRetry(error(status))).isFalse();
+  }
+
+  private static ApiException error(int status) {
+    return ApiException.of(new ApiAnswer(status, Map.of(), ""));
+  }
+}
