@@ -146,7 +146,6 @@ class HealthMonitorTest {
     "null, the source returned null",
     "hang, did not return within 300 ms"
   })
-  @Tag("slow")
   void aFailedPollKeepsTheHealthButEndsItsFreshness(String fault, String message) {
     Duration timeout = fault.equals("hang") ? Duration.ofMillis(300) : NEVER;
     HealthMonitor monitor = start(builder().heartbeat("storage").timeout(timeout));

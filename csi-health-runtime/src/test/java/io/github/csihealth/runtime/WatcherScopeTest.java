@@ -471,4 +471,16 @@ class WatcherScopeTest {
     start(builder -> builder.stallTimeout(Duration.ofSeconds(1)));
     eventually("it says so", () -> watcher.liveness().message().endsWith("watched: 500 no"));
   }
+
+  @Test
+  void eachNamespaceAndEachTrustedNamespaceIsWatched() throws Exception {
+    start(builder -> builder.inNamespaces("shop", "bank").trustHeartbeatsIn("storage", "spare"));
+
+    assertThat(server.requests())
+        .filteredOn(request -> request.verb().equals("list") && !request.namespace().isEmpty())
+        .extracting(request -> request.resource() + " in " + request.namespace())
+        .containsOnly(
+            "persistentvolumeclaims in shop", "persistentvolumeclaims in bank",
+            "pods in shop", "pods in bank", "leases in storage", "leases in spare");
+  }
 }

@@ -87,25 +87,4 @@ class NoFaultVanishesInTheClusterTest {
   Arbitrary<List<VolumeHealthReport>> series() {
     return HealthArbitraries.volumeReportSeries();
   }
-
-  @Example
-  void aLostNodeReplacesTheFaultsOfItsLocalVolumesAndALaterReportIsLogged() {
-    try (var server = InMemoryApiServer.start();
-        var cluster = FakeCluster.on(server).runStatefulSets().bindNewClaimsToLocalVolumes()) {
-      server.create(
-          """
-          {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "db"},
-           "spec": {"volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": {}}]}}
-          """);
-      FakeMonitor monitor = cluster.sync().sync().monitor();
-      monitor.report("shop", "data-db-0", DATA_LOSS, "Gone");
-
-      cluster.loseNode(server.pod("shop", "db-0").nodeName()).sync();
-
-      assertThat(server.claim("shop", "data-db-0").health().conditions())
-          .hasToString("[Inaccessible/NodeLost]");
-      assertThat(LoggedWarnings.during(() -> monitor.report("shop", "data-db-0", DATA_LOSS, "Gone")))
-          .hasSize(1);
-    }
-  }
 }

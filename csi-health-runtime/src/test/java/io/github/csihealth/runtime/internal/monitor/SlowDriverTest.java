@@ -144,4 +144,33 @@ class SlowDriverTest {
     rig.fake.recover(GET_VOLUME_HEALTH);
     rig.awaitHealth("second", "Degraded/DiskSlow");
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyTheIntervalForTheKindOfPollApplies(boolean lists) {
+    if (lists) {
+      rig.fake.controllerCapabilities(RPC.Type.LIST_VOLUME_HEALTH, RPC.Type.GET_VOLUME_HEALTH);
+    }
+    rig.interval = lists ? Duration.ofMillis(10) : LONG;
+    rig.source = rig.source.withPerVolumeInterval(lists ? LONG : Duration.ofMillis(10));
+    rig.claim("data", SLOW);
+    rig.claim("logs", SLOW);
+    rig.start();
+
+    rig.awaitPolls(3);
+  }
+
+  @Test
+  void theWholeListIntervalPassesAfterTheCallsThatReplaceAListBeginToFail() {
+    rig.fake.controllerCapabilities(RPC.Type.LIST_VOLUME_HEALTH, RPC.Type.GET_VOLUME_HEALTH);
+    rig.fake.fail(CsiMethods.LIST_VOLUME_HEALTH, Status.INTERNAL);
+    rig.interval = LONG;
+    rig.source = rig.source.withPerVolumeInterval(Duration.ofMillis(10));
+    rig.claim("data", SLOW);
+    rig.start();
+    rig.awaitHealth("data", "Degraded/DiskSlow");
+
+    rig.fake.fail(GET_VOLUME_HEALTH, Status.RESOURCE_EXHAUSTED);
+    eventually("it waits", () -> rig.log.has("the next poll is in 3600 s"));
+  }
 }
