@@ -1,12 +1,12 @@
 package io.github.csihealth.runtime;
 
-import io.github.csihealth.runtime.internal.client.Responses;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.internal.client.Responses;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLHandshakeException;
 import okhttp3.internal.http2.ErrorCode;

@@ -1,7 +1,5 @@
 package io.github.csihealth.runtime;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.provider.CsvSource;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.runtime.testing.MonitorRig.SLOW;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
@@ -24,7 +22,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A monitor or a watcher takes no response of a gateway for the API server's. */
 @Timeout(600)

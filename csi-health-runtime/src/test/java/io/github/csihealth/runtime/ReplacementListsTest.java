@@ -1,7 +1,5 @@
 package io.github.csihealth.runtime;
 
-import io.github.csihealth.runtime.testing.Gateway;
-import org.junit.jupiter.params.provider.CsvSource;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.runtime.testing.Gateway;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
@@ -24,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replacement is safe to begin, until one of the lists that the decision reads fails. */
@@ -61,10 +61,7 @@ class ReplacementListsTest {
   }
 
   private HealthWatcher.Builder builder() {
-    return HealthWatcher.builder(gateway)
-        .withoutPods()
-        .clock(clock)
-        .logger(new RecordingLogger());
+    return HealthWatcher.builder(gateway).withoutPods().clock(clock).logger(new RecordingLogger());
   }
 
   @AfterEach
@@ -122,7 +119,13 @@ class ReplacementListsTest {
     assertThat(server.requests())
         .filteredOn(request -> request.verb().equals("list"))
         .extracting(request -> request.resource() + " in " + request.namespace())
-        .contains("persistentvolumeclaims in ", "pods in shop", "leases in storage", "leases in spare", "statefulsets in shop", "poddisruptionbudgets in shop")
+        .contains(
+            "persistentvolumeclaims in ",
+            "pods in shop",
+            "leases in storage",
+            "leases in spare",
+            "statefulsets in shop",
+            "poddisruptionbudgets in shop")
         .doesNotContain("pods in ", "leases in ");
   }
 

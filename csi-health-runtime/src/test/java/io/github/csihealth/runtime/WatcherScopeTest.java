@@ -480,7 +480,11 @@ class WatcherScopeTest {
         .filteredOn(request -> request.verb().equals("list") && !request.namespace().isEmpty())
         .extracting(request -> request.resource() + " in " + request.namespace())
         .containsOnly(
-            "persistentvolumeclaims in shop", "persistentvolumeclaims in bank",
-            "pods in shop", "pods in bank", "leases in storage", "leases in spare");
+            "persistentvolumeclaims in shop",
+            "persistentvolumeclaims in bank",
+            "pods in shop",
+            "pods in bank",
+            "leases in storage",
+            "leases in spare");
   }
 }

@@ -1,7 +1,5 @@
 package io.github.csihealth.testkit.kubelet;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +21,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FakeKubeletV138Test {
 

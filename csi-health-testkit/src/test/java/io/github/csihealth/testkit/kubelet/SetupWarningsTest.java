@@ -126,6 +126,8 @@ class SetupWarningsTest {
     server.runPod("shop", "web", "node-a", "data");
     server.patchStatus("pods", "shop", "web", "{\"status\": {\"phase\": \"Failed\"}}");
     assertWarnsOfNoVolume(kubelet);
+    var http = new HttpApiServer(server.url(), server.version());
+    assertWarnsOfNoVolume(FakeKubelet.of("node-a", driver.channel(), http));
   }
 
   @Test

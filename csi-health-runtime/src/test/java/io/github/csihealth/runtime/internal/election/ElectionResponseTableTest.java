@@ -1,6 +1,5 @@
 package io.github.csihealth.runtime.internal.election;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failed request of an election makes no second leader, and is logged if it lasts. */
 @Timeout(600)

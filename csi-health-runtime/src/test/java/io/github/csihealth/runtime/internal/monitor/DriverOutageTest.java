@@ -1,21 +1,21 @@
 package io.github.csihealth.runtime.internal.monitor;
 
-import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
-import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
-import io.github.csihealth.model.VolumeHealthCondition;
-import java.time.Instant;
 import static io.github.csihealth.runtime.testing.MonitorRig.SLOW;
 import static io.github.csihealth.testkit.driver.CsiMethods.CONTROLLER_GET_CAPABILITIES;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
+import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.runtime.testing.MonitorRig;
 import io.github.csihealth.testkit.driver.DriverFault;
 import io.grpc.Status;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;

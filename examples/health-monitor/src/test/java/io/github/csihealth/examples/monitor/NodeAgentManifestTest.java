@@ -45,8 +45,13 @@ class NodeAgentManifestTest {
     assertThat(permissions(folder, "ClusterRole"))
         .filteredOn(permission -> !(annotates && permission.equals("patch pods/status")))
         .containsExactlyInAnyOrder(
-            "list pods", "watch pods", "get persistentvolumeclaims", "get persistentvolumes",
-            "list events", "create events", "patch events");
+            "list pods",
+            "watch pods",
+            "get persistentvolumeclaims",
+            "get persistentvolumes",
+            "list events",
+            "create events",
+            "patch events");
     assertThat(permissions(folder, "Role")).containsExactly("create leases", "patch leases");
     assertThat(objects(folder, "ValidatingAdmissionPolicy"))
         .allMatch(policy -> policy.at("/spec/failurePolicy").asText().equals("Fail"))
@@ -62,7 +67,8 @@ class NodeAgentManifestTest {
     for (JsonNode role : objects(folder, kind)) {
       for (JsonNode rule : role.path("rules")) {
         for (JsonNode resource : rule.path("resources")) {
-          rule.path("verbs").forEach(verb -> permissions.add(verb.asText() + " " + resource.asText()));
+          rule.path("verbs")
+              .forEach(verb -> permissions.add(verb.asText() + " " + resource.asText()));
         }
       }
     }

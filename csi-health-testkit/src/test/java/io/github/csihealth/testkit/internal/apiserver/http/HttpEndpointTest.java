@@ -1,11 +1,10 @@
 package io.github.csihealth.testkit.internal.apiserver.http;
 
-import org.assertj.core.api.InstanceOfAssertFactories;
-import com.sun.net.httpserver.HttpServer;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import com.sun.net.httpserver.HttpServer;
 import io.github.csihealth.testkit.apiserver.Rest;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import io.github.csihealth.testkit.internal.apiserver.store.ResourceTypes;
@@ -19,6 +18,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.stream.Stream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package io.github.csihealth.examples.monitor.sidecar;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH;
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the flags of {@code run} make the sidecar do. */
 @Isolated("The program configures logging for the JVM.")
@@ -185,6 +184,4 @@ class SidecarFlagsTest {
     int before = driver.calls(CsiMethods.LIST_VOLUME_HEALTH);
     eventually("more polls", () -> driver.calls(CsiMethods.LIST_VOLUME_HEALTH) > before + 5);
   }
-
-
 }

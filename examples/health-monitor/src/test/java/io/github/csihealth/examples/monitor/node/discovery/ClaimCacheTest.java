@@ -104,7 +104,8 @@ class ClaimCacheTest {
         """
             .formatted(fields, "k".repeat(100_000), volume);
     gateway.intercept(
-        request -> request.contains("/persistentvolumeclaims/"), new ApiAnswer(200, Map.of(), claim));
+        request -> request.contains("/persistentvolumeclaims/"),
+        new ApiAnswer(200, Map.of(), claim));
 
     assertThat(driverInNextRound()).isEqualTo("plain");
   }
