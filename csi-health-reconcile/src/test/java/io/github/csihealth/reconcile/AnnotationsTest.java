@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Health goes to annotations as long as the API server does not store it in the status. */
 class AnnotationsTest {
@@ -114,6 +116,48 @@ class AnnotationsTest {
       reconcile(degraded("Slow"), second);
     }
     assertThat(pvc.writes).isEqualTo(1 + 3600 / 300);
+  }
+
+  @Test
+  void changesOfMessagesAreWrittenOnceInFiveMinutes() {
+    pvc.api.gateEnabled = false;
+    reconcile(degraded("Slow:1"), 0);
+    reconcile(degraded("Slow:2"), 10);
+    reconcile(degraded("Slow:3"), 309);
+    assertThat(claim().health().conditions()).isEqualTo(degraded("Slow:2").conditions());
+    reconcile(degraded("Slow:3"), 310);
+    assertThat(claim().health().conditions()).isEqualTo(degraded("Slow:3").conditions());
+  }
+
+  private Plan plan(VolumeHealthReport report, long seconds) {
+    return pvc.plan(writer, report, T0.plusSeconds(seconds));
+  }
+
+  @Test
+  void aRejectedAnnotationIsRetriedAfterAnHour() {
+    pvc.api.gateEnabled = false;
+    pvc.send(plan(degraded("Slow"), 0));
+    assertThat(Plans.answer(plan(degraded("Slow"), 0), 422, "{}").lookAgain())
+        .hasValue(Duration.ofHours(1));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"403, 0", "500, 2"})
+  void aFailingStatusHoldsUpTheAnnotationForAtMostTwoSecondsAndKeepsItsBackoff(
+      int status, int delay) {
+    pvc.api.gateEnabled = false;
+    reconcile(degraded("Slow:1"), 0);
+    for (long second : new long[] {300, 301, 303, 307}) {
+      Plans.answer(plan(degraded("Slow:1"), second), status, "{}");
+    }
+    Plans.answer(plan(degraded("Slow:2"), 315), status, "{}");
+
+    Plan toAnnotation = plan(degraded("Slow:2"), 315 + delay);
+
+    assertThat(toAnnotation.write().orElseThrow().path()).endsWith("/data");
+    pvc.send(toAnnotation);
+    assertThat(Plans.answer(plan(degraded("Slow:2"), 331), status, "{}").lookAgain())
+        .hasValue(Duration.ofSeconds(32));
   }
 
   @Test

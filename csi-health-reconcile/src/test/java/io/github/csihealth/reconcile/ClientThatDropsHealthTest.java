@@ -110,6 +110,19 @@ class ClientThatDropsHealthTest {
     assertThat(plan(claimWithOwners(), HEALTHY, 1).write()).isPresent();
   }
 
+  @Test
+  void aForbiddenReadIsRetriedWithBackoff() {
+    assertThat(Plans.answer(plan(claimWithOwners(), HEALTHY, 0), 403, "{}").lookAgain())
+        .hasValue(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void nothingIsSentWhileAReadIsInFlight() {
+    assertThat(plan(claimWithOwners(), HEALTHY, 0).write()).isPresent();
+    assertThat(plan(claimWithOwners(), degraded("Slow"), 1))
+        .isEqualTo(Plans.lookAgain(Duration.ofSeconds(1), Reason.BUSY));
+  }
+
   /** A closed feature gate leaves the name of the field among those that somebody wrote. */
   @Test
   void healthThatTheApiServerDroppedIsNotBlamedOnTheClient() {

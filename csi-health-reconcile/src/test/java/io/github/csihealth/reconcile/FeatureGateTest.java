@@ -158,4 +158,34 @@ class FeatureGateTest {
         .isEqualTo(Plans.lookAgain(Duration.ofSeconds(299), Reason.GATE_CLOSED));
     assertThat(plan(new SinglePvc("u3"), 2).write()).as("a PVC that was never dropped").isPresent();
   }
+
+  @Test
+  void aStoredWriteEndsThePauseOfItsNamespaceAndRepeatedDropsDoNotRenewIt() {
+    var first = new SinglePvc("u3");
+    first.send(plan(first, 0));
+    drop(one, 0);
+    drop(other, 100);
+    var stored = new SinglePvc("u4");
+    stored.send(plan(stored, 150));
+
+    drop(one, 300);
+    drop(other, 400);
+    assertThat(plan(one, 599).write()).isEmpty();
+    assertThat(plan(one, 600).write()).isPresent();
+  }
+
+  @Test
+  void afterAFailedTrialInAPausedNamespaceAnotherPvcIsTried() {
+    drop(one, 0);
+    drop(other, 0);
+    Plans.answer(plan(one, 300), 500, "{}");
+    assertThat(plan(other, 300).write()).isPresent();
+  }
+
+  @Test
+  void aDroppedWriteEndsTheBackoff() {
+    Plans.answer(plan(one, 0), 500, "{}");
+    drop(one, 1);
+    assertThat(Plans.answer(plan(one, 301), 500, "{}").lookAgain()).hasValue(Duration.ofSeconds(1));
+  }
 }

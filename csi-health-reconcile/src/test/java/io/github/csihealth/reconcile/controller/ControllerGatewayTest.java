@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile.controller;
 
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.LEASES;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -56,6 +58,110 @@ class ControllerGatewayTest {
 
     assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
     assertThat(rig.warnings).singleElement().asString().contains("from a gateway or proxy");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{}", "", "blocked"})
+  void a422WithoutAStatusIsNoRejectionOfAPatch(String body) {
+    rig.fail(PATCHES, Gateways.of(422, body));
+    rig.report("data", SLOW);
+    rig.run(0);
+
+    rig.heal();
+    rig.run(2);
+
+    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+  }
+
+  @Test
+  void a404AboutSomethingElseIsNoRejectionOfHealthy() {
+    rig.options.explicitHealth(true);
+    rig.restart();
+    rig.fail(PATCHES, Gateways.of(404, "{'message': 'no route'}"));
+    rig.report("data", VolumeHealthReport.HEALTHY);
+    rig.run(0);
+
+    rig.heal();
+    rig.run(2);
+
+    assertThat(rig.stored("data").isReportedHealthy()).isTrue();
+  }
+
+  @Test
+  void a201IsASuccess() {
+    rig.options.heartbeat("storage", Duration.ofMinutes(5));
+    rig.network =
+        request -> {
+          ApiAnswer response = rig.api.handle(request);
+          boolean isCreation = request.method().equals("POST");
+          return isCreation ? new ApiAnswer(201, Map.of(), response.body()) : response;
+        };
+    rig.restart();
+    rig.report("data", SLOW);
+
+    rig.run(10);
+
+    assertThat(rig.sent(EVENTS)).hasSize(1);
+    assertThat(rig.warnings).isEmpty();
+  }
+
+  static Stream<ApiAnswer> successes() {
+    return Gateways.successes();
+  }
+
+  @ParameterizedTest
+  @MethodSource("successes")
+  void a200WithoutALeaseIsAFailedRead(ApiAnswer response) {
+    rig.options.heartbeat("storage", Duration.ofMinutes(5));
+    rig.fail(LEASES, response);
+    rig.restart();
+
+    rig.run(2);
+
+    assertThat(rig.sent(LEASES)).map(sent -> sent.request().method()).containsExactly("GET", "GET");
+  }
+
+  @ParameterizedTest
+  @MethodSource("successes")
+  void a200WithoutALeaseIsAFailedRenewal(ApiAnswer response) {
+    rig.options.heartbeat("storage", Duration.ofMinutes(5));
+    rig.restart();
+    rig.network = request -> request.method().equals("PUT") ? response : rig.api.handle(request);
+
+    rig.run(20);
+
+    assertThat(rig.warnings).singleElement().asString().contains("cannot publish the heartbeat");
+  }
+
+  /** Reports a fault for the second time, which updates the Event of the first. */
+  private void repeatFault(ApiAnswer responseToUpdate) {
+    for (VolumeHealthReport report : List.of(SLOW, VolumeHealthReport.HEALTHY)) {
+      rig.report("data", report);
+      rig.run(10);
+    }
+    rig.fail(EVENTS + "/", responseToUpdate);
+    rig.report("data", SLOW);
+    rig.run(0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"404, <html>, 0", "404, '', 0", "403, <html>, 1", "405, '', 1"})
+  void anEventIsCreatedAnewIfAGatewayRejectsItsUpdate(int status, String body, int warnings) {
+    repeatFault(Gateways.of(status, body));
+
+    assertThat(rig.events("data")).containsExactly("Abnormal 1", "Recovered 1", "Abnormal 1");
+    assertThat(rig.warnings).hasSize(warnings);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"<html>", "{}", "{'metadata': {'name': 'other'}}"})
+  void a200WithoutTheEventIsAFailedUpdate(String body) {
+    repeatFault(Gateways.of(200, body));
+
+    rig.heal();
+    rig.run(2);
+
+    assertThat(rig.events("data")).containsExactly("Recovered 1", "Abnormal 2");
   }
 
   @ParameterizedTest
@@ -166,5 +272,32 @@ class ControllerGatewayTest {
     rig.run(10);
 
     assertThat(rig.sent("/events?")).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          200 | {"metadata": {}}  | 2
+          403 | <html>            | 2
+          403 | {}                | 2
+          401 | {"message": "no"} | 2
+          408 | {"message": "no"} | 2
+          409 | {"message": "no"} | 2
+          410 | {"message": "no"} | 2
+          429 | {"message": "no"} | 2
+          403 | {"message": "no"} | 1
+          200 | {"items": []}     | 1
+          """)
+  void onlyAListOrARejectionInAStatusEndsTheAttemptsToListEvents(
+      int status, String body, int attempts) {
+    rig.fail("/events?", Gateways.of(status, body));
+    rig.restart();
+
+    rig.heal();
+    rig.run(10);
+
+    assertThat(rig.sent("/events?")).hasSize(attempts);
   }
 }

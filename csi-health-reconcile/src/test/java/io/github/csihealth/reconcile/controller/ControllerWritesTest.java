@@ -18,6 +18,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.Reachable;
 import io.github.csihealth.reconcile.fixtures.Rig;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ControllerWritesTest {
@@ -146,6 +148,51 @@ class ControllerWritesTest {
     assertThat(rig.sent(PATCHES)).hasSize(1);
     assertThat(rig.api.events).hasSize(1);
     assertThat(rig.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
+  }
+
+  @Test
+  void aPvcWhosePvIsNoLongerBoundGetsNoHealth() {
+    String uid = rig.api.claim("data").uid();
+    rig.controller.observe(
+        new PersistentVolume(
+            "data", SimulatedApi.DRIVER, "data", uid, false, Set.of(), VolumeMode.FILESYSTEM));
+    store(LOST);
+    assertThat(rig.sent(PATCHES)).isEmpty();
+  }
+
+  @Test
+  void aPatchWithoutAResponseHoldsBackTheNextForThirtySecondsAndItsLateResponseIsIgnored() {
+    rig.fail(PATCHES, null);
+    store(SLOW);
+    store(LOST);
+    rig.run(9);
+    assertThat(rig.sent(PATCHES)).hasSize(1);
+    rig.run(3);
+    assertThat(rig.sent(PATCHES)).hasSize(2);
+
+    rig.controller.completed(rig.sent(PATCHES).get(0).request(), SimulatedApi.status(500), rig.now);
+    ControllerRequest second = rig.sent(PATCHES).get(1).request();
+    rig.controller.completed(second, rig.api.handle(second), rig.now);
+
+    assertThat(rig.controller.snapshot().writesTotal()).isOne();
+  }
+
+  @Test
+  void aForbiddenFaultIsRetriedWithBackoffWhileAnOldAnnotationAwaitsItsRemoval() {
+    rig.options.annotations(true);
+    rig.api.gateEnabled = false;
+    rig.restart();
+    store(SLOW);
+    rig.options.annotations(false);
+    rig.api.gateEnabled = true;
+    rig.fail(PATCHES, SimulatedApi.status(403));
+    rig.restart();
+    store(LOST);
+
+    rig.heal();
+    rig.run(20);
+
+    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
   }
 
   @ParameterizedTest
@@ -285,10 +332,16 @@ class ControllerWritesTest {
     assertThat(rig.controller.volumes()).containsExactly("data");
   }
 
-  @Test
-  void aPvcThatIsGoneGetsNoMoreWritesUntilTheWatchShowsAnotherVersion() {
-    String gone = "{\"details\": {\"name\": \"data\", \"kind\": \"persistentvolumeclaims\"}}";
-    rig.fail(PATCHES, new ApiAnswer(404, Map.of(), gone));
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          404 | {"details": {"name": "data", "kind": "persistentvolumeclaims"}}
+          422 | {"details": {"causes": [{"field": "metadata.uid"}]}}
+          """)
+  void aPvcThatIsGoneGetsNoMoreWritesUntilTheWatchShowsAnotherVersion(int status, String gone) {
+    rig.fail(PATCHES, new ApiAnswer(status, Map.of(), gone));
     store(SLOW);
     rig.heal();
     rig.controller.observe(rig.api.claim("data"));
