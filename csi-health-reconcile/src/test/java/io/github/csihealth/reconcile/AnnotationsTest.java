@@ -151,6 +151,9 @@ class AnnotationsTest {
       Plans.answer(plan(degraded("Slow:1"), second), status, "{}");
     }
     Plans.answer(plan(degraded("Slow:2"), 315), status, "{}");
+    if (delay > 0) {
+      assertThat(plan(degraded("Slow:2"), 315).lookAgain()).hasValue(Duration.ofSeconds(delay));
+    }
 
     Plan toAnnotation = plan(degraded("Slow:2"), 315 + delay);
 
@@ -169,6 +172,12 @@ class AnnotationsTest {
     assertThat(claim().problems().toString()).contains("another PVC");
     reconcile(HEALTHY, 10);
     assertThat(pvc.annotations()).isEmpty();
+  }
+
+  @Test
+  void anAnnotationWithoutTheUidOfItsPvcIsNoHealth() {
+    pvc.setAnnotation(HealthAnnotation.HEALTH, SLOW.toJson());
+    assertThat(claim().health()).isEqualTo(VolumeHealthStatus.ABSENT);
   }
 
   @Test

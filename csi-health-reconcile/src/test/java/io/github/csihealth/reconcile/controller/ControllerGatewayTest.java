@@ -105,13 +105,17 @@ class ControllerGatewayTest {
     assertThat(rig.warnings).isEmpty();
   }
 
+  static Stream<ApiAnswer> failedReads() {
+    return Stream.concat(successes(), Stream.of(Gateways.page(302), Gateways.page(403)));
+  }
+
   static Stream<ApiAnswer> successes() {
     return Gateways.successes();
   }
 
   @ParameterizedTest
-  @MethodSource("successes")
-  void a200WithoutALeaseIsAFailedRead(ApiAnswer response) {
+  @MethodSource("failedReads")
+  void aResponseThatIsNeitherALeaseNorA404IsAFailedRead(ApiAnswer response) {
     rig.options.heartbeat("storage", Duration.ofMinutes(5));
     rig.fail(LEASES, response);
     rig.restart();
@@ -154,9 +158,16 @@ class ControllerGatewayTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"<html>", "{}", "{'metadata': {'name': 'other'}}"})
-  void a200WithoutTheEventIsAFailedUpdate(String body) {
-    repeatFault(Gateways.of(200, body));
+  @CsvSource({
+    "200, <html>",
+    "200, {}",
+    "200, {'metadata': {'name': 'other'}}",
+    "302, ''",
+    "401, {}",
+    "429, {}"
+  })
+  void aFailedUpdateOfAnEventIsRetried(int status, String body) {
+    repeatFault(Gateways.of(status, body));
 
     rig.heal();
     rig.run(2);
@@ -207,10 +218,10 @@ class ControllerGatewayTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/leases", "/events?"})
-  void theHeartbeatAndTheListOfEventsWaitForRetryAfter(String path) {
+  @CsvSource({"/leases, 429", "/leases, 503", "/events?, 429", "/events?, 503"})
+  void theHeartbeatAndTheListOfEventsWaitForRetryAfter(String path, int status) {
     rig.options.heartbeat("storage", Duration.ofMinutes(5));
-    rig.fail(path, new ApiAnswer(429, Map.of("Retry-After", List.of("30")), "slow down"));
+    rig.fail(path, new ApiAnswer(status, Map.of("Retry-After", List.of("30")), "slow down"));
     rig.restart();
 
     rig.run(29);
@@ -218,6 +229,18 @@ class ControllerGatewayTest {
 
     rig.run(7); // The jitter is at most 20%.
     assertThat(rig.sent(path)).hasSize(2);
+  }
+
+  @Test
+  void anEventWaitsForTheRetryAfterOfA503() {
+    rig.fail(EVENTS, new ApiAnswer(503, Map.of("Retry-After", List.of("30")), ""));
+    rig.report("data", SLOW);
+
+    rig.run(29);
+    assertThat(rig.sent(EVENTS)).hasSize(1);
+
+    rig.run(7); // The jitter is at most 20%.
+    assertThat(rig.sent(EVENTS)).hasSize(2);
   }
 
   @Test

@@ -161,6 +161,15 @@ class ControllerWritesTest {
   }
 
   @Test
+  void aMessageThatWasHeldBackIsWrittenAfterFiveMinutesWithoutAnotherReport() {
+    List.of(degraded("Slow:1"), degraded("Slow:2"), degraded("Slow:3")).forEach(this::store);
+    rig.run(279);
+    assertThat(rig.stored("data").conditions()).isEqualTo(degraded("Slow:2").conditions());
+    rig.run(1);
+    assertThat(rig.stored("data").conditions()).isEqualTo(degraded("Slow:3").conditions());
+  }
+
+  @Test
   void aPatchWithoutAResponseHoldsBackTheNextForThirtySecondsAndItsLateResponseIsIgnored() {
     rig.fail(PATCHES, null);
     store(SLOW);
