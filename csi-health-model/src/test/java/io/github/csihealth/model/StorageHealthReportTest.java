@@ -4,7 +4,9 @@ import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +70,26 @@ class StorageHealthReportTest {
   @Test
   void withoutAnyCheckTheResultIsUnknown() {
     assertThat(StorageHealthReport.combine(List.of())).isEqualTo(StorageHealthReport.UNKNOWN);
+  }
+
+  @Test
+  void aPartlyUnknownReportUpdatesTheEarlierMessage() {
+    var now = condition(null, null).with("Slow", "now");
+    var partial =
+        StorageHealthReport.combine(
+            List.of(StorageHealthReport.of(now), StorageHealthReport.UNKNOWN));
+
+    assertThat(partial.after(SLOW).conditions()).containsExactly(now);
+  }
+
+  @Test
+  void ofEquallySevereConditionsTheFirstByReasonStayWhateverTheirModes() {
+    var narrow = condition(AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK);
+    var sixteen = IntStream.range(10, 26).mapToObj(i -> narrow.with("R" + i, "")).toList();
+    var reported = new ArrayList<>(List.of(condition(null, null)));
+    reported.addAll(sixteen);
+
+    assertThat(StorageHealthReport.of(reported).conditions()).isEqualTo(sixteen);
   }
 
   @Test

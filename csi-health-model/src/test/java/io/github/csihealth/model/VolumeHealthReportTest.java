@@ -142,6 +142,66 @@ class VolumeHealthReportTest {
   }
 
   @Test
+  void aReasonMayHave256Bytes() {
+    assertThat(VolumeHealthReport.of(degraded("x".repeat(256), "")).problems()).isEmpty();
+  }
+
+  @Test
+  void reasonsThatDifferOnlyBeyondTheLimitStayDifferent() {
+    String start = "x".repeat(256);
+
+    assertThat(
+            VolumeHealthReport.of(degraded(start + "a", ""), degraded(start + "b", ""))
+                .conditions())
+        .hasSize(2);
+  }
+
+  @Test
+  void eachRepairOfAConditionIsAProblem() {
+    assertThat(VolumeHealthReport.of(degraded("path-lost", "a".repeat(1025))).problems())
+        .satisfiesExactly(
+            problem -> assertThat(problem).startsWith("invalid reason"),
+            problem -> assertThat(problem).startsWith("message truncated"));
+  }
+
+  @Test
+  void unknownConditionsAreRepairedToo() {
+    var invalid = new VolumeHealthCondition(UNKNOWN, "path-lost", "a".repeat(1025));
+    var seventeen = IntStream.range(10, 27).mapToObj(i -> invalid.with("R" + i, "")).toList();
+
+    assertThat(VolumeHealthReport.of(invalid).unknownConditions())
+        .containsExactly(invalid.with("pathLost_a678cfb7", "a".repeat(1024)));
+    assertThat(VolumeHealthReport.of(seventeen).unknownConditions())
+        .isEqualTo(seventeen.subList(0, 16));
+  }
+
+  @Test
+  void theTwentyFirstProblemIsLeftOut() {
+    var unknown =
+        IntStream.range(0, 21)
+            .mapToObj(i -> new VolumeHealthCondition(UNKNOWN, "R" + i, ""))
+            .toList();
+
+    assertThat(VolumeHealthReport.of(unknown).problems()).hasSize(20);
+  }
+
+  @Test
+  void theProblemsOfEachPartAreKept() {
+    var one = VolumeHealthReport.of(degraded("A", ""), degraded("A", ""));
+    var other = VolumeHealthReport.of(degraded("B", ""), degraded("B", ""));
+
+    assertThat(List.of(one.plus(other), VolumeHealthReport.combine(List.of(one, other))))
+        .map(VolumeHealthReport::problems)
+        .containsOnly(
+            List.of("reported more than once: Degraded/A", "reported more than once: Degraded/B"));
+  }
+
+  @Test
+  void aMessageIsNotCutWithinACharacterOfFourBytes() {
+    assertThat(written("a".repeat(1021) + SMILE)).isEqualTo("a".repeat(1021));
+  }
+
+  @Test
   void aMessageIsCutToBytesBetweenCharacters() {
     assertThat(written("a".repeat(1024))).isEqualTo("a".repeat(1024));
     assertThat(written("a".repeat(1025))).isEqualTo("a".repeat(1024));

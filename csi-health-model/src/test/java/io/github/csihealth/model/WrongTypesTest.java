@@ -14,7 +14,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Giving any part of an object's health a wrong JSON type never makes a fault read as healthy. */
 class WrongTypesTest {
@@ -112,6 +114,104 @@ class WrongTypesTest {
         .isNotEmpty()
         .filteredOn(fault.readsAsHealthy)
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Degraded, DataLoss", "Frozen, DataLoss", "DataLoss, Frozen"})
+  void theConditionsOfBothEntriesOfAVolumeCount(String first, String second) {
+    String health = "'healthConditions': [{'status': '%s', 'reason': 'R'}]";
+    String v137 = "{'name': 'data', " + health + "}";
+    String v138 = "{'name': 'data', 'healthStatus': {" + health + "}}";
+
+    for (String fields :
+        List.of(
+            "'volumeHealth': [" + v137 + ", " + v137 + "]",
+            "'volumeStatuses': [" + v138 + ", " + v138 + "]",
+            "'volumeHealth': [" + v137 + "], 'volumeStatuses': [" + v138 + "]")) {
+      Pod pod = Pod.fromTree(json("{'status': {" + fields.formatted(first, second) + "}}"));
+
+      assertThat(pod.volumeHealthOf("data").conditions())
+          .as(fields)
+          .map(VolumeHealthCondition::statusText)
+          .containsExactlyInAnyOrder(first, second);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "StorageDegraded, StorageUnreachable",
+    "Frozen, StorageDegraded",
+    "StorageDegraded, Frozen"
+  })
+  void theConditionsOfBothEntriesOfADriverCount(String first, String second) {
+    String node =
+        """
+      {'status': {'storageHealth': [
+        {'name': 'disk', 'healthConditions': [{'status': '%s', 'reason': 'R'}]},
+        {'name': 'disk', 'healthConditions': [{'status': '%s', 'reason': 'R'}]}]}}""";
+
+    assertThat(
+            CsiNode.fromTree(json(node.formatted(first, second)))
+                .storageHealthOf("disk")
+                .conditions())
+        .map(StorageHealthCondition::statusText)
+        .containsExactlyInAnyOrder(first, second);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'healthConditions': [{'status': '%s', 'reason': 5}]",
+        "'healthConditions': [{'status': '%s', 'message': {}}]",
+        "'healthConditions': [{'status': '%s', 'lastTransitionTime': 'noon'}]",
+        "'healthConditions': [{'status': '%s'}], 'lastTransitionTime': 'noon'",
+        "'healthConditions': [5, {'status': '%s'}]",
+        "'healthConditions': [{'status': 'Healthy'}, {'status': '%s'}]",
+        "'healthConditions': [{'status': '%s'}, {'status': 'StorageHealthy'}]"
+      })
+  void aFaultBesideAnOddFieldIsStillAFault(String health) {
+    String claim = "{'status': {'healthStatus': {" + health.formatted("DataLoss") + "}}}";
+    String node =
+        "{'status': {'storageHealth': [{'name': 'disk', "
+            + health.formatted("StorageDegraded")
+            + "}]}}";
+
+    assertThat(Claim.fromTree(json(claim)).health().state()).isEqualTo(HealthState.UNHEALTHY);
+    assertThat(CsiNode.fromTree(json(node)).storageHealthOf("disk").state())
+        .isEqualTo(HealthState.UNHEALTHY);
+  }
+
+  @Test
+  void anEntryWithoutANameHidesNoFaultOfAPodAndMakesItsOtherVolumesUnknown() {
+    String entries = "[{'name': 5, %s}, {'name': 'b', %s}]".formatted(FAULT, FAULT);
+    String annotation = embedded("{'podUid': 'u1', 'volumeHealth': %s}".formatted(entries));
+    String text =
+        """
+      {'metadata': {'uid': 'u1', 'annotations': {'%s': %s}},
+       'spec': {'volumes': [{'name': 'a', 'ephemeral': {}}, {'name': 'b', 'ephemeral': {}},
+         {'name': 'c', 'ephemeral': {}}]},
+       'status': {'volumeHealth': %s}}""";
+    Pod pod = Pod.fromTree(json(text.formatted(PodHealthAnnotation.NAME, annotation, entries)));
+
+    var expected = List.of(HealthState.UNKNOWN, HealthState.UNHEALTHY, HealthState.UNKNOWN);
+    assertThat(List.of("a", "b", "c"))
+        .map(pod::volumeHealthOf)
+        .map(Health::state)
+        .isEqualTo(expected);
+    assertThat(List.of("a", "b", "c"))
+        .map(pod.annotatedHealth()::get)
+        .map(Health::state)
+        .isEqualTo(expected);
+  }
+
+  @Test
+  void aHealthyAnnotationDoesNotHideAnUnreadableStatus() {
+    String claim =
+        """
+      {'metadata': {'annotations': {'volumehealth.storage.kubernetes.io/health': 'accessible'}},
+       'status': {'healthStatus': 5}}""";
+
+    assertThat(Claim.fromTree(json(claim)).health().state()).isEqualTo(HealthState.UNKNOWN);
   }
 
   @Test

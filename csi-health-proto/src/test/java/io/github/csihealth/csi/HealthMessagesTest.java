@@ -8,6 +8,7 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.AccessMode;
@@ -148,6 +149,19 @@ class HealthMessagesTest {
         .containsExactly(
             "unknown status or mode, not written: 4/New",
             "health could not be determined: Unknown/HealthUnknown");
+  }
+
+  @Test
+  void anUnrecognizedStorageStatusIsNamedBesideAFailedCheck() {
+    var response = NodeGetStorageHealthResponse.newBuilder();
+    response.addBackendHealthBuilder().setStatusValue(1).setReason("Slow");
+    response.addBackendHealthBuilder().setStatusValue(4).setReason("New");
+    response.addBackendHealthBuilder().setReason("HealthUnknown");
+
+    assertThat(HealthMapping.toReport(response.build()).problems())
+        .containsExactly(
+            "unknown status or mode, not written: 4/New",
+            "health could not be determined: StorageHealthUnknown/HealthUnknown");
   }
 
   @Test

@@ -16,6 +16,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import csi.v1.Csi;
 import io.github.csihealth.csi.test.Hint;
 import io.github.csihealth.csi.test.Login;
@@ -115,6 +116,17 @@ class RedactedTextTest {
   void aFieldThatIsNotMarkedIsShownWhateverItsName() {
     assertThat(RedactedText.of(Login.newBuilder().setPassword("shown").build()))
         .isEqualTo("{password: \"shown\"}");
+  }
+
+  @Test
+  void aMessageIsOneLineWithoutTheContentOfUnknownFields() {
+    var unknown =
+        UnknownFieldSet.newBuilder()
+            .mergeLengthDelimitedField(99, ByteString.copyFromUtf8("s3cret"));
+    Login login =
+        Login.newBuilder().setVolumeId("a\r\nb").setUnknownFields(unknown.build()).build();
+
+    assertThat(RedactedText.of(login)).isEqualTo("{volume_id: \"a\\r\\nb\", 1 unknown fields}");
   }
 
   /** Classes from another csi.proto have their own descriptors, which do not know our extension. */
@@ -292,6 +304,69 @@ class RedactedTextTest {
   void theShortestTruncatedTextLosesTheStartOfASecret() {
     String start = "x".repeat(120) + " ";
     assertThat(RedactedText.of(start + "s3cr", SECRETS)).isEqualTo(start + "***");
+  }
+
+  @Test
+  void aTextCountsAsTruncatedByItsBytes() {
+    String start = "\u00e9".repeat(60) + " ";
+
+    assertThat(RedactedText.of(start + "s3cr", SECRETS)).isEqualTo(start + "***");
+  }
+
+  @Test
+  void aPassphraseIsRedactedWhereverItWasTruncated() {
+    String start = "x".repeat(125) + " ";
+    String secret = "unconventional-mountaineering";
+
+    for (int length = 4; length <= secret.length(); length++) {
+      assertThat(RedactedText.of(start + secret.substring(0, length), List.of(secret)))
+          .isIn(start + "***", start + "***-");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "correct-horse-table-staple, got horse table, got ***",
+    "correct-horse-barn-staple, got horse barn, got horse barn",
+    "correct-mountaineer-staple, got mountaineer, got mountaineer"
+  })
+  void aPartOfAPassphraseNeedsTwoWordsAndTenLetters(String secret, String text, String redacted) {
+    assertThat(RedactedText.of(text, List.of(secret))).isEqualTo(redacted);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "pool, fast, fast",
+    "password, a1, a1",
+    "password, s3c-Pw, S3CPW",
+    "password, Zq81xW0pLk27, 81xW0pLk"
+  })
+  void everyOccurrenceIsRedacted(String key, String value, String form) {
+    assertThat(RedactedText.withoutValues(Map.of(key, value)).apply(form + " or " + form))
+        .isEqualTo("*** or ***");
+  }
+
+  @Test
+  void theFieldsOfEachStructuredSecretAreRedacted() {
+    assertThat(RedactedText.of("sunshine or daylight", List.of("joe:sunshine", "ann:daylight")))
+        .isEqualTo("*** or ***");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "userID,    admin,                     false",
+    "clusterID, east,                      false",
+    "POOL,      east,                      false",
+    "pool,      replicated-pool-for-data,  false",
+    "pool,      replicated-pool-for-files, true",
+    "pool,      east-123,                  false",
+    "pool,      east-1234,                 true",
+    "pool,      open sesame,               true",
+    "poolLogin, east,                      true"
+  })
+  void onlyAShortPlainValueUnderTheKeyOfANameIsNoCredential(
+      String key, String value, boolean isCredential) {
+    assertThat(RedactedText.isCredential(key, value)).isEqualTo(isCredential);
   }
 
   @Test

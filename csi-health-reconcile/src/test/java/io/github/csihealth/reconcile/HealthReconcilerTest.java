@@ -12,6 +12,7 @@ import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
@@ -91,6 +92,81 @@ class HealthReconcilerTest {
         .isEqualTo(new VolumeHealthStatus(UNKNOWN.unknownConditions(), T1));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "Fault,         V1_37, Fault",
+    "Fault,         V1_38, Fault",
+    "Fault Earlier, V1_37, Fault Earlier",
+    "Fault Earlier, V1_38, Fault Earlier",
+    "Earlier,       V1_37, Earlier",
+    "Earlier,       V1_38, Denied Timeout",
+    "Healthy,       V1_37, ''",
+    "Healthy,       V1_38, Denied Timeout",
+    "'',            V1_37, ''",
+    "'',            V1_38, Denied Timeout"
+  })
+  void aWhollyUnknownReportHasTheSameEffectOnVolumesAndStorage(
+      String before, KubernetesVersion version, String after) {
+    var volume = VolumeHealthReport.of(volume("Denied Timeout").conditions());
+    var storage = StorageHealthReport.of(storage("Denied Timeout").conditions());
+
+    assertThat(reconcile(volume(before), volume, T0, version).since(T0)).isEqualTo(volume(after));
+    assertThat(reconcile(storage(before), storage, T0, version)).isEqualTo(storage(after));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Healthy, V1_37", "Healthy, V1_38", "Earlier, V1_37", "Earlier, V1_38", "'', V1_38"})
+  void aPartlyUnknownReportStoresItsFaultWhereThereWasNone(
+      String before, KubernetesVersion version) {
+    var volume = VolumeHealthReport.combine(List.of(degraded("Fault:m"), UNKNOWN));
+    var storage =
+        StorageHealthReport.combine(
+            List.of(
+                StorageHealthReport.of(storage("Fault").conditions()),
+                StorageHealthReport.UNKNOWN));
+
+    assertThat(reconcile(volume(before), volume, T0, version)).isEqualTo(volume("Fault"));
+    assertThat(reconcile(storage(before), storage, T0, version)).isEqualTo(storage("Fault"));
+  }
+
+  /** Returns a status that is Healthy, or has these reasons. Only the reason Fault is known. */
+  private static VolumeHealthStatus volume(String reasons) {
+    if (reasons.equals("Healthy")) {
+      return VolumeHealthStatus.reportedHealthy(T0);
+    }
+    var status = ABSENT.since(T0);
+    for (String reason : Splitter.on(' ').omitEmptyStrings().split(reasons)) {
+      var type =
+          reason.equals("Fault") ? VolumeHealthStatusType.DEGRADED : VolumeHealthStatusType.UNKNOWN;
+      status = status.with(new VolumeHealthCondition(type, reason, "m"));
+    }
+    return status;
+  }
+
+  /** Returns the counterpart of {@link #volume} for storage. */
+  private static StorageHealthStatus storage(String reasons) {
+    if (reasons.equals("Healthy")) {
+      return StorageHealthStatus.reportedHealthy(T0);
+    }
+    var status = StorageHealthStatus.ABSENT;
+    for (String reason : Splitter.on(' ').omitEmptyStrings().split(reasons)) {
+      var type = reason.equals("Fault") ? STORAGE_DEGRADED : StorageHealthStatusType.UNKNOWN;
+      status = status.with(new StorageHealthCondition(type, reason, "m").since(T0));
+    }
+    return status;
+  }
+
+  @Test
+  void aFaultForAnUnknownModeIsStoredAsUnknown() {
+    var report =
+        StorageHealthReport.of(
+            new StorageHealthCondition(
+                STORAGE_DEGRADED, "Slow", "m", AccessMode.UNKNOWN, null, null));
+
+    assertThat(reconcile(StorageHealthStatus.ABSENT, report, T0, V1_38).conditions())
+        .hasToString("[StorageHealthUnknown/Slow: m]");
+  }
+
   @Test
   void aPartlyUnknownReportUpdatesTheMessagesThatItHas() {
     var report = VolumeHealthReport.combine(List.of(degraded("A:reported"), UNKNOWN));
@@ -114,6 +190,22 @@ class HealthReconcilerTest {
         .isEqualTo(skewed);
     assertThat(reconcile(stored(HEALTHY, wrong), degraded("A"), T0).lastTransitionTime())
         .isEqualTo(T0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"300, 300", "301, 0"})
+  void everyKindOfTransitionToleratesClockSkew(int secondsAhead, int expectedSeconds) {
+    Instant ahead = T0.plusSeconds(secondsAhead);
+
+    assertThat(
+            List.of(
+                reconcile(stored(degraded("A"), ahead), degraded("B"), T0),
+                reconcile(stored(degraded("A"), ahead), HEALTHY, T0, V1_37),
+                reconcile(stored(degraded("A"), ahead), HEALTHY, T0, V1_38),
+                reconcile(VolumeHealthStatus.reportedHealthy(ahead), UNKNOWN, T0, V1_37),
+                reconcile(VolumeHealthStatus.reportedHealthy(ahead), UNKNOWN, T0, V1_38)))
+        .map(VolumeHealthStatus::lastTransitionTime)
+        .containsOnly(T0.plusSeconds(expectedSeconds));
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.github.csihealth.csi.driver;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.common.hash.Hashing;
@@ -134,6 +135,26 @@ class DriverSecretsTest {
                   .getHealthStatusesList())
           .extracting(entry -> entry.getReason() + " " + entry.getMessage())
           .containsExactly("NoLogin wrong password ***", "pathLost_a678cfb7 path 1");
+    }
+  }
+
+  @Test
+  void aFailureLosesAPlainNameOnlyWhereItStandsAlone() {
+    HealthService health =
+        HealthService.on(Runnable::run)
+            .volumes(
+                request -> {
+                  throw Status.UNAVAILABLE
+                      .withDescription("UnderReplicated: replicated")
+                      .asException();
+                });
+    var request = request().toBuilder().putSecrets("pool", "replicated").build();
+    try (var driver =
+        new DriverServer(health.addTo(new ControllerGrpc.ControllerImplBase() {}.bindService()))) {
+      assertThatThrownBy(
+              () ->
+                  ControllerGrpc.newBlockingStub(driver.channel).controllerGetVolumeHealth(request))
+          .hasMessage("UNAVAILABLE: UnderReplicated: ***");
     }
   }
 

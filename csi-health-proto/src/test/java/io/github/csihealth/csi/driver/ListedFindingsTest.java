@@ -118,6 +118,22 @@ class ListedFindingsTest {
     assertThat(list(UNKNOWN)).containsExactly("Redacted");
   }
 
+  @Test
+  void aListRepeatsTheFindingOfAnEarlierListWithoutItsSecrets() {
+    backend =
+        Map.of(
+            "v1",
+            VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "Denied_hunter2xyzzy", "")));
+    var unused =
+        ControllerGrpc.newBlockingStub(driver.channel)
+            .controllerListVolumeHealth(
+                ControllerListVolumeHealthRequest.newBuilder()
+                    .putSecrets("password", "hunter2xyzzy")
+                    .build());
+
+    assertThat(list(UNKNOWN)).containsExactly("Redacted");
+  }
+
   /** A fault that is found again counts as fresh, and could get its volume replaced. */
   @Test
   void thePollerDoesNotTakeARepeatedFindingForANewOne() {

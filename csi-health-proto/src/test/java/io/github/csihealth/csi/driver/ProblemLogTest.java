@@ -242,6 +242,61 @@ class ProblemLogTest {
   }
 
   @Test
+  void aQuietDayAllowsNoLongerBurst() {
+    var problems = new ProblemLog("volumes", ticker);
+    nanos += Duration.ofDays(1).toNanos();
+
+    for (int i = 0; i < 100; i++) {
+      problems.report("vol-" + i, "problem " + i, "");
+    }
+
+    assertThat(log.lines).hasSize(5);
+  }
+
+  @Test
+  void aRepairThatReturnsIsLoggedAgain() {
+    for (String reason : List.of("path-lost", "Slow", "path-lost")) {
+      source =
+          request ->
+              Optional.of(VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, reason, "")));
+      get("vol-1");
+    }
+
+    assertThat(log.lines).hasSize(2);
+  }
+
+  @Test
+  void aReportWithoutAnIdThatReturnsIsLoggedAgain() {
+    var request = ControllerListVolumeHealthRequest.getDefaultInstance();
+
+    for (String volumeId : List.of("", "vol-1", "")) {
+      var unused = HealthResponses.list(request, Map.of(volumeId, VolumeHealthReport.UNKNOWN));
+    }
+
+    assertThat(log.lines).hasSize(2);
+  }
+
+  @Test
+  void conditionsThatRedactionMergesAreLoggedBesideARepair() {
+    var request =
+        ControllerGetVolumeHealthRequest.newBuilder()
+            .setVolumeId("vol-1")
+            .putSecrets("password", "hunter22")
+            .build();
+    var report =
+        VolumeHealthReport.of(
+            new VolumeHealthCondition(DEGRADED, "denied hunter22", "a"),
+            new VolumeHealthCondition(DEGRADED, "locked hunter22", "b"));
+
+    var unused = HealthResponses.volume(request, Optional.of(report));
+
+    assertThat(log.lines)
+        .singleElement()
+        .asString()
+        .contains("invalid reason", "1 of 2 conditions are not sent");
+  }
+
+  @Test
   void theMemoryForProblemsIsBounded() {
     var problems = new ProblemLog("volumes", ticker);
     problems.report("vol-0", "first", "");

@@ -50,6 +50,26 @@ class StorageResponsesTest {
   }
 
   @Test
+  void anotherConditionThatDoesNotFitIsLoggedToo() {
+    call(ofBlockVolumes("A", "B", "C", "D", "E"));
+    call(ofBlockVolumes("A", "B", "C", "D", "F"));
+
+    assertThat(log.lines).hasSize(2).last().asString().endsWith("/F volumeMode=Block]");
+  }
+
+  @Test
+  void healthResponsesLogsItOnceWhileItLasts() {
+    for (int i = 0; i < 2; i++) {
+      var unused =
+          HealthResponses.storage(
+              NodeGetStorageHealthRequest.getDefaultInstance(),
+              ofBlockVolumes("A", "B", "C", "D", "E"));
+    }
+
+    assertThat(log.lines).hasSize(1);
+  }
+
+  @Test
   void healthResponsesLogsItToo() {
     var unused =
         HealthResponses.storage(
