@@ -13,6 +13,7 @@ import io.github.csihealth.testkit.cluster.LiveCluster;
 import io.github.csihealth.testkit.support.TryTimeout;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -68,6 +69,27 @@ class NoFaultVanishesInTheClusterTest {
     ClusterHistory prepared = hasMonitor ? history.after(LiveCluster::startMonitor) : history;
     assertThat(LoggedWarnings.during(() -> prepared.play(cluster -> () -> {}, cluster -> {})))
         .isEmpty();
+  }
+
+  @Example
+  void aReportWarnsIfOnlySomeOfItsFaultsFit() {
+    try (var server = InMemoryApiServer.start();
+        var cluster = FakeCluster.on(server)) {
+      server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1");
+      var lostBlocks =
+          IntStream.range(0, 16)
+              .mapToObj(i -> new VolumeHealthCondition(DATA_LOSS, "Block" + i, ""))
+              .toList();
+      cluster.monitor().report("shop", "data", VolumeHealthReport.of(lostBlocks));
+      var partlyUnknown =
+          VolumeHealthReport.combine(List.of(VolumeHealthReport.of(lostBlocks.get(0), VolumeHealthCondition.abnormal("slow")), VolumeHealthReport.UNKNOWN));
+
+      assertThat(LoggedWarnings.during(() -> cluster.monitor().report("shop", "data", partlyUnknown)))
+          .singleElement()
+          .asString()
+          .contains("slow")
+          .doesNotContain("Block");
+    }
   }
 
   @Example

@@ -162,6 +162,15 @@ class NoFaultVanishesInTheServerTest {
   }
 
   @Example
+  void aStoredFaultDoesNotStandForOneWithAnotherMessage() {
+    try (var server = startWithObjects(V1_37)) {
+      server.setHealth("shop", "data", NOW, VolumeHealthCondition.abnormal("an older message"));
+      assertThat(patch(server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
+          .hasSize(1);
+    }
+  }
+
+  @Example
   void aPatchWithThePodFieldsOfBothVersionsLosesNothing() {
     try (var server = startWithObjects(V1_37)) {
       String both = podStatus(SLOW, V1_37) + ", " + podStatus(SLOW, V1_38);
