@@ -15,10 +15,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HealthPollerSecretsTest {
 
@@ -186,5 +189,79 @@ class HealthPollerSecretsTest {
     poller.poll(NONE, List.of("v1"));
 
     assertThat(poller.problem().orElseThrow()).endsWith("INTERNAL: *** is wrong");
+  }
+
+  @Test
+  void theSecretOfAThrottledListIsRedacted() {
+    driver.lists(Status.RESOURCE_EXHAUSTED.withDescription("secret-of-all is busy"));
+    poller.poll(NONE, NONE);
+    assertThat(poller.problem().orElseThrow()).endsWith("RESOURCE_EXHAUSTED: *** is busy");
+  }
+
+  @Test
+  void theSecretsOfAllCallsAreRedactedFromTheProblemEvenIfTheirKeysAreTheSame() {
+    driver.lists(Status.INTERNAL.withDescription("got Xq7rT2mZ"));
+    driver.answers.put("v1", Status.ABORTED.withDescription("got kL9wB4nC"));
+    driver.answers.put("v2", Status.UNKNOWN.withDescription("got Hs3pV8dY"));
+    var passwords = Map.of("v1", "kL9wB4nC", "v2", "Hs3pV8dY");
+    var poller =
+        this.poller
+            .withListSecrets(() -> Map.of("password", "Xq7rT2mZ"))
+            .withSecrets(volume -> Map.of("password", passwords.get(volume)));
+
+    poller.poll(List.of("v1", "v2"), NONE);
+
+    assertThat(poller.problem().orElseThrow())
+        .contains("INTERNAL: got ***", "ABORTED: got ***", "UNKNOWN: got ***");
+  }
+
+  /** The hash is that of the redacted reason, so it does not depend on the secret. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void eachEntryIsRedactedWithAllCurrentSecrets(boolean isListed) {
+    var secrets = new HashMap<>(Map.of("token", "Hs3pV8dY"));
+    var poller = this.poller.withSecrets(volume -> secrets).withListSecrets(() -> secrets);
+    for (String password : List.of("Xq7rT2mZ", "kL9wB4nC")) {
+      secrets.put("password", password);
+      var health =
+          health("v1", entry(1, "A", "got Hs3pV8dY"), entry(1, "Bad" + password, password));
+      driver.lists(isListed ? page("", health) : page(""));
+      driver.answers.put("v1", health);
+
+      assertThat(poller.poll(NONE, List.of("v1")))
+          .containsEntry(
+              "v1",
+              HealthMapping.toReport(
+                  health("v1", entry(1, "A", "got ***"), entry(1, "Bad***", "***"))));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2, 3, 99})
+  void anEntryOfAnyStatusIsRedacted(int status) {
+    driver.lists(page("", health("v1", entry(status, "secret-of-all", "with secret-of-all"))));
+    assertThat(poller.poll(NONE, NONE))
+        .containsEntry(
+            "v1", HealthMapping.toReport(health("v1", entry(status, "***", "with ***"))));
+  }
+
+  @Test
+  void thePagesOfAFailedListAreRedacted() {
+    driver.lists(page("t1", health("v1", entry(1, "A", "with secret-of-all"))), Status.INTERNAL);
+    assertThat(poller.poll(NONE, NONE).get("v1").conditions())
+        .hasToString("[Degraded/A: with ***]");
+  }
+
+  @Test
+  void eachResponseIsRedactedWithTheSecretOfItsOwnCall() {
+    driver.capabilities = List.of(GET);
+    var passwords = Map.of("v1", "kL9wB4nC", "v2", "Hs3pV8dY");
+    passwords.forEach(
+        (id, password) -> driver.answers.put(id, health(id, entry(1, "A", password))));
+    var poller = this.poller.withSecrets(volume -> Map.of("password", passwords.get(volume)));
+
+    assertThat(poller.poll(List.of("v1", "v2"), NONE).values())
+        .extracting(report -> report.conditions().toString())
+        .containsExactly("[Degraded/A: ***]", "[Degraded/A: ***]");
   }
 }

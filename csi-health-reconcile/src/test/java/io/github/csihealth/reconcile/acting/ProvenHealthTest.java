@@ -128,4 +128,33 @@ class ProvenHealthTest {
     }
     assertThat(health.completed(NOTHING, NOTHING, List.of("v1", "v2"))).isEmpty();
   }
+
+  @Test
+  void aListAfterWhichTheCallFailsOrFindsAFaultStartsTheCountAgain() {
+    for (var responses : List.of(NOTHING, Map.of("v1", degraded("A")))) {
+      assertThat(health.completed(NOTHING, NOTHING, List.of("v1"))).isEmpty();
+      health.completed(NOTHING, responses, NOBODY);
+    }
+    assertThat(health.completed(NOTHING, NOTHING, List.of("v1"))).isEmpty();
+  }
+
+  @Test
+  void aFailedPollWithReportsOfOtherVolumesStartsTheCountAgain() {
+    health.completed(NOTHING, NOTHING, List.of("v1"));
+    health.failed(Map.of("v2", degraded("A")), Map.of("v3", HEALTHY), Set.of(), NOBODY);
+    assertThat(health.completed(NOTHING, NOTHING, List.of("v1"))).isEmpty();
+  }
+
+  @Test
+  void eachVolumeHasItsOwnCountOfAbsences() {
+    health.completed(NOTHING, NOTHING, List.of("v1"));
+    assertThat(health.completed(Map.of("v3", degraded("A")), NOTHING, List.of("v1", "v2")))
+        .isEqualTo(Map.of("v1", HEALTHY, "v3", degraded("A")));
+  }
+
+  @Test
+  void anUnknownEntryOfAFailedListChangesNothing() {
+    var before = health.completed(Map.of("v1", degraded("A")), NOTHING, NOBODY);
+    assertThat(health.failed(Map.of("v1", UNKNOWN, "v2", UNKNOWN), NOBODY)).isSameAs(before);
+  }
 }
