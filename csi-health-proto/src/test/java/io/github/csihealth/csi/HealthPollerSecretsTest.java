@@ -113,6 +113,7 @@ class HealthPollerSecretsTest {
             });
     assertThat(poller.poll(NONE, NONE)).isEmpty();
     assertThat(driver.lists).isEmpty();
+    assertThat(poller.isConfirmed("v1")).isFalse();
     assertThat(poller.problem())
         .hasValue("the secrets for lists: java.lang.IllegalStateException: the secret is gone");
   }

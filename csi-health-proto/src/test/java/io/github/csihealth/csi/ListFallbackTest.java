@@ -269,6 +269,7 @@ class ListFallbackTest {
     poller.poll(VOLUMES, List.of("v1"));
     driver.capabilities = Status.INTERNAL;
     assertThat(poller.poll(VOLUMES, List.of("v1"))).isEmpty();
+    driver.capabilities = List.of(GET, ScriptedDriver.LIST);
     assertThat(poller.poll(VOLUMES, List.of("v1"))).isEmpty();
   }
 
