@@ -1,12 +1,15 @@
 package io.github.csihealth.reconcile.acting;
 
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.STATEFUL_SETS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementEngine;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
@@ -22,6 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is checked before a PVC is deleted: whether it can go, and a usable one can come. */
 class ReplacementObstaclesTest extends ReplacementEngineFixture {
+  private static final String LOG = "log-db-0";
+  private static final String ON_ONE_NODE =
+      "{'key': 'kubernetes.io/hostname', 'operator': 'In', 'values': ['a']}";
   private static final String BOUND = "'pv.kubernetes.io/bind-completed': 'yes'";
   private static final String BY_CONTROLLER = "'pv.kubernetes.io/bound-by-controller': 'yes'";
 
@@ -38,6 +44,7 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
     assertThat(api.writes).isEmpty();
   }
 
+  /** Also adds a template that is an obstacle for the PVC log-db-0, by its volume mode. */
   private void setTemplate(String spec) {
     shop.set(
         STATEFUL_SETS,
@@ -119,6 +126,133 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
   }
 
   @Test
+  void aNodeNameIsAnObstacleForEachOwnerEvenIfTheNextPvcIsUnknown() {
+    engine = ReplacementEngine.on(shop.view);
+    runInDeployment("ReplicaSet", "{'nodeName': 'node-1'}");
+    shop.pod("app", Shop.DATABASE, DATA);
+    expectRefusal("ReplicaSet db creates its pods with a nodeName");
+  }
+
+  @Test
+  void aCustomOwnerIsNotTakenForTheReplicaSetOfItsName() {
+    runInDeployment("ReplicaSet", "{'nodeName': 'node-1'}");
+    shop.pod("db-0", Shop.owner("example.com/v1", "ReplicaSet"), DATA);
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "db-0, false, DISRUPTION_BUDGET",
+    "twin, false, DISRUPTION_BUDGET",
+    "twin, true, SAFE"
+  })
+  void eachPodThatIsNotYetTerminatingMustBeEvictable(
+      String rejected, boolean isTerminating, Reason reason) {
+    api.podsEnd = false;
+    shop.pod("twin", Shop.STATEFUL_SET, DATA);
+    if (isTerminating) {
+      shop.terminate(PODS, rejected);
+    }
+    RequestSender sender =
+        request ->
+            request.path().contains(rejected + "/eviction")
+                ? ShopApi.status(429)
+                : api.send(request);
+    assertThat(reconcile(DATA, sender).reason()).isEqualTo(reason);
+  }
+
+  @Test
+  void thePodOfAnEphemeralVolumeMustBeEvictableToo() {
+    shop.set(CLAIMS, DATA, "/metadata", "{'ownerReferences': [%s]}", Shop.owner("v1", "Pod"));
+    api.evictionStatus = 429;
+    expect(DATA, Kind.WAITING, Reason.DISRUPTION_BUDGET, "would reject the eviction");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"INACCESSIBLE, CANNOT_FINISH", "DATA_LOSS, SAFE", "DEGRADED, SAFE", "UNKNOWN, SAFE"})
+  void anotherLocalVolumeWithAnObstacleCountsOnlyIfItIsInaccessible(
+      VolumeHealthStatusType status, Reason reason) {
+    setTemplate("{}");
+    failLocalVolume(LOG, status);
+    assertThat(reconcile(DATA, api).reason()).isEqualTo(reason);
+  }
+
+  @Test
+  void anotherInaccessibleVolumeIsAnObstacleOnlyIfItIsLocalAndHasOne() {
+    engine = engine.beforeEachStep(step -> false);
+    failLocalVolume(LOG, INACCESSIBLE);
+    expect(Kind.DECLINED);
+    setTemplate("{}");
+    expectRefusal("PVC log-db-0 of the same pod has failed too");
+    shop.set(VOLUMES, shop.volumeOf(LOG), "/spec", "{'nodeAffinity': null}");
+    expect(Kind.DECLINED);
+  }
+
+  @Test
+  void allOtherVolumesAreCheckedAgainBeforeTheDeletion() {
+    shop.replica("db-0", Shop.STATEFUL_SET, "healthy", "remote", "replaceable");
+    shop.pod(
+        "db-0", Shop.STATEFUL_SET, DATA, "healthy-db-0", "remote-db-0", "replaceable-db-0", LOG);
+    shop.health("remote-db-0", INACCESSIBLE);
+    failLocalVolume("replaceable-db-0", INACCESSIBLE);
+    setTemplate("{}");
+    expect(Kind.RETAINING_VOLUME);
+    failLocalVolume(LOG, INACCESSIBLE);
+    expect(DATA, Kind.ABANDONED, Reason.CANNOT_FINISH, "PVC log-db-0 of the same pod");
+  }
+
+  @Test
+  void anotherVolumeWhosePvcItsReplacementHasDeletedIsNoObstacle() {
+    failLocalVolume(LOG, INACCESSIBLE);
+    expect(LOG, Kind.RETAINING_VOLUME);
+    pass(30);
+    expect(LOG, Kind.DELETING_CLAIM);
+    setTemplate("{}");
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void aSkippedCheckOfAnotherVolumeIsNamed() {
+    failLocalVolume(LOG, INACCESSIBLE);
+    shop.set(CLAIMS, LOG, "/spec", "{'storageClassName': 'local'}");
+    api.forbidden.add("storageclasses");
+    expect(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "allow get on storageclasses");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {'matchFields': [{'key': 'metadata.name', 'operator': 'In', 'values': ['a']}]} | CANNOT_FINISH
+          {'matchExpressions': [{'key': 'zone', 'operator': 'Exists'}, ON_ONE_NODE]} | CANNOT_FINISH
+          {'matchExpressions': [ON_ONE_NODE]}, {'matchExpressions': [{'key': 'zone', 'operator': 'Exists'}]} | SAFE
+          {'matchExpressions': [{'key': 'kubernetes.io/hostname', 'operator': 'In', 'values': ['a', 'b']}]} | SAFE
+          {'matchExpressions': [{'key': 'kubernetes.io/hostname', 'operator': 'NotIn', 'values': ['a']}]} | SAFE
+          """)
+  void aVolumeIsLocalIfItsAffinityAllowsOnlyOneNode(String terms, Reason reason) {
+    setTemplate("{}");
+    shop.health(LOG, INACCESSIBLE);
+    setNodeAffinity(LOG, terms.replace("ON_ONE_NODE", ON_ONE_NODE));
+    assertThat(reconcile(DATA, api).reason()).isEqualTo(reason);
+  }
+
+  private void failLocalVolume(String claim, VolumeHealthStatusType status) {
+    setNodeAffinity(claim, "{'matchExpressions': [%s]}".formatted(ON_ONE_NODE));
+    shop.health(claim, status);
+  }
+
+  private void setNodeAffinity(String claim, String terms) {
+    shop.set(
+        VOLUMES,
+        shop.volumeOf(claim),
+        "/spec/nodeAffinity/required",
+        "{'nodeSelectorTerms': [%s]}",
+        terms);
+  }
+
+  @Test
   void theTemplateOfAnotherStatefulSetIsNoObstacle() {
     shop.put(
         STATEFUL_SETS,
@@ -133,6 +267,35 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
     runInDeployment("ReplicaSet", "{'nodeName': 'node-1'}");
     shop.set(CLAIMS, DATA, "/metadata", "{'ownerReferences': [%s]}", Shop.owner("v1", "Pod"));
     expect(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void theNextPvcOfAnEphemeralVolumeIsNotChecked() {
+    setTemplate("{'volumeMode': 'Block'}");
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/metadata",
+        "{'ownerReferences': [{'kind': 'Backup'}, %s]}",
+        Shop.owner("v1", "Pod"));
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void aTemplateWhoseNameOnlyBeginsThePvcsNameIsNoObstacle() {
+    shop.set(
+        STATEFUL_SETS,
+        "db",
+        "/spec",
+        "{'volumeClaimTemplates': [{'metadata': {'name': 'data-db'}, 'spec': {'volumeMode': 'Block'}}]}");
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void aTemplateThatMayNotBeReadIsNotChecked() {
+    setTemplate("{'volumeMode': 'Block'}");
+    api.forbidden.add("statefulsets");
+    expect(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "allow list on statefulsets");
   }
 
   @Test
@@ -203,10 +366,39 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
+  @CsvSource({"Block, CANNOT_FINISH", "Filesystem, SAFE"})
+  void aTemplateWithoutAVolumeModeCreatesAFilesystem(String old, Reason reason) {
+    shop.set(CLAIMS, DATA, "/spec", "{'volumeMode': '%s'}", old);
+    setTemplate("{}");
+    assertThat(reconcile(DATA, api).reason()).isEqualTo(reason);
+  }
+
+  @Test
+  void aLargerPvcIsOnlyMentioned() {
+    shop.set(CLAIMS, DATA, "/spec", size("1Gi"));
+    setTemplate(size("2Gi"));
+    expect(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "The new PVC has 2Gi instead of 1Gi");
+  }
+
+  @Test
+  void theNextPvcMustNotNameTheOldPvEvenIfThatWasProvisioned() {
+    engine = engine.beforeEachStep(step -> false);
+    markProvisioned();
+    setTemplate("{'volumeName': 'another'}");
+    expect(Kind.DECLINED);
+    setTemplate("{'volumeName': '%s'}".formatted(volume));
+    expectRefusal("must drop the volumeName");
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "ReadWriteOnce, ReadOnlyMany, CANNOT_FINISH",
     "ReadWriteOncePod, ReadOnlyMany, CANNOT_FINISH",
     "ReadOnlyMany, ReadWriteOnce, CANNOT_FINISH",
+    "ReadWriteMany, ReadOnlyMany, CANNOT_FINISH",
+    "ReadWriteMany, ReadWriteOncePod, CANNOT_FINISH",
+    "ReadOnlyMany, ReadOnlyMany, SAFE",
+    "ReadWriteOnce, ReadWriteMany, SAFE",
     "ReadOnlyMany, ReadWriteMany, SAFE",
     "ReadWriteOncePod, ReadWriteOnce, SAFE"
   })
@@ -472,6 +664,35 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "disk, local, CANNOT_FINISH",
+    "disk, '', CANNOT_FINISH",
+    "kubernetes.io/no-provisioner, local, SAFE",
+    "kubernetes.io/no-provisioner, deleted, SAFE"
+  })
+  void aClassWithoutVolumesIsAnObstacleOnlyIfTheOldClassHasAProvisioner(
+      String oldProvisioner, String nextClass, Reason reason) {
+    addStorageClass("old", oldProvisioner);
+    addStorageClass("local", "kubernetes.io/no-provisioner");
+    addFreeVolume(""); // The free PVs without a class are no pool.
+    shop.set(CLAIMS, DATA, "/spec", "{'storageClassName': 'old'}");
+    setTemplate("{'storageClassName': '%s'}".formatted(nextClass));
+    assertThat(reconcile(DATA, api).reason()).isEqualTo(reason);
+  }
+
+  @Test
+  void theBetaAnnotationOfATemplateOverridesItsStorageClassName() {
+    markProvisioned();
+    addStorageClass("gp3", "disk");
+    shop.set(
+        STATEFUL_SETS,
+        "db",
+        "/spec",
+        "{'volumeClaimTemplates': [{'metadata': {'name': 'data', 'annotations': {'volume.beta.kubernetes.io/storage-class': 'gp2'}}, 'spec': {'storageClassName': 'gp3'}}]}");
+    expectRefusal("StorageClass \"gp2\", which does not exist");
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       quoteCharacter = '`',
@@ -510,6 +731,54 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
     expectRefusal("chosen by hand");
     api.forbidden.clear();
     replace();
+  }
+
+  @Test
+  void theNewestDefaultClassMustSupplyTheVolumeAfterAStaticOne() {
+    bindInStatefulSet("{}");
+    addDefaultClass("gp2", "disk", "storageclass.kubernetes.io");
+    pass(1);
+    addDefaultClass("local", "kubernetes.io/no-provisioner", "storageclass.kubernetes.io");
+    expectRefusal("chosen by hand");
+    pass(1);
+    addDefaultClass("gp3", "disk", "storageclass.beta.kubernetes.io");
+    expect(Kind.RETAINING_VOLUME);
+  }
+
+  private void addDefaultClass(String name, String provisioner, String annotationPrefix) {
+    api.others.put(
+        "storageclasses/" + name,
+        Shop.json(
+            "{'metadata': {'name': '%s', 'creationTimestamp': '%s', 'annotations': {'%s/is-default-class': 'true'}}, 'provisioner': '%s'}",
+            name, shop.now, annotationPrefix, provisioner));
+  }
+
+  @Test
+  void aDefaultClassThatMayNotBeReadIsAssumedToExistIfTheOldPvcHasAClass() {
+    bindInStatefulSet("{'storageClassName': 'manual'}");
+    setTemplate("{}");
+    expectRefusal("chosen by hand");
+    api.forbidden.add("storageclasses");
+    expect(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "allow list on storageclasses");
+  }
+
+  @Test
+  void aLocalPvThatItsPvcNamedIsNotFollowedByAFreeOne() {
+    bindInStatefulSet("{'storageClassName': 'local'}");
+    addFreeVolume("local");
+    pinVolumeBy("kubernetes.io/hostname");
+    expectRefusal("chosen by hand");
+  }
+
+  @Test
+  void aPvThatIsNamedAfterAnEarlierPvcCountsAsProvisioned() {
+    String name = "pvc-0f8fad5b-d9cb-469f-a165-70867728950e";
+    ObjectNode provisioned = shop.get(VOLUMES, volume).deepCopy();
+    provisioned.withObject("/metadata").put("name", name);
+    shop.put(VOLUMES, provisioned);
+    shop.set(CLAIMS, DATA, "/spec", "{'volumeName': '%s'}", name);
+    bindInStatefulSet("{'storageClassName': ''}");
+    expect(Kind.RETAINING_VOLUME);
   }
 
   @Test
@@ -570,6 +839,13 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
     api.others.put("volumesnapshots/expired", Shop.json("{'metadata': {}}"));
     shop.claim("shop", "expired");
     replace();
+  }
+
+  @Test
+  void aTemplateCannotCloneATerminatingPvc() {
+    shop.terminate(CLAIMS, "data-db-1");
+    setTemplate("{'dataSource': {'kind': 'PersistentVolumeClaim', 'name': 'data-db-1'}}");
+    expectRefusal("data-db-1, which would not exist");
   }
 
   @Test

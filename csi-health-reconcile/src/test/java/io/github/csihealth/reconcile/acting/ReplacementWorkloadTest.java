@@ -13,10 +13,12 @@ import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -82,6 +84,7 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     failDatabase("Database", 1);
     shop.now = shop.now.minusSeconds(3600);
     shop.replica("foreign", Shop.owner("example.com/v1", "Other"), "data");
+    shop.replica("namesake", DATABASE.replace("'uid': '", "'uid': 'another-"), "data");
     shop.replica("cache", DATABASE, "scratch");
     shop.pod("twin", DATABASE, DATA);
     shop.pass(60);
@@ -113,6 +116,36 @@ class ReplacementWorkloadTest extends ReplacementFixture {
   }
 
   @Test
+  void aStatefulSetMustWantEachPodThatSharesThePvc() {
+    failDatabase("StatefulSet", 2);
+    policy = POLICY.allowingOnlyCopy();
+    shop.pod("db-1", STATEFUL_SET, DATA);
+    expect(Reason.SAFE);
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
+    expect(Reason.WORKLOAD_STOPPED);
+  }
+
+  @Test
+  void aPodsStatefulSetIsFoundByItsUid() {
+    failDatabase("StatefulSet", 2);
+    shop.put(STATEFUL_SETS, Shop.json("{'metadata': {'name': 'cache'}}"));
+    expect(Reason.SAFE);
+    shop.set(STATEFUL_SETS, "db", "/metadata", "{'uid': 'recreated'}");
+    expect(Reason.UNKNOWN_WORKLOAD);
+  }
+
+  @Test
+  void aWorkloadRunsUntilAllPodsOfThePvcAreBeingDeleted() {
+    failDatabase("ReplicaSet", 1);
+    policy = POLICY.allowingOnlyCopy();
+    shop.pod("next", owner("ReplicaSet"), DATA);
+    shop.terminate(PODS, "db-0");
+    expect(Reason.SAFE);
+    shop.terminate(PODS, "next");
+    expect(Reason.WORKLOAD_STOPPED);
+  }
+
+  @Test
   void newReplicasThatWaitForTheFailedPodAreNotWaitedFor() {
     failDatabase("StatefulSet", 2);
     shop.podStatus("db-0", "Running");
@@ -123,6 +156,49 @@ class ReplacementWorkloadTest extends ReplacementFixture {
 
     shop.set(STATEFUL_SETS, "db", "/spec", "{'podManagementPolicy': 'Parallel'}");
     expect(Reason.REPLICA_UNAVAILABLE, "Waiting for all its pods");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 9})
+  void aScaleUpIsRecognizedWhereverTheOrdinalsStart(int start) {
+    shop.database(STATEFUL_SET, 0);
+    shop.set(
+        STATEFUL_SETS,
+        "db",
+        "/spec",
+        "{'replicas': 4, 'ordinals': {'start': %s}, 'podManagementPolicy': 'OrderedReady'}",
+        start);
+    shop.replica("db-" + start, STATEFUL_SET, "data");
+    shop.replica("db-" + (start + 1), STATEFUL_SET, "data");
+    String failed = "data-db-" + (start + 1);
+    shop.pass(1);
+    shop.health(failed, INACCESSIBLE);
+    shop.podStatus("db-" + (start + 1), "Running");
+    shop.pass(10);
+    assertDecision(shop.decide(failed, policy), Reason.SAFE);
+
+    shop.claim("shop", "data-db-" + (start + 3));
+    assertDecision(shop.decide(failed, policy), Reason.REPLICA_UNAVAILABLE, "keep 2 replicas");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "shop, log-db-2, REPLICA_UNAVAILABLE",
+    "bank, log-db-2, SAFE",
+    "shop, log-web-2, SAFE",
+    "shop, log-db-2-backup, SAFE"
+  })
+  void aPvcOfAnyTemplateShowsThatAMissingReplicaHasRun(
+      String namespace, String claim, Reason reason) {
+    failDatabase("StatefulSet", 2);
+    shop.podStatus("db-0", "Running");
+    shop.set(
+        STATEFUL_SETS,
+        "db",
+        "/spec",
+        "{'replicas': 3, 'volumeClaimTemplates': [{'metadata': {'name': 'data'}}, {'metadata': {'name': 'log'}}]}");
+    shop.claim(namespace, claim);
+    expect(reason);
   }
 
   @ParameterizedTest
@@ -174,8 +250,56 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     expect(Reason.UNKNOWN_WORKLOAD, "different owners");
     shop.remove(PODS, "db-0");
     expect(Reason.UNKNOWN_WORKLOAD, "belongs to StatefulSet db");
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 0}");
+    expect(Reason.UNKNOWN_WORKLOAD, "belongs to StatefulSet db");
     shop.remove(PODS, "rescue");
     expect(Reason.WORKLOAD_STOPPED, "No pod");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Pending, false, UNKNOWN_WORKLOAD",
+    "Running, true, UNKNOWN_WORKLOAD",
+    "Succeeded, false, SAFE",
+    "Failed, false, SAFE"
+  })
+  void aStrayPodBlocksUntilItHasEnded(String phase, boolean isTerminating, Reason reason) {
+    failDatabase("StatefulSet", 2);
+    shop.claim("shop", "target");
+    shop.pod("rescue", "", "target", DATA);
+    shop.podStatus("rescue", phase);
+    if (isTerminating) {
+      shop.terminate(PODS, "rescue");
+    }
+    expect(reason);
+  }
+
+  @Test
+  void aPodOfAnotherOwnerOfTheSameKindIsAStrayPod() {
+    failDatabase("Database", 2);
+    shop.pod("rescue", DATABASE.replace("'uid': '", "'uid': 'another-"), DATA);
+    expect(Reason.UNKNOWN_WORKLOAD, "different owners");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, SAFE", "1, UNKNOWN_WORKLOAD"})
+  void aOneOffPodMayBeRescuingFromOneSecondAfterTheFailure(int seconds, Reason reason) {
+    policy = POLICY.allowingOnlyCopy();
+    shop.pass(1);
+    shop.claim("shop", DATA);
+    shop.health(DATA, INACCESSIBLE);
+    shop.now = shop.now.plusSeconds(seconds);
+    shop.pod("db-0", "", DATA);
+    shop.pass(10);
+    expect(reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "Job"})
+  void aOneOffPodMayBeRescuingIfThePolicyNamesAnotherKindOfOwner(String kind) {
+    failDatabase(kind, 1);
+    policy = OF_DATABASE.allowingOnlyCopy();
+    expect(Reason.UNKNOWN_WORKLOAD, "may be rescuing");
   }
 
   @ParameterizedTest
@@ -214,6 +338,8 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     "Database, Failed, false, PodScheduled, SAFE",
     "Database, Succeeded, false, PodScheduled, WORKLOAD_STOPPED",
     "StatefulSet, Running, true, PodScheduled, SAFE",
+    "StatefulSet, Running, true, DisruptionTarget, SAFE",
+    "StatefulSet, Failed, false, PodScheduled, SAFE",
     "ReplicaSet, Running, true, DisruptionTarget, WORKLOAD_STOPPED",
     "ReplicaSet, Failed, false, DisruptionTarget, WORKLOAD_STOPPED"
   })
@@ -240,6 +366,55 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     expect(phase.equals("Running") ? Reason.REPLICA_UNAVAILABLE : Reason.SAFE);
     shop.terminate(PODS, "db-1");
     expect(Reason.REPLICA_UNAVAILABLE, "db-1 is not Ready");
+  }
+
+  @Test
+  void anEvictedReplicaIsDownUntilANewPodHasAllItsPvcs() {
+    shop.database(DATABASE, 3, "data", "log");
+    policy = OF_DATABASE;
+    fail();
+    shop.podStatus("db-2", "Failed");
+    shop.pod("next", DATABASE, "log-db-2");
+    expect(Reason.REPLICA_UNAVAILABLE, "db-2 is not Ready");
+    shop.pod("next", DATABASE, "data-db-2", "log-db-2");
+    expect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"True, SAFE", "False, REPLICA_UNAVAILABLE", "Unknown, REPLICA_UNAVAILABLE"})
+  void aReplicaIsReadyOnlyIfItsReadyConditionIsTrue(String status, Reason reason) {
+    failDatabase("StatefulSet", 3);
+    shop.set(
+        PODS,
+        "db-2",
+        "/status",
+        "{'conditions': [{'type': 'ContainersReady', 'status': 'True'}, {'type': 'Ready', 'status': '%s'}]}",
+        status);
+    expect(reason);
+  }
+
+  @Test
+  void oneCopyOnWorkingStorageIsEnough() {
+    failDatabase("Database", 3);
+    shop.terminate(CLAIMS, "data-db-1");
+    shop.replica("db-3", DATABASE, "data");
+    expect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "INACCESSIBLE, REPLICA_UNAVAILABLE",
+    "DATA_LOSS, REPLICA_UNAVAILABLE",
+    "UNKNOWN, REPLICA_UNAVAILABLE",
+    "DEGRADED, SAFE"
+  })
+  void noPvcOfAReplicaMayHaveFailedWhateverItsDriver(VolumeHealthStatusType status, Reason reason) {
+    shop.database(STATEFUL_SET, 2, "data", "log");
+    shop.claim("shop", "log-db-1", "nfs");
+    shop.health("data-db-1", DEGRADED);
+    shop.health("log-db-1", status);
+    fail();
+    expect(reason);
   }
 
   @ParameterizedTest
@@ -388,6 +563,21 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     expect(reason);
     policy = policy.withCopies(pod -> true);
     expect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, SAFE", "1, ONLY_COPY"})
+  void aReplicaIsTooNewOneSecondAfterAnyPodOfThePvcTurnedUnready(int seconds, Reason reason) {
+    Instant unreadySince = shop.now.minusSeconds(seconds);
+    failDatabase("Database", 2);
+    shop.pod("twin", DATABASE, DATA);
+    shop.set(
+        PODS,
+        "twin",
+        "/status",
+        "{'conditions': [{'type': 'Ready', 'status': 'False', 'lastTransitionTime': '%s'}]}",
+        unreadySince);
+    expect(reason);
   }
 
   private void annotatePodAsDegraded(String name) {
@@ -539,6 +729,15 @@ class ReplacementWorkloadTest extends ReplacementFixture {
     policy = OF_DATABASE;
     fail();
     expect(Reason.ONLY_COPY);
+  }
+
+  @Test
+  void theCopyMayBeAnyVolumeOfItsPodAndHaveAnyPvcName() {
+    shop.database(DATABASE, 1, "log", "data");
+    shop.replica("other", DATABASE, "log", "scratch", "data");
+    policy = OF_DATABASE;
+    fail();
+    expect(Reason.SAFE);
   }
 
   @Test

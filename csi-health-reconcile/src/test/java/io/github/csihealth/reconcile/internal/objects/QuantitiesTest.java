@@ -18,6 +18,27 @@ class QuantitiesTest {
     assertThat(Quantities.isLess(second, first)).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "1Ki, 1024",
+    "1Mi, 1024Ki",
+    "1Gi, 1024Mi",
+    "1Ti, 1024Gi",
+    "1Pi, 1024Ti",
+    "1Ei, 1024Pi",
+    "1000m, 1",
+    "1k, 1000",
+    "1M, 1e6",
+    "1G, 1E9",
+    "1T, 1e+12",
+    "1P, 1e15",
+    "1E, 1e18"
+  })
+  void equalQuantitiesAreNotLess(String first, String second) {
+    assertThat(Quantities.isLess(first, second)).isFalse();
+    assertThat(Quantities.isLess(second, first)).isFalse();
+  }
+
   @Test
   void aQuantityHasAtMost1000Characters() {
     assertThat(Quantities.isLess("1", "9".repeat(1000))).isTrue();
