@@ -26,6 +26,7 @@ import io.github.csihealth.reconcile.Disruption;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.reconcile.fixtures.Pvcs;
 import io.github.csihealth.reconcile.fixtures.Reachable;
+import io.github.csihealth.reconcile.fixtures.Shop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -58,6 +59,11 @@ class ActionGuardTest {
   /** Checks for an outage or a settle time, whatever the age of the failure. */
   private Reason reasonWithoutMinAge(Claim claim, Instant now) {
     return guard.checkLoneFailure(claim, Set.of(INACCESSIBLE), Duration.ZERO, now).reason();
+  }
+
+  private static Claim withStatuses(String uid, int since, VolumeHealthStatusType... statuses) {
+    var health = new VolumeHealthStatus(Shop.report(statuses).conditions(), at(since));
+    return new Claim("", "", uid, "", "", true, health, List.of());
   }
 
   private void addHealthy(int count) {
@@ -608,5 +614,171 @@ class ActionGuardTest {
     watch(failed("a1", 0), 0);
     watch(healthy("a1"), 20);
     expect(claim, 20, Reason.SETTLING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 1, 10, 20, SAFE", // The first report has expired.
+    "14, 18, 14, 19, TOO_EARLY",
+    "14, 19, 14, 20, SAFE",
+    "16, 20, 0, 20, TOO_EARLY",
+    "15, 20, 0, 20, SAFE"
+  })
+  void theAgeIsTheTimeInWhichAllNodesThatStillCheckReportedTheFailure(
+      int since, int checked, int otherSince, int otherChecked, Reason reason) {
+    String one = node("unhealthy", since, checked);
+    String other = node("unhealthy", otherSince, otherChecked);
+    expect(watch(onNodes("a0", 0, one, other), 20), 20, reason);
+    expect(watch(onNodes("b0", 0, other, one), 20), 20, reason);
+  }
+
+  @Test
+  void aGapBetweenChecksRestartsTheAgeBesideAnExpiredReportToo() {
+    String expired = node("unhealthy", 0, 1);
+    watch(onNodes("a0", 0, expired, node("unhealthy", 0, 20)), 20);
+    watch(onNodes("b0", 0, node("unhealthy", 0, 20), expired), 20);
+    expect(watch(onNodes("a0", 0, expired, node("unhealthy", 0, 26)), 26), 26, Reason.TOO_EARLY);
+    expect(watch(onNodes("b0", 0, node("unhealthy", 0, 26), expired), 26), 26, Reason.TOO_EARLY);
+  }
+
+  @Test
+  void aNodeReportFromAnUnsetClockProvesNothing() {
+    watch(healthy("a0"), 0);
+    String report = node("unhealthy", 0, 60).replace(at(0).toString(), "1970-01-02T00:00:00Z");
+    expect(watch(onNodes("a0", 0, report), 60), 60, Reason.UNPROVEN);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"INACCESSIBLE, DEGRADED", "DEGRADED, INACCESSIBLE"})
+  void theOldestStatusThatIsActedOnGivesTheAge(
+      VolumeHealthStatusType first, VolumeHealthStatusType second) {
+    watch(withStatuses("a0", 0, first), 0);
+    expect(watch(withStatuses("a0", 5, first, second), 5), 5, Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"59, UNPROVEN", "60, SAFE"})
+  void healthCountsAsCopiedOnlyIfItIsOlderThanItsPvc(int since, Reason reason) {
+    expect(watch(restored("a0", 60, since), 60), 65, reason);
+    expect(watch(vsphere("b0", 60, "inaccessible", since), 60), 65, reason);
+  }
+
+  @Test
+  void restoredHealthWithoutATimeProvesNothing() {
+    Claim claim =
+        Claim.parse(
+            """
+            {"metadata": {"uid": "a0", "creationTimestamp": "2026-12-01T00:00:00Z",
+               "labels": {"velero.io/restore-name": "r"}},
+             "status": {"phase": "Bound",
+               "healthStatus": {"healthConditions": [{"status": "Inaccessible", "reason": "X"}]}}}
+            """);
+    expect(watch(claim, 0), 60, Reason.UNPROVEN);
+  }
+
+  @Test
+  void theAgeOfARestoredStatusCountsFromItsConfirmation() {
+    watch(restored("a0", 60, 0), 60);
+    Claim confirmed = watch(restored("a0", 60, 90), 90);
+    expect(confirmed, 94, Reason.TOO_EARLY);
+    expect(confirmed, 95, Reason.SAFE);
+  }
+
+  @Test
+  void aVsphereTimeInTheFutureDoesNotDiscreditLaterFailures() {
+    watch(vsphere("a0", 0, "accessible", 9999), 30);
+    expect(watch(vsphere("a0", 0, "inaccessible", 60), 60), 65, Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"DEGRADED", "DATA_LOSS", "UNKNOWN"})
+  void anOldStatusThatIsNotActedOnDoesNotMakeTheFailureUnrelated(VolumeHealthStatusType old) {
+    addHealthy(5);
+    watch(withStatuses("a0", 0, old), 0);
+    Claim claim = watch(withStatuses("a0", 2000, old, INACCESSIBLE), 2000);
+    watch(failed("a1", 2000), 2000);
+    assertThat(reasonWithoutMinAge(claim, at(2020))).isEqualTo(Reason.OUTAGE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"INACCESSIBLE, DATA_LOSS", "DATA_LOSS, INACCESSIBLE"})
+  void aVolumeThatChangesToAnotherFailureHasNotRecovered(
+      VolumeHealthStatusType first, VolumeHealthStatusType second) {
+    addHealthy(5);
+    Claim claim = watch(failed("a0", 0), 0);
+    watch(withStatuses("a1", 0, first), 0);
+    watch(withStatuses("a1", 5, second), 5);
+    expect(claim, 60, Reason.OUTAGE);
+  }
+
+  @Test
+  void nodeReportsThatExpireAreNoRecoveries() {
+    addHealthy(50);
+    Claim claim = watch(failed("a0", 0), 0);
+    watch(failed("a1", 0), 0);
+    IntStream.range(2, 5).forEach(i -> watch(onNodes("a" + i, 0, node("unhealthy", 0, 1)), 1));
+    expect(claim, 60, Reason.OUTAGE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a1, a2", "a2, a1"})
+  void theSettleTimeCountsFromTheLastRecovery(String first, String second) {
+    Claim claim = watch(failed("a0", 0), 0);
+    watch(failed("a1", 0), 0);
+    watch(failed("a2", 0), 0);
+    watch(healthy(first), 20);
+    watch(healthy(second), 25);
+    expect(claim, 34, Reason.SETTLING);
+    expect(claim, 35, Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a1, a2", "a2, a1"})
+  void anOldFailureDoesNotHideARecentRecovery(String old, String recent) {
+    addHealthy(5);
+    watch(failed(old, 0), 0);
+    Claim claim = watch(failed("a0", 2000), 2000);
+    watch(failed(recent, 2000), 2000);
+    watch(healthy(recent), 2020);
+    expect(claim, 2029, Reason.SETTLING);
+    expect(claim, 2030, Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "deletion, deletion",
+    "deletion, recovery",
+    "deletion, list",
+    "recovery, deletion",
+    "list, deletion",
+    "list, recovery",
+    "recovery, list"
+  })
+  void eachCauseStartsTheSettleTimeAgainAfterAnother(String first, String second) {
+    addHealthy(1);
+    Claim claim = watch(failed("a0", 0), 0);
+    watch(failed("a1", 0), 0);
+    watch(failed("a2", 0), 0);
+    endFailure("a1", first, 20);
+    endFailure("a2", second, 25);
+    expect(claim, 34, Reason.SETTLING);
+    expect(claim, 35, Reason.SAFE);
+  }
+
+  private void endFailure(String uid, String cause, int minute) {
+    switch (cause) {
+      case "deletion" -> guard.forget(failed(uid, 0), at(minute));
+      case "list" -> guard.observeListed(healthy(uid), at(minute));
+      default -> watch(healthy(uid), minute);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 20", "20, 1"})
+  void anotherVolumeCountsAsFailedWhileAnyOfItsNodesRenewsItsReport(int checked, int otherChecked) {
+    addHealthy(5);
+    Claim claim = watch(failed("a0", 0), 0);
+    watch(onNodes("a1", 0, node("unhealthy", 0, checked), node("unhealthy", 0, otherChecked)), 20);
+    expect(claim, 20, Reason.OUTAGE);
   }
 }

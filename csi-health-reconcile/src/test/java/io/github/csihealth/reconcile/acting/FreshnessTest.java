@@ -16,11 +16,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.Pvcs;
+import io.github.csihealth.reconcile.fixtures.Shop;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FreshnessTest {
@@ -221,5 +225,61 @@ class FreshnessTest {
   private Freshness check(Claim claim, PersistentVolume volume) {
     return Freshness.of(
         claim, volume, Heartbeat.parseList(rig.api.lease.toString()), Set.of("storage"), rig.now);
+  }
+
+  @Test
+  void oneTrustedNamespaceIsEnoughToMakeAPvcFresh() {
+    ObjectNode expired = rig.api.lease.deepCopy();
+    expired.withObject("/metadata").put("namespace", "former");
+    rig.run(60);
+    assertThat(check(Set.of("storage", "former"), expired, rig.api.lease)).isEqualTo(FRESH);
+    assertThat(check(Set.of("storage", "former"), rig.api.lease, expired)).isEqualTo(FRESH);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DEGRADED, DEGRADED, FRESH",
+    "INACCESSIBLE, DEGRADED, STALE",
+    "DATA_LOSS, DEGRADED, STALE",
+    "INACCESSIBLE, DATA_LOSS, FRESH",
+    "DATA_LOSS, INACCESSIBLE, FRESH"
+  })
+  void withAFailedCheckAPvcIsFreshUnlessItIsUnusableAndOnlyDegradedIsFound(
+      VolumeHealthStatusType stored, VolumeHealthStatusType found, Freshness expected) {
+    rig.report("data", Shop.report(stored));
+    rig.run(10);
+    rig.report("data", VolumeHealthReport.combine(List.of(Shop.report(found), UNKNOWN)));
+    rig.controller.confirm(volume -> true, rig.now);
+    rig.run(10);
+    assertThat(rig.freshness("data")).isEqualTo(expected);
+  }
+
+  @Test
+  void aFaultThatHasYetToBeWrittenMakesItsPvcStale() {
+    rig.fail(PATCHES, SimulatedApi.status(422));
+    rig.report("other", SLOW);
+    rig.run(1);
+    assertThat(rig.freshness("other")).isEqualTo(STALE);
+  }
+
+  @Test
+  void aPvcIsStaleUntilTheTimeOfARepeatedFailureIsWritten() {
+    rig.fail(PATCHES, SimulatedApi.status(422));
+    rig.report("data", HEALTHY);
+    rig.run(10);
+    rig.report("data", OFFLINE);
+    rig.controller.confirm(volume -> true, rig.now);
+    rig.run(10);
+    assertOnlyDataIsStale();
+  }
+
+  @Test
+  void aWriteThatTheWatchHasNotShownMakesNoOldCopyFresh() {
+    Claim old = rig.api.claim("data");
+    rig.isWatching = false;
+    rig.report("data", SLOW);
+    rig.controller.confirm(volume -> true, rig.now);
+    rig.run(10);
+    assertThat(check(old, rig.api.volume("data"))).isEqualTo(STALE);
   }
 }

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ClusterSnapshot;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
@@ -22,6 +23,7 @@ import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.time.Duration;
 import java.time.Instant;
@@ -507,5 +509,73 @@ class ReplacementEvidenceTest extends ReplacementFixture {
     assertDecision(shop.check(DATA, policy), Reason.INCOMPLETE_VIEW, "RBAC");
     shop.terminate(CLAIMS, DATA);
     assertDecision(shop.check(DATA, policy), Reason.NO_CLAIM, "being deleted");
+  }
+
+  @Test
+  void theRenewalOfAnotherDriversHeartbeatDoesNotShowThatTheMonitorRuns() {
+    fail();
+    shop.poll();
+    assertDecision(shop.check(DATA, policy), Reason.STALE, "next heartbeat");
+    shop.now = shop.now.plusSeconds(20);
+    ObjectNode other = shop.heartbeat().deepCopy();
+    other.withObject("/metadata").put("name", "other");
+    other.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
+    other.withObject("/spec").put("renewTime", shop.now.toString());
+    shop.put(HEARTBEATS, other);
+    assertDecision(shop.check(DATA, policy), Reason.STALE, "next heartbeat");
+  }
+
+  @Test
+  void theWaitOfOnePvcForARenewalDoesNotCountForAnother() {
+    shop.claim("shop", "elsewhere", "other-driver");
+    shop.health("elsewhere", INACCESSIBLE);
+    fail();
+    assertDecision(shop.check("elsewhere", policy), Reason.NO_HEARTBEAT);
+    shop.poll();
+    assertDecision(shop.check(DATA, policy), Reason.STALE, "next heartbeat");
+  }
+
+  @Test
+  void vsphereHealthNeedsTheWaiverEvenIfTheDriverHasAHeartbeat() {
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/metadata/annotations",
+        "{'%s': 'inaccessible', '%1$s-timestamp': 'Sun Mar  1 00:00:00 UTC 2026'}",
+        "volumehealth.storage.kubernetes.io/health");
+    shop.pass(20);
+    expect(Reason.NO_HEARTBEAT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DEGRADED, SAFE", "INACCESSIBLE, NOT_FAILED"})
+  void onlyAPolicyForDegradedActsOnTheReportOfANode(VolumeHealthStatusType status, Reason reason) {
+    policy =
+        ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(status)).allowingMissingHeartbeat();
+    shop.isMonitoring = false;
+    shop.pass(20);
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/metadata/annotations",
+        "{'csiaddons.openshift.io/volumehealth.n': '{\\'state\\': \\'unhealthy\\', \\'since\\': \\'%s\\', \\'lastChecked\\': \\'%s\\'}'}",
+        shop.now.minusSeconds(300),
+        shop.now);
+    expect(reason);
+  }
+
+  @Test
+  void aRestoredStatusGetsTheTimeOfItsConfirmation() {
+    var rig = new ControllerRig("data");
+    var restored =
+        new VolumeHealthStatus(ControllerRig.OFFLINE.conditions(), rig.now.minusSeconds(7200));
+    rig.api.patch(
+        "data",
+        "{'metadata': {'creationTimestamp': '%s', 'labels': {'velero.io/restore-name': 'r'}}, 'status': {'healthStatus': %s}}"
+            .formatted(rig.now.minusSeconds(3600), restored.toJson()));
+    rig.deliver();
+    rig.report("data", ControllerRig.OFFLINE);
+    rig.run(0);
+    assertThat(rig.stored("data").lastTransitionTime()).isEqualTo(rig.now);
   }
 }

@@ -15,6 +15,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ClusterSnapshot;
+import io.github.csihealth.reconcile.ClusterView;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.reconcile.fixtures.Shop;
@@ -98,6 +99,8 @@ class ReplacementOutageTest extends ReplacementFixture {
         "kubernetes.io/hostname | In | 'a' | 'a' | SAFE",
         "topology.topolvm.io/node | In | 'a' | 'a' | SAFE",
         "openebs.io/nodename | In | 'a' | 'a' | SAFE",
+        "example.com/nodeName | In | 'a' | 'a' | SAFE",
+        "example.com/host-id | In | 'a' | 'a' | SAFE",
         "metadata.name | In | 'a' | 'a' | SAFE",
         "kubernetes.io/hostname | In | 'a' | 'b' | OUTAGE",
         "kubernetes.io/hostname | In | 'a', 'b' | 'a', 'b' | OUTAGE",
@@ -467,10 +470,18 @@ class ReplacementOutageTest extends ReplacementFixture {
 
   /** Two failures are stragglers only if three others failed with them, and recovered. */
   @ParameterizedTest
-  @CsvSource({"-5, 1, SAFE", "-5, -1, OUTAGE", "10, 11, SAFE", "11, 12, OUTAGE"})
+  @CsvSource({
+    "-5, 1, SAFE",
+    "-5, -1, OUTAGE",
+    "-5, 0, OUTAGE",
+    "-10, 1, SAFE",
+    "-11, 1, OUTAGE",
+    "10, 11, SAFE",
+    "11, 12, OUTAGE"
+  })
   void recoveriesCountOnlyIfTheyBelongToTheSameOutage(int start, int end, Reason reason) {
     shop.tenants(20);
-    for (int minute = -5; minute <= 12; minute++) {
+    for (int minute = -11; minute <= 12; minute++) {
       for (String name : List.of("t1", "t2", "t3")) {
         if (minute == start) {
           shop.health(name, INACCESSIBLE);
@@ -602,5 +613,248 @@ class ReplacementOutageTest extends ReplacementFixture {
     fail();
     assertDecision(
         shop.view.checkReplacement("shop", DATA, policy, ClusterSnapshot.EMPTY, shop.now), reason);
+  }
+
+  @Test
+  void volumesThatTheSameTwoPodsUseAreOneFailure() {
+    shop.tenants(5);
+    shop.pod("backup", "", "log-db-0", DATA);
+    shop.health("log-db-0", INACCESSIBLE);
+    fail();
+    expect(Reason.UNKNOWN_WORKLOAD, "different owners"); // An outage would be named first.
+  }
+
+  @Test
+  void aVolumeIsPinnedByAnyRequirementOfItsTerm() {
+    shop.tenants(5);
+    String zoneAndNode =
+        "{'matchExpressions': [{'key': 'zone', 'operator': 'In', 'values': ['z']}, {'key': 'node', 'operator': 'In', 'values': ['a']}]}";
+    List.of(DATA, "t0").forEach(name -> pin(name, zoneAndNode));
+    shop.health("t0", INACCESSIBLE);
+    fail();
+    expect(Reason.SAFE);
+  }
+
+  private void pinToOneNode(int tenants) {
+    IntStream.range(0, tenants).forEach(i -> pin("t" + i, term("node", "In", "'a'")));
+  }
+
+  @Test
+  void theWorkingVolumesOfOneNodeCountAsOne() {
+    shop.tenants(6);
+    pinToOneNode(5);
+    shop.health("t5", INACCESSIBLE);
+    shop.pass(2000);
+    fail();
+    expect(Reason.OUTAGE);
+  }
+
+  @Test
+  void theFailedVolumesOfAnotherNodeCountAsOne() {
+    shop.tenants(13);
+    pinToOneNode(11);
+    IntStream.range(0, 11).forEach(i -> shop.health("t" + i, INACCESSIBLE));
+    shop.pass(2000);
+    fail();
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void theRecoveredVolumesOfOneNodeCountAsOne() {
+    shop.tenants(10);
+    pinToOneNode(3);
+    List.of("t0", "t1", "t2", "t3").forEach(name -> shop.health(name, INACCESSIBLE));
+    fail();
+    List.of("t0", "t1", "t2").forEach(name -> shop.health(name));
+    shop.pass(20);
+    expect(Reason.OUTAGE);
+  }
+
+  @Test
+  void aStaleVolumeOfTheSamePodIsNoSecondFailure() {
+    shop.tenants(5);
+    shop.reports.put("log-db-0", null);
+    fail();
+    expect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aVolumeWithAnOldFailureCountsAgainWhenItTurnsStale(boolean hasRecovered) {
+    shop.tenants(5);
+    shop.health("t0", INACCESSIBLE);
+    if (hasRecovered) {
+      shop.health("t0");
+    }
+    shop.pass(2000);
+    shop.reports.put("t0", null);
+    fail();
+    expect(Reason.OUTAGE);
+  }
+
+  @Test
+  void aVolumeThatIsStaleSinceAnUnknownTimeCountsHoweverOldTheFailureIs() {
+    shop.tenants(100);
+    IntStream.range(0, 33).forEach(i -> shop.reports.put("t" + i, null));
+    shop.pass(120);
+    fail();
+    shop.pass(2000);
+    expect(Reason.OUTAGE, "turned stale");
+  }
+
+  @Test
+  void aHeartbeatThatIsFullOfEndedGapsOmitsNoStaleVolume() {
+    shop.tenants(40);
+    IntStream.range(0, 32).forEach(i -> shop.reports.put("t" + i, null));
+    shop.pass(1);
+    shop.reports.clear();
+    shop.unselected.add("t39");
+    shop.pass(20);
+    fail();
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void aVolumeWithAFailedCheckDoesNotShowThatTheBackendWorks() {
+    shop.tenants(1);
+    shop.unselected.add("log-db-0");
+    shop.reports.put(
+        "t0",
+        VolumeHealthReport.combine(List.of(Shop.report(DEGRADED), VolumeHealthReport.UNKNOWN)));
+    shop.health("t0", DEGRADED);
+    fail();
+    expect(Reason.STALE, "all other volumes");
+  }
+
+  @Test
+  void vsphereHealthShowsThatTheBackendWorksOnlyIfHeartbeatsAreWaived() {
+    shop.tenants(1);
+    shop.unselected.addAll(List.of("log-db-0", "t0"));
+    shop.set(
+        CLAIMS,
+        "t0",
+        "/metadata/annotations",
+        "{'volumehealth.storage.kubernetes.io/health': 'accessible'}");
+    fail();
+    expect(Reason.STALE, "all other volumes");
+    policy = policy.allowingMissingHeartbeat();
+    expect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "shop"})
+  void eachRelistStartsTheSettleTimeEvenIfTheOtherVolumesShareTheNode(String namespace) {
+    List.of(DATA, "log-db-0").forEach(name -> pin(name, term("node", "In", "'a'")));
+    shop.view = new ClusterView(shop.trusted, shop.settleTime);
+    shop.view.setNamespaces(Set.of("shop"));
+    for (var resource : List.of(CLAIMS, VOLUMES)) {
+      shop.all(resource).forEach(object -> shop.view.observe(resource, object, shop.now));
+      shop.view.listEnded(resource, resource == CLAIMS ? namespace : "", shop.now);
+    }
+    fail();
+    for (int relist = 0; relist < 2; relist++) {
+      shop.view.listStarted(CLAIMS, namespace);
+      shop.view.listEnded(CLAIMS, namespace, shop.now);
+      shop.pass(9);
+      expect(Reason.SETTLING, "not watched");
+      shop.pass(1);
+      expect(Reason.SAFE);
+    }
+  }
+
+  @Test
+  void aRelistOfPvsDoesNotStartTheSettleTime() {
+    fail();
+    shop.view.listStarted(VOLUMES);
+    shop.view.listEnded(VOLUMES, shop.now);
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void aVolumeInAnotherNamespaceNeedNotWorkIfItIsDeletedOrHasAnotherDriver() {
+    shop.claim("bank", "elsewhere", "other-driver");
+    watchOnlyTheShop();
+    shop.remove(VOLUMES, shop.volumeOf("t0"));
+    fail();
+    expect(Reason.SAFE);
+  }
+
+  @Test
+  void aVolumeInAnotherNamespaceMustHaveWorkedSinceTheMinimumAge() {
+    watchOnlyTheShop();
+    shop.health(DATA, INACCESSIBLE);
+    shop.pass(4);
+    shop.poll();
+    shop.reports.put("t0", null);
+    shop.pass(10);
+    expect(Reason.OUTAGE, "not watched");
+  }
+
+  /** Stores a copy of the heartbeat, with the annotation set to the current time. */
+  private ObjectNode copyHeartbeat(String namespace, String driver, String annotation) {
+    ObjectNode copy = shop.heartbeat().deepCopy();
+    copy.withObject("/metadata")
+        .put("namespace", namespace)
+        .put("name", "copy")
+        .withObject("/annotations")
+        .put("csihealth.github.io/driver", driver)
+        .put("csihealth.github.io/" + annotation, shop.now.toString());
+    return shop.put(HEARTBEATS, copy);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"storage, disk, SAFE", "storage, other-driver, OUTAGE", "shop, disk, OUTAGE"})
+  void onlyATrustedHeartbeatOfTheDriverShowsAWorkingVolume(
+      String namespace, String driver, Reason reason) {
+    watchOnlyTheShop();
+    shop.reports.put("t0", null);
+    fail();
+    shop.poll();
+    copyHeartbeat(namespace, driver, "last-contact");
+    shop.now = shop.now.plusSeconds(1);
+    expect(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"storage, disk, SETTLING", "storage, other-driver, SAFE", "shop, disk, SAFE"})
+  void eachTrustedHeartbeatOfTheDriverCanStartTheSettleTime(
+      String namespace, String driver, Reason reason) {
+    fail();
+    shop.poll();
+    copyHeartbeat(namespace, driver, "contact-restored");
+    expect(reason);
+  }
+
+  @Test
+  void aRestoredContactCountsNoLaterThanFromTheRenewalOfItsLease() {
+    fail();
+    shop.poll();
+    copyHeartbeat("storage", Shop.DRIVER, "contact-restored")
+        .withObject("/spec")
+        .put("renewTime", shop.now.minusSeconds(600).toString());
+    expect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"storage, disk, OUTAGE", "storage, other-driver, SAFE", "shop, disk, SAFE"})
+  void onlyAStoppedMonitorOfTheDriverMakesItsVolumesCountAsFailed(
+      String namespace, String driver, Reason reason) {
+    shop.tenants(5);
+    shop.unselected.add("t0");
+    shop.poll();
+    copyHeartbeat(namespace, driver, "last-contact");
+    fail();
+    expect(reason);
+  }
+
+  @Test
+  void aLeftoverHeartbeatDoesNotHideThatAVolumeTurnedStale() {
+    shop.tenants(5);
+    shop.poll();
+    copyHeartbeat("storage", Shop.DRIVER, "last-contact");
+    shop.pass(120);
+    shop.reports.put("t0", null);
+    fail();
+    expect(Reason.OUTAGE, "turned stale");
   }
 }

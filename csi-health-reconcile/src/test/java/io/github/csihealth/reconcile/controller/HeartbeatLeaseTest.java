@@ -9,12 +9,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.Gateways;
+import io.github.csihealth.reconcile.fixtures.Shop;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
 import java.time.Duration;
 import java.time.Instant;
@@ -290,5 +293,98 @@ class HeartbeatLeaseTest {
     rig.report("data", SLOW);
     poll("data", "other");
     assertThat(annotation("unchecked")).isEmpty();
+  }
+
+  @Test
+  void theLeaseHasTheStartOfThePollAndNotItsEnd() {
+    rig.run(30);
+    rig.controller.confirm(volume -> true, T0.plusSeconds(5), rig.now);
+    rig.run(20);
+    assertThat(annotation("poll-start")).isEqualTo("2026-01-01T00:00:05Z");
+  }
+
+  @Test
+  void aChangeOfAnotherPvcDoesNotDelayThatAPvcTurnsStale() {
+    poll("data", "other");
+    rig.now = rig.controller.nextWakeUp().orElseThrow();
+    rig.run(0);
+    assertThat(rig.freshness("data")).isEqualTo(Freshness.FRESH);
+    rig.controller.reportFailure("data", rig.now);
+    rig.api.patch("other", "{'metadata': {'labels': {'team': 'till'}}}");
+    rig.run(1);
+    assertThat(rig.freshness("data")).isEqualTo(Freshness.STALE);
+  }
+
+  @Test
+  void aPvcWithOneFailedCheckTurnsStaleWithinASecondWhenItsCallFails() {
+    rig.report("data", VolumeHealthReport.combine(List.of(SLOW, VolumeHealthReport.UNKNOWN)));
+    poll("data", "other");
+    assertThat(rig.freshness("data")).isEqualTo(Freshness.FRESH);
+    rig.now = rig.controller.nextWakeUp().orElseThrow();
+    rig.run(0);
+    rig.controller.reportFailure("data", rig.now);
+    rig.run(1);
+    assertThat(rig.freshness("data")).isEqualTo(Freshness.STALE);
+  }
+
+  @Test
+  void theLatestPeriodWithoutAWorkingVolumeIsRecordedAndKept() {
+    for (int seconds : List.of(0, 200, 400, 420)) {
+      rig.now = T0.plusSeconds(seconds);
+      poll("data");
+    }
+    assertThat(annotation("contact-restored")).isEqualTo("2026-01-01T00:06:40Z");
+  }
+
+  @Test
+  void aLastContactInTheFutureCountsAsAPeriodWithoutAWorkingVolume() {
+    rig.api
+        .lease
+        .withObject("/metadata/annotations")
+        .put("csihealth.github.io/last-contact", "2026-01-01T01:00:00Z");
+    rig.restart();
+    poll("data");
+    assertThat(annotation("contact-restored")).isEqualTo("2026-01-01T00:00:00Z");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DEGRADED, false, true",
+    "DEGRADED, true, false",
+    "INACCESSIBLE, false, false",
+    "DATA_LOSS, false, false"
+  })
+  void aVolumeWorksIfAllItsChecksFindItAtWorstDegraded(
+      VolumeHealthStatusType status, boolean hasFailedCheck, boolean works) {
+    rig.run(60);
+    VolumeHealthReport found = Shop.report(status);
+    rig.report(
+        "data",
+        hasFailedCheck
+            ? VolumeHealthReport.combine(List.of(found, VolumeHealthReport.UNKNOWN))
+            : found);
+    poll("data");
+    assertThat(annotation("last-contact")).isEqualTo(T0.plusSeconds(works ? 60 : 0).toString());
+  }
+
+  @Test
+  void aVolumeThatIsUncheckedNowDisplacesOneThatWasCheckedAgain() {
+    rig.reportMany(32, SLOW);
+    poll("data", "other");
+    rig.controller.confirm(volume -> !volume.equals("data"), rig.now, rig.now);
+    rig.run(20);
+    assertThat(annotation("unchecked").split(" "))
+        .hasSize(32)
+        .filteredOn(gap -> gap.endsWith("-"))
+        .hasSize(1);
+  }
+
+  @Test
+  void aFullLeaseKeepsTheVolumesThatAreUncheckedForLongest() {
+    rig.reportMany(32, SLOW);
+    poll("data", "other");
+    poll();
+    assertThat(annotation("unchecked").split(" "))
+        .allMatch(gap -> gap.endsWith(":" + T0.getEpochSecond() + "-"));
   }
 }
