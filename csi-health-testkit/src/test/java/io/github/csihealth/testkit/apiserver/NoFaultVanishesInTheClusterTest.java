@@ -82,9 +82,13 @@ class NoFaultVanishesInTheClusterTest {
               .toList();
       cluster.monitor().report("shop", "data", VolumeHealthReport.of(lostBlocks));
       var partlyUnknown =
-          VolumeHealthReport.combine(List.of(VolumeHealthReport.of(lostBlocks.get(0), VolumeHealthCondition.abnormal("slow")), VolumeHealthReport.UNKNOWN));
+          VolumeHealthReport.combine(
+              List.of(
+                  VolumeHealthReport.of(lostBlocks.get(0), VolumeHealthCondition.abnormal("slow")),
+                  VolumeHealthReport.UNKNOWN));
 
-      assertThat(LoggedWarnings.during(() -> cluster.monitor().report("shop", "data", partlyUnknown)))
+      assertThat(
+              LoggedWarnings.during(() -> cluster.monitor().report("shop", "data", partlyUnknown)))
           .singleElement()
           .asString()
           .contains("slow")

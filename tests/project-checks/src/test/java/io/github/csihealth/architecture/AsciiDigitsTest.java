@@ -10,7 +10,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code %d} uses the digits of the host's locale, such as Arabic ones, and {@code %s} does not. */
+/**
+ * {@code %d} uses the digits of the host's locale, such as Arabic ones, and {@code %s} does not.
+ */
 class AsciiDigitsTest {
 
   @ParameterizedTest

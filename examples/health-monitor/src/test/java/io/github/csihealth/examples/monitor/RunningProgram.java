@@ -1,9 +1,9 @@
 package io.github.csihealth.examples.monitor;
 
 import com.google.common.collect.ObjectArrays;
+import io.github.csihealth.testkit.support.Ports;
 import java.util.List;
 import java.util.Map;
-import io.github.csihealth.testkit.support.Ports;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
