@@ -26,6 +26,7 @@ class RedirectTest {
   void start() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/redirect/", RedirectTest::redirect);
+    server.createContext("/twice", RedirectTest::redirectToARedirect);
     server.createContext("/target", RedirectTest::echoMethod);
     server.start();
   }
@@ -41,6 +42,13 @@ class RedirectTest {
     exchange.getResponseHeaders().add("Location", "/target");
     String status = exchange.getRequestURI().getPath().replace("/redirect/", "");
     exchange.sendResponseHeaders(Integer.parseInt(status), -1);
+    exchange.close();
+  }
+
+  private static void redirectToARedirect(HttpExchange exchange) throws IOException {
+    exchange.getRequestBody().readAllBytes();
+    exchange.getResponseHeaders().add("Location", "/redirect/302");
+    exchange.sendResponseHeaders(302, -1);
     exchange.close();
   }
 
@@ -79,6 +87,16 @@ class RedirectTest {
               .isIn("200 " + method, status + " ");
         }
       }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aWriteThatIsRedirectedTwiceDoesNotBecomeARead(Clients.Kind kind) throws Exception {
+    try (Clients.Client client = open(kind)) {
+      ApiAnswer response = client.api().send("PATCH", "/twice", "application/json", "{}");
+
+      assertThat(response.status() + " " + response.body()).isIn("200 PATCH", "302 ");
     }
   }
 

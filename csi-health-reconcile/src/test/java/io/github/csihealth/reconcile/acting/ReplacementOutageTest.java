@@ -121,6 +121,23 @@ class ReplacementOutageTest extends ReplacementFixture {
   }
 
   @Test
+  void aRecoveryOnTheSameNodeStartsTheSettleTime() {
+    shop.tenants(5);
+    String node = term("kubernetes.io/hostname", "In", "'a'");
+    pin(DATA, node);
+    pin("t0", node);
+    shop.health("t0", INACCESSIBLE);
+    fail();
+    expect(Reason.SAFE);
+
+    shop.health("t0");
+    shop.pass(9);
+    expect(Reason.SETTLING);
+    shop.pass(1);
+    expect(Reason.SAFE);
+  }
+
+  @Test
   void aVolumeWithAlternativeOrRemovedAffinityIsNotPinned() {
     shop.tenants(5);
     String node = term("kubernetes.io/hostname", "In", "'a'");
