@@ -46,7 +46,8 @@ final class CheckRunner {
   CheckRunner(CheckOptions options, MountTableCache tables, HistoryStore histories) {
     this.options = options;
     this.tables = tables;
-    watchdog = new Watchdog(options.timeout(), options.time());
+    watchdog =
+        new Watchdog(options.timeout(), /* ticker= */ options.time(), /* timers= */ options.time());
     checks = new PathCheck(options, watchdog, histories);
   }
 

@@ -3,6 +3,7 @@ package io.github.csihealth.csi.mount;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.base.Ticker;
 import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.driver.HealthService;
@@ -104,7 +105,7 @@ class LoopOfCausesTest {
     MountTable table = MountTable.read(Files.createFile(folder.resolve("mountinfo")));
     var step = new Watchdog.Step(Watchdog.Kind.READ, "scope", "subject", null);
     var finding =
-        new Watchdog(NEVER, new Time())
+        new Watchdog(NEVER, Ticker.systemTicker())
             .run(
                 step,
                 table,

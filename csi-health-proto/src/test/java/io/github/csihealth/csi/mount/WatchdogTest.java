@@ -3,6 +3,7 @@ package io.github.csihealth.csi.mount;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Ticker;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.mount.Watchdog.Kind;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
@@ -36,7 +37,7 @@ class WatchdogTest {
   private final Watchdog watchdog =
       new Watchdog(
           TIMEOUT,
-          new Time() {
+          new Ticker() {
             @Override
             public long read() {
               return nanos.get();
@@ -116,7 +117,7 @@ class WatchdogTest {
         };
     var step = new Watchdog.Step(Kind.READ, "mount", "directory", null);
 
-    new Watchdog(Duration.ofSeconds(7), time)
+    new Watchdog(Duration.ofSeconds(7), Ticker.systemTicker(), time)
         .run(step, table, () -> completedFuture(Finding.NOTHING))
         .join();
 
@@ -143,7 +144,7 @@ class WatchdogTest {
 
   @Test
   void aCallBehindAnotherSubjectRunsAfterItAndHasItsOwnResult() {
-    var patient = new Watchdog(Duration.ofDays(1), new Time());
+    var patient = new Watchdog(Duration.ofDays(1), Ticker.systemTicker());
     Finding failure = Finding.of(MountFault.STALE.report(""));
     var first =
         patient.run(

@@ -42,6 +42,10 @@ public final class Candidate {
   @GuardedBy("this")
   private int lostResponses;
 
+  public Candidate() {
+    this(Ticker.systemTicker());
+  }
+
   /** Creates a candidate whose grace period in an outage is measured by this ticker. */
   public Candidate(Ticker ticker) {
     sinceLeaseAccess = Stopwatch.createUnstarted(ticker);
