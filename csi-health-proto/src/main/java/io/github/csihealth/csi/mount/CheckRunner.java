@@ -46,8 +46,7 @@ final class CheckRunner {
   CheckRunner(CheckOptions options, MountTableCache tables, HistoryStore histories) {
     this.options = options;
     this.tables = tables;
-    watchdog =
-        new Watchdog(options.timeout(), /* ticker= */ options.time(), /* timers= */ options.time());
+    watchdog = new Watchdog(options.timeout(), options.time(), options.time().callTimer());
     checks = new PathCheck(options, watchdog, histories);
   }
 

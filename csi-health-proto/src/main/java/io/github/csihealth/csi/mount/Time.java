@@ -33,13 +33,9 @@ class Time extends Ticker {
         CompletableFuture.delayedExecutor(NANOSECONDS.convert(delay), NANOSECONDS, Runnable::run));
   }
 
-  /**
-   * Fails the result of a call with a {@code TimeoutException} after the delay.
-   *
-   * @param kind the kind of the call, by which a test selects the calls that time out
-   */
-  void failAfter(Duration delay, Watchdog.Kind kind, CompletableFuture<?> result) {
-    var unused = result.orTimeout(NANOSECONDS.convert(delay), NANOSECONDS);
+  /** Returns the timer for the timeouts of system calls. */
+  Watchdog.Timer callTimer() {
+    return Watchdog.REAL_TIMER;
   }
 
   /** Runs a task in the background after a delay. No check waits for it. */

@@ -74,10 +74,12 @@ final class RecordedNode implements AutoCloseable {
           }
 
           @Override
-          void failAfter(Duration delay, Watchdog.Kind kind, CompletableFuture<?> result) {
-            if (callsThatTimeOut.contains(kind)) {
-              result.completeExceptionally(new TimeoutException());
-            }
+          Watchdog.Timer callTimer() {
+            return (delay, kind, result) -> {
+              if (callsThatTimeOut.contains(kind)) {
+                result.completeExceptionally(new TimeoutException());
+              }
+            };
           }
 
           @Override

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -108,16 +107,10 @@ class WatchdogTest {
   @Test
   void theTimerOfACallIsSetToTheTimeout() {
     var delays = new ArrayList<Duration>();
-    var time =
-        new Time() {
-          @Override
-          void failAfter(Duration delay, Kind kind, CompletableFuture<?> result) {
-            delays.add(delay);
-          }
-        };
+    Watchdog.Timer timer = (delay, kind, result) -> delays.add(delay);
     var step = new Watchdog.Step(Kind.READ, "mount", "directory", null);
 
-    new Watchdog(Duration.ofSeconds(7), Ticker.systemTicker(), time)
+    new Watchdog(Duration.ofSeconds(7), Ticker.systemTicker(), timer)
         .run(step, table, () -> completedFuture(Finding.NOTHING))
         .join();
 
