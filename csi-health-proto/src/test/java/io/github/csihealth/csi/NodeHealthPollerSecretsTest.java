@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.NodeHealthPoller.Result;
 import io.github.csihealth.csi.NodeHealthPoller.Volume;
+import io.github.csihealth.csi.driver.DriverServer;
 import io.github.csihealth.csi.v1.NodeGetCapabilitiesRequest;
 import io.github.csihealth.csi.v1.NodeGetCapabilitiesResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
@@ -15,18 +16,12 @@ import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.NodeServiceCapability.RPC;
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,29 +38,10 @@ class NodeHealthPollerSecretsTest {
           .setVolumeHealth(health("v1", entry(1, "A", "got Xq7rT2mZ")))
           .build();
 
-  private Server server;
-  private ManagedChannel channel;
-
-  @BeforeEach
-  void start() throws IOException {
-    String name = InProcessServerBuilder.generateName();
-    server =
-        InProcessServerBuilder.forName(name)
-            .directExecutor()
-            .addService(new Node())
-            .build()
-            .start();
-    channel = InProcessChannelBuilder.forName(name).directExecutor().build();
-  }
-
-  @AfterEach
-  void stop() {
-    channel.shutdownNow();
-    server.shutdownNow();
-  }
+  @AutoClose private final DriverServer driver = new DriverServer(new Node().bindService());
 
   private Result poll(List<Volume> volumes) {
-    return NodeHealthPoller.on(channel, Duration.ofDays(1))
+    return NodeHealthPoller.on(driver.channel, Duration.ofDays(1))
         .withSecrets(() -> Map.of("password", "Xq7rT2mZ"))
         .withMaxCalls(1)
         .poll(volumes);

@@ -38,14 +38,14 @@ class AnnotationsTest {
 
   /** Does what the plans say, until nothing is to be done at once. Returns the last plan. */
   private Plan reconcile(VolumeHealthReport report, long seconds) {
-    Plan plan = pvc.plan(writer, report, T0.plusSeconds(seconds));
+    Plan plan = plan(report, seconds);
     for (int i = 0; i < 10; i++) {
       if (plan.write().isPresent()) {
         VolumeHealthStatus before = claim().health();
         plan = pvc.send(plan);
         changes.add(HealthChange.between(before, claim().health()));
       } else if (plan.lookAgain().equals(Optional.of(Duration.ZERO))) {
-        plan = pvc.plan(writer, report, T0.plusSeconds(seconds));
+        plan = plan(report, seconds);
       } else {
         changes.removeIf(HealthChange.NONE::equals);
         return plan;

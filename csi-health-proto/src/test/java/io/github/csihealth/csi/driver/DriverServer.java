@@ -10,12 +10,12 @@ import java.io.UncheckedIOException;
 import java.util.List;
 
 /** A driver in this process, and a channel to it. */
-final class DriverServer implements AutoCloseable {
+public final class DriverServer implements AutoCloseable {
 
   private final Server server;
-  final ManagedChannel channel;
+  public final ManagedChannel channel;
 
-  DriverServer(ServerServiceDefinition... services) {
+  public DriverServer(ServerServiceDefinition... services) {
     String name = InProcessServerBuilder.generateName();
     try {
       server = InProcessServerBuilder.forName(name).addServices(List.of(services)).build().start();

@@ -6,6 +6,7 @@ import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementEngine;
@@ -90,6 +91,11 @@ abstract class ReplacementEngineFixture {
       }
       return api.send(request);
     };
+  }
+
+  /** Gives this response to each request with the method, and does not send that request. */
+  RequestSender responding(String method, ApiAnswer response) {
+    return request -> request.method().equals(method) ? response : api.send(request);
   }
 
   void replace() {

@@ -418,11 +418,8 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   @Test
   void anEvictionThatCannotBeCountedIsNotReportedAsRejected() {
     expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    assertThat(reconcile(DATA, failing("PUT", 403)).kind()).isEqualTo(Kind.EVICTING_POD);
-  }
-
-  private RequestSender failing(String method, int status) {
-    return request -> request.method().equals(method) ? ShopApi.status(status) : api.send(request);
+    assertThat(reconcile(DATA, responding("PUT", ShopApi.status(403))).kind())
+        .isEqualTo(Kind.EVICTING_POD);
   }
 
   @ParameterizedTest
@@ -482,7 +479,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   @ValueSource(ints = {403, 504})
   void aReplacementThatIsAbandonedAfterAFailedDeletionLeavesOnlyRetain(int status) {
     expect(Kind.RETAINING_VOLUME);
-    reconcile(DATA, failing("DELETE", status));
+    reconcile(DATA, responding("DELETE", ShopApi.status(status)));
     decision = decision(Reason.NOT_FAILED);
     expect(Kind.ABANDONED);
     assertThat(metadata().path("labels")).isEmpty();
@@ -494,7 +491,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   @Test
   void aRejectedDeletionLeavesNoLabel() {
     expect(Kind.RETAINING_VOLUME);
-    reconcile(DATA, failing("DELETE", 403));
+    reconcile(DATA, responding("DELETE", ShopApi.status(403)));
     assertThat(metadata().path("labels")).isEmpty();
   }
 
@@ -558,7 +555,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   @Test
   void theDeletionOfAnotherInstanceIsNotAbandonedForARejectedDryRun() {
     expect(Kind.RETAINING_VOLUME);
-    reconcile(DATA, failing("DELETE", 504));
+    reconcile(DATA, responding("DELETE", ShopApi.status(504)));
     api.evictionStatus = 429;
     assertThat(reconcile(DATA, before("POST", () -> shop.terminate(CLAIMS, DATA))).kind())
         .isEqualTo(Kind.WAITING);
@@ -806,7 +803,7 @@ class ReplacementEngineTest extends ReplacementEngineFixture {
   void aDeletionThatTimedOutIsFinishedEvenIfItsRetryWasRejected() {
     expect(Kind.RETAINING_VOLUME);
     for (ApiAnswer response : List.of(ShopApi.status(504), ShopApi.status(429))) {
-      reconcile(DATA, request -> request.method().equals("DELETE") ? response : api.send(request));
+      reconcile(DATA, responding("DELETE", response));
     }
     shop.terminate(CLAIMS, DATA);
     expect(Kind.EVICTING_POD);

@@ -214,7 +214,7 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
     for (String path : List.of(".*/pods\\?.*", ".*/persistentvolumes\\?.*")) {
       assertThat(reconcile(DATA, always(path, response)).kind()).isEqualTo(Kind.FAILED);
     }
-    RequestSender sender = request -> request.method().equals("PUT") ? response : api.send(request);
+    RequestSender sender = responding("PUT", response);
     assertThat(reconcile(DATA, sender).kind()).isEqualTo(Kind.FAILED);
   }
 
@@ -394,9 +394,7 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
   @ValueSource(ints = {500, 502, 504})
   void aDeletionThatTakesEffectAfterAGatewayHasGivenUpIsFinished(int status) {
     expect(Kind.RETAINING_VOLUME);
-    reconcile(
-        DATA,
-        request -> request.method().equals("DELETE") ? Gateways.page(status) : api.send(request));
+    reconcile(DATA, responding("DELETE", Gateways.page(status)));
     shop.terminate(CLAIMS, DATA);
 
     expect(Kind.EVICTING_POD);

@@ -234,22 +234,13 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
   void aVolumeIsLocalIfItsAffinityAllowsOnlyOneNode(String terms, Reason reason) {
     setTemplate("{}");
     shop.health(LOG, INACCESSIBLE);
-    setNodeAffinity(LOG, terms.replace("ON_ONE_NODE", ON_ONE_NODE));
+    shop.pin(LOG, terms.replace("ON_ONE_NODE", ON_ONE_NODE));
     assertThat(reconcile(DATA, api).reason()).isEqualTo(reason);
   }
 
   private void failLocalVolume(String claim, VolumeHealthStatusType status) {
-    setNodeAffinity(claim, "{'matchExpressions': [%s]}".formatted(ON_ONE_NODE));
+    shop.pin(claim, "{'matchExpressions': [%s]}".formatted(ON_ONE_NODE));
     shop.health(claim, status);
-  }
-
-  private void setNodeAffinity(String claim, String terms) {
-    shop.set(
-        VOLUMES,
-        shop.volumeOf(claim),
-        "/spec/nodeAffinity/required",
-        "{'nodeSelectorTerms': [%s]}",
-        terms);
   }
 
   @Test
@@ -794,12 +785,9 @@ class ReplacementObstaclesTest extends ReplacementEngineFixture {
   }
 
   private void pinVolumeBy(String key) {
-    shop.set(
-        VOLUMES,
-        volume,
-        "/spec/nodeAffinity/required",
-        "{'nodeSelectorTerms': [{'matchExpressions': [{'key': '%s', 'operator': 'In', 'values': ['a']}]}]}",
-        key);
+    shop.pin(
+        DATA,
+        "{'matchExpressions': [{'key': '%s', 'operator': 'In', 'values': ['a']}]}".formatted(key));
   }
 
   @ParameterizedTest

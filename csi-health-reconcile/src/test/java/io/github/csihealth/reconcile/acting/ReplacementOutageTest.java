@@ -39,15 +39,6 @@ class ReplacementOutageTest extends ReplacementFixture {
     shop.database(STATEFUL_SET, 1, "data", "log");
   }
 
-  private void pin(String claim, String terms) {
-    shop.set(
-        VOLUMES,
-        shop.volumeOf(claim),
-        "/spec",
-        "{'nodeAffinity': {'required': {'nodeSelectorTerms': [%s]}}}",
-        terms);
-  }
-
   private static String term(String key, String operator, String values) {
     String field = key.equals("metadata.name") ? "matchFields" : "matchExpressions";
     return "{'%s': [{'key': '%s', 'operator': '%s', 'values': [%s]}]}"
@@ -111,9 +102,9 @@ class ReplacementOutageTest extends ReplacementFixture {
   void theVolumesOfOneNodeAreOneFailure(
       String key, String operator, String own, String other, Reason reason) {
     shop.tenants(20);
-    pin(DATA, term(key, operator, own));
+    shop.pin(DATA, term(key, operator, own));
     for (int i = 0; i < 15; i++) {
-      pin("t" + i, term(key, operator, other));
+      shop.pin("t" + i, term(key, operator, other));
       shop.health("t" + i, INACCESSIBLE);
     }
     fail();
@@ -124,8 +115,8 @@ class ReplacementOutageTest extends ReplacementFixture {
   void aRecoveryOnTheSameNodeStartsTheSettleTime() {
     shop.tenants(5);
     String node = term("kubernetes.io/hostname", "In", "'a'");
-    pin(DATA, node);
-    pin("t0", node);
+    shop.pin(DATA, node);
+    shop.pin("t0", node);
     shop.health("t0", INACCESSIBLE);
     fail();
     expect(Reason.SAFE);
@@ -141,12 +132,12 @@ class ReplacementOutageTest extends ReplacementFixture {
   void aVolumeWithAlternativeOrRemovedAffinityIsNotPinned() {
     shop.tenants(5);
     String node = term("kubernetes.io/hostname", "In", "'a'");
-    pin(DATA, node);
-    pin("t0", node);
+    shop.pin(DATA, node);
+    shop.pin("t0", node);
     shop.health("t0", INACCESSIBLE);
     fail();
     expect(Reason.SAFE);
-    pin("t0", node + "," + term("kubernetes.io/hostname", "In", "'b'"));
+    shop.pin("t0", node + "," + term("kubernetes.io/hostname", "In", "'b'"));
     expect(Reason.OUTAGE);
   }
 
@@ -646,14 +637,14 @@ class ReplacementOutageTest extends ReplacementFixture {
     shop.tenants(5);
     String zoneAndNode =
         "{'matchExpressions': [{'key': 'zone', 'operator': 'In', 'values': ['z']}, {'key': 'node', 'operator': 'In', 'values': ['a']}]}";
-    List.of(DATA, "t0").forEach(name -> pin(name, zoneAndNode));
+    List.of(DATA, "t0").forEach(name -> shop.pin(name, zoneAndNode));
     shop.health("t0", INACCESSIBLE);
     fail();
     expect(Reason.SAFE);
   }
 
   private void pinToOneNode(int tenants) {
-    IntStream.range(0, tenants).forEach(i -> pin("t" + i, term("node", "In", "'a'")));
+    IntStream.range(0, tenants).forEach(i -> shop.pin("t" + i, term("node", "In", "'a'")));
   }
 
   @Test
@@ -761,7 +752,7 @@ class ReplacementOutageTest extends ReplacementFixture {
   @ParameterizedTest
   @ValueSource(strings = {"", "shop"})
   void eachRelistStartsTheSettleTimeEvenIfTheOtherVolumesShareTheNode(String namespace) {
-    List.of(DATA, "log-db-0").forEach(name -> pin(name, term("node", "In", "'a'")));
+    List.of(DATA, "log-db-0").forEach(name -> shop.pin(name, term("node", "In", "'a'")));
     shop.view = new ClusterView(shop.trusted, shop.settleTime);
     shop.view.setNamespaces(Set.of("shop"));
     for (var resource : List.of(CLAIMS, VOLUMES)) {

@@ -80,11 +80,9 @@ class ReplacementWaitsTest extends ReplacementEngineFixture {
 
   private void failOnOneNode(String... claims) {
     for (String claim : claims) {
-      shop.set(
-          VOLUMES,
-          shop.volumeOf(claim),
-          "/spec/nodeAffinity/required",
-          "{'nodeSelectorTerms': [{'matchExpressions': [{'key': 'kubernetes.io/hostname', 'operator': 'In', 'values': ['n']}]}]}");
+      shop.pin(
+          claim,
+          "{'matchExpressions': [{'key': 'kubernetes.io/hostname', 'operator': 'In', 'values': ['n']}]}");
       shop.health(claim, INACCESSIBLE);
     }
   }

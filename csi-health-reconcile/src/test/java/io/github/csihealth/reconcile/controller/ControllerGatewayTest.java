@@ -106,11 +106,7 @@ class ControllerGatewayTest {
   }
 
   static Stream<ApiAnswer> failedReads() {
-    return Stream.concat(successes(), Stream.of(Gateways.page(302), Gateways.page(403)));
-  }
-
-  static Stream<ApiAnswer> successes() {
-    return Gateways.successes();
+    return Stream.concat(Gateways.successes(), Stream.of(Gateways.page(302), Gateways.page(403)));
   }
 
   @ParameterizedTest
@@ -126,7 +122,7 @@ class ControllerGatewayTest {
   }
 
   @ParameterizedTest
-  @MethodSource("successes")
+  @MethodSource("io.github.csihealth.reconcile.fixtures.Gateways#successes")
   void a200WithoutALeaseIsAFailedRenewal(ApiAnswer response) {
     rig.options.heartbeat("storage", Duration.ofMinutes(5));
     rig.restart();

@@ -3,9 +3,7 @@ package io.github.csihealth.examples.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Ascii;
-import com.google.common.collect.Streams;
 import io.github.csihealth.testkit.support.NeedsTools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,8 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** What the real Helm renders from the chart of the node agent. */
 @NeedsTools("kubectl")
@@ -344,8 +340,7 @@ class ChartRealTest {
   }
 
   private static Map<String, JsonNode> byKind(String yaml) {
-    return Streams.stream(new Load(LoadSettings.builder().build()).loadAllFromString(yaml))
-        .<JsonNode>map(new JsonMapper()::valueToTree)
+    return Manifests.parse(yaml).stream()
         .collect(Collectors.toMap(ChartRealTest::keyOf, object -> object));
   }
 

@@ -349,8 +349,7 @@ class InstallRealTest {
   private Map<String, JsonNode> parse(String built) {
     monitors.clear();
     Map<String, JsonNode> objects = new HashMap<>();
-    for (Object each : new Load(LoadSettings.builder().build()).loadAllFromString(built)) {
-      JsonNode object = new JsonMapper().valueToTree(each);
+    for (JsonNode object : Manifests.parse(built)) {
       if (object.at("/spec/template/spec/containers") instanceof ArrayNode containers) {
         for (int i = containers.size() - 1; i >= 0; i--) {
           if (containers.get(i).path("name").asText().equals("health-monitor")) {

@@ -3,8 +3,6 @@ package io.github.csihealth.examples.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.google.common.collect.Streams;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +11,6 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
  * The node agent has only the access that SECURITY.md names. {@link ChartRealTest} checks that
@@ -77,8 +73,7 @@ class NodeAgentManifestTest {
 
   private static List<JsonNode> objects(Path folder, String kind) throws IOException {
     String yaml = Files.readString(folder.resolve("agent.yaml"));
-    return Streams.stream(new Load(LoadSettings.builder().build()).loadAllFromString(yaml))
-        .<JsonNode>map(new JsonMapper()::valueToTree)
+    return Manifests.parse(yaml).stream()
         .filter(object -> object.path("kind").asText().equals(kind))
         .toList();
   }
