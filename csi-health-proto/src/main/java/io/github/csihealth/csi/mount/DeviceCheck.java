@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.csihealth.csi.mount.DeviceWatch.Outcome;
 import io.github.csihealth.csi.mount.Finding.Content;
+import io.github.csihealth.csi.mount.Round.DeviceKey;
 import io.github.csihealth.csi.mount.internal.device.Activity;
 import io.github.csihealth.csi.mount.internal.device.Device;
 import io.github.csihealth.csi.mount.internal.device.DeviceFiles;
@@ -49,8 +50,8 @@ final class DeviceCheck {
    * does not notice that its device is gone.
    */
   CompletableFuture<Finding> checkUnder(Mount mount, DeviceHistory history, Round round) {
-    return round.checkDeviceOnce(
-        mount.device(),
+    return round.startOnce(
+        new DeviceKey(mount.device()),
         () -> {
           Run run = newRun(mount.device(), history, round, stack -> stack.readUnder(mount));
           var reader = new DeviceReader(options, watchdog, round, mount.device());

@@ -3,6 +3,7 @@ package io.github.csihealth.csi.mount;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.csihealth.csi.mount.Finding.Content;
+import io.github.csihealth.csi.mount.Round.DirectoryKey;
 import io.github.csihealth.csi.mount.Watchdog.Kind;
 import io.github.csihealth.csi.mount.internal.device.Device;
 import io.github.csihealth.csi.mount.internal.table.Mount;
@@ -47,7 +48,7 @@ final class PathCheck {
       Path path, Mount mount, boolean isDeviceFile, VolumeAccess access, Round round) {
     CheckTarget target = histories.getOrCreateTarget(path, mount, isDeviceFile);
     return round
-        .checkDirectoryOnce(target.place(), () -> checkReadability(target, round))
+        .startOnce(new DirectoryKey(target.place()), () -> checkReadability(target, round))
         .thenCompose(
             shared ->
                 needsOwnCheck(mount, shared)

@@ -15,14 +15,21 @@ import java.util.function.Supplier;
  */
 final class Round {
 
-  private record WriteProbeKey(Mount.Place directory, VolumeAccess access) {}
+  /** Identifies a check whose result the paths of a round share. */
+  sealed interface CheckKey {}
+
+  /** The key of the check that a directory can be read. */
+  record DirectoryKey(Mount.Place directory) implements CheckKey {}
+
+  /** The key of the check of the device under a file system, by its {@code major:minor}. */
+  record DeviceKey(String deviceNumber) implements CheckKey {}
+
+  record WriteProbeKey(Mount.Place directory, VolumeAccess access) implements CheckKey {}
 
   private final MountTable table;
   private final DeviceStack devices;
   private final ReadPolicy readPolicy;
-
-  /** The checks that have started, by directory, by device number or by {@link WriteProbeKey}. */
-  private final Map<Object, CompletableFuture<Finding>> started = new ConcurrentHashMap<>();
+  private final Map<CheckKey, CompletableFuture<Finding>> started = new ConcurrentHashMap<>();
 
   Round(CheckOptions options, MountTable table) {
     this.table = table;
@@ -42,24 +49,8 @@ final class Round {
     return readPolicy;
   }
 
-  CompletableFuture<Finding> checkDirectoryOnce(
-      Mount.Place directory, Supplier<CompletableFuture<Finding>> check) {
-    return startOnce(directory, check);
-  }
-
-  CompletableFuture<Finding> checkDeviceOnce(
-      String deviceNumber, Supplier<CompletableFuture<Finding>> check) {
-    return startOnce(deviceNumber, check);
-  }
-
-  CompletableFuture<Finding> probeWritesOnce(
-      Mount.Place directory, VolumeAccess access, Supplier<CompletableFuture<Finding>> probe) {
-    return startOnce(new WriteProbeKey(directory, access), probe);
-  }
-
   /** Starts a check, or returns the check that this round has already started with the same key. */
-  private CompletableFuture<Finding> startOnce(
-      Object key, Supplier<CompletableFuture<Finding>> check) {
+  CompletableFuture<Finding> startOnce(CheckKey key, Supplier<CompletableFuture<Finding>> check) {
     var result = new CompletableFuture<Finding>();
     CompletableFuture<Finding> earlier = started.putIfAbsent(key, result);
     if (earlier != null) {

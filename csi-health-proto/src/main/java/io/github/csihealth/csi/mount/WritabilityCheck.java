@@ -4,6 +4,7 @@ import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.csihealth.csi.mount.Finding.Content;
+import io.github.csihealth.csi.mount.Round.WriteProbeKey;
 import io.github.csihealth.csi.mount.Watchdog.Kind;
 import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
@@ -41,8 +42,9 @@ final class WritabilityCheck {
     if (!obstacle.isHealthy() || !shouldProbe(mount, ofReads)) {
       return completedFuture(ofReads.plusMountReport(obstacle));
     }
+    var key = new WriteProbeKey(target.place(), access);
     return round
-        .probeWritesOnce(target.place(), access, () -> startProbe(target, access, round))
+        .startOnce(key, () -> startProbe(target, access, round))
         .thenApply(
             ofProbe -> {
               Finding combined = ofReads.plusMountReport(ofProbe.report());
