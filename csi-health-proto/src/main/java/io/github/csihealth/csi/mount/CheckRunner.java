@@ -2,11 +2,8 @@ package io.github.csihealth.csi.mount;
 
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
 import io.github.csihealth.csi.mount.MountTableCache.TableAge;
 import io.github.csihealth.csi.mount.internal.table.Mount;
@@ -22,12 +19,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
- * Runs the checks of several paths concurrently, and waits for their findings. Thread-safe.
- *
- * <p>It remembers the last report of a path on request, for two purposes. A report that differs
- * from the remembered report is confirmed against a fresh mount table. And once a path has a
- * remembered report, {@link RequestCheck} no longer excuses a missing mount there as "not published
- * yet".
+ * Runs the checks of several paths concurrently, and waits for their findings. A finding that
+ * differs from the last report of its path is confirmed against a fresh mount table. Thread-safe.
  */
 final class CheckRunner {
 
@@ -38,14 +31,14 @@ final class CheckRunner {
 
   private final CheckOptions options;
   private final MountTableCache tables;
+  private final HistoryStore histories;
   private final Watchdog watchdog;
   private final PathCheck checks;
-  private final Cache<Path, VolumeHealthReport> lastReports =
-      CacheBuilder.newBuilder().maximumSize(HistoryStore.REMEMBERED_PATHS).build();
 
   CheckRunner(CheckOptions options, MountTableCache tables, HistoryStore histories) {
     this.options = options;
     this.tables = tables;
+    this.histories = histories;
     watchdog = new Watchdog(options.timeout(), options.time(), options.time().callTimer());
     checks = new PathCheck(options, watchdog, histories);
   }
@@ -54,22 +47,8 @@ final class CheckRunner {
   Map<Path, Finding> checkAndRemember(
       Collection<Path> paths, TableAge age, Function<Path, VolumeAccess> access) {
     Map<Path, Finding> findings = check(paths, age, access);
-    findings.forEach((path, found) -> remember(path, found.report()));
+    findings.forEach((path, found) -> histories.rememberReport(path, found.report()));
     return findings;
-  }
-
-  void remember(Path path, VolumeHealthReport report) {
-    lastReports.put(path, report);
-  }
-
-  /** Drops the report of a path, so that the path counts as new again. */
-  void forget(Path path) {
-    lastReports.invalidate(path);
-  }
-
-  /** Whether a report was remembered for the path, and has not been forgotten or evicted. */
-  boolean remembers(Path path) {
-    return lastReports.getIfPresent(path) != null;
   }
 
   /**
@@ -100,7 +79,7 @@ final class CheckRunner {
   /** Whether the faults of a path differ from those in its last report. */
   private boolean needsConfirmation(Map.Entry<Path, Finding> found) {
     VolumeHealthReport report = found.getValue().report();
-    VolumeHealthReport last = requireNonNullElse(lastReports.getIfPresent(found.getKey()), HEALTHY);
+    VolumeHealthReport last = histories.lastReport(found.getKey()).orElse(HEALTHY);
     if (MountFault.UNRESPONSIVE.isIn(report)) {
       return false; // A second check would wait for the timeout again.
     }

@@ -1,21 +1,27 @@
 package io.github.csihealth.csi.mount;
 
+import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.github.csihealth.csi.mount.internal.table.Mount;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
+import io.github.csihealth.model.VolumeHealthReport;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The {@link DirectoryHistory} and {@link DeviceHistory} of all volumes. A history is dropped once
- * all mounts through which it was used are gone, because device numbers are reused. Thread-safe.
+ * What earlier checks have found: the {@link DirectoryHistory} and {@link DeviceHistory} of each
+ * volume, and the last report of each path. Thread-safe.
+ *
+ * <p>A history is dropped once all mounts through which it was used are gone, because device
+ * numbers are reused. A report outlasts the mount at its path.
  */
 final class HistoryStore {
 
   /** For how many paths the results of earlier checks are kept. */
-  static final int REMEMBERED_PATHS = 10_000;
+  private static final int REMEMBERED_PATHS = 10_000;
 
   /** The path in the key of a device, which differs from that of every directory. */
   private static final String NO_PATH = "";
@@ -41,6 +47,9 @@ final class HistoryStore {
           .maximumSize(2L * REMEMBERED_PATHS) // Each path has a directory and a device.
           .<Mount.Place, Histories>build()
           .asMap();
+
+  private final Cache<Path, VolumeHealthReport> lastReports =
+      CacheBuilder.newBuilder().maximumSize(REMEMBERED_PATHS).build();
 
   /** Returns the target for a path in a mount, with the histories of what that path shows. */
   CheckTarget getOrCreateTarget(Path path, Mount mount, boolean isDeviceFile) {
@@ -76,5 +85,18 @@ final class HistoryStore {
             byPlace.remove(place);
           }
         });
+  }
+
+  /** Returns the report that was last remembered for a path, unless it was forgotten or evicted. */
+  Optional<VolumeHealthReport> lastReport(Path path) {
+    return Optional.ofNullable(lastReports.getIfPresent(path));
+  }
+
+  void rememberReport(Path path, VolumeHealthReport report) {
+    lastReports.put(path, report);
+  }
+
+  void forgetReport(Path path) {
+    lastReports.invalidate(path);
   }
 }

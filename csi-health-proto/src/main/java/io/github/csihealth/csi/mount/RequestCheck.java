@@ -32,13 +32,19 @@ final class RequestCheck {
 
   private final CheckRunner runner;
   private final MountTableCache tables;
+  private final HistoryStore histories;
   private final Function<Path, VolumeAccess> access;
   private final Time time;
 
   RequestCheck(
-      CheckRunner runner, MountTableCache tables, Function<Path, VolumeAccess> access, Time time) {
+      CheckRunner runner,
+      MountTableCache tables,
+      HistoryStore histories,
+      Function<Path, VolumeAccess> access,
+      Time time) {
     this.runner = runner;
     this.tables = tables;
+    this.histories = histories;
     this.access = access;
     this.time = time;
   }
@@ -66,13 +72,13 @@ final class RequestCheck {
     VolumeHealthReport report =
         requireNonNull(runner.check(List.of(path), TableAge.RECENT, access).get(path)).report();
     if (MountFault.PATH_NOT_FOUND.isIn(report)) {
-      runner.forget(path);
+      histories.forgetReport(path); // If the path is created again, it counts as new.
       return Optional.empty();
     }
     if (isMissing(report) && mayAwaitItsMount(path)) {
       return Optional.of(MountFault.CHECK_FAILED.report("the volume is not published yet"));
     }
-    runner.remember(path, report);
+    histories.rememberReport(path, report);
     return Optional.of(report);
   }
 
@@ -84,7 +90,7 @@ final class RequestCheck {
    * Whether the driver may still be mounting the volume: its target is new, and has had no report.
    */
   private boolean mayAwaitItsMount(Path target) {
-    if (runner.remembers(target)) {
+    if (histories.lastReport(target).isPresent()) {
       return false;
     }
     File file = target.toFile();
