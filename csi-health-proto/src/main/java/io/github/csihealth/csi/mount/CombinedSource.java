@@ -19,6 +19,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -102,16 +103,8 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
   private Optional<VolumeHealthReport> checkOutsideService(HealthRequest request) throws Exception {
     Future<Optional<VolumeHealthReport>> driverCheck =
         driverChecks.call(request, DEFAULT_TIMEOUT, FALLBACK_EXECUTOR);
-    try {
-      VolumeHealthReport mountReport = mountChecks.apply(request);
-      if (mountReport.conditions().isEmpty()) {
-        return resultOf(driverCheck).map(report -> combine(report, mountReport));
-      }
-      return Optional.of(combine(reportWithin(mountTimeout, driverCheck), mountReport));
-    } catch (InterruptedException e) {
-      driverChecks.timeOut(request); // Interrupts the driver's check too.
-      throw e;
-    }
+    return checkMountAndCombine(
+        request, () -> resultOf(driverCheck), () -> reportWithin(mountTimeout, driverCheck));
   }
 
   /**
@@ -125,21 +118,40 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
     Future<Optional<VolumeHealthReport>> driverCheck =
         driverChecks.call(request, serviceCall.timeout(), offer);
     try {
-      VolumeHealthReport mountReport = mountChecks.apply(request);
-      if (mountReport.conditions().isEmpty()) {
-        return awaitDriverCheck(driverCheck, offer).map(report -> combine(report, mountReport));
-      }
-      return Optional.of(
-          combine(awaitDriverCheckWhileTimeIsLeft(driverCheck, offer, serviceCall), mountReport));
-    } catch (InterruptedException e) {
-      // The service interrupts this thread when its call times out. Pass that timeout on, so that
-      // the driver's check is interrupted too.
-      driverChecks.timeOut(request);
-      throw e;
+      return checkMountAndCombine(
+          request,
+          () -> awaitDriverCheck(driverCheck, offer),
+          () -> awaitDriverCheckWhileTimeIsLeft(driverCheck, offer, serviceCall));
     } finally {
       // If the mount checks have thrown, the driver's check may still be on offer. Later requests
       // join that check, so it must not be left without a thread.
       offer.withdraw().ifPresent(FALLBACK_EXECUTOR::execute);
+    }
+  }
+
+  /**
+   * Runs the mount checks, waits for the driver's check, and combines their reports.
+   *
+   * @param awaitWithoutFault waits for the driver's check if the mount has no fault
+   * @param awaitWithFault waits for the driver's check, for a limited time, if the mount has a
+   *     fault
+   */
+  private Optional<VolumeHealthReport> checkMountAndCombine(
+      HealthRequest request,
+      Callable<Optional<VolumeHealthReport>> awaitWithoutFault,
+      Callable<VolumeHealthReport> awaitWithFault)
+      throws Exception {
+    try {
+      VolumeHealthReport mountReport = mountChecks.apply(request);
+      if (mountReport.conditions().isEmpty()) {
+        return awaitWithoutFault.call().map(driverReport -> combine(driverReport, mountReport));
+      }
+      return Optional.of(combine(awaitWithFault.call(), mountReport));
+    } catch (InterruptedException e) {
+      // A service interrupts this thread when its call times out. Pass that timeout on, so that the
+      // driver's check is interrupted too.
+      driverChecks.timeOut(request);
+      throw e;
     }
   }
 
