@@ -52,8 +52,7 @@ final class ScsiDisks {
     }
 
     boolean isLinkUp() {
-      boolean isInAnyBlockedState = device.endsWith("blocked");
-      boolean isConnectionLost = isSessionLost() || isInAnyBlockedState || isTransportOffline();
+      boolean isConnectionLost = isSessionLost() || isBlocked() || isTransportOffline();
       return !isConnectionLost && !isAluaUnavailable();
     }
   }
