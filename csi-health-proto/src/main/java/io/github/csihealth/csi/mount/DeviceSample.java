@@ -76,6 +76,9 @@ record DeviceSample(Finding observation, @Nullable Activity activity, @Nullable 
    * Returns the observation together with the device's health, which follows from its state and its
    * stall.
    *
+   * <p>Limit: if a device that has lost a path or a member is suspended, the verdict omits that
+   * loss. It still includes the losses of the devices below.
+   *
    * @param timeout how long pending I/O may make no progress
    */
   Finding toVerdict(Duration timeout) {
@@ -87,7 +90,6 @@ record DeviceSample(Finding observation, @Nullable Activity activity, @Nullable 
       return observation.withDevice(device, reportOn(device));
     }
     // The device is up or suspended, so this report has only losses, such as a path that is down.
-    // A suspension hides the device's own loss, and leaves only the losses within lower devices.
     VolumeHealthReport losses = device.ifResumed().report();
     if (stall == null || !hasTimedOut(stall, timeout)) {
       return observation.withDevice(device, losses);

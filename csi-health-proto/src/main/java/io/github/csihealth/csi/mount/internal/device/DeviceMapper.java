@@ -37,6 +37,12 @@ final class DeviceMapper {
 
   private DeviceMapper() {}
 
+  /**
+   * Reads a device-mapper device and the devices below it.
+   *
+   * <p>Limit: a device has only one {@link Device.Status}. If a device that has lost a path or a
+   * member is suspended, that loss is not reported until the device resumes.
+   */
   static Device read(Path sysfsDir, PartsReader reader) throws IOException {
     String name = readExpected(sysfsDir, "dm/name");
     String uuid = readExpected(sysfsDir, "dm/uuid");
@@ -46,7 +52,6 @@ final class DeviceMapper {
             ? multipathOf(sysfsDir, name, parts)
             : readOtherTarget(sysfsDir, name, labelOf(uuid), parts);
     if (device.isUp() && readExpected(sysfsDir, "dm/suspended").equals("1")) {
-      // The suspension replaces any lost path or member in the status.
       return device.withState(State.SUSPENDED, name + " is suspended");
     }
     return device;
