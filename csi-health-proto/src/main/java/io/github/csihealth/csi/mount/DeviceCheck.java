@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.csihealth.csi.mount.DeviceWatch.Outcome;
 import io.github.csihealth.csi.mount.Finding.Content;
-import io.github.csihealth.csi.mount.Round.DeviceKey;
 import io.github.csihealth.csi.mount.internal.device.Activity;
 import io.github.csihealth.csi.mount.internal.device.Device;
 import io.github.csihealth.csi.mount.internal.device.DeviceFiles;
@@ -19,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Checks the block devices under a volume, in two steps. Nothing is written. Thread-safe.
+ * One check of the block devices under a volume. It writes nothing, and has two steps:
  *
  * <ol>
  *   <li>The <em>watch</em> ({@link DeviceWatch}) looks at the device's state and I/O counters in
@@ -34,33 +33,33 @@ import java.util.function.Function;
  */
 final class DeviceCheck {
 
-  /** The context of one check. */
-  private record Run(DeviceHistory history, Round round, DeviceSampler sampler) {}
+  private final Round round;
+  private final DeviceHistory history;
+  private final DeviceWatch watch;
 
-  private final CheckOptions options;
-  private final Watchdog watchdog;
-
-  DeviceCheck(CheckOptions options, Watchdog watchdog) {
-    this.options = options;
-    this.watchdog = watchdog;
+  private DeviceCheck(Round round, DeviceHistory history, DeviceWatch watch) {
+    this.round = round;
+    this.history = history;
+    this.watch = watch;
   }
 
   /**
    * Checks the devices under a file system. They need their own check, because an idle file system
    * does not notice that its device is gone.
    */
-  CompletableFuture<Finding> checkUnder(Mount mount, DeviceHistory history, Round round) {
-    return round.startOnce(
-        new DeviceKey(mount.device()),
-        () -> {
-          Run run = newRun(mount.device(), history, round, stack -> stack.readUnder(mount));
-          var reader = new DeviceReader(options, watchdog, round, mount.device());
-          return watchAndRead(run, device -> reader.startUnder(mount, device));
-        });
+  static CompletableFuture<Finding> checkUnder(
+      Mount mount, DeviceHistory history, Round round, CheckOptions options, Watchdog watchdog) {
+    String number = mount.device();
+    DeviceWatch.Lookup lookup = stack -> stack.readUnder(mount);
+    var watch = new DeviceWatch(options, watchdog, round.table(), history, number, lookup);
+    var reader = new DeviceReader(options, watchdog, round, number);
+    return new DeviceCheck(round, history, watch)
+        .watchAndRead(device -> reader.startUnder(mount, device));
   }
 
   /** Checks the device of a raw block volume. */
-  CompletableFuture<Finding> checkRaw(Path file, DeviceHistory history, Round round) {
+  static CompletableFuture<Finding> checkRaw(
+      Path file, DeviceHistory history, Round round, CheckOptions options, Watchdog watchdog) {
     String number;
     Content content;
     try {
@@ -70,17 +69,12 @@ final class DeviceCheck {
     } catch (IOException e) {
       return completedFuture(Finding.of(SystemError.report("finding the device", e)));
     }
-    Run run = newRun(number, history, round, stack -> Optional.of(stack.readByNumber(number)));
+    DeviceWatch.Lookup lookup = stack -> Optional.of(stack.readByNumber(number));
+    var watch = new DeviceWatch(options, watchdog, round.table(), history, number, lookup);
     var reader = new DeviceReader(options, watchdog, round, number);
-    return watchAndRead(run, device -> reader.startRaw(file, device))
+    return new DeviceCheck(round, history, watch)
+        .watchAndRead(device -> reader.startRaw(file, device))
         .thenApply(found -> found.withContent(content));
-  }
-
-  private Run newRun(
-      String deviceNumber, DeviceHistory history, Round round, DeviceSampler.Lookup lookup) {
-    var sampler =
-        new DeviceSampler(options, watchdog, round.table(), history, deviceNumber, lookup);
-    return new Run(history, round, sampler);
   }
 
   /**
@@ -89,18 +83,13 @@ final class DeviceCheck {
    * @param read starts the read of the device that the watch has found
    */
   private CompletableFuture<Finding> watchAndRead(
-      Run run, Function<Device, CompletableFuture<Finding>> read) {
-    DeviceSample beforeThisCheck = run.history().lastSample();
-    run.history().recordCheck(options.time().read());
-    return run.sampler()
-        .sample(run.round().devices())
-        .thenCompose(first -> DeviceWatch.start(options, run.sampler(), beforeThisCheck, first))
-        .thenCompose(watched -> readIfUp(run, watched, read));
+      Function<Device, CompletableFuture<Finding>> read) {
+    return watch.start(round.devices()).thenCompose(watched -> readIfUp(watched, read));
   }
 
   /** Starts the read if sysfs shows the device as up. */
-  private static CompletableFuture<Finding> readIfUp(
-      Run run, Outcome watched, Function<Device, CompletableFuture<Finding>> read) {
+  private CompletableFuture<Finding> readIfUp(
+      Outcome watched, Function<Device, CompletableFuture<Finding>> read) {
     Finding ofSysfs = watched.finding();
     Device device = ofSysfs.device();
     if (device == null || !device.isUp()) {
@@ -108,14 +97,14 @@ final class DeviceCheck {
     }
     // The kernel also counts failed requests as completed, so a disk that fails every request looks
     // busy. If the last read has found a fault, the device is therefore read again.
-    if (watched.isBusy() && !run.history().hasReadContradictedSysfs()) {
+    if (watched.isBusy() && !history.hasReadContradictedSysfs()) {
       // The reader asks the policy, and by default skips a device that is marked as busy. The mark
       // is kept in the policy, because Ext4Check must leave a busy device alone too.
-      run.round().readPolicy().markBusy(device);
+      round.readPolicy().markBusy(device);
     }
     return read.apply(device)
-        .thenCompose(ofReader -> judgeRead(run, watched, device, ofReader))
-        .thenApply(ofRead -> recordAndMerge(run.history(), ofSysfs, ofRead));
+        .thenCompose(ofReader -> judgeRead(watched, device, ofReader))
+        .thenApply(ofRead -> recordAndMerge(ofSysfs, ofRead));
   }
 
   /**
@@ -123,8 +112,7 @@ final class DeviceCheck {
    *
    * @param ofReader the finding of the {@link DeviceReader}
    */
-  private static CompletableFuture<Finding> judgeRead(
-      Run run, Outcome watched, Device device, Finding ofReader) {
+  private CompletableFuture<Finding> judgeRead(Outcome watched, Device device, Finding ofReader) {
     boolean hasTimedOut = ofReader.isStuck();
     if (!hasTimedOut) {
       return completedFuture(ofReader);
@@ -132,7 +120,7 @@ final class DeviceCheck {
     if (hasLateReadFoundDeviceDown(ofReader)) {
       return completedFuture(ofReader);
     }
-    return checkForProgress(run.sampler(), watched)
+    return checkForProgress(watched)
         .thenApply(
             hasProgressed -> {
               if (hasProgressed) {
@@ -157,7 +145,7 @@ final class DeviceCheck {
    * Records in the history whether the read has found more than the watch, and returns the finding
    * of both steps.
    */
-  private static Finding recordAndMerge(DeviceHistory history, Finding ofSysfs, Finding ofRead) {
+  private Finding recordAndMerge(Finding ofSysfs, Finding ofRead) {
     // The watch's finding has two parts: the state of the device, and the failures of the watch
     // itself, such as an unreadable counter. The read starts from the first part only.
     VolumeHealthReport stateInSysfs = ofSysfs.deviceReport();
@@ -180,8 +168,7 @@ final class DeviceCheck {
    * Finds out whether the device is completing requests. Unless the watch has already seen that, it
    * takes another sample, and compares its counters with those at the end of the watch.
    */
-  private static CompletableFuture<Boolean> checkForProgress(
-      DeviceSampler sampler, Outcome watched) {
+  private CompletableFuture<Boolean> checkForProgress(Outcome watched) {
     if (watched.isProgressingUnderLoad()) {
       return completedFuture(true);
     }
@@ -189,7 +176,7 @@ final class DeviceCheck {
     if (before == null) {
       return completedFuture(false);
     }
-    return sampler
+    return watch
         .sampleAgain()
         .thenApply(
             sample -> {

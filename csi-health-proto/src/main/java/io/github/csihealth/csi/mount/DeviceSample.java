@@ -73,6 +73,16 @@ record DeviceSample(Finding observation, @Nullable Activity activity, @Nullable 
   }
 
   /**
+   * Whether I/O is pending, and a request has completed since an earlier sample. Progress ends a
+   * stall, so a stall that began after that sample implies a completed request.
+   *
+   * @param earlierNanos the ticker value just after the earlier sample
+   */
+  boolean showsProgressUnderLoadSince(long earlierNanos) {
+    return stall != null && stall.startNanos() - earlierNanos > 0;
+  }
+
+  /**
    * Returns the observation together with the device's health, which follows from its state and its
    * stall.
    *

@@ -3,19 +3,27 @@ package io.github.csihealth.csi.mount;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Comparators;
+import io.github.csihealth.csi.mount.Watchdog.Kind;
+import io.github.csihealth.csi.mount.Watchdog.Step;
 import io.github.csihealth.csi.mount.internal.device.Activity;
 import io.github.csihealth.csi.mount.internal.device.Device;
+import io.github.csihealth.csi.mount.internal.device.DeviceStack;
 import io.github.csihealth.csi.mount.internal.device.Stall;
+import io.github.csihealth.csi.mount.internal.errno.SystemError;
+import io.github.csihealth.csi.mount.internal.table.MountTable;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Samples a device until a sample allows a verdict. Another sample is needed in two cases: to
- * confirm a new fault, and while I/O is pending but has neither progressed nor timed out.
+ * Samples a device in sysfs until a sample allows a verdict. Another sample is needed in two cases:
+ * to confirm a new fault, and while I/O is pending but has neither progressed nor timed out. If the
+ * device is suspended or disconnected, the sampling continues in the background after the verdict.
  *
- * <p>A watch is immutable. It holds no thread between samples, so its steps run one after another
- * on different threads.
+ * <p>Each sample is taken under the watchdog, and recorded in the device's history. A watch has no
+ * other state, and holds no thread between samples. Thread-safe.
  */
 final class DeviceWatch {
 
@@ -34,6 +42,12 @@ final class DeviceWatch {
     }
   }
 
+  /** Finds the watched device in sysfs. */
+  interface Lookup {
+    /** Reads the device. Returns empty if it could be any of several devices, all of which work. */
+    Optional<Device> readFrom(DeviceStack stack) throws IOException;
+  }
+
   /**
    * The pause after the first sample, within which a busy disk completes a request. Each further
    * pause is twice as long.
@@ -46,75 +60,84 @@ final class DeviceWatch {
    */
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
 
+  /** How long after its last check a device that queues I/O is still sampled in the background. */
+  private static final Duration BACKGROUND_LIMIT = Duration.ofHours(1);
+
   private final CheckOptions options;
-  private final DeviceSampler sampler;
+  private final Watchdog watchdog;
+  private final MountTable table;
+  private final DeviceHistory history;
+  private final Lookup lookup;
+  private final Step step;
 
-  /** The ticker value just after the first sample. */
-  private final long startNanos;
-
-  private DeviceWatch(CheckOptions options, DeviceSampler sampler, long startNanos) {
+  DeviceWatch(
+      CheckOptions options,
+      Watchdog watchdog,
+      MountTable table,
+      DeviceHistory history,
+      String deviceNumber,
+      Lookup lookup) {
     this.options = options;
-    this.sampler = sampler;
-    this.startNanos = startNanos;
+    this.watchdog = watchdog;
+    this.table = table;
+    this.history = history;
+    this.lookup = lookup;
+    // The subject is the history, so that only checks with the same history share a sample.
+    step = Step.onDevice(Kind.SYSFS, deviceNumber, /* subject= */ history);
+  }
+
+  /** Starts the watch. Its first sample uses the states that the stack may have cached already. */
+  CompletableFuture<Outcome> start(DeviceStack stack) {
+    DeviceSample beforeThisCheck = history.lastSample();
+    history.recordCheck(options.time().read());
+    return sample(stack)
+        .thenCompose(
+            first -> {
+              long startNanos = options.time().read();
+              return finishOrSampleAgain(beforeThisCheck, first, FIRST_PAUSE, startNanos);
+            });
   }
 
   /**
-   * Starts a watch with a sample that was just taken.
+   * Returns the outcome if the latest sample allows a verdict, and otherwise continues the watch.
    *
-   * @param known the last sample from before this check. A fault that it shows too is not new
+   * @param startNanos the ticker value just after the first sample
    */
-  static CompletableFuture<Outcome> start(
-      CheckOptions options, DeviceSampler sampler, DeviceSample known, DeviceSample first) {
-    var watch = new DeviceWatch(options, sampler, options.time().read());
-    return watch.finishOrSampleAgain(known, first, FIRST_PAUSE);
-  }
-
   private CompletableFuture<Outcome> finishOrSampleAgain(
-      DeviceSample previous, DeviceSample latest, Duration pauseForProgress) {
+      DeviceSample previous, DeviceSample latest, Duration pauseForProgress, long startNanos) {
     if (latest.isStuck()) {
       return completedFuture(
           new Outcome(
               latest.observation(), /* activity= */ null, /* isProgressingUnderLoad= */ false));
     }
-    if (needsConfirmation(previous, latest)) {
-      return sampleAgainAfter(longestPause(), latest);
+    // A fault is confirmed once two samples in a row show the same state, or after the timeout.
+    boolean isNewFault = latest.isFaulty() && !latest.hasSameStateAs(previous);
+    if (isNewFault && !options.time().hasPassed(options.timeout(), startNanos)) {
+      return continueAfter(longestPause(), latest, startNanos);
     }
-    if (shouldAwaitProgress(latest)) {
-      return sampleAgainAfter(Comparators.min(pauseForProgress, longestPause()), latest);
+    boolean isProgressing = latest.showsProgressUnderLoadSince(startNanos);
+    if (!isProgressing && shouldAwaitProgress(latest)) {
+      return continueAfter(Comparators.min(pauseForProgress, longestPause()), latest, startNanos);
     }
-    return completedFuture(finish(latest));
+    sampleInBackgroundWhileQueuing();
+    return completedFuture(
+        new Outcome(latest.toVerdict(options.timeout()), latest.activity(), isProgressing));
   }
 
-  private CompletableFuture<Outcome> sampleAgainAfter(Duration pause, DeviceSample latest) {
+  private CompletableFuture<Outcome> continueAfter(
+      Duration pause, DeviceSample latest, long startNanos) {
     return options
         .time()
         .after(pause)
-        .thenCompose(unused -> sampler.sampleAgain())
-        .thenCompose(next -> finishOrSampleAgain(latest, next, pause.multipliedBy(2)));
+        .thenCompose(unused -> sampleAgain())
+        .thenCompose(next -> finishOrSampleAgain(latest, next, pause.multipliedBy(2), startNanos));
   }
 
-  private Outcome finish(DeviceSample last) {
-    sampler.sampleInBackgroundWhileQueuing();
-    return new Outcome(
-        last.toVerdict(options.timeout()), last.activity(), showsProgressUnderLoad(last));
-  }
-
-  /**
-   * Whether the latest sample shows an unconfirmed fault. A fault is confirmed once two samples in
-   * a row show the same state, or once the timeout has passed.
-   */
-  private boolean needsConfirmation(DeviceSample previous, DeviceSample latest) {
-    boolean isNewFault = latest.isFaulty() && !latest.hasSameStateAs(previous);
-    return isNewFault && !options.time().hasPassed(options.timeout(), startNanos);
-  }
-
+  /** Whether the sample shows pending I/O that still has time to complete. */
   private boolean shouldAwaitProgress(DeviceSample sample) {
     Device device = sample.device();
     Stall stall = sample.stall();
-    if (device == null || device.isDown()) {
-      return false;
-    }
-    if (stall == null || showsProgressUnderLoad(sample)) {
+    if (device == null || device.isDown() || stall == null) {
       return false;
     }
     if (stall.lastSample().blocksReads()) {
@@ -124,17 +147,69 @@ final class DeviceWatch {
     return !stall.hasLasted(longestPause());
   }
 
-  /**
-   * Whether I/O is pending, and a request has completed during this watch. Progress ends a stall,
-   * so a stall that began after the first sample implies that an earlier request has completed.
-   */
-  private boolean showsProgressUnderLoad(DeviceSample sample) {
-    Stall stall = sample.stall();
-    return stall != null && stall.startNanos() - startNanos > 0;
-  }
-
   /** Returns {@link #LONGEST_PAUSE}, but at most half of the timeout. */
   private Duration longestPause() {
     return Comparators.min(LONGEST_PAUSE, options.timeout().dividedBy(2));
+  }
+
+  /**
+   * Keeps sampling between checks for as long as the device is suspended or disconnected, because
+   * nothing else could show that it stayed in that state. Each device has at most one such timer.
+   */
+  private void sampleInBackgroundWhileQueuing() {
+    Activity activity = history.lastSample().activity();
+    if (activity == null || !activity.isQueuing()) {
+      return;
+    }
+    if (options.time().hasPassed(BACKGROUND_LIMIT, history.lastCheckNanos())) {
+      return;
+    }
+    if (history.tryBeginBackgroundSample()) {
+      options.time().schedule(Stall.SAMPLE_INTERVAL, this::takeBackgroundSample);
+    }
+  }
+
+  private CompletableFuture<?> takeBackgroundSample() {
+    return sampleAgain()
+        .thenRun(
+            () -> {
+              history.endBackgroundSample();
+              sampleInBackgroundWhileQueuing();
+            });
+  }
+
+  /** Takes a sample in which all states are read anew. */
+  CompletableFuture<DeviceSample> sampleAgain() {
+    return sample(new DeviceStack(options.root(), table));
+  }
+
+  private CompletableFuture<DeviceSample> sample(DeviceStack stack) {
+    // The watchdog passes on only the observation, or its own finding if the read hangs or throws.
+    // The counters and the stall are the newest in the history, which concurrent checks share.
+    return watchdog
+        .run(step, table, () -> completedFuture(readAndRecord(stack).observation()))
+        .thenApply(observation -> history.lastSample().withObservation(observation));
+  }
+
+  private DeviceSample readAndRecord(DeviceStack stack) {
+    DeviceSample sample = read(stack);
+    history.recordSample(sample);
+    return sample;
+  }
+
+  private DeviceSample read(DeviceStack stack) {
+    Optional<Device> device;
+    try {
+      device = lookup.readFrom(stack);
+    } catch (IOException e) {
+      return DeviceSample.ofFailedLookup(
+          "cannot follow the device in /sys: " + SystemError.text(e));
+    }
+    if (device.isEmpty()) {
+      return DeviceSample.EMPTY;
+    }
+    Activity activity = Activity.read(device.get());
+    Stall stall = Stall.afterSample(history.lastSample().stall(), activity, options.time().read());
+    return DeviceSample.of(device.get(), activity, stall);
   }
 }

@@ -3,6 +3,7 @@ package io.github.csihealth.csi.mount;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.github.csihealth.csi.mount.Finding.Content;
+import io.github.csihealth.csi.mount.Round.DeviceKey;
 import io.github.csihealth.csi.mount.Round.DirectoryKey;
 import io.github.csihealth.csi.mount.Watchdog.Kind;
 import io.github.csihealth.csi.mount.internal.device.Device;
@@ -28,14 +29,12 @@ final class PathCheck {
   private final CheckOptions options;
   private final Watchdog watchdog;
   private final HistoryStore histories;
-  private final DeviceCheck devices;
   private final WritabilityCheck writability;
 
   PathCheck(CheckOptions options, Watchdog watchdog, HistoryStore histories) {
     this.options = options;
     this.watchdog = watchdog;
     this.histories = histories;
-    devices = new DeviceCheck(options, watchdog);
     writability = new WritabilityCheck(options, watchdog);
   }
 
@@ -79,13 +78,20 @@ final class PathCheck {
     CompletableFuture<Finding> result;
     if (mount.isOnDisk() && !target.isDeviceFile()) {
       result =
-          devices
-              .checkUnder(mount, histories.getOrCreateForDeviceUnder(mount), round)
+          checkDeviceUnder(mount, round)
               .thenCompose(ofDevice -> checkMountAbove(ofDevice, target, round));
     } else {
       result = checkMount(target, /* device= */ null, round);
     }
     return result.thenApply(found -> withMountIfAbsent(found, mount));
+  }
+
+  /** Checks the device under a mount, once for all mounts of that device in the round. */
+  private CompletableFuture<Finding> checkDeviceUnder(Mount mount, Round round) {
+    DeviceHistory history = histories.getOrCreateForDeviceUnder(mount);
+    return round.startOnce(
+        new DeviceKey(mount.device()),
+        () -> DeviceCheck.checkUnder(mount, history, round, options, watchdog));
   }
 
   /**
@@ -130,7 +136,8 @@ final class PathCheck {
           Finding ofFileSystem = check.run(device, round.readPolicy());
           CompletableFuture<Finding> result =
               ofFileSystem.content() == Content.BLOCK_DEVICE
-                  ? devices.checkRaw(target.path(), target.rawDeviceHistory(), round)
+                  ? DeviceCheck.checkRaw(
+                      target.path(), target.rawDeviceHistory(), round, options, watchdog)
                   : completedFuture(ofFileSystem);
           return result.thenApply(found -> found.withMount(target.mount()));
         });
