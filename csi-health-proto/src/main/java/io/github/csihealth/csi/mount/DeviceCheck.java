@@ -147,7 +147,8 @@ final class DeviceCheck {
    */
   private Finding recordAndMerge(Finding ofSysfs, Finding ofRead) {
     // The watch's finding has two parts: the state of the device, and the failures of the watch
-    // itself, such as an unreadable counter. The read starts from the first part only.
+    // itself, such as an unreadable counter. The reader is given only the device, so its finding
+    // repeats the state, but lacks those failures.
     VolumeHealthReport stateInSysfs = ofSysfs.deviceReport();
     VolumeHealthReport failuresOfWatch = ofSysfs.mountReport();
     // A read that is skipped or finds nothing new reports exactly that state again.
@@ -157,7 +158,7 @@ final class DeviceCheck {
   }
 
   private static Finding findingOfHang(Device device, Finding timedOut) {
-    Device hanging = device.withState(device.state(), "reading the device hangs");
+    Device hanging = device.withState(device.state(), /* problem= */ "reading the device hangs");
     // The watchdog puts every timeout in the mount report. Move this timeout to the device report,
     // so that an inspection blames the device instead of the file system.
     VolumeHealthReport timeoutReport = timedOut.mountReport();

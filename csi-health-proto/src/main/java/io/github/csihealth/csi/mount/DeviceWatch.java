@@ -36,7 +36,10 @@ final class DeviceWatch {
    */
   record Outcome(Finding finding, @Nullable Activity activity, boolean isProgressingUnderLoad) {
 
-    /** Whether the device completes requests, and itself counts more of them in flight. */
+    /**
+     * Whether the device completes requests, and its own counters show requests in flight. Requests
+     * that only the devices below it count do not make it busy.
+     */
     boolean isBusy() {
       return isProgressingUnderLoad && activity != null && activity.hasRequestsAtTop();
     }
@@ -184,8 +187,9 @@ final class DeviceWatch {
   }
 
   private CompletableFuture<DeviceSample> sample(DeviceStack stack) {
-    // The watchdog passes on only the observation, or its own finding if the read hangs or throws.
-    // The counters and the stall are the newest in the history, which concurrent checks share.
+    // The watchdog can return only a Finding: the observation, or its own finding if the read hangs
+    // or throws. So readAndRecord passes the rest of the sample, which is the counters and the
+    // stall, through the history. A concurrent check may have put newer ones there.
     return watchdog
         .run(step, table, () -> completedFuture(readAndRecord(stack).observation()))
         .thenApply(observation -> history.lastSample().withObservation(observation));

@@ -81,6 +81,7 @@ final class HistoryStore {
         (place, histories) -> {
           Collection<Mount> mounts = histories.mountsById().values();
           boolean hasLostAMount = mounts.removeIf(mount -> !table.stillHas(mount));
+          // A new entry is also empty, until getOrCreate on another thread adds its first mount.
           if (hasLostAMount && mounts.isEmpty()) {
             byPlace.remove(place);
           }

@@ -64,8 +64,9 @@ final class PathCheck {
   }
 
   /**
-   * Returns whether a shared finding is unknown and came through another mount, so that this mount
-   * needs its own check. This process may have access to one pod's directory but not to another's.
+   * Returns whether a shared check ran through another mount, and failed before it saw what is at
+   * the path. This mount then needs its own check, because this process may have access to one
+   * pod's directory but not to another's.
    */
   private static boolean needsOwnCheck(Mount mount, Finding shared) {
     return shared.content() == Content.NOT_SEEN
@@ -125,6 +126,7 @@ final class PathCheck {
    * volume, the check of its device follows.
    *
    * @param device the device under the file system, or null if none is known
+   * @return a finding that has a device only if the path is a raw block volume
    */
   private CompletableFuture<Finding> checkMount(
       CheckTarget target, @Nullable Device device, Round round) {

@@ -61,8 +61,11 @@ final class DeviceMapper {
     if (uuid.startsWith("mpath-")) {
       return true;
     }
-    // Multipath is the only target that has request queues, which sysfs lists in "mq".
-    return !uuid.startsWith("LVM-") && sysfsDir.resolve("mq").toFile().exists();
+    if (uuid.startsWith("LVM-")) {
+      return false;
+    }
+    // The UUID does not tell. Only multipath has request queues, which sysfs lists in "mq".
+    return sysfsDir.resolve("mq").toFile().exists();
   }
 
   private static String labelOf(String uuid) {
@@ -102,6 +105,7 @@ final class DeviceMapper {
    * "zero", which sparse snapshots sit on. Only the device's name tells the two apart.
    */
   private static boolean isErrorTarget(Path sysfsDir, String name, List<Device> parts) {
+    // The parts are listed in "slaves". If that directory is missing, the table is not known.
     boolean mapsToNoDevice = parts.isEmpty() && Files.isDirectory(sysfsDir.resolve("slaves"));
     return mapsToNoDevice && !name.matches(".*(zero|_vorigin).*");
   }
