@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.examples.monitor.status.source.dump.ValueStream.Token;
 import java.io.IOException;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** Finds the objects in the lists, arrays and watch events of one file, one object at a time. */
@@ -16,16 +17,22 @@ final class ObjectScanner {
 
   private static final Set<String> NEEDED_FIELDS = Set.of("kind", "metadata", "spec", "status");
 
+  private static final int MAX_TRUNCATED_NAMES = 10;
+
   /** The item kind of a value that is not in a typed list. */
   private static final String NO_KIND = "";
 
   private final ObjectSink sink;
   private final ValueBudget budget;
-  private final TruncatedObjects truncated;
   private final Runnable afterValue;
 
   /** The kinds whose last list had a {@code continue} token, so that another page should follow. */
   private final Set<String> continuedLists = new HashSet<>();
+
+  private final Set<String> truncatedNames = new LinkedHashSet<>();
+
+  /** The budget's count of truncations at the end of the previous named object. */
+  private long earlierTruncations;
 
   private boolean hasObjects;
   private boolean hasOtherValues;
@@ -36,11 +43,9 @@ final class ObjectScanner {
    *
    * @param afterValue runs after each value at the top level or in a list, and after each list
    */
-  ObjectScanner(
-      ObjectSink sink, ValueBudget budget, TruncatedObjects truncated, Runnable afterValue) {
+  ObjectScanner(ObjectSink sink, ValueBudget budget, Runnable afterValue) {
     this.sink = sink;
     this.budget = budget;
-    this.truncated = truncated;
     this.afterValue = afterValue;
   }
 
@@ -59,6 +64,11 @@ final class ObjectScanner {
 
   boolean hasErrorResponse() {
     return hasErrorResponse;
+  }
+
+  /** Returns the names of the first few objects that lost values because they exceeded a limit. */
+  Set<String> truncatedNames() {
+    return truncatedNames;
   }
 
   boolean lacksPages() {
@@ -182,7 +192,7 @@ final class ObjectScanner {
       return;
     }
     hasObjects = true;
-    truncated.attributeTo(value.path("metadata"));
+    recordNameIfTruncated(value.path("metadata"));
     if (value.path("kind").asText("").isEmpty()) {
       ((ObjectNode) value).put("kind", itemKind);
     }
@@ -191,6 +201,20 @@ final class ObjectScanner {
     } else {
       sink.put(value);
     }
+  }
+
+  /**
+   * Records the name of the object that has just been read, if it lost values. That cannot be done
+   * when the values are discarded, because the name may come after them.
+   */
+  private void recordNameIfTruncated(JsonNode metadata) {
+    boolean isTruncated = budget.truncationCount() > earlierTruncations;
+    if (isTruncated && truncatedNames.size() < MAX_TRUNCATED_NAMES) {
+      String namespace = metadata.path("namespace").asText();
+      String name = metadata.path("name").asText();
+      truncatedNames.add(namespace.isEmpty() ? name : namespace + "/" + name);
+    }
+    earlierTruncations = budget.truncationCount();
   }
 
   private static boolean isNamed(JsonNode value) {

@@ -11,12 +11,8 @@ final class ValueBudget {
 
   static final int MAX_VALUES = 200_000;
 
-  private final TruncatedObjects truncated;
   private int spent;
-
-  ValueBudget(TruncatedObjects truncated) {
-    this.truncated = truncated;
-  }
+  private long truncationCount;
 
   /** Returns the current count, for the methods that take a mark. */
   int mark() {
@@ -40,9 +36,14 @@ final class ValueBudget {
     spent = mark;
   }
 
-  /** Frees the values that were read since the mark, and records that their object lacks them. */
+  /** Frees the values that were read since the mark, and counts that as a truncation. */
   void discardSince(int mark) {
     releaseSince(mark);
-    truncated.recordTruncation();
+    truncationCount++;
+  }
+
+  /** Returns how often values have been discarded. */
+  long truncationCount() {
+    return truncationCount;
   }
 }
