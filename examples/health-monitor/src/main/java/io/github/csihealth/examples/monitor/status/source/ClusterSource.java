@@ -39,14 +39,12 @@ public final class ClusterSource implements AutoCloseable {
   /** How long reopening a watch may take before the report says that it is down. */
   private static final Duration WATCH_GRACE = Duration.ofSeconds(10);
 
-  private static final String NO_SELECTOR = "";
-
   private final ApiConnection connection;
   private final KubernetesApi api;
   private final boolean isWatching;
   private final InstantSource clock;
   private final Inventory objects = new Inventory();
-  private final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+  private final Set<Kind> loadedKinds = EnumSet.noneOf(Kind.class);
   private final List<Informer> informers = new ArrayList<>();
 
   /** The resources that RBAC does not allow listing, and what the report lacks as a result. */
@@ -82,7 +80,7 @@ public final class ClusterSource implements AutoCloseable {
         loadOptional(kind, scope.namespace());
       }
     }
-    if (kinds.stream().noneMatch(scope::shows)) {
+    if (loadedKinds.stream().noneMatch(scope::shows)) {
       throw new ExitException(
           Code.NO_PERMISSION,
           "cannot read health at %s: %s; check your credentials and RBAC%s"
@@ -103,8 +101,8 @@ public final class ClusterSource implements AutoCloseable {
   private void loadRequired(Kind kind, String namespace)
       throws ExitException, InterruptedException {
     try {
-      listAndWatch(kind, namespace, NO_SELECTOR);
-      kinds.add(kind);
+      listAndWatch(kind, namespace, /* labelSelector= */ "");
+      loadedKinds.add(kind);
     } catch (ApiException e) {
       ExitException failure = connection.failure(e);
       if (failure.code != Code.NO_PERMISSION) {
@@ -117,8 +115,8 @@ public final class ClusterSource implements AutoCloseable {
   /** Loads a kind that only adds information. A failure becomes a gap in the report. */
   private void loadOptional(Kind kind, String namespace) throws InterruptedException {
     try {
-      listAndWatch(kind, namespace, NO_SELECTOR);
-      kinds.add(kind);
+      listAndWatch(kind, namespace, /* labelSelector= */ "");
+      loadedKinds.add(kind);
     } catch (ApiException e) {
       String where = kind == Kind.LEASE && !namespace.isEmpty() ? " in " + namespace : "";
       addGap(kind.resource() + where, kind.impactIfMissing(), e);
@@ -158,13 +156,17 @@ public final class ClusterSource implements AutoCloseable {
         .formatted(isWatching ? "list and watch" : "list", resource, Errors.describe(cause));
   }
 
-  /** Lists objects into the inventory. With {@code --watch}, also keeps them up to date. */
-  private void listAndWatch(Kind kind, String namespace, String selector)
+  /**
+   * Lists objects into the inventory. With {@code --watch}, also keeps them up to date.
+   *
+   * @param labelSelector empty to list all objects
+   */
+  private void listAndWatch(Kind kind, String namespace, String labelSelector)
       throws ApiException, InterruptedException {
     ObjectStore<?> store = objects.of(kind);
     var informer =
         Informer.builder(api, kind.path(namespace))
-            .labelSelector(selector)
+            .labelSelector(labelSelector)
             .onChange(store::put)
             .onDelete(id -> store.remove(id.namespace(), id.name(), id.uid()))
             .build();
@@ -190,7 +192,7 @@ public final class ClusterSource implements AutoCloseable {
                   + time.truncatedTo(ChronoUnit.SECONDS)
                   + ". Check the connection to the API server."));
     }
-    return new Snapshot(objects, kinds, time, /* isLive= */ true, all, errors);
+    return new Snapshot(objects, loadedKinds, time, /* isLive= */ true, all, errors);
   }
 
   /**
