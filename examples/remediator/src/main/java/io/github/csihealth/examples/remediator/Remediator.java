@@ -109,8 +109,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
     // With HTTP/2, the JDK's client would keep using a dead connection.
     var config = new ConfigBuilder().withHttp2Disable(true).build();
     var client = new KubernetesClientBuilder().withConfig(config).build();
-    // Reconcile one PV at a time. The replacer does not need this limit: it is immutable, and it
-    // orders concurrent replacements by the records that it stores on their PVs.
+    // Reconcile one PV at a time.
     var operator =
         new Operator(
             options -> options.withKubernetesClient(client).withConcurrentReconciliationThreads(1));

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
  */
 final class RoundResults implements VolumeDiscovery.Listener {
 
-  /** Logs under the name of the class that runs the checks. Users may filter by that name. */
+  /** Logs under the name of the class that runs the checks. */
   private static final Logger LOG = Loggers.forNodeAgent(VolumeChecks.class);
 
   private final NodeHealthController controller;
