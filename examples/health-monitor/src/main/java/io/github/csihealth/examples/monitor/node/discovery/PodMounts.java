@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  *
  * @param uses the mounts of the containers that are running or will run
  * @param completedUses the mounts of completed containers, such as init containers
- * @param firstStarts when each container first started, except ephemeral containers; {@link
- *     #NEVER_STARTED} or {@link #STARTED_EARLIER} if its status has no such time
+ * @param firstStarts when each container first started, by its name, except ephemeral containers;
+ *     may be {@link #NEVER_STARTED} or {@link #UNKNOWN_PAST}
  * @param gracePeriodEnd present if the pod is terminating
  * @param waitingSince present while the kubelet has yet to mount the volumes or create the sandbox
  * @param readOnlySources the volumes whose source in the pod sets {@code readOnly}
@@ -44,8 +44,8 @@ public record PodMounts(
   /** The first start of a container that has not started yet. It is after any other time. */
   private static final Instant NEVER_STARTED = Instant.MAX;
 
-  /** The first start of a container that has terminated since. It is before any other time. */
-  private static final Instant STARTED_EARLIER = Instant.EPOCH;
+  /** A past time that the pod's JSON does not give. It counts as earlier than any known time. */
+  private static final Instant UNKNOWN_PAST = Instant.EPOCH;
 
   /**
    * Matches the RuntimeClass names that are known not to be sandboxes: those with runc, crun or
@@ -54,10 +54,26 @@ public record PodMounts(
   private static final Pattern HOST_RUNTIME_CLASS =
       Pattern.compile("(?!.*kata).*(runc|crun|nvidia).*");
 
+  /** The lists of containers in a pod, with the JSON pointers to their specs and statuses. */
+  private enum ContainerKind {
+    REGULAR("/spec/containers", "/status/containerStatuses"),
+    INIT("/spec/initContainers", "/status/initContainerStatuses"),
+    EPHEMERAL("/spec/ephemeralContainers", "/status/ephemeralContainerStatuses");
+
+    final String specs;
+    final String statuses;
+
+    ContainerKind(String specs, String statuses) {
+      this.specs = specs;
+      this.statuses = statuses;
+    }
+  }
+
   /**
    * A container of a pod.
    *
    * @param id the ID of its running instance; empty if there is none
+   * @param startedAt when that instance started; {@link #UNKNOWN_PAST} if there is none
    * @param terminationLog where the kubelet mounts a file that identifies the container
    */
   public record Container(
@@ -94,12 +110,12 @@ public record PodMounts(
     var uses = new ArrayList<Use>();
     var completedUses = new ArrayList<Use>();
     var firstStarts = new LinkedHashMap<String, Instant>();
-    for (String kind : List.of("container", "initContainer", "ephemeralContainer")) {
-      for (JsonNode spec : pod.at("/spec/" + kind + "s")) {
-        JsonNode status = statusOf(spec, pod.at("/status/" + kind + "Statuses"));
-        addUses(
-            spec, containerOf(pod, spec, status), hasExitedWithZero(status) ? completedUses : uses);
-        if (!kind.equals("ephemeralContainer")) {
+    for (ContainerKind kind : ContainerKind.values()) {
+      for (JsonNode spec : pod.at(kind.specs)) {
+        JsonNode status = statusOf(spec, pod.at(kind.statuses));
+        List<Use> target = hasExitedWithZero(status) ? completedUses : uses;
+        addUses(spec, containerOf(pod, spec, status), target);
+        if (kind != ContainerKind.EPHEMERAL) {
           firstStarts.put(spec.path("name").asText(), firstStartOf(status));
         }
       }
@@ -109,7 +125,7 @@ public record PodMounts(
         List.copyOf(completedUses),
         ImmutableMap.copyOf(firstStarts),
         gracePeriodEndOf(pod),
-        waitingSince(pod),
+        waitingSinceOf(pod),
         readOnlySourcesOf(pod),
         pod.at("/spec/runtimeClassName").asText());
   }
@@ -134,7 +150,7 @@ public record PodMounts(
         .collect(ImmutableSet.toImmutableSet());
   }
 
-  private static Optional<Instant> waitingSince(JsonNode pod) {
+  private static Optional<Instant> waitingSinceOf(JsonNode pod) {
     boolean isActive = Set.of("Pending", "Running").contains(pod.at("/status/phase").asText());
     boolean isTerminating = pod.path("metadata").hasNonNull("deletionTimestamp");
     if (!isActive || isTerminating || Pod.hasMountedVolumes(pod)) {
@@ -167,14 +183,13 @@ public record PodMounts(
             || status.path("lastState").has("terminated")
             || state.has("terminated");
     if (hasEverTerminated) {
-      return STARTED_EARLIER;
+      return UNKNOWN_PAST;
     }
     return state.has("running") ? timeOf(state.at("/running/startedAt")) : NEVER_STARTED;
   }
 
-  /** Parses a time; the epoch if it is missing or invalid. */
   private static Instant timeOf(JsonNode text) {
-    return JsonFields.parseTime(text.asText()).orElse(Instant.EPOCH);
+    return JsonFields.parseTime(text.asText()).orElse(UNKNOWN_PAST);
   }
 
   private static void addUses(JsonNode spec, Container container, List<Use> uses) {
