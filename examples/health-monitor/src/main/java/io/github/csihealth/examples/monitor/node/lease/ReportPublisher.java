@@ -157,30 +157,49 @@ public final class ReportPublisher {
   private void write(NodeReport report) throws IOException, InterruptedException {
     ApiAnswer response = renew(report);
     if (response.status() == HTTP_CONFLICT) {
-      // Another writer has changed the Lease. Take it back, unless that writer is a newer agent.
-      // An empty patch reads the Lease, which the agent has no permission to get.
-      response = patch("{}");
-      if (response.status() == HTTP_OK) {
-        JsonNode current = ApiResponses.objectIn(response);
-        if (isHeldByASuccessor(current)) {
-          return;
-        }
-        version = current.at("/metadata/resourceVersion").asText();
-        response = renew(report);
-      }
+      takeBack(report);
+    } else {
+      completeWrite(report, response);
     }
-    if (mayChangeOwner && isOwnerChangeForbidden(response)) {
+  }
+
+  /** Renews a Lease that another writer has changed, unless that writer is a newer agent. */
+  private void takeBack(NodeReport report) throws IOException, InterruptedException {
+    // Read the Lease with an empty patch, because the agent lacks the get permission.
+    ApiAnswer response = patch("{}");
+    if (response.status() != HTTP_OK) {
+      completeWrite(report, response);
+      return;
+    }
+    JsonNode current = ApiResponses.objectIn(response);
+    if (!isHeldByASuccessor(current)) {
+      version = versionOf(current);
+      completeWrite(report, renew(report));
+    }
+  }
+
+  /**
+   * Handles the response to a patch, and stores the new version of the Lease. It retries once if
+   * the owner may not change, creates a missing Lease, and throws for any other failure.
+   */
+  private void completeWrite(NodeReport report, ApiAnswer patchResponse)
+      throws IOException, InterruptedException {
+    if (mayChangeOwner && isOwnerChangeForbidden(patchResponse)) {
       // The Lease of an earlier pod keeps its owner. It is recreated once the garbage collector
       // has deleted it.
       mayChangeOwner = false;
-      response = renew(report);
-    }
-    if (response.status() == HTTP_NOT_FOUND) {
-      response = create(report);
+      completeWrite(report, renew(report));
+    } else if (patchResponse.status() == HTTP_NOT_FOUND) {
+      ApiAnswer created = create(report);
+      version = versionOf(ApiResponses.objectIn(created));
     } else {
-      requireSuccess(response, "PATCH", leasePath());
+      requireSuccess(patchResponse, "PATCH", leasePath());
+      version = versionOf(ApiResponses.objectIn(patchResponse));
     }
-    version = ApiResponses.objectIn(response).at("/metadata/resourceVersion").asText();
+  }
+
+  private static String versionOf(JsonNode lease) {
+    return lease.at("/metadata/resourceVersion").asText();
   }
 
   /** Some clusters, such as OpenShift, require the delete permission for changing an owner. */
@@ -226,6 +245,7 @@ public final class ReportPublisher {
         && expiry.isAfter(Instant.now());
   }
 
+  /** Parses a time. One that is missing or invalid counts as long ago. */
   private static Instant timeOf(JsonNode spec, String field) {
     return JsonFields.parseTime(spec.path(field).asText()).orElse(Instant.EPOCH);
   }
