@@ -47,10 +47,18 @@ final class HttpClientFactory extends OkHttpClientFactory {
   private final Optional<HttpProxy> proxy;
   private final Callable<Config> reloadCa;
 
-  private HttpClientFactory(Config config, Optional<HttpProxy> proxy, Callable<Config> reloadCa) {
+  /** The credentials of a plugin that supplies a client certificate; empty for any other login. */
+  private final Optional<Credentials> certificatePlugin;
+
+  private HttpClientFactory(
+      Config config,
+      Optional<HttpProxy> proxy,
+      Callable<Config> reloadCa,
+      Optional<Credentials> certificatePlugin) {
     this.config = config;
     this.proxy = proxy;
     this.reloadCa = reloadCa;
+    this.certificatePlugin = certificatePlugin;
   }
 
   /**
@@ -60,11 +68,11 @@ final class HttpClientFactory extends OkHttpClientFactory {
    */
   static OkHttpClientImpl create(
       Config config, Optional<HttpProxy> proxy, Callable<Config> reloadCa) {
+    Optional<Credentials> certificatePlugin = Credentials.loadIfClientCertificate(config);
     // Use HTTP/1.1 with a plugin's client certificate. A connection keeps the certificate of its
     // handshake, and an HTTP/2 connection is never idle, so it would never get the new certificate.
-    config.setHttp2Disable(
-        config.isHttp2Disable() || Credentials.loadIfClientCertificate(config).isPresent());
-    var factory = new HttpClientFactory(config, proxy, reloadCa);
+    config.setHttp2Disable(config.isHttp2Disable() || certificatePlugin.isPresent());
+    var factory = new HttpClientFactory(config, proxy, reloadCa, certificatePlugin);
     return config.getClientKeyAlgo() != null ? factory.build() : factory.buildWithRsaOrEcKey();
   }
 
@@ -107,15 +115,14 @@ final class HttpClientFactory extends OkHttpClientFactory {
         new RotatingTrustManager(
             Objects.requireNonNull(fabric8Client.x509TrustManager()), reloadCa);
     builder.sslSocketFactory(sslContext(trust).getSocketFactory(), trust);
-    if (Credentials.loadIfClientCertificate(config).isPresent()) {
+    if (certificatePlugin.isPresent()) {
       builder.addNetworkInterceptor(Authentication::disconnectOn401);
     }
   }
 
   private SSLContext sslContext(TrustManager trust) {
-    Optional<Credentials> plugin = Credentials.loadIfClientCertificate(config);
-    if (plugin.isPresent()) {
-      return RotatingKeyManager.sslContext(trust, plugin.get());
+    if (certificatePlugin.isPresent()) {
+      return RotatingKeyManager.sslContext(trust, certificatePlugin.get());
     }
     try {
       return SSLUtils.sslContext(SSLUtils.keyManagers(config), new TrustManager[] {trust});
