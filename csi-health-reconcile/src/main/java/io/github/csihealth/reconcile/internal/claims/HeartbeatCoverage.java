@@ -82,7 +82,7 @@ final class HeartbeatCoverage {
 
   private static Set<FilterHalf> requiredHalvesOfObserved(TrackedClaim claim) {
     if (claim.isFresh()) {
-      boolean hasFailedCheck = claim.isUnknown();
+      boolean hasFailedCheck = claim.desired().isUnknown();
       return hasFailedCheck ? Set.of(FilterHalf.FOR_FAILED_CHECKS) : Set.of();
     }
     // Readers never count an unbound PVC as fresh, so it needs no place in the filter.

@@ -168,7 +168,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
    * bound during the poll does not count, because the poll could not know its volume.
    */
   private static boolean isUnchecked(TrackedClaim claim, Instant pollStart) {
-    if (claim.wasFoundUsable() || !claim.wasMonitoredAt(pollStart)) {
+    if (claim.desired().wasFoundUsable() || !claim.wasMonitoredAt(pollStart)) {
       return false;
     }
     boolean showsResultOfPoll = claim.isFresh();
@@ -180,7 +180,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
    * was no volume to poll.
    */
   private static boolean hasReachedBackend(Collection<TrackedClaim> claims) {
-    return claims.stream().anyMatch(TrackedClaim::wasFoundUsable)
+    return claims.stream().anyMatch(claim -> claim.desired().wasFoundUsable())
         || claims.stream().noneMatch(TrackedClaim::isMonitored);
   }
 
