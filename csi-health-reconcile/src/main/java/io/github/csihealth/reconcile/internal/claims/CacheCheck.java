@@ -47,8 +47,9 @@ final class CacheCheck {
   }
 
   /**
-   * Whether a cached PVC lacks the health status of a response with the same resourceVersion. PVCs
-   * without a resourceVersion cannot be compared.
+   * Whether the response has a health status that the cached PVC lacks. The caller ensures that
+   * both have the same resourceVersion. If that is empty, the copies may differ for other reasons,
+   * so the result is false.
    */
   static boolean lacksHealthOf(Claim cached, Claim response) {
     return !cached.resourceVersion().isEmpty()
@@ -78,6 +79,10 @@ final class CacheCheck {
     return mayLackHealth && !isKnownFromResponse;
   }
 
+  /**
+   * Whether the cached PVC is older than the last response. The newest copy is never behind the
+   * cached one, so any difference between their versions means that.
+   */
   private boolean isLagging() {
     return !copies.observed().resourceVersion().equals(copies.newest().resourceVersion());
   }

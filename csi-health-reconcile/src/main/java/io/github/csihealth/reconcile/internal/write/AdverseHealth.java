@@ -5,7 +5,10 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.HealthChange;
 
-/** Compares health by its adverse conditions, without Healthy and Unknown. */
+/**
+ * Selects and compares the <em>adverse</em> conditions of a status. Those are its faults, such as
+ * Degraded or Inaccessible, as opposed to Healthy and Unknown.
+ */
 public final class AdverseHealth {
   private AdverseHealth() {}
 
