@@ -15,30 +15,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The checks of the {@code ReplacementRule} that a failure is not part of a backend outage. */
-final class OutageChecks {
+record OutageChecks(ReplacementInputs inputs) {
   /**
    * The most volumes that one pod is assumed to have. If more PVCs of a namespace have failed, pods
    * need not be listed to recognize an outage.
    */
   private static final int MAX_VOLUMES_OF_A_POD = 64;
 
-  private final ReplacementInputs inputs;
-  private final Claim claim;
-  private final ObservedClaims claims;
-  private final HeartbeatEvidence heartbeats;
-  private final Set<VolumeHealthStatusType> symptoms;
-
-  OutageChecks(ReplacementInputs inputs) {
-    this.inputs = inputs;
-    claim = inputs.claim();
-    claims = inputs.claims();
-    heartbeats = inputs.heartbeats();
-    symptoms = inputs.symptoms();
-  }
-
   /** Objects to an outage that the view alone proves, so that no list has to be requested. */
   Optional<Decision> objectionToObviousOutage() {
-    var domains = new FailureDomains(claims::nodeOf, /* pods= */ List.of());
+    var domains = new FailureDomains(inputs.claims()::nodeOf, /* pods= */ List.of());
     var context = new OutageRule.Context(domains, peer -> Optional.empty());
     Optional<Decision> outage = outageIn(context);
     if (outage.isPresent() && areFailuresFewEnoughForOnePod()) {
@@ -52,10 +38,11 @@ final class OutageChecks {
    * list of pods can distinguish the failure of one pod's volumes from an outage.
    */
   private boolean areFailuresFewEnoughForOnePod() {
+    ObservedClaims claims = inputs.claims();
+    String namespace = inputs.claim().namespace();
     long failed =
         claims.all().stream()
-            .filter(
-                each -> each.namespace().equals(claim.namespace()) && !claims.isTerminating(each))
+            .filter(each -> each.namespace().equals(namespace) && !claims.isTerminating(each))
             .filter(this::hasSymptom)
             .limit(MAX_VOLUMES_OF_A_POD + 1)
             .count();
@@ -67,10 +54,11 @@ final class OutageChecks {
    * apply to a driver's only volume.
    */
   Optional<Decision> objectionToRecentOutage() {
+    Instant contactRestored = inputs.heartbeats().contactRestored(inputs.claim());
     Optional<Decision> settling =
         Decisions.settling(
             "An outage may have ended while the monitor found no working volume",
-            heartbeats.contactRestored(claim).plus(inputs.settleTime()),
+            contactRestored.plus(inputs.settleTime()),
             inputs.now());
     if (settling.isPresent() && isOnlyVolumeOfDriver()) {
       return Optional.empty();
@@ -79,23 +67,25 @@ final class OutageChecks {
   }
 
   private boolean isOnlyVolumeOfDriver() {
-    return inputs.peers().isEmpty() && !claims.hasUnwatchedPeers(claim);
+    return inputs.peers().isEmpty() && !inputs.claims().hasUnwatchedPeers(inputs.claim());
   }
 
   /** Objects to an outage, given which volumes share a pod or a node, and which are stale. */
   Optional<Decision> objectionAcrossPodsAndNodes(List<WorkloadPod> pods) {
-    var domains = new FailureDomains(claims::nodeOf, pods);
+    var domains = new FailureDomains(inputs.claims()::nodeOf, pods);
     Instant start = inputs.failedSince();
-    var context = new OutageRule.Context(domains, peer -> heartbeats.stalePeriod(peer, start));
+    var context =
+        new OutageRule.Context(domains, peer -> inputs.heartbeats().stalePeriod(peer, start));
     return objectionWithoutWorkingPeer(domains).or(() -> outageIn(context));
   }
 
   private Optional<Decision> outageIn(OutageRule.Context context) {
-    return inputs.failures().outage(claim, inputs.policy().statuses(), context, inputs.now());
+    Set<VolumeHealthStatusType> statuses = inputs.policy().statuses();
+    return inputs.failures().outage(inputs.claim(), statuses, context, inputs.now());
   }
 
   private boolean hasSymptom(Claim other) {
-    return inputs.failures().hasAnyStatus(other, symptoms, inputs.now());
+    return inputs.failures().hasAnyStatus(other, inputs.symptoms(), inputs.now());
   }
 
   /**
@@ -108,13 +98,13 @@ final class OutageChecks {
     if (hasWorkingPeer) {
       return Optional.empty();
     }
-    Domain ownDomain = domains.domainOf(claim);
+    Domain ownDomain = domains.domainOf(inputs.claim());
     boolean allPeersShareDomain = peers.stream().map(domains::domainOf).allMatch(ownDomain::equals);
     if (allPeersShareDomain) {
       return objectionWithoutWorkingUnwatchedPeer();
     }
     // No peer is known to work, so any peer with current health has failed.
-    boolean hasFailedPeer = peers.stream().anyMatch(heartbeats::isFullyChecked);
+    boolean hasFailedPeer = peers.stream().anyMatch(inputs.heartbeats()::isFullyChecked);
     if (hasFailedPeer) {
       return Optional.of(OutageRule.OUTAGE);
     }
@@ -125,7 +115,7 @@ final class OutageChecks {
   }
 
   private boolean isKnownToWork(Claim peer) {
-    return !hasSymptom(peer) && heartbeats.isFullyChecked(peer);
+    return !hasSymptom(peer) && inputs.heartbeats().isFullyChecked(peer);
   }
 
   /**
@@ -133,8 +123,9 @@ final class OutageChecks {
    * working volume. Only the monitor knows whether those volumes work.
    */
   private Optional<Decision> objectionWithoutWorkingUnwatchedPeer() {
-    if (!claims.hasUnwatchedPeers(claim)
-        || heartbeats.hasFoundWorkingVolumeSince(claim, inputs.minAgeReachedAt())) {
+    Claim claim = inputs.claim();
+    if (!inputs.claims().hasUnwatchedPeers(claim)
+        || inputs.heartbeats().hasFoundWorkingVolumeSince(claim, inputs.minAgeReachedAt())) {
       return Optional.empty();
     }
     return Optional.of(
