@@ -8,6 +8,7 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.Delivery;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.OutageRule;
@@ -148,7 +149,10 @@ public final class ActionGuard {
     requireNonNull(minAge, "minAge");
     requireNonNull(now, "now");
     checkCriteria(statuses, minAge);
-    return failures.checkAge(claim, statuses, Timeline.capped(minAge), now);
+    Duration cappedAge = Timeline.capped(minAge);
+    String message = "The failure has lasted at least " + cappedAge.toSeconds() + "s";
+    Decision safe = Decisions.of(Decision.Reason.SAFE, message);
+    return failures.objectionToAge(claim, statuses, cappedAge, now).orElse(safe);
   }
 
   /** Throws if the minimum age is negative, or a status is {@code UNKNOWN}. */

@@ -27,10 +27,13 @@ import org.jspecify.annotations.Nullable;
 final class ReplacementDecider {
   private static final String LISTING = "The PVCs and PersistentVolumes are being listed";
 
-  /** The decision during a list that may hold up a replacement. Its step needs attention. */
+  /**
+   * The decision until the view is synced, if the volume may be due for replacement. The list may
+   * delay that replacement, so the resulting step needs attention.
+   */
   private static final Decision LISTING_WHILE_DUE = Decisions.soon(Reason.INCOMPLETE_VIEW, LISTING);
 
-  /** The decision during a list if no replacement is known to be due. That wait is ordinary. */
+  /** The decision until the view is synced in any other case. It needs no attention. */
   private static final Decision LISTING_NOTHING_DUE = Waits.forListWithNothingDue(LISTING);
 
   private final ViewOptions options;
@@ -78,12 +81,9 @@ final class ReplacementDecider {
     if (!lists.isSynced() || claim == null || claims.isTerminating(claim)) {
       return Optional.empty();
     }
-    HeartbeatEvidence heartbeats = observeHeartbeats(snapshot, policy, now);
-    var rule =
-        new ReplacementRule(
-            new ReplacementInputs(
-                claim, policy, claims, failures, snapshot, heartbeats, settleTime, now));
-    return firstObjection(rule, claimKey).flatMap(Objection::neededList);
+    ReplacementInputs inputs = collectInputs(claim, policy, snapshot, now);
+    recordPolls(inputs);
+    return newRule(claimKey, inputs).firstObjection().flatMap(Objection::neededList);
   }
 
   /**
@@ -113,19 +113,17 @@ final class ReplacementDecider {
       return decided(decideWithoutSync(claim, policy, now));
     }
 
-    HeartbeatEvidence heartbeats = observeHeartbeats(snapshot, policy, now);
-    var rule =
-        new ReplacementRule(
-            new ReplacementInputs(
-                claim, policy, claims, failures, snapshot, heartbeats, settleTime, now));
-    Optional<Objection> objection = firstObjection(rule, claimKey);
+    ReplacementInputs inputs = collectInputs(claim, policy, snapshot, now);
+    recordPolls(inputs);
+    ReplacementRule rule = newRule(claimKey, inputs);
+    Optional<Objection> objection = rule.firstObjection();
     if (objection.isEmpty()) {
       Supplier<Decision> lastCheck = rule.lastCheck();
       return () -> lastCheck.get().about(claim);
     }
     Decision decision = objection.get().decision();
     if (waitsForMonitor(decision)) {
-      earlierRenewals.put(claimKey, heartbeats.renewals());
+      earlierRenewals.put(claimKey, inputs.heartbeats().renewals());
     }
     return decided(decision.about(claim));
   }
@@ -142,18 +140,23 @@ final class ReplacementDecider {
     return () -> decision;
   }
 
-  /** Reads the snapshot's heartbeats, and records their polls if the snapshot has that list. */
-  private HeartbeatEvidence observeHeartbeats(
-      ClusterSnapshot snapshot, ReplacementPolicy policy, Instant now) {
+  private ReplacementInputs collectInputs(
+      Claim claim, ReplacementPolicy policy, ClusterSnapshot snapshot, Instant now) {
     var heartbeats = new HeartbeatEvidence(snapshot, options, claims, policy, now);
-    if (snapshot.list(Resource.HEARTBEATS).isPresent()) {
-      pollStarts.observe(heartbeats.leases());
-    }
-    return heartbeats;
+    return new ReplacementInputs(
+        claim, policy, claims, failures, snapshot, heartbeats, settleTime, now);
   }
 
-  private Optional<Objection> firstObjection(ReplacementRule rule, String claimKey) {
-    return rule.firstObjection(pollStarts, Optional.ofNullable(earlierRenewals.get(claimKey)));
+  /** Records the polls that the heartbeats show, if the snapshot has the list of heartbeats. */
+  private void recordPolls(ReplacementInputs inputs) {
+    if (inputs.snapshot().list(Resource.HEARTBEATS).isPresent()) {
+      pollStarts.observe(inputs.heartbeats().leases());
+    }
+  }
+
+  private ReplacementRule newRule(String claimKey, ReplacementInputs inputs) {
+    Optional<Set<Instant>> renewals = Optional.ofNullable(earlierRenewals.get(claimKey));
+    return new ReplacementRule(inputs, new FailureConfirmation(inputs, pollStarts, renewals));
   }
 
   /**
@@ -165,11 +168,13 @@ final class ReplacementDecider {
   private Decision decideWithoutSync(@Nullable Claim claim, ReplacementPolicy policy, Instant now) {
     boolean mayBeDue = false;
     if (claim != null && !claims.isTerminating(claim)) {
-      Decision age = failures.checkAge(claim, policy.statuses(), policy.minAge(), now);
-      if (age.reason() == Reason.NOT_FAILED) {
-        return age.about(claim);
+      Optional<Decision> objection =
+          failures.objectionToAge(claim, policy.statuses(), policy.minAge(), now);
+      if (objection.isPresent() && objection.get().reason() == Reason.NOT_FAILED) {
+        return objection.get().about(claim);
       }
-      mayBeDue = age.isSafe() || age.reason() == Reason.UNPROVEN;
+      // The replacement may be due if the failure is old enough, or its age cannot be proven.
+      mayBeDue = objection.isEmpty() || objection.get().reason() == Reason.UNPROVEN;
     }
     if (options.areVolumesForbidden()) {
       return Decisions.of(

@@ -10,6 +10,7 @@ import io.github.csihealth.reconcile.internal.view.ObservedClaims;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -28,17 +29,20 @@ record ReplacementInputs(
     Duration settleTime,
     Instant now) {
 
-  /** Returns a decision that is safe if the failure has lasted for the policy's minimum age. */
-  Decision checkAge() {
-    return failures.checkAge(claim, policy.statuses(), policy.minAge(), now);
+  /** Objects unless the failure has lasted for the policy's minimum age. */
+  Optional<Decision> objectionToAge() {
+    return failures.objectionToAge(claim, policy.statuses(), policy.minAge(), now);
   }
 
-  /** When the failure began. Call this only if {@link #checkAge} is safe. */
+  /** When the failure began. Call this only if there is no {@link #objectionToAge}. */
   Instant failedSince() {
     return failures.failedSince(claim, policy.statuses(), now).orElseThrow();
   }
 
-  /** When the failure reached the minimum age. Call this only if {@link #checkAge} is safe. */
+  /**
+   * When the failure reached the minimum age. Call this only if there is no {@link
+   * #objectionToAge}.
+   */
   Instant minAgeReachedAt() {
     return failedSince().plus(policy.minAge());
   }

@@ -39,7 +39,7 @@ public class ReplacementPolicy {
   private final Duration minAge;
   private final Set<VolumeHealthStatusType> statuses;
   private final Optional<Predicate<String>> replicaOwners;
-  private final Optional<Predicate<Pod>> hasCopyTest;
+  private final Optional<Predicate<Pod>> copyTest;
   private final Set<Waiver> waivers;
 
   // Not private, and the class is not final, so that Spring can proxy it.
@@ -47,12 +47,12 @@ public class ReplacementPolicy {
       Duration minAge,
       Set<VolumeHealthStatusType> statuses,
       Optional<Predicate<String>> replicaOwners,
-      Optional<Predicate<Pod>> hasCopyTest,
+      Optional<Predicate<Pod>> copyTest,
       Set<Waiver> waivers) {
     this.minAge = Timeline.capped(minAge);
     this.statuses = Set.copyOf(statuses);
     this.replicaOwners = replicaOwners;
-    this.hasCopyTest = hasCopyTest;
+    this.copyTest = copyTest;
     this.waivers = Set.copyOf(waivers);
   }
 
@@ -135,7 +135,7 @@ public class ReplacementPolicy {
    */
   public ReplacementPolicy withReplicaOwners(Predicate<String> kinds) {
     requireNonNull(kinds, "kinds");
-    return new ReplacementPolicy(minAge, statuses, Optional.of(kinds), hasCopyTest, waivers);
+    return new ReplacementPolicy(minAge, statuses, Optional.of(kinds), copyTest, waivers);
   }
 
   /**
@@ -157,7 +157,7 @@ public class ReplacementPolicy {
 
   private ReplacementPolicy waiving(Waiver waiver) {
     return new ReplacementPolicy(
-        minAge, statuses, replicaOwners, hasCopyTest, Sets.union(waivers, Set.of(waiver)));
+        minAge, statuses, replicaOwners, copyTest, Sets.union(waivers, Set.of(waiver)));
   }
 
   Duration minAge() {
@@ -174,8 +174,8 @@ public class ReplacementPolicy {
   }
 
   /** The test of replicas that was passed to {@link #withCopies}, if any. */
-  Optional<Predicate<Pod>> hasCopyTest() {
-    return hasCopyTest;
+  Optional<Predicate<Pod>> copyTest() {
+    return copyTest;
   }
 
   boolean waives(Waiver waiver) {

@@ -4,7 +4,6 @@ import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CSI_NODES;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.DISRUPTION_BUDGETS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.STATEFUL_SETS;
 
-import com.google.common.base.Suppliers;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.Pod;
@@ -33,22 +32,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkloadChecks {
   private final ReplacementInputs inputs;
-  private final Claim claim;
-  private final ObservedClaims claims;
   private final List<WorkloadPod> pods;
   private final Workload workload;
-
-  // This is computed on first use. It has Guava's type, because in the Android flavor of Guava that
-  // does not extend the JDK's Supplier.
-  private final com.google.common.base.Supplier<Copies> copies =
-      Suppliers.memoize(this::findCopies);
 
   /** Finds the workload of the PVC among these pods. */
   WorkloadChecks(ReplacementInputs inputs, List<WorkloadPod> pods) {
     this.inputs = inputs;
     this.pods = pods;
-    claim = inputs.claim();
-    claims = inputs.claims();
+    Claim claim = inputs.claim();
+    ObservedClaims claims = inputs.claims();
     workload =
         Workload.find(
             new Workload.FailedClaim(
@@ -89,21 +81,16 @@ final class WorkloadChecks {
     if (unavailable.isPresent()) {
       return unavailable;
     }
-    if (inputs.policy().hasCopyTest().isPresent()) {
+    if (inputs.policy().copyTest().isPresent()) {
       // The rule's last check asks the policy which replicas have the data.
       return Optional.empty();
     }
-    return copies().objectionByClaimAge();
-  }
-
-  /** The other replicas of the running workload, and the state of their storage. */
-  Copies copies() {
-    return copies.get();
+    return findCopies().objectionByClaimAge();
   }
 
   /** The pods that use the failed PVC. */
   private List<WorkloadPod> users() {
-    return WorkloadPod.usersOf(claim.name(), pods);
+    return WorkloadPod.usersOf(inputs.claim().name(), pods);
   }
 
   private Optional<Decision> objectionToUnreadyReplica() {
@@ -118,7 +105,8 @@ final class WorkloadChecks {
                         .formatted(pod.name())));
   }
 
-  private Copies findCopies() {
+  /** Returns the other replicas of the running workload, and the state of their storage. */
+  Copies findCopies() {
     Instant troubleSince = firstSignOfTrouble();
     return new Copies(
         workload.otherReplicas().stream().map(each -> replica(each.pod(), troubleSince)).toList(),
@@ -127,6 +115,7 @@ final class WorkloadChecks {
 
   /** When the PVC first reported a fault, or a pod that uses it first showed trouble. */
   private Instant firstSignOfTrouble() {
+    Claim claim = inputs.claim();
     Stream<Instant> ofClaim = inputs.failures().unhealthySince(claim).stream();
     Stream<Instant> ofPods = users().stream().map(pod -> pod.troubleSince(claim.name()));
     // A running workload has a pod that uses the PVC, so there is at least one time.
@@ -134,6 +123,7 @@ final class WorkloadChecks {
   }
 
   private Copies.Replica replica(Pod pod, Instant troubleSince) {
+    ObservedClaims claims = inputs.claims();
     List<Claim> dataClaims = claims.usedBy(pod, workload.volumes());
     boolean isOlderThanTrouble =
         dataClaims.stream().noneMatch(each -> claims.created(each).isAfter(troubleSince));
@@ -146,6 +136,7 @@ final class WorkloadChecks {
    * @param dataClaims the replica's PVCs that hold its copy of the failed volume's data
    */
   private Optional<String> fault(Pod pod, List<Claim> dataClaims) {
+    ObservedClaims claims = inputs.claims();
     for (Claim each : claims.usedBy(pod)) {
       if (claims.isTerminating(each)) {
         return Optional.of("PVC " + each.name() + " is Terminating");
