@@ -40,9 +40,11 @@ public final class PodStorageAges {
   /** A storage condition of a CSINode, without its message. Each has its own transition time. */
   private record StoragePart(String volume, HealthCondition<?> condition) implements Part {}
 
-  /** What one source reports about a volume. The reports of csi-addons have separate times. */
-  private record VolumePart(String volume, Source source, boolean isFromCsiAddons)
-      implements Part {}
+  /** What csi-addons reports about a volume. It is stored on the PVC, with a time of its own. */
+  private record CsiAddonsPart(String volume, Source source) implements Part {}
+
+  /** What any other source reports about a volume. */
+  private record VolumePart(String volume, Source source) implements Part {}
 
   private final AgeStore<Part> ages = new AgeStore<>();
 
@@ -97,10 +99,19 @@ public final class PodStorageAges {
       return new StoragePart(
           finding.volume(), condition.with(condition.reason(), /* message= */ ""));
     }
-    // Only the findings of csi-addons have a last check. If a node gives no such time, its
-    // transition time stands in.
-    boolean isFromCsiAddons = finding.lastChecked() != null;
-    return new VolumePart(finding.volume(), finding.source(), isFromCsiAddons);
+    if (isFromCsiAddons(finding)) {
+      return new CsiAddonsPart(finding.volume(), finding.source());
+    }
+    return new VolumePart(finding.volume(), finding.source());
+  }
+
+  /**
+   * Whether csi-addons reported the finding. The source does not show that, because the kubelet's
+   * findings are {@link Source#NODE} too. But only those of csi-addons have a {@link
+   * Finding#lastChecked}. A report of csi-addons that stores no time at all is not recognized.
+   */
+  private static boolean isFromCsiAddons(Finding finding) {
+    return finding.lastChecked() != null;
   }
 
   /** Returns the findings of one part as a health status, with the time that they share. */
