@@ -119,8 +119,8 @@ record DeviceSample(Finding observation, @Nullable Activity activity, @Nullable 
   }
 
   /**
-   * Returns whether a stall has exceeded the timeout. I/O that blocks no read gets at least a
-   * minute.
+   * Returns whether a stall has exceeded the timeout. Unless reads are waiting for the storage, the
+   * timeout is at least a minute, because a long discard or a throttled request looks like a hang.
    */
   private static boolean hasTimedOut(Stall stall, Duration timeout) {
     return stall.hasBlockedReadsFor(timeout)
@@ -132,7 +132,7 @@ record DeviceSample(Finding observation, @Nullable Activity activity, @Nullable 
     if (device.state() == State.SUSPENDED) {
       return device;
     }
-    String what = stall.lastSample().isOnlyWriting() ? "writes" : "requests";
+    String what = stall.lastActivity().isOnlyWriting() ? "writes" : "requests";
     return device.withState(
         State.WAITING, what + " to " + device.name() + " are in flight, but none completes");
   }

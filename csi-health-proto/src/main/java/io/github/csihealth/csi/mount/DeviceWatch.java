@@ -85,7 +85,8 @@ final class DeviceWatch {
     this.table = table;
     this.history = history;
     this.lookup = lookup;
-    // The subject is the history, so that only checks with the same history share a sample.
+    // The watchdog lets concurrent steps with the same subject share one call. That call records
+    // its sample in only one history, so the history is the subject.
     step = Step.onDevice(Kind.SYSFS, deviceNumber, /* subject= */ history);
   }
 
@@ -143,7 +144,7 @@ final class DeviceWatch {
     if (device == null || device.isDown() || stall == null) {
       return false;
     }
-    if (stall.lastSample().blocksReads()) {
+    if (stall.lastActivity().blocksReads()) {
       return !stall.hasBlockedReadsFor(options.timeout());
     }
     // For I/O that blocks no read, wait only long enough to notice that the disk is busy.

@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
  * <p>Unchanged counters prove nothing, because the device may have been idle. A stall continues
  * only if a request stayed in flight, or if the samples were close together.
  *
- * @param firstSample the sample with which the stall began
+ * @param firstActivity the counters of the sample with which the stall began
  * @param startNanos the time of the first sample
  * @param readsBlockedSinceNanos since when every sample has {@linkplain Activity#blocksReads
  *     blocked reads}; the time of the last sample if that sample blocks none
- * @param lastSample the latest sample
+ * @param lastActivity the counters of the latest sample
  * @param lastSampleNanos the time of the latest sample
  */
 public record Stall(
-    Activity firstSample,
+    Activity firstActivity,
     long startNanos,
     long readsBlockedSinceNanos,
-    Activity lastSample,
+    Activity lastActivity,
     long lastSampleNanos) {
 
   /** How often to sample a device that queues I/O. */
@@ -41,17 +41,17 @@ public record Stall(
     if (earlier == null || !earlier.continuesWith(sample, now)) {
       return new Stall(sample, now, now, sample, now);
     }
-    boolean readsStayedBlocked = earlier.lastSample.blocksReads() && sample.blocksReads();
+    boolean readsStayedBlocked = earlier.lastActivity.blocksReads() && sample.blocksReads();
     long readsBlockedSince = readsStayedBlocked ? earlier.readsBlockedSinceNanos : now;
-    return new Stall(earlier.firstSample, earlier.startNanos, readsBlockedSince, sample, now);
+    return new Stall(earlier.firstActivity, earlier.startNanos, readsBlockedSince, sample, now);
   }
 
   private boolean continuesWith(Activity sample, long now) {
     boolean areSamplesClose = now - lastSampleNanos <= LONGEST_GAP.toNanos();
-    boolean stayedPending = areSamplesClose || sample.hasWaitedSince(lastSample);
+    boolean stayedPending = areSamplesClose || sample.hasWaitedSince(lastActivity);
     return stayedPending
-        && !sample.hasProgressedSince(firstSample)
-        && !sample.hasProgressedSince(lastSample);
+        && !sample.hasProgressedSince(firstActivity)
+        && !sample.hasProgressedSince(lastActivity);
   }
 
   public boolean hasLasted(Duration time) {
