@@ -25,7 +25,7 @@ record OutageChecks(ReplacementInputs inputs) {
   /** Objects to an outage that the view alone proves, so that no list has to be requested. */
   Optional<Decision> objectionToObviousOutage() {
     var domains = new FailureDomains(inputs.claims()::nodeOf, /* pods= */ List.of());
-    var context = new OutageRule.Context(domains, peer -> Optional.empty());
+    var context = new OutageRule.Context(domains, /* stalePeriod= */ peer -> Optional.empty());
     Optional<Decision> outage = outageIn(context);
     if (outage.isPresent() && areFailuresFewEnoughForOnePod()) {
       return Optional.empty(); // A later stage decides, with the list of pods.

@@ -67,6 +67,7 @@ final class HeartbeatCoverage {
     if (ofFilter != Change.NONE) {
       return ofFilter;
     }
+    // The heartbeat is only about monitored PVCs, so the version of any other gains nothing.
     return isNewer && claim.isMonitored() ? Change.GREW : Change.NONE;
   }
 
@@ -82,6 +83,9 @@ final class HeartbeatCoverage {
 
   private static Set<FilterHalf> requiredHalvesOfObserved(TrackedClaim claim) {
     if (claim.isFresh()) {
+      // A fresh PVC whose check has failed is unhealthy. FOR_FAILED_CHECKS is an alias of the
+      // HEALTHY
+      // half, which such a PVC does not otherwise use.
       boolean hasFailedCheck = claim.desired().isUnknown();
       return hasFailedCheck ? Set.of(FilterHalf.FOR_FAILED_CHECKS) : Set.of();
     }

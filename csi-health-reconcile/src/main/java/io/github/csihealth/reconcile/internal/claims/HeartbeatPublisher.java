@@ -73,8 +73,10 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   /** Whether the next poll must recompute the covered version. */
   private boolean isCoveredVersionInvalid;
 
-  /** The last poll; null until one has ended. */
-  private @Nullable Poll lastPoll;
+  /**
+   * The last poll that has ended; null until one has. The Lease stores it as a {@link LastPoll}.
+   */
+  private @Nullable Poll endedPoll;
 
   /** From this time on the heartbeat covers no PVC, unless another poll ends. */
   private Instant pollExpires = Instant.MIN;
@@ -121,7 +123,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
    * on the early side: it is the end of the previous poll, or else {@link #maxPollAge} ago.
    */
   public Instant earliestPollStart() {
-    return lastPoll == null ? time.wall().minus(maxPollAge) : lastPoll.end;
+    return endedPoll == null ? time.wall().minus(maxPollAge) : endedPoll.end;
   }
 
   /**
@@ -146,7 +148,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
             .filter(claim -> isUnchecked(claim, start))
             .map(claim -> UncheckedVolumes.id(claim.uid()))
             .collect(toSet());
-    lastPoll = new Poll(start, time.wall(), uncheckedIds);
+    endedPoll = new Poll(start, time.wall(), uncheckedIds);
     boolean havePollsResumed = time.hasReached(pollExpires);
     if (havePollsResumed) {
       bringWriteForward(URGENT_DELAY); // The Lease covers no PVC until it is written again.
@@ -233,7 +235,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     }
     lastWriteAt = time.now();
     writeDelay = RENEWAL_DELAY;
-    mergeLastPoll();
+    mergePollIntoLease();
     String body = currentLease().toJson(leaseVersion);
     if (leaseState == LeaseState.ABSENT) {
       return Optional.of(new Request("POST", leases, body, this::onWriteResponse));
@@ -242,19 +244,19 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   }
 
   /** Adds the last poll to the history in the Lease, which an earlier leader may have begun. */
-  private void mergeLastPoll() {
+  private void mergePollIntoLease() {
     if (lastContact != null) {
       leaseContact = leaseContact.withContactAt(lastContact, maxPollAge);
     }
-    if (lastPoll != null) {
-      leaseUnchecked = leaseUnchecked.afterPoll(lastPoll.uncheckedIds, lastPoll.end);
+    if (endedPoll != null) {
+      leaseUnchecked = leaseUnchecked.afterPoll(endedPoll.uncheckedIds, endedPoll.end);
     }
   }
 
   private HeartbeatLease currentLease() {
     String upToVersion =
         time.hasReached(pollExpires) ? HeartbeatLease.NO_VERSION : coverage.upToVersion();
-    Instant pollStart = lastPoll == null ? LastPoll.NO_POLL_YET : lastPoll.start;
+    Instant pollStart = endedPoll == null ? LastPoll.NO_POLL_YET : endedPoll.start;
     return new HeartbeatLease(
         namespace,
         name,

@@ -38,7 +38,9 @@ final class RoundResults implements VolumeDiscovery.Listener {
    * has the volume's report.
    *
    * @param volume the volume as the metrics show it
-   * @param unknownForLease why checks did not run, which is also logged; empty if all have run
+   * @param unknownForLease why checks did not run, which is also logged; empty if all have run. It
+   *     can differ from the volume's extra conditions. For example, the metrics omit an unreachable
+   *     driver, which has a metric of its own
    */
   void addMonitored(NodeMetrics.Volume volume, List<VolumeHealthCondition> unknownForLease) {
     Pod pod = volume.pod();

@@ -87,8 +87,8 @@ public record PodMounts(
   /**
    * An entry of {@code volumeMounts} or {@code volumeDevices}.
    *
-   * @param index its position in the container's list. The kubelet names the mount of a subPath
-   *     after this number
+   * @param index its position in {@code volumeMounts}; devices are numbered after the mounts. The
+   *     kubelet names the mount of a subPath after this number
    * @param mountPath where the container has the volume; empty for a raw block device
    * @param isPropagated whether the container sees what the host mounts on top of it later
    */

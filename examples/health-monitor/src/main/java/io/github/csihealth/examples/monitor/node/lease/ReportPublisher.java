@@ -75,7 +75,7 @@ public final class ReportPublisher {
   private final Instant started = Instant.now().truncatedTo(ChronoUnit.MICROS);
 
   /** The report of the last attempt; null before the first attempt, and after a failed one. */
-  private @Nullable NodeReport published;
+  private @Nullable NodeReport lastReport;
 
   /** The {@code resourceVersion} after this agent's last write; empty before the first. */
   private String version = "";
@@ -107,11 +107,11 @@ public final class ReportPublisher {
     sinceAttempt.reset().start();
     try {
       write(report);
-      published = report;
+      lastReport = report;
       isRejected = false;
     } catch (IOException | RuntimeException e) {
       ApiException failure = ApiException.of(e);
-      published = null;
+      lastReport = null;
       isRejected = !failure.isRetryable();
       logFailure(failure);
     }
@@ -122,7 +122,7 @@ public final class ReportPublisher {
     if (isRejected) {
       return PAUSE_AFTER_REJECTION;
     }
-    return report.equals(published) ? RENEWAL_INTERVAL : Duration.ZERO;
+    return report.equals(lastReport) ? RENEWAL_INTERVAL : Duration.ZERO;
   }
 
   private void logFailure(ApiException failure) {
@@ -143,8 +143,9 @@ public final class ReportPublisher {
    */
   public void release() {
     try {
-      if (published != null) {
-        patchIfUnchanged(newLease(published, NO_HOLDER));
+      if (lastReport != null) {
+        // If a successor has written the Lease, this fails with a conflict, and changes nothing.
+        patchIfUnchanged(newLease(lastReport, NO_HOLDER));
       }
     } catch (IOException | RuntimeException e) {
       LOG.debug("cannot release the Lease: {}", ApiException.of(e).getMessage());
@@ -168,7 +169,7 @@ public final class ReportPublisher {
     // Read the Lease with an empty patch, because the agent lacks the get permission.
     ApiAnswer response = patch("{}");
     if (response.status() != HTTP_OK) {
-      completeWrite(report, response);
+      completeWrite(report, response); // Handles this like any other failed patch.
       return;
     }
     JsonNode current = ApiResponses.objectIn(response);
