@@ -29,7 +29,6 @@ final class ApiFaultSteps {
   private final InMemoryApiServer server;
   private final ControllerRunner controller;
   private final TestClaims claims;
-  private final ClaimChecker checker;
   private final Convergence convergence;
   private final Step step;
   private final ContractRule rule;
@@ -41,7 +40,6 @@ final class ApiFaultSteps {
     server = context.environment().server();
     controller = context.controller();
     claims = context.claims();
-    checker = context.checker();
     convergence = context.convergence();
     step = context.step();
     rule = context.rule();
@@ -193,7 +191,7 @@ final class ApiFaultSteps {
   private void recreateHealthy() {
     TestClaim successor = claims.recreate(step.pvc(), List.of(), VolumeHealthStatus.ABSENT);
     if (rule == WRITES_HAVE_A_PRECONDITION) {
-      checker.forbidInheritedHealth();
+      claims.forbidInheritedHealth();
     } else {
       successor.tolerate(stored -> true);
     }

@@ -44,7 +44,7 @@ final class BindingSteps {
   }
 
   void recreateWithVolumeName() {
-    fixtures.recreateWithVolumeName(step.pvc(), step.report());
+    claims.recreateWithVolumeName(step.pvc(), step.report());
   }
 
   void recreateBesideBoundVolume() throws Exception {
@@ -63,7 +63,7 @@ final class BindingSteps {
   }
 
   void bindLate() throws Exception {
-    TestClaim pending = fixtures.recreatePending(step.pvc());
+    TestClaim pending = claims.recreatePending(step.pvc());
     context.runPolls(POLLS_TO_NOTICE_A_CHANGE);
     pending.report(step.report());
     pending.objects().bind();
@@ -113,7 +113,7 @@ final class BindingSteps {
    * health.
    */
   void reportForAllVariants(Aspect aspect) throws Exception {
-    List<TestClaim> all = fixtures.addAllVariants(aspect);
+    List<TestClaim> all = claims.getOrCreateAllVariants(aspect);
     List<TestClaim> first = all.subList(0, all.size() / 2);
     List<TestClaim> second = all.subList(all.size() / 2, all.size());
     first.forEach(claim -> claim.report(step.report()));

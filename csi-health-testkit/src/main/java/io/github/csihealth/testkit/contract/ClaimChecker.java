@@ -2,18 +2,17 @@ package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
 
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks what the tracked PVCs of a history store during each step, and counts their writes. The
- * PVCs are checked before each write, so a wrong state is caught however briefly it lasts.
+ * Checks what the tracked PVCs of a history store during each step. The PVCs are checked before
+ * each write, so a wrong state is caught however briefly it lasts.
  *
- * <p>The test's thread and the API server's threads use this class. It holds the lock of {@link
- * TestClaims}, so that no PVC is added or removed during a check. That lock also guards {@link
- * #rule} and {@link #pendingViolation}.
+ * <p>The test's thread and the API server's threads use this class. Each check runs {@linkplain
+ * TestClaims#atomically atomically}, so that no PVC is added or removed meanwhile. That also guards
+ * {@link #rule} and {@link #pendingViolation}.
  */
 final class ClaimChecker {
   private final ContractEnvironment environment;
@@ -39,33 +38,37 @@ final class ClaimChecker {
    * Checks the previous step a last time, and arranges a check before each write of the new step.
    */
   void beginStep(ContractRule stepRule) {
-    synchronized (claims) {
-      check();
-      rule = stepRule;
-      environment.beginStep();
-      claims.tracked().forEach(TestClaim::beginStep);
-      environment.runBefore(request -> !request.method().equals("GET"), this::checkOnServerThread);
-    }
+    claims.atomically(
+        () -> {
+          check();
+          rule = stepRule;
+          environment.beginStep();
+          claims.tracked().forEach(TestClaim::beginStep);
+          environment.runBefore(
+              request -> !request.method().equals("GET"), this::checkOnServerThread);
+        });
   }
 
   /** Throws if a PVC stores conditions that it must not have, or did so before an earlier write. */
   void check() {
-    synchronized (claims) {
-      if (pendingViolation != null) {
-        throw pendingViolation;
-      }
-      claims.tracked().forEach(claim -> claim.check(rule, sideViolations));
-    }
+    claims.atomically(
+        () -> {
+          if (pendingViolation != null) {
+            throw pendingViolation;
+          }
+          claims.tracked().forEach(claim -> claim.check(rule, sideViolations));
+        });
   }
 
   private void checkOnServerThread() {
-    synchronized (claims) {
-      try {
-        check();
-      } catch (Violation e) {
-        pendingViolation = e;
-      }
-    }
+    claims.atomically(
+        () -> {
+          try {
+            check();
+          } catch (Violation e) {
+            pendingViolation = e;
+          }
+        });
   }
 
   /** Checks all PVCs, and returns one that does not store the expected conditions yet. */
@@ -79,23 +82,11 @@ final class ClaimChecker {
   }
 
   private Optional<TestClaim> checkAndFindOutdated(Predicate<TestClaim> isUpToDate) {
-    synchronized (claims) {
-      check();
-      return claims.tracked().stream().filter(isUpToDate.negate()).findFirst();
-    }
-  }
-
-  /** Whether a recreated PVC may still store the conditions of its predecessor's volume. */
-  boolean mayInheritHealth() {
-    synchronized (claims) {
-      return claims.tracked().stream().anyMatch(TestClaim::mayInheritHealth);
-    }
-  }
-
-  void forbidInheritedHealth() {
-    synchronized (claims) {
-      claims.tracked().forEach(TestClaim::forbidInheritedHealth);
-    }
+    return claims.callAtomically(
+        () -> {
+          check();
+          return claims.tracked().stream().filter(isUpToDate.negate()).findFirst();
+        });
   }
 
   /**
@@ -105,41 +96,13 @@ final class ClaimChecker {
    */
   void tolerateAbsenceAsFault() {
     if (environment.backend().isVendorApiUsed()) {
-      tolerateOtherFaults();
+      claims.atomically(() -> claims.tracked().forEach(ClaimChecker::tolerateAnyFaultIfUnhealthy));
     }
   }
 
-  private void tolerateOtherFaults() {
-    synchronized (claims) {
-      claims.tracked().stream()
-          .filter(claim -> !claim.expectedConditions().isEmpty())
-          .forEach(claim -> claim.tolerate(stored -> !stored.isHealthy()));
-    }
-  }
-
-  /** Returns the number of accepted writes in this step. */
-  long writes() {
-    synchronized (claims) {
-      return claims.tracked().stream().mapToLong(TestClaim::writes).sum();
-    }
-  }
-
-  long needlessWrites() {
-    synchronized (claims) {
-      return claims.tracked().stream()
-          .filter(TestClaim::needsNoWrite)
-          .mapToLong(TestClaim::writes)
-          .sum();
-    }
-  }
-
-  /** Describes the last write to the PVC that was written most often in this step. */
-  String describeLastWrite() {
-    synchronized (claims) {
-      return claims.tracked().stream()
-          .max(Comparator.comparingLong(TestClaim::writes))
-          .map(TestClaim::describeLastWrite)
-          .orElse("");
+  private static void tolerateAnyFaultIfUnhealthy(TestClaim claim) {
+    if (!claim.expectedConditions().isEmpty()) {
+      claim.tolerate(stored -> !stored.isHealthy());
     }
   }
 }

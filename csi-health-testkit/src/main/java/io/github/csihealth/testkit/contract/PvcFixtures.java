@@ -6,17 +6,14 @@ import com.google.common.base.Ascii;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.Fault;
-import io.github.csihealth.testkit.internal.VolumeVariant;
-import io.github.csihealth.testkit.internal.VolumeVariant.Aspect;
 import io.github.csihealth.testkit.internal.backend.Backend;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /**
- * Adds the unusual PVCs and PVs that steps need to the PVCs of a history. Each method holds the
- * lock of {@link TestClaims}, so that a check sees either all objects of a fixture or none.
+ * Adds the unusual PVCs and PVs that steps need to the PVCs of a history. Each fixture is added
+ * atomically, so that a check sees either all of its objects or none.
  */
 final class PvcFixtures {
   /**
@@ -50,76 +47,37 @@ final class PvcFixtures {
     driver = environment.driverName();
   }
 
-  /** Adds a healthy PVC of each variant of this aspect. */
-  List<TestClaim> addAllVariants(Aspect aspect) {
-    synchronized (claims) {
-      var added = new ArrayList<TestClaim>();
-      for (VolumeVariant variant : VolumeVariant.varying(Set.of(aspect))) {
-        String name = "data-" + added.size();
-        claims.setVariant(name, variant);
-        added.add(claims.getOrCreate(name));
-      }
-      return added;
-    }
-  }
-
-  /** Recreates a PVC and its PV, as when the manifests of a static volume are applied again. */
-  void recreateWithVolumeName(String name, List<VolumeHealthCondition> report) {
-    synchronized (claims) {
-      TestClaim predecessor = claims.getOrCreate(name);
-      predecessor.objects().deleteClaimAndVolume();
-      claims.addOrReplace(
-          name,
-          claims.handleForNext(name),
-          claim -> {
-            claim.objects().setVolumeName(predecessor.volumeName());
-            claim.report(report);
-            claim.createBound(driver, ABSENT);
-          });
-    }
-  }
-
-  TestClaim recreatePending(String name) {
-    synchronized (claims) {
-      return claims.addOrReplace(
-          name,
-          claims.handleForNext(name),
-          claim -> {
-            claim.report(List.of());
-            claim.createUnbound();
-          });
-    }
-  }
-
   /**
    * Adds a Pending PVC that names the original's PV, and a PVC of another driver with its handle.
    */
   void addLookalikes(TestClaim original) {
-    synchronized (claims) {
-      claims.addOrReplace(
-          "pending",
-          original.handle(),
-          claim -> claim.create(original.volumeName(), "Pending", ABSENT));
-      claims.addOrReplace(
-          "of-another-driver",
-          original.handle(),
-          claim -> claim.createBound("other." + driver, ABSENT));
-    }
+    claims.atomically(
+        () -> {
+          claims.addOrReplace(
+              "pending",
+              original.handle(),
+              claim -> claim.create(original.volumeName(), "Pending", ABSENT));
+          claims.addOrReplace(
+              "of-another-driver",
+              original.handle(),
+              claim -> claim.createBound("other." + driver, ABSENT));
+        });
   }
 
   /** Adds a PVC as a restore from a backup leaves it: Bound to a PV that names its former UID. */
   TestClaim addWithForeignVolume(List<VolumeHealthCondition> report) {
-    synchronized (claims) {
-      TestClaim former = addUnchecked("restored");
-      former.objects().createVolume(driver, "Bound");
-      return claims.addOrReplace(
-          former.name(),
-          former.handle(),
-          restored -> {
-            restored.serve(report);
-            restored.create(former.volumeName(), "Bound", ABSENT);
-          });
-    }
+    return claims.callAtomically(
+        () -> {
+          TestClaim former = addUnchecked("restored");
+          former.objects().createVolume(driver, "Bound");
+          return claims.addOrReplace(
+              former.name(),
+              former.handle(),
+              restored -> {
+                restored.serve(report);
+                restored.create(former.volumeName(), "Bound", ABSENT);
+              });
+        });
   }
 
   /**
@@ -127,11 +85,12 @@ final class PvcFixtures {
    * has the report, and the PVC in a namespace that sorts after it is healthy.
    */
   void addNamesakes(TestClaim original, List<VolumeHealthCondition> report) {
-    synchronized (claims) {
-      String suffix = claims.count() + "-" + claims.namespace();
-      addNamesake("a" + suffix, original.name(), report);
-      addNamesake("z" + suffix, original.name(), List.of());
-    }
+    claims.atomically(
+        () -> {
+          String suffix = claims.count() + "-" + claims.namespace();
+          addNamesake("a" + suffix, original.name(), report);
+          addNamesake("z" + suffix, original.name(), List.of());
+        });
   }
 
   private void addNamesake(String namespace, String name, List<VolumeHealthCondition> report) {
@@ -153,18 +112,19 @@ final class PvcFixtures {
    *     again
    */
   TestClaim addTwin(TestClaim original, List<VolumeHealthCondition> earlier) {
-    synchronized (claims) {
-      for (String prefix : FIRST_AND_LAST) {
-        claims
-            .addUnchecked(prefix + "released", original.handle())
-            .objects()
-            .createVolume(driver, "Released");
-      }
-      return claims.addOrReplace(
-          "twin",
-          original.handle(),
-          twin -> createTwin(twin, earlier, original.expectedConditions()));
-    }
+    return claims.callAtomically(
+        () -> {
+          for (String prefix : FIRST_AND_LAST) {
+            claims
+                .addUnchecked(prefix + "released", original.handle())
+                .objects()
+                .createVolume(driver, "Released");
+          }
+          return claims.addOrReplace(
+              "twin",
+              original.handle(),
+              twin -> createTwin(twin, earlier, original.expectedConditions()));
+        });
   }
 
   private void createTwin(
@@ -180,33 +140,35 @@ final class PvcFixtures {
 
   /** Adds NFS volumes, PVCs without a PV, and unhealthy PVs without a PVC. None may get health. */
   void addOtherObjects(List<VolumeHealthCondition> fault) {
-    synchronized (claims) {
-      for (String prefix : FIRST_AND_LAST) {
-        claims.addOrReplace(
-            prefix + "nfs", NO_HANDLE, claim -> claim.createBound(NO_DRIVER, ABSENT));
-        claims.addOrReplace(prefix + "unbound", NO_HANDLE, TestClaim::createUnbound);
-        claims.addOrReplace(
-            prefix + "lost", NO_HANDLE, claim -> claim.create("deleted-pv", "Lost", ABSENT));
-        for (String phase : List.of("Available", "Released")) {
-          TestClaim volumeOnly = addUnchecked(prefix + Ascii.toLowerCase(phase));
-          volumeOnly.serve(fault);
-          volumeOnly.objects().createVolume(driver, phase);
-        }
-      }
-    }
+    claims.atomically(
+        () -> {
+          for (String prefix : FIRST_AND_LAST) {
+            claims.addOrReplace(
+                prefix + "nfs", NO_HANDLE, claim -> claim.createBound(NO_DRIVER, ABSENT));
+            claims.addOrReplace(prefix + "unbound", NO_HANDLE, TestClaim::createUnbound);
+            claims.addOrReplace(
+                prefix + "lost", NO_HANDLE, claim -> claim.create("deleted-pv", "Lost", ABSENT));
+            for (String phase : List.of("Available", "Released")) {
+              TestClaim volumeOnly = addUnchecked(prefix + Ascii.toLowerCase(phase));
+              volumeOnly.serve(fault);
+              volumeOnly.objects().createVolume(driver, phase);
+            }
+          }
+        });
   }
 
   /** Adds unchecked PVCs with each {@link Breakage}. */
   List<TestClaim> addBrokenNeighbors(List<VolumeHealthCondition> fault) {
-    synchronized (claims) {
-      var neighbors = new ArrayList<TestClaim>();
-      for (String prefix : FIRST_AND_LAST) {
-        for (Breakage breakage : Breakage.values()) {
-          neighbors.add(addBrokenNeighbor(prefix, breakage, fault));
-        }
-      }
-      return neighbors;
-    }
+    return claims.callAtomically(
+        () -> {
+          var neighbors = new ArrayList<TestClaim>();
+          for (String prefix : FIRST_AND_LAST) {
+            for (Breakage breakage : Breakage.values()) {
+              neighbors.add(addBrokenNeighbor(prefix, breakage, fault));
+            }
+          }
+          return neighbors;
+        });
   }
 
   private TestClaim addBrokenNeighbor(
@@ -225,16 +187,17 @@ final class PvcFixtures {
 
   /** Adds unchecked PVCs whose volumes report an unrecognized status. */
   List<TestClaim> addUnknownNeighbors() {
-    synchronized (claims) {
-      var neighbors = new ArrayList<TestClaim>();
-      for (String prefix : FIRST_AND_LAST) {
-        TestClaim claim = addUnchecked(prefix + "unknown");
-        claim.serve(List.of(Backend.UNKNOWN_CONDITION));
-        claim.createBound(driver, ABSENT);
-        neighbors.add(claim);
-      }
-      return neighbors;
-    }
+    return claims.callAtomically(
+        () -> {
+          var neighbors = new ArrayList<TestClaim>();
+          for (String prefix : FIRST_AND_LAST) {
+            TestClaim claim = addUnchecked(prefix + "unknown");
+            claim.serve(List.of(Backend.UNKNOWN_CONDITION));
+            claim.createBound(driver, ABSENT);
+            neighbors.add(claim);
+          }
+          return neighbors;
+        });
   }
 
   private TestClaim addUnchecked(String name) {

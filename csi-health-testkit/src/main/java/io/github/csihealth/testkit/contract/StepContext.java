@@ -47,7 +47,7 @@ record StepContext(
         && options.isEnabled(WRITES_HAVE_A_PRECONDITION)) {
       rule = WRITES_HAVE_A_PRECONDITION;
     }
-    var convergence = new Convergence(environment, controller, checker, rule, options);
+    var convergence = new Convergence(environment, controller, claims, checker, rule, options);
     return new StepContext(
         environment, controller, claims, checker, convergence, options, step, rule);
   }
