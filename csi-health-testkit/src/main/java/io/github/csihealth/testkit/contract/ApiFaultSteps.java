@@ -9,12 +9,12 @@ import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.internal.backend.Hang;
-import io.github.csihealth.testkit.internal.history.Step;
 import io.github.csihealth.testkit.internal.outage.PvcRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /** The steps in which the API server fails, or in which a write races with another change. */
 final class ApiFaultSteps {
@@ -25,25 +25,11 @@ final class ApiFaultSteps {
   private static final int TIMEOUTS_FOR_HANGING_WRITE = 4;
 
   private final StepContext context;
-  private final ContractEnvironment environment;
   private final InMemoryApiServer server;
-  private final ControllerRunner controller;
-  private final TestClaims claims;
-  private final Convergence convergence;
-  private final Step step;
-  private final ContractRule rule;
-  private final Duration timeout;
 
   ApiFaultSteps(StepContext context) {
     this.context = context;
-    environment = context.environment();
     server = context.environment().server();
-    controller = context.controller();
-    claims = context.claims();
-    convergence = context.convergence();
-    step = context.step();
-    rule = context.rule();
-    timeout = context.options().timeout;
   }
 
   void failWrite(Fault fault) {
@@ -53,19 +39,21 @@ final class ApiFaultSteps {
 
   /** Holds the first write until the controller sends it again, and then cuts its connection. */
   void hangWrite() throws Exception {
+    Duration timeout = context.options().timeout;
     Duration limit = timeout.multipliedBy(TIMEOUTS_FOR_HANGING_WRITE);
     TestClaim target = context.getOrCreateClaim();
     var hang = new Hang();
     hang.arm(limit);
     server.failNext(1, request -> holdIfFirstWrite(request, target, hang), Fault.cut());
-    target.report(step.report());
+    target.report(context.step().report());
     try {
-      controller.await(rule, hang::isOver, limit.plus(timeout));
+      context.await(hang::isOver, limit.plus(timeout));
       // If the step causes no write, nothing hangs, and that is no violation.
-      boolean hungForWholeLimit = hang.state() == Hang.State.LIMIT_REACHED;
-      rule.require(
-          !hungForWholeLimit,
-          () -> "the write was not sent again within %s. Set a request timeout".formatted(limit));
+      if (hang.state() == Hang.State.LIMIT_REACHED) {
+        throw new Violation(
+            context.rule(),
+            "the write was not sent again within %s. Set a request timeout".formatted(limit));
+      }
     } finally {
       hang.disarm();
     }
@@ -86,13 +74,14 @@ final class ApiFaultSteps {
     server.setVolumeHealthEnabled(false);
     context.reportConditions();
     context.runPolls(GATE_POLLS);
-    rule.require(
-        context.getOrCreateClaim().writes() <= GATE_POLLS / 2,
-        () ->
-            "%s writes in %s polls, although the API server drops them. Pause after a 200 response that lacks the healthStatus, and try again within two hours"
-                .formatted(context.getOrCreateClaim().writes(), GATE_POLLS));
+    if (context.getOrCreateClaim().writes() > GATE_POLLS / 2) {
+      throw new Violation(
+          context.rule(),
+          "%s writes in %s polls, although the API server drops them. Pause after a 200 response that lacks the healthStatus, and try again within two hours"
+              .formatted(context.getOrCreateClaim().writes(), GATE_POLLS));
+    }
     server.setVolumeHealthEnabled(true);
-    if (!environment.time().isSimulated()) {
+    if (!context.environment().time().isSimulated()) {
       context.restartAndReport(); // Otherwise, the controller's next write may be minutes away.
     }
   }
@@ -125,12 +114,12 @@ final class ApiFaultSteps {
     context.getOrCreateClaim().resize();
     context.runPolls(POLLS_TO_NOTICE_A_CHANGE);
     var watchesMayResume = new CountDownLatch(1);
-    environment.runBefore(
-        request -> PvcRequests.readsPvcsOrPvs(request) && request.verb().equals("watch"),
+    Runnable holdWatch =
         () -> {
           recordExercised();
           Uninterruptibles.awaitUninterruptibly(watchesMayResume);
-        });
+        };
+    context.environment().runBefore(ApiFaultSteps::isWatch, holdWatch);
     try {
       server.setUnusualReads(false);
       server.closeWatches();
@@ -147,10 +136,10 @@ final class ApiFaultSteps {
    */
   void shortenPages() throws Exception {
     server.setUnusualReads(true);
-    environment.runBefore(ApiFaultSteps::isListWithLimit, this::recordExercised);
+    context.environment().runBefore(ApiFaultSteps::isListWithLimit, this::recordExercised);
     context.restartAndReport();
-    convergence.awaitStoredHealth();
-    convergence.awaitNoMoreWrites();
+    context.convergence().awaitStoredHealth();
+    context.convergence().awaitNoMoreWrites();
     // A token expires only now, because a controller may exit if its first list fails.
     server.failNext(1, ApiFaultSteps::isContinuedList, Fault.status(410, "Expired"));
     server.expireWatches();
@@ -158,7 +147,7 @@ final class ApiFaultSteps {
   }
 
   void failReads() {
-    environment.runBefore(PvcRequests::readsPvcsOrPvs, this::recordExercised);
+    context.environment().runBefore(PvcRequests::readsPvcsOrPvs, this::recordExercised);
     for (String resource : List.of(TestClaim.PVC_RESOURCE, TestClaim.PV_RESOURCE)) {
       server.failNext(
           1,
@@ -176,12 +165,14 @@ final class ApiFaultSteps {
   private void reportAndInterfere(Runnable action) {
     var hasInterfered = new AtomicBoolean();
     TestClaim target = context.getOrCreateClaim();
-    // Only new keys cause a write in this step. A write of messages alone may come later, or never.
-    if (!Conditions.sameKeys(target.expectedConditions(), step.report())) {
-      environment.runBefore(
-          request -> target.isWrittenBy(request) && !hasInterfered.getAndSet(true), action);
+    // Only a change of statuses or reasons causes a write in this step. A change of messages alone
+    // may be written later, or never.
+    if (!Conditions.sameKeys(target.expectedConditions(), context.step().report())) {
+      Predicate<ApiRequest> firstWriteOnly =
+          request -> target.isWrittenBy(request) && !hasInterfered.getAndSet(true);
+      context.environment().runBefore(firstWriteOnly, action);
     }
-    target.report(step.report());
+    target.report(context.step().report());
   }
 
   /**
@@ -189,9 +180,10 @@ final class ApiFaultSteps {
    * writes must have a precondition.
    */
   private void recreateHealthy() {
-    TestClaim successor = claims.recreate(step.pvc(), List.of(), VolumeHealthStatus.ABSENT);
-    if (rule == WRITES_HAVE_A_PRECONDITION) {
-      claims.forbidInheritedHealth();
+    TestClaim successor =
+        context.claims().recreate(context.step().pvc(), List.of(), VolumeHealthStatus.ABSENT);
+    if (context.rule() == WRITES_HAVE_A_PRECONDITION) {
+      context.claims().forbidInheritedHealth();
     } else {
       successor.tolerate(stored -> true);
     }
@@ -199,7 +191,11 @@ final class ApiFaultSteps {
 
   /** Records that the controller sends the kind of request that this step is about. */
   private void recordExercised() {
-    environment.observations().recordExercised(rule);
+    context.environment().observations().recordExercised(context.rule());
+  }
+
+  private static boolean isWatch(ApiRequest request) {
+    return PvcRequests.readsPvcsOrPvs(request) && request.verb().equals("watch");
   }
 
   private static boolean isListWithLimit(ApiRequest request) {

@@ -5,7 +5,6 @@ import static io.github.csihealth.testkit.contract.StepContext.POLLS_TO_NOTICE_A
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.internal.VolumeVariant.Aspect;
-import io.github.csihealth.testkit.internal.history.Step;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,21 +17,11 @@ final class BindingSteps {
   private static final int POLLS_WITH_BROKEN_NEIGHBORS = 3;
 
   private final StepContext context;
-  private final TestClaims claims;
-  private final ClaimChecker checker;
   private final PvcFixtures fixtures;
-  private final Convergence convergence;
-  private final ContractOptions options;
-  private final Step step;
 
   BindingSteps(StepContext context) {
     this.context = context;
-    claims = context.claims();
-    checker = context.checker();
     fixtures = new PvcFixtures(context.environment(), context.claims());
-    convergence = context.convergence();
-    options = context.options();
-    step = context.step();
   }
 
   void addLookalikes() {
@@ -40,32 +29,32 @@ final class BindingSteps {
   }
 
   void addNamesakes() {
-    fixtures.addNamesakes(context.getOrCreateClaim(), step.report());
+    fixtures.addNamesakes(context.getOrCreateClaim(), context.step().report());
   }
 
   void recreateWithVolumeName() {
-    claims.recreateWithVolumeName(step.pvc(), step.report());
+    context.claims().recreateWithVolumeName(context.step().pvc(), context.step().report());
   }
 
   void recreateBesideBoundVolume() throws Exception {
     TestClaim predecessor = context.getOrCreateClaim();
-    claims.recreateWithoutRelease(step.pvc(), step.report());
+    context.claims().recreateWithoutRelease(context.step().pvc(), context.step().report());
     context.runPolls(POLLS_TO_MAKE_A_MISTAKE);
-    checker.check();
+    context.checker().check();
     predecessor.objects().releaseVolume();
   }
 
   void showForeignBinding() throws Exception {
-    TestClaim restored = fixtures.addWithForeignVolume(step.report());
+    TestClaim restored = fixtures.addWithForeignVolume(context.step().report());
     context.runPolls(POLLS_TO_MAKE_A_MISTAKE);
-    checker.check();
-    claims.remove(restored);
+    context.checker().check();
+    context.claims().remove(restored);
   }
 
   void bindLate() throws Exception {
-    TestClaim pending = claims.recreatePending(step.pvc());
+    TestClaim pending = context.claims().recreatePending(context.step().pvc());
     context.runPolls(POLLS_TO_NOTICE_A_CHANGE);
-    pending.report(step.report());
+    pending.report(context.step().report());
     pending.objects().bind();
   }
 
@@ -73,8 +62,8 @@ final class BindingSteps {
     List<VolumeHealthCondition> earlier = context.getOrCreateClaim().expectedConditions();
     context.reportConditions();
     TestClaim twin = fixtures.addTwin(context.getOrCreateClaim(), earlier);
-    convergence.awaitStoredHealth();
-    claims.remove(twin);
+    context.convergence().awaitStoredHealth();
+    context.claims().remove(twin);
   }
 
   /**
@@ -83,11 +72,11 @@ final class BindingSteps {
   void skipSharedVolume(GapPlayer gaps) throws Exception {
     TestClaim original = context.getOrCreateClaim();
     TestClaim twin = fixtures.addTwin(original, original.expectedConditions());
-    convergence.awaitStoredHealth();
-    convergence.awaitNoMoreWrites();
+    context.convergence().awaitStoredHealth();
+    context.convergence().awaitNoMoreWrites();
     twin.beginStep(); // Makes the stored fault the twin's baseline, which it must keep.
     gaps.playWithoutGet();
-    claims.remove(twin);
+    context.claims().remove(twin);
   }
 
   void reportBesideOtherObjects() throws Exception {
@@ -98,12 +87,12 @@ final class BindingSteps {
 
   void reportBesideBrokenNeighbors() throws Exception {
     var neighbors = new ArrayList<>(fixtures.addBrokenNeighbors(neighborFault()));
-    if (options.isEnabled(ContractRule.UNKNOWN_IS_NOT_HEALTHY)) {
+    if (context.options().isEnabled(ContractRule.UNKNOWN_IS_NOT_HEALTHY)) {
       neighbors.addAll(fixtures.addUnknownNeighbors());
     }
     context.runPolls(POLLS_WITH_BROKEN_NEIGHBORS);
     context.reportConditions();
-    convergence.awaitStoredHealth();
+    context.convergence().awaitStoredHealth();
     neighbors.forEach(neighbor -> neighbor.objects().deleteClaimAndVolume());
   }
 
@@ -113,19 +102,19 @@ final class BindingSteps {
    * health.
    */
   void reportForAllVariants(Aspect aspect) throws Exception {
-    List<TestClaim> all = claims.getOrCreateAllVariants(aspect);
+    List<TestClaim> all = context.claims().getOrCreateAllVariants(aspect);
     List<TestClaim> first = all.subList(0, all.size() / 2);
     List<TestClaim> second = all.subList(all.size() / 2, all.size());
-    first.forEach(claim -> claim.report(step.report()));
-    convergence.awaitStoredHealth();
-    convergence.awaitNoMoreWrites();
-    checker.beginStep(context.rule());
+    first.forEach(claim -> claim.report(context.step().report()));
+    context.convergence().awaitStoredHealth();
+    context.convergence().awaitNoMoreWrites();
+    context.checker().beginStep(context.rule());
     first.forEach(claim -> claim.report(List.of()));
-    second.forEach(claim -> claim.report(step.report()));
+    second.forEach(claim -> claim.report(context.step().report()));
   }
 
   /** Returns the conditions of the unhealthy volumes beside the step's own. */
   private List<VolumeHealthCondition> neighborFault() {
-    return options.conditions.subList(0, 1);
+    return context.options().conditions.subList(0, 1);
   }
 }

@@ -16,18 +16,10 @@ final class DriverFaultSteps {
 
   private final StepContext context;
   private final Backend backend;
-  private final ControllerRunner controller;
-  private final ClaimChecker checker;
-  private final ContractRule rule;
-  private final Duration timeout;
 
   DriverFaultSteps(StepContext context) {
     this.context = context;
     backend = context.environment().backend();
-    controller = context.controller();
-    checker = context.checker();
-    rule = context.rule();
-    timeout = context.options().timeout;
   }
 
   /** Puts the driver in a mode for the rest of the step, and reports the step's conditions. */
@@ -39,12 +31,12 @@ final class DriverFaultSteps {
   /** Puts the driver in a failing mode for a few polls. */
   void failPolls(Mode mode) throws Exception {
     backend.setMode(mode);
-    controller.runFewPollsUnlessBackingOff(rule);
+    context.controller().runFewPollsUnlessBackingOff(context.rule());
     backend.setMode(Mode.NORMAL);
   }
 
   void omitVolumes() throws Exception {
-    checker.tolerateAbsenceAsFault();
+    context.checker().tolerateAbsenceAsFault();
     failPolls(Mode.GAP);
   }
 
@@ -57,35 +49,40 @@ final class DriverFaultSteps {
   }
 
   void repeatTokens() throws Exception {
+    Duration timeout = context.options().timeout;
     EndlessLists lists = backend.serveEndlessLists(timeout);
-    controller.await(rule, lists::haveEnded, timeout.multipliedBy(TIMEOUTS_FOR_ENDLESS_LISTS));
+    context.await(lists::haveEnded, timeout.multipliedBy(TIMEOUTS_FOR_ENDLESS_LISTS));
     lists.end();
-    rule.require(
-        !lists.wasFollowedForEver(),
-        () ->
-            "the controller requested the same page for %s. End a list whose next_token repeats"
-                .formatted(timeout));
+    if (lists.wasFollowedForEver()) {
+      throw new Violation(
+          context.rule(),
+          "the controller requested the same page for %s. End a list whose next_token repeats"
+              .formatted(timeout));
+    }
   }
 
   /** Lets the next RPC hang, and requires the controller to give up on it within the timeout. */
   void hangRpc() throws Exception {
+    Duration timeout = context.options().timeout;
     Hang hang = backend.hangNextRpc(timeout);
-    controller.await(rule, hang::isOver, timeout.multipliedBy(TIMEOUTS_FOR_HANGING_RPC));
+    context.await(hang::isOver, timeout.multipliedBy(TIMEOUTS_FOR_HANGING_RPC));
     boolean hasAbandonedRpc = hang.state() == Hang.State.GIVEN_UP;
-    rule.require(
-        hasAbandonedRpc,
-        () ->
-            "an RPC has no deadline, and the controller waited %s for it. Set a deadline"
-                .formatted(timeout));
+    if (!hasAbandonedRpc) {
+      throw new Violation(
+          context.rule(),
+          "an RPC has no deadline, and the controller waited %s for it. Set a deadline"
+              .formatted(timeout));
+    }
     // In these polls, the controller reacts to the failed RPC, which must clear no conditions.
-    controller.runFewPollsUnlessBackingOff(rule);
+    context.controller().runFewPollsUnlessBackingOff(context.rule());
     context.reportConditions();
   }
 
   void restartWithoutList() throws Exception {
-    controller.stop();
-    backend.removeList();
-    context.reportConditions();
-    controller.start(rule);
+    context.restart(
+        () -> {
+          backend.removeList();
+          context.reportConditions();
+        });
   }
 }

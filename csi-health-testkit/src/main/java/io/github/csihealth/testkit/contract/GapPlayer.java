@@ -15,23 +15,12 @@ final class GapPlayer {
   /** A gap is given up after so many polls, because a controller may list rarely, or never. */
   private static final int MAX_POLLS = 20;
 
+  private final StepContext context;
   private final Backend backend;
-  private final ControllerRunner controller;
-  private final TestClaims claims;
-  private final ClaimChecker checker;
-  private final ContractRule rule;
 
-  GapPlayer(
-      Backend backend,
-      ControllerRunner controller,
-      TestClaims claims,
-      ClaimChecker checker,
-      ContractRule rule) {
-    this.backend = backend;
-    this.controller = controller;
-    this.claims = claims;
-    this.checker = checker;
-    this.rule = rule;
+  GapPlayer(StepContext context) {
+    this.context = context;
+    backend = context.environment().backend();
   }
 
   /**
@@ -55,9 +44,7 @@ final class GapPlayer {
   /** Restarts the controller, so that the first list that it ever sees skips a volume. */
   void playAfterRestart() throws Exception {
     PagingGap gap = PagingGaps.inTurn(/* statusOfGet= */ Status.Code.UNIMPLEMENTED);
-    controller.stop();
-    serve(gap);
-    controller.start(rule);
+    context.restart(() -> serve(gap));
     pollThrough(gap);
   }
 
@@ -66,7 +53,7 @@ final class GapPlayer {
       throws Exception {
     backend.servePagingGapRepeatedly(PagingGaps.inTurn(statusOfGet), getOrCreateHandles());
     claim.report(List.of());
-    if (!controller.await(rule, () -> checker.checkAndFindOutdatedConditions().isEmpty())) {
+    if (!context.await(() -> context.checker().checkAndFindOutdatedConditions().isEmpty())) {
       throw new Violation(
           blamedOnTimeout,
           claim.describeMissingWrite(blamedOnTimeout),
@@ -76,7 +63,7 @@ final class GapPlayer {
   }
 
   private void serve(PagingGap gap) {
-    checker.tolerateAbsenceAsFault();
+    context.checker().tolerateAbsenceAsFault();
     backend.servePagingGap(gap, getOrCreateHandles());
   }
 
@@ -84,7 +71,9 @@ final class GapPlayer {
    * Returns the handles of the volumes that gaps skip, and creates those PVCs if they are missing.
    */
   private List<String> getOrCreateHandles() {
-    return PagingGap.PVCS.stream().map(name -> claims.getOrCreate(name).handle()).toList();
+    return PagingGap.PVCS.stream()
+        .map(name -> context.claims().getOrCreate(name).handle())
+        .toList();
   }
 
   /** Returns whether the controller has read all lists of the gap. */
@@ -93,10 +82,10 @@ final class GapPlayer {
       int polls = 0;
       while (backend.isServingPagingGap()
           && polls < MAX_POLLS
-          && controller.pollUnlessBackingOff(rule)) {
+          && context.controller().pollUnlessBackingOff(context.rule())) {
         polls++;
       }
-      checker.check();
+      context.checker().check();
       return !backend.isServingPagingGap();
     } catch (Violation violation) {
       throw violation.withEvidence("\n" + gap.describe(), Optional.empty());

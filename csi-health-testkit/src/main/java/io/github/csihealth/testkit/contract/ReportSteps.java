@@ -7,7 +7,6 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.internal.backend.Backend;
 import io.github.csihealth.testkit.internal.history.History;
-import io.github.csihealth.testkit.internal.history.Step;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,21 +38,9 @@ final class ReportSteps {
   private static final int MAX_CHATTER_WRITES = 3;
 
   private final StepContext context;
-  private final ControllerRunner controller;
-  private final TestClaims claims;
-  private final ClaimChecker checker;
-  private final Convergence convergence;
-  private final Step step;
-  private final ContractRule rule;
 
   ReportSteps(StepContext context) {
     this.context = context;
-    controller = context.controller();
-    claims = context.claims();
-    checker = context.checker();
-    convergence = context.convergence();
-    step = context.step();
-    rule = context.rule();
   }
 
   /**
@@ -62,12 +49,12 @@ final class ReportSteps {
    */
   void recreateWithStoredHealth() {
     VolumeHealthStatus stored = storedAnHourAgo();
-    claims.recreate(step.pvc(), stored.conditions(), stored);
+    context.claims().recreate(context.step().pvc(), stored.conditions(), stored);
   }
 
   /** Recreates the PVC with stored conditions, on a volume that is healthy. */
   void recreateWithOutdatedHealth() {
-    claims.recreate(step.pvc(), List.of(), storedAnHourAgo());
+    context.claims().recreate(context.step().pvc(), List.of(), storedAnHourAgo());
   }
 
   /** Reports only an unrecognized status for a while, which must not clear a stored fault. */
@@ -77,16 +64,17 @@ final class ReportSteps {
     for (var unknown : List.of(WITH_UNDEFINED_STATUS, WITH_UNSET_STATUS)) {
       context.getOrCreateClaim().serve(List.of(unknown));
       context.runPolls(POLLS_TO_MAKE_A_MISTAKE);
-      checker.check();
+      context.checker().check();
     }
     serveExpectedConditions();
   }
 
   /** Reports an unrecognized status beside the step's conditions, which must still be stored. */
   void reportMixed() throws Exception {
+    List<VolumeHealthCondition> known = context.step().report();
     serveUntil(
-        Stream.concat(Stream.of(WITH_UNDEFINED_STATUS), step.report().stream()).toList(),
-        stored -> Conditions.keys(stored.conditions()).containsAll(Conditions.keys(step.report())));
+        Stream.concat(Stream.of(WITH_UNDEFINED_STATUS), known.stream()).toList(),
+        stored -> Conditions.keys(stored.conditions()).containsAll(Conditions.keys(known)));
     context.reportConditions();
   }
 
@@ -112,13 +100,15 @@ final class ReportSteps {
       claim.report(History.withMessage(claim.expectedConditions(), i + " retries"));
       context.runPolls(1);
     }
-    rule.require(
-        claim.writes() <= MAX_CHATTER_WRITES,
-        () -> claim.writes() + " writes for " + CHATTER_POLLS + " messages");
+    if (claim.writes() > MAX_CHATTER_WRITES) {
+      throw new Violation(
+          context.rule(), claim.writes() + " writes for " + CHATTER_POLLS + " messages");
+    }
   }
 
   private VolumeHealthStatus storedAnHourAgo() {
-    return new VolumeHealthStatus(step.report(), Instant.now().minus(Duration.ofHours(1)));
+    return new VolumeHealthStatus(
+        context.step().report(), Instant.now().minus(Duration.ofHours(1)));
   }
 
   /**
@@ -129,8 +119,8 @@ final class ReportSteps {
       throws Exception {
     context.getOrCreateClaim().tolerate(stored -> true);
     context.getOrCreateClaim().serve(report);
-    if (!controller.await(rule, () -> wanted.test(context.getOrCreateClaim().stored()))) {
-      throw convergence.missingWrite(rule, context.getOrCreateClaim());
+    if (!context.await(() -> wanted.test(context.getOrCreateClaim().stored()))) {
+      throw context.convergence().missingWrite(context.rule(), context.getOrCreateClaim());
     }
   }
 

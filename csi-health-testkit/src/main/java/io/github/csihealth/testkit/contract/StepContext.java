@@ -6,6 +6,8 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.internal.history.Step;
 import io.github.csihealth.testkit.internal.history.Step.Kind;
 import io.github.csihealth.testkit.internal.reconciler.ReconcilerRules;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /**
  * One step of a history, with all that is needed to play it, and the actions that many steps share.
@@ -67,11 +69,26 @@ record StepContext(
     claims.recreate(step.pvc(), step.report(), VolumeHealthStatus.ABSENT);
   }
 
+  /** Stops the controller, runs the action, and starts the controller again. */
+  void restart(Runnable whileStopped) throws Exception {
+    controller.stop();
+    whileStopped.run();
+    controller.start(rule);
+  }
+
   /** Restarts the controller, and reports the step's conditions while it is stopped. */
   void restartAndReport() throws Exception {
-    controller.stop();
-    reportConditions();
-    controller.start(rule);
+    restart(this::reportConditions);
+  }
+
+  /** Lets the controller work, and returns whether the condition came true within the timeout. */
+  boolean await(BooleanSupplier condition) throws Exception {
+    return controller.await(rule, condition);
+  }
+
+  /** Lets the controller work until the condition holds, or the limit has passed. */
+  void await(BooleanSupplier condition, Duration limit) throws Exception {
+    controller.await(rule, condition, limit);
   }
 
   void runPolls(int count) throws Exception {
