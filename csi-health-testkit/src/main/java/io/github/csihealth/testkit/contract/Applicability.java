@@ -104,7 +104,7 @@ final class Applicability {
     }
     if (rule == ContractRule.REPORTS_ARE_NOT_DELAYED) {
       Assumptions.assumeFalse(
-          controller.needsRealTime(),
+          controller.waiter().needsRealTime(),
           "it needs a stepped controller on the environment's clock, without an informer");
     }
     if (REQUIRED_REQUESTS.containsKey(rule)) {
@@ -146,7 +146,7 @@ final class Applicability {
       return true;
     }
     // Restarting a process takes seconds, so only the tests of single rules do that.
-    boolean isSlow = kind.isSlow() || (kind.restarts() && !controller.isStepped());
+    boolean isSlow = kind.isSlow() || (kind.restarts() && !controller.lifecycle().isStepped());
     return kindSuitsController(kind)
         && options.isEnabled(kind.rule())
         && !isSlow

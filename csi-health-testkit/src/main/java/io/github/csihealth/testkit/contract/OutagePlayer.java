@@ -98,7 +98,7 @@ final class OutagePlayer {
 
   void play() throws Exception {
     prepare();
-    controller.setRestartsAfterExit(outage.excusesAnExit());
+    controller.lifecycle().setRestartsAfterExit(outage.excusesAnExit());
     try {
       disrupt();
       convergence.awaitStoredHealthAfterBackoff();
@@ -111,13 +111,13 @@ final class OutagePlayer {
       changeEveryVolume();
     } finally {
       active.end();
-      controller.setRestartsAfterExit(false);
+      controller.lifecycle().setRestartsAfterExit(false);
     }
   }
 
   private void prepare() throws Exception {
     if (outage.cause().needsDriverWithoutList()) {
-      controller.stop();
+      controller.lifecycle().stop();
       environment.backend().removeList();
       controller.start(rule);
     }
@@ -129,7 +129,7 @@ final class OutagePlayer {
 
   private void disrupt() throws Exception {
     if (outage.onset() == Outage.Onset.BEFORE_START) {
-      controller.stop();
+      controller.lifecycle().stop();
     }
     active.begin();
     report(Course::atOnset);
@@ -152,7 +152,7 @@ final class OutagePlayer {
    */
   private void launchAndAwaitFirstFailure() throws Exception {
     environment.backend().resetPolls();
-    controller.launch();
+    controller.lifecycle().launch();
     controller.await(
         rule,
         () ->
@@ -191,14 +191,14 @@ final class OutagePlayer {
 
   /** Whether the outage fails the reads of an informer, which retries in real time. */
   private boolean hitsAnInformer() {
-    return outage.cause() == Outage.Cause.FAILED_READS && controller.hasInformer();
+    return outage.cause() == Outage.Cause.FAILED_READS && controller.informer().hasWatched();
   }
 
   /** Lets the controller work once per poll, at growing simulated intervals. */
   private void stepThrough(int polls) throws Exception {
     for (int round = 0; round < polls; round++) {
       active.extend();
-      controller.work(rule, interval);
+      controller.waiter().work(rule, interval);
       interval = Comparators.min(interval.multipliedBy(2), MAX_INTERVAL);
     }
   }

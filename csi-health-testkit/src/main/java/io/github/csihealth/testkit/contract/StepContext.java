@@ -71,7 +71,7 @@ record StepContext(
 
   /** Stops the controller, runs the action, and starts the controller again. */
   void restart(Runnable whileStopped) throws Exception {
-    controller.stop();
+    controller.lifecycle().stop();
     whileStopped.run();
     controller.start(rule);
   }

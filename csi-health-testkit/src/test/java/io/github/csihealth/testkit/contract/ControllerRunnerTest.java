@@ -168,7 +168,7 @@ class ControllerRunnerTest {
     standStillFor(Duration.ofMillis(1));
     assertThat(outwaitsAPause()).isTrue();
 
-    runner.stopWaitingIfStoodStill();
+    runner.waiter().stopWaitingIfStoodStill();
     assertThat(outwaitsAPause()).isFalse();
   }
 
@@ -177,7 +177,7 @@ class ControllerRunnerTest {
     start(FOR_EVER, () -> {});
     standStillFor(Duration.ofMillis(1));
 
-    runner.stopWaitingIfStoodStill();
+    runner.waiter().stopWaitingIfStoodStill();
     assertThat(outwaitsAPause()).isTrue();
   }
 
