@@ -14,6 +14,9 @@ final class DriverFaultSteps {
   /** How many timeouts to wait for an RPC to begin, and to hang for up to one timeout. */
   private static final int TIMEOUTS_FOR_HANGING_RPC = 3;
 
+  /** How many polls a controller gets to react to a failure of the driver. */
+  private static final int POLLS_TO_REACT_TO_A_FAILURE = 3;
+
   private final StepContext context;
   private final Backend backend;
 
@@ -31,7 +34,7 @@ final class DriverFaultSteps {
   /** Puts the driver in a failing mode for a few polls. */
   void failPolls(Mode mode) throws Exception {
     backend.setMode(mode);
-    context.controller().runFewPollsUnlessBackingOff(context.rule());
+    context.controller().runPollsUnlessBackingOff(context.rule(), POLLS_TO_REACT_TO_A_FAILURE);
     backend.setMode(Mode.NORMAL);
   }
 
@@ -74,7 +77,7 @@ final class DriverFaultSteps {
               .formatted(timeout));
     }
     // In these polls, the controller reacts to the failed RPC, which must clear no conditions.
-    context.controller().runFewPollsUnlessBackingOff(context.rule());
+    context.controller().runPollsUnlessBackingOff(context.rule(), POLLS_TO_REACT_TO_A_FAILURE);
     context.reportConditions();
   }
 
