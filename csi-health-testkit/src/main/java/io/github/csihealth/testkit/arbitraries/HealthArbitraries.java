@@ -52,9 +52,7 @@ import net.jqwik.api.Tuple;
  *   <li>Storage health: {@link StorageHealthCondition}, {@link StorageHealthReport}, {@link
  *       StorageHealthStatus} and {@link StorageUpdate}.
  *   <li>Kubernetes objects: {@link Claim}, {@link PersistentVolume}, {@link Pod} and {@link
- *       CsiNode}. A pod is running; {@link #podsInAnyPhase} gives the other phases too. These
- *       objects are generated separately, and do not refer to each other. For a pod, a PVC and a
- *       PersistentVolume that do, use {@code TestCluster.Volume}.
+ *       CsiNode}.
  *   <li>CSI messages: {@link VolumeHealth}, {@link ControllerGetVolumeHealthResponse}, {@link
  *       ControllerListVolumeHealthResponse}, {@link NodeGetVolumeHealthResponse} and {@link
  *       NodeGetStorageHealthResponse}.
@@ -65,45 +63,49 @@ import net.jqwik.api.Tuple;
  * volumeUpdates(volumeStatuses(KubernetesVersion.V1_37))} limits the stored statuses to Kubernetes
  * v1.37; the default is v1.38.
  *
- * <h2>Generated values</h2>
+ * <h2>Valid and invalid values</h2>
  *
- * <p>Annotate a parameter with {@link Invalid} to get invalid values. Without it, values are valid,
- * except that one in six reports and {@code VolumeHealth} messages is built from invalid
- * conditions. Valid values stay valid while they shrink, and invalid ones stay invalid.
- *
- * <p>Add {@link WithFailedChecks} to also get partly unknown reports. Use it wherever your code can
- * get the reports of a poller or of {@link VolumeHealthReport#combine}. Without that annotation,
- * only {@link #volumeReportSeries} generates such reports. An update may have an unrecognized
- * condition beside known ones, but its report ignores that condition, and so is not partly unknown.
- *
- * <p>In jqwik's default run of 1,000 updates without that annotation, each of these occurs at least
- * about 20 times:
+ * <p>What a parameter gets depends on its type:
  *
  * <ul>
- *   <li>One field of one condition changes, or a reason changes only in case.
- *   <li>The report is equal or reordered, adds or removes a condition, or has 17 conditions. A
- *       report sorts its conditions and keeps 16, so test that with {@link VolumeUpdate#reported}.
- *   <li>A fault is followed by a healthy report, or by an unknown one.
- *   <li>The stored status is absent, {@code Healthy} or {@code Unknown}, has 16 conditions, or
- *       lacks a time.
+ *   <li>Reports and {@code VolumeHealth} messages are a mix. Five in six are built from valid
+ *       conditions, and one in six from invalid ones.
+ *   <li>All other types get only valid values.
  * </ul>
  *
- * <p>About six in seven reasons and messages are among a few, so that conditions often share one.
- * The others cover all characters and lengths that the API allows. The shortest and longest texts,
- * and lists of 0, 1, 15 and 16 conditions, are jqwik edge cases of the generators of conditions and
- * of their lists.
+ * <p>To get only invalid values, annotate the parameter with {@link Invalid}. Valid values stay
+ * valid while they shrink, and invalid ones stay invalid.
  *
- * <p>Boundary cases, such as 16 conditions or texts at their size limit, are frequent. Every field
- * that is optional in the API is sometimes missing, so a transition time can be null. Otherwise it
- * is at most a day before 2026-01-01T00:00:00Z, so use that time or a later one as the current
- * time. For older times and clock skew, use {@link #volumeStatuses(KubernetesVersion, Instant)} or
- * {@link #storageStatuses(KubernetesVersion, Instant)}.
+ * <h2>Partly unknown reports</h2>
  *
- * <p>Names vary, so read them from the generated object. A pod's volume is rarely named after its
- * PVC, and may be generic ephemeral, inline CSI, or a kind without health, such as a token. At
- * least one can have health. A volume may be mounted, used as a block device, used only by an init
- * container, or used by no container. Generated JSON also varies as it does between writers, for
- * example in the order of conditions.
+ * <p>A report is partly unknown if one of several checks has failed. Such reports come from a
+ * poller or from {@link VolumeHealthReport#combine}. If your code can get them, annotate the report
+ * or update parameter with {@link WithFailedChecks}, because it gets none by default. {@link
+ * #volumeReportSeries} includes them without any annotation.
+ *
+ * <h2>Texts, sizes and times</h2>
+ *
+ * <p>About six in seven reasons and messages come from a small set, so that conditions often share
+ * one. The others cover all characters and lengths that the API allows.
+ *
+ * <p>Boundary cases, such as 16 conditions or texts at their size limit, are frequent. The
+ * generators of conditions declare the shortest and longest texts as jqwik edge cases. The
+ * generators of lists do the same for 0, 1, 15 and 16 conditions.
+ *
+ * <p>Every field that is optional in the API is sometimes missing, so a transition time can be
+ * null. All other transition times are at most a day before 2026-01-01T00:00:00Z, so use that time
+ * or a later one as the current time. For older times and clock skew, use {@link
+ * #volumeStatuses(KubernetesVersion, Instant)} or {@link #storageStatuses(KubernetesVersion,
+ * Instant)}.
+ *
+ * <h2>Kubernetes objects</h2>
+ *
+ * <p>Objects are generated separately, and do not refer to each other. For a matching pod,
+ * PersistentVolumeClaim (PVC) and PersistentVolume, use {@code TestCluster.Volume}.
+ *
+ * <p>Names vary, so read them from the generated object. The JSON also varies as it does between
+ * writers, for example in the order of conditions. A {@code Pod} parameter gets the running pods
+ * that {@link #pods} describes. For the other phases, use {@link #podsInAnyPhase}.
  */
 public final class HealthArbitraries {
 
@@ -123,6 +125,21 @@ public final class HealthArbitraries {
    * The input of one reconciliation: stored volume health, and the conditions that the driver
    * reports next. As a {@code @ForAll} parameter, the report is usually equal or close to the
    * stored status. With {@link Invalid}, the reported conditions are invalid and unrelated to it.
+   *
+   * <p>In jqwik's default run of 1,000 updates without {@link WithFailedChecks}, each of these
+   * occurs at least about 20 times:
+   *
+   * <ul>
+   *   <li>One field of one condition changes, or a reason changes only in case.
+   *   <li>The report is equal or reordered, adds or removes a condition, or has 17 conditions. A
+   *       report sorts its conditions and keeps 16, so test order and size with {@link #reported}.
+   *   <li>A fault is followed by a healthy report, or by an unknown one.
+   *   <li>The stored status is absent, {@code Healthy} or {@code Unknown}, has 16 conditions, or
+   *       lacks a time.
+   * </ul>
+   *
+   * <p>The driver may report an unrecognized condition beside known ones. {@link #report} ignores
+   * that condition, so it does not make the report partly unknown.
    *
    * @param stored the status that Kubernetes currently stores
    * @param reported the reported conditions, in the driver's order. There may be more than 16
@@ -152,6 +169,7 @@ public final class HealthArbitraries {
    * The input of one reconciliation: stored storage health, and the conditions that the driver
    * reports next. As a {@code @ForAll} parameter, the report is usually equal or close to the
    * stored status. With {@link Invalid}, the reported conditions are invalid and unrelated to it.
+   * {@link VolumeUpdate} describes the generated cases, which are the same for storage.
    *
    * @param stored the status that Kubernetes currently stores
    * @param reported the reported conditions, in the driver's order. There may be more than 16
@@ -468,6 +486,11 @@ public final class HealthArbitraries {
   /**
    * Generates running pods with one to three volumes, whose health comes from the given generator.
    * They do not match the generated PVCs; {@code TestCluster.Volume} has a matching set.
+   *
+   * <p>A pod's volume is rarely named after its PVC. A volume may also be generic ephemeral, inline
+   * CSI, or of a kind without health, such as a token, but each pod has at least one volume that
+   * can have health. A volume may be mounted, used as a block device, used only by an init
+   * container, or used by no container.
    */
   public static Arbitrary<Pod> pods(Arbitrary<VolumeHealthStatus> statuses) {
     return podJson(statuses, KubernetesVersion.V1_38).map(Pod::parse);
