@@ -20,12 +20,17 @@ final class ClaimObjects {
   private static final String CLUSTER_SCOPE = "";
 
   private final InMemoryApiServer server;
-  private final String driverName;
+
+  /** The driver whose volumes the controller under test monitors. */
+  private final String monitoredDriver;
+
   private final String namespace;
   private final String name;
   private final String handle;
   private final VolumeVariant variant;
   private final VolumeObjects manifests;
+
+  /** The name of the PV that this class creates, changes and deletes. */
   private String volumeName;
 
   /**
@@ -41,7 +46,7 @@ final class ClaimObjects {
       int number,
       VolumeVariant variant) {
     server = environment.server();
-    driverName = environment.driverName();
+    monitoredDriver = environment.driverName();
     this.namespace = namespace;
     this.name = name;
     this.handle = handle;
@@ -70,23 +75,37 @@ final class ClaimObjects {
     return volumeName;
   }
 
-  /** Call this before the PV is created. */
+  /** Replaces the generated name of the PV. Call this before the PV is created. */
   void setVolumeName(String volumeName) {
     this.volumeName = volumeName;
   }
 
-  void createVolume(String driver, String phase) {
-    ObjectNode volume = manifests.volume(volumeName, driver, handle, phase);
-    server.create(variant.adaptVolume(volume, driver).toString());
+  /**
+   * Creates the PV.
+   *
+   * @param csiDriver its {@code spec.csi.driver}, which need not be the monitored driver
+   */
+  void createVolume(String csiDriver, String phase) {
+    ObjectNode volume = manifests.volume(volumeName, csiDriver, handle, phase);
+    server.create(variant.adaptVolume(volume, csiDriver).toString());
   }
 
-  /** Creates the PVC with its health in one write, so that a controller never sees it without. */
-  void createClaim(String specVolumeName, String phase, VolumeHealthStatus health) {
-    ObjectNode claim = manifests.claim(specVolumeName, phase, health);
-    server.create(variant.adaptClaim(claim, driverName).toString());
+  /**
+   * Creates the PVC and its health in one write, so that a controller never sees the PVC without
+   * that health.
+   *
+   * @param requestedPv the PVC's {@code spec.volumeName}, or empty for none. It need not be this
+   *     object's PV: a fixture can name the PV of another PVC, or one that does not exist
+   */
+  void createClaim(String requestedPv, String phase, VolumeHealthStatus health) {
+    ObjectNode claim = manifests.claim(requestedPv, phase, health);
+    server.create(variant.adaptClaim(claim, monitoredDriver).toString());
   }
 
-  /** Deletes the PVC or the PV if the variant is Terminating. A finalizer then keeps the object. */
+  /**
+   * Deletes the PVC or the PV, if the variant calls for that object to be Terminating. A finalizer
+   * then keeps the object.
+   */
   void beginTerminationOfVariant() {
     if (variant.state() == VolumeVariant.State.TERMINATING) {
       server.delete(PVC_RESOURCE, namespace, name);
@@ -97,7 +116,7 @@ final class ClaimObjects {
 
   /** Creates the PV and binds the Pending PVC to it, in the order of dynamic provisioning. */
   void bind() {
-    createVolume(driverName, "Pending");
+    createVolume(monitoredDriver, "Pending");
     server.patchStatus(
         PV_RESOURCE, CLUSTER_SCOPE, volumeName, "{\"status\": {\"phase\": \"Bound\"}}");
     server.patch(
@@ -125,11 +144,15 @@ final class ClaimObjects {
     purge(PV_RESOURCE, CLUSTER_SCOPE, volumeName);
   }
 
-  /** Deletes an object if it exists, even if it has finalizers. */
-  private void purge(String resource, String inNamespace, String object) {
-    server.delete(resource, inNamespace, object);
-    if (server.get(resource, inNamespace, object).isPresent()) {
-      server.patch(resource, inNamespace, object, "{\"metadata\": {\"finalizers\": null}}");
+  /**
+   * Deletes an object if it exists, even if it has finalizers.
+   *
+   * @param scope the object's namespace, or {@link #CLUSTER_SCOPE}
+   */
+  private void purge(String resource, String scope, String objectName) {
+    server.delete(resource, scope, objectName);
+    if (server.get(resource, scope, objectName).isPresent()) {
+      server.patch(resource, scope, objectName, "{\"metadata\": {\"finalizers\": null}}");
     }
   }
 

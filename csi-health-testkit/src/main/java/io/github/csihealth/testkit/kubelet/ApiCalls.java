@@ -27,9 +27,9 @@ final class ApiCalls {
 
   ApiCalls(FakeKubelet.ApiServer server) {
     this.server = server;
-    // The version of an in-memory server is known without a request.
-    if (server instanceof HttpApiServer inMemory) {
-      version = inMemory.version();
+    // An HttpApiServer is created with the server's version, so no request for it is needed.
+    if (server instanceof HttpApiServer http) {
+      version = http.version();
     }
   }
 
