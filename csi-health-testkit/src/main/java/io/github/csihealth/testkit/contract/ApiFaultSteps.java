@@ -109,7 +109,8 @@ final class ApiFaultSteps {
    * @param meanwhile runs last, before new watches are let through
    */
   private void recreateUnwatched(Runnable meanwhile) throws Exception {
-    // With unusual reads, the server sends a bookmark after each change, such as this resize.
+    // First give the watches a bookmark, so that the controller may have to resume from one. With
+    // unusual reads, the server sends a bookmark after each change, such as this resize.
     server.setUnusualReads(true);
     context.getOrCreateClaim().resize();
     context.runPolls(POLLS_TO_NOTICE_A_CHANGE);
@@ -135,6 +136,8 @@ final class ApiFaultSteps {
    * that expires.
    */
   void shortenPages() throws Exception {
+    // Unusual reads also shorten the pages. They stay enabled until another step disables them, or
+    // the history ends.
     server.setUnusualReads(true);
     context.environment().runBefore(ApiFaultSteps::isListWithLimit, this::recordExercised);
     context.restartAndReport();

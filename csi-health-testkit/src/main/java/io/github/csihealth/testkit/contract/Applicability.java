@@ -71,7 +71,7 @@ final class Applicability {
         .flatMap(history -> history.steps().stream())
         .filter(this::stepSuitsController)
         .flatMap(step -> step.briefFaults().stream())
-        .map(fault -> fault.rule());
+        .map(Kind::rule);
   }
 
   /** Skips the test before it runs, if its rule cannot apply to this controller. */
@@ -114,9 +114,13 @@ final class Applicability {
     }
   }
 
-  /** Whether the rules about the fault of an outage are enabled. True if the step is no outage. */
+  /**
+   * Whether the rules about the fault of an outage are enabled; true if the step is no outage.
+   * Those are the rules of its <em>brief faults</em>, the kinds of steps that inject the same fault
+   * briefly.
+   */
   private boolean areRulesOfOutageEnabled(Step step) {
-    return step.briefFaults().stream().allMatch(fault -> options.isEnabled(fault.rule()));
+    return step.briefFaults().stream().allMatch(kind -> options.isEnabled(kind.rule()));
   }
 
   private boolean stepSuitsController(Step step) {

@@ -88,7 +88,7 @@ final class GapPlayer {
       context.checker().check();
       return !backend.isServingPagingGap();
     } catch (Violation violation) {
-      throw violation.withEvidence("\n" + gap.describe(), Optional.empty());
+      throw violation.withEvidence("\n" + gap.describe(), /* crash= */ Optional.empty());
     } finally {
       backend.endPagingGap();
     }

@@ -58,11 +58,7 @@ final class OutagePlayer {
       List<VolumeHealthCondition> atOnset,
       List<VolumeHealthCondition> halfway) {}
 
-  private final ContractEnvironment environment;
-  private final ControllerRunner controller;
-  private final TestClaims claims;
-  private final ClaimChecker checker;
-  private final Convergence convergence;
+  private final StepContext context;
   private final ContractRule rule;
   private final Outage outage;
   private final ActiveOutage active;
@@ -73,14 +69,11 @@ final class OutagePlayer {
   private Duration interval = FIRST_INTERVAL;
 
   OutagePlayer(StepContext context) {
-    environment = context.environment();
-    controller = context.controller();
-    claims = context.claims();
-    checker = context.checker();
-    convergence = context.convergence();
+    this.context = context;
     Step step = context.step();
     rule = step.kind().rule();
     outage = step.outage().orElseThrow();
+    ContractEnvironment environment = context.environment();
     active = new ActiveOutage(outage, environment.backend(), environment.server(), MAX_BLOCKING);
 
     List<VolumeHealthCondition> none = List.of();
@@ -98,42 +91,43 @@ final class OutagePlayer {
 
   void play() throws Exception {
     prepare();
-    controller.lifecycle().setRestartsAfterExit(outage.excusesAnExit());
+    context.controller().lifecycle().setRestartsAfterExit(outage.excusesAnExit());
     try {
       disrupt();
-      convergence.awaitStoredHealthAfterBackoff();
+      context.convergence().awaitStoredHealthAfterBackoff();
       active.end(); // An outage that happens once is still active here.
       if (outage.reportsChange()) {
         letOldRetriesBecomeDue();
       }
-      convergence.awaitNoMoreWrites();
-      convergence.awaitStoredHealth();
+      context.convergence().awaitNoMoreWrites();
+      context.convergence().awaitStoredHealth();
       changeEveryVolume();
     } finally {
       active.end();
-      controller.lifecycle().setRestartsAfterExit(false);
+      context.controller().lifecycle().setRestartsAfterExit(false);
     }
   }
 
   private void prepare() throws Exception {
     if (outage.cause().needsDriverWithoutList()) {
-      controller.lifecycle().stop();
-      environment.backend().removeList();
-      controller.start(rule);
+      context.controller().lifecycle().stop();
+      context.environment().backend().removeList();
+      context.controller().start(rule);
     }
     report(Course::before);
-    convergence.awaitStoredHealth();
-    convergence.awaitNoMoreWrites();
-    checker.beginStep(rule);
+    context.convergence().awaitStoredHealth();
+    context.convergence().awaitNoMoreWrites();
+    context.checker().beginStep(rule);
   }
 
   private void disrupt() throws Exception {
     if (outage.onset() == Outage.Onset.BEFORE_START) {
-      controller.lifecycle().stop();
+      context.controller().lifecycle().stop();
     }
     active.begin();
     report(Course::atOnset);
-    claims.recreate("is-new", mild, VolumeHealthStatus.ABSENT);
+    // This PVC first appears during the outage. It has no course, so its report never changes.
+    context.claims().recreate("is-new", mild, VolumeHealthStatus.ABSENT);
     launchAndAwaitFirstFailure();
 
     if (outage.length() == Outage.Length.ONCE) {
@@ -151,12 +145,15 @@ final class OutagePlayer {
    * requires neither a poll nor a failure, because the outage may keep a controller from polling.
    */
   private void launchAndAwaitFirstFailure() throws Exception {
-    environment.backend().resetPolls();
-    controller.lifecycle().launch();
-    controller.await(
-        rule,
-        () ->
-            active.attempts() > 0 || environment.backend().polls() > POLLS_WITHOUT_FAILED_REQUEST);
+    context.environment().backend().resetPolls();
+    context.controller().lifecycle().launch();
+    context
+        .controller()
+        .await(
+            rule,
+            () ->
+                active.attempts() > 0
+                    || context.environment().backend().polls() > POLLS_WITHOUT_FAILED_REQUEST);
   }
 
   /** Keeps the outage going for the time of this many polls, even if the controller backs off. */
@@ -167,10 +164,13 @@ final class OutagePlayer {
     if (retriesInRealTime()) {
       // In real time, wait for one failure per poll, or for these polls' share of REAL_LENGTH.
       long enoughMillis = REAL_LENGTH.toMillis() * polls / LASTING_POLLS;
-      controller.await(
-          rule,
-          () ->
-              active.attempts() >= enoughAttempts || elapsed.elapsed(MILLISECONDS) > enoughMillis);
+      context
+          .controller()
+          .await(
+              rule,
+              () ->
+                  active.attempts() >= enoughAttempts
+                      || elapsed.elapsed(MILLISECONDS) > enoughMillis);
     }
   }
 
@@ -180,25 +180,27 @@ final class OutagePlayer {
     var elapsed = Stopwatch.createStarted();
     stepThrough(POLLS_FOR_OLD_RETRIES);
     if (retriesInRealTime()) {
-      controller.await(
-          rule, () -> elapsed.elapsed(MILLISECONDS) > REAL_TIME_FOR_OLD_RETRIES.toMillis());
+      context
+          .controller()
+          .await(rule, () -> elapsed.elapsed(MILLISECONDS) > REAL_TIME_FOR_OLD_RETRIES.toMillis());
     }
   }
 
   private boolean retriesInRealTime() {
-    return !environment.time().isSimulated() || hitsAnInformer();
+    return !context.environment().time().isSimulated() || hitsAnInformer();
   }
 
   /** Whether the outage fails the reads of an informer, which retries in real time. */
   private boolean hitsAnInformer() {
-    return outage.cause() == Outage.Cause.FAILED_READS && controller.informer().hasWatched();
+    return outage.cause() == Outage.Cause.FAILED_READS
+        && context.controller().informer().hasWatched();
   }
 
   /** Lets the controller work once per poll, at growing simulated intervals. */
   private void stepThrough(int polls) throws Exception {
     for (int round = 0; round < polls; round++) {
       active.extend();
-      controller.waiter().work(rule, interval);
+      context.controller().waiter().work(rule, interval);
       interval = Comparators.min(interval.multipliedBy(2), MAX_INTERVAL);
     }
   }
@@ -208,14 +210,15 @@ final class OutagePlayer {
    * on, but that happens to store the right health.
    */
   private void changeEveryVolume() throws Exception {
-    checker.beginStep(rule);
+    context.checker().beginStep(rule);
     report(course -> course.halfway().isEmpty() ? mild : List.of());
-    convergence.awaitStoredHealthAfterBackoff();
+    context.convergence().awaitStoredHealthAfterBackoff();
   }
 
+  /** Reports the next phase of each course, even if the previous phase is not stored yet. */
   private void report(Function<Course, List<VolumeHealthCondition>> phase) {
     for (Course course : courses) {
-      claims.getOrCreate(course.pvc()).supersede(phase.apply(course));
+      context.claims().getOrCreate(course.pvc()).supersede(phase.apply(course));
     }
   }
 }
