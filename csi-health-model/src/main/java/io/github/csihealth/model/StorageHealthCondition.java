@@ -242,14 +242,6 @@ public record StorageHealthCondition(
         + (message.isEmpty() ? "" : ": " + message);
   }
 
-  /**
-   * Returns whether a result of {@link #toString} has the status {@code StorageHealthUnknown},
-   * which stands for a failed check.
-   */
-  static boolean isTextOfFailedCheck(String text) {
-    return text.startsWith(StorageHealthStatusType.UNKNOWN.value() + "/");
-  }
-
   /** Formats a list for debugging, with the time of each condition that has one. */
   static String textWithTimes(List<? extends HealthCondition<?>> conditions) {
     var text = new StringJoiner(", ", "[", "]");

@@ -119,14 +119,6 @@ public record VolumeHealthCondition(
     return statusText + "/" + reason + (message.isEmpty() ? "" : ": " + message);
   }
 
-  /**
-   * Returns whether a result of {@link #toString} has the status {@code Unknown}, which stands for
-   * a failed check.
-   */
-  static boolean isTextOfFailedCheck(String text) {
-    return text.startsWith(VolumeHealthStatusType.UNKNOWN.value() + "/");
-  }
-
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static VolumeHealthCondition fromJackson(Map<String, Object> json) {
     return read(MappedJson.volume(json));
