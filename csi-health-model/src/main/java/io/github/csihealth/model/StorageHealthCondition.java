@@ -52,8 +52,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastTransitionTime when the condition began, truncated to seconds; null in a report, and
  *     if no time is stored
  * @param statusText the name of the status in the Kubernetes API, which is kept even if this
- *     version of the library does not recognize it. It is part of the key, but {@code equals}
- *     treats all unrecognized statuses alike
+ *     version of the library does not recognize it. For any status but {@code UNKNOWN}, it is
+ *     always the standard name of that status
  */
 @Alpha("Kubernetes v1.37 stores it only behind the alpha feature gate CSIVolumeHealth")
 public record StorageHealthCondition(
@@ -205,12 +205,22 @@ public record StorageHealthCondition(
         status, reason, message, accessMode, volumeMode, lastTransitionTime, statusText);
   }
 
+  /**
+   * Compares the keys, most severe first: the status, the reason, the {@link #statusText} and both
+   * modes. The message and the transition time are ignored. Conditions with different unrecognized
+   * statuses have different keys, so a list keeps both.
+   */
   @Override
   public int compareTo(StorageHealthCondition other) {
     requireNonNull(other, "other");
     return BY_KEY.compare(this, other);
   }
 
+  /**
+   * Compares all components except the {@link #statusText}, so all unrecognized statuses count as
+   * the same status, {@code UNKNOWN}. Two conditions that differ only in an unrecognized status are
+   * therefore equal, although {@link #compareTo} distinguishes them.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof StorageHealthCondition that

@@ -142,10 +142,8 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
       return UNKNOWN;
     }
     if (status.conditions().equals(UNKNOWN.all())) {
-      // Return the constant, so that an UNKNOWN that an earlier release serialized still equals it.
-      // Its problem may quote the condition as "StorageHealthCondition[status=UNKNOWN, ...]", while
-      // readProblems can update only the short form "StorageHealthUnknown/HealthUnknown".
-      // VolumeHealthReport needs no such case, because its problem has the short form there too.
+      // This is the report UNKNOWN. Ignore its stored problem, which can have another wording, so
+      // that the result equals the constant.
       return UNKNOWN;
     }
     return ofAllConditions(

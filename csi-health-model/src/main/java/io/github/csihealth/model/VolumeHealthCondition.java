@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *     while the problem lasts, because a new reason counts as a transition
  * @param message human-readable details. Null becomes empty, so you can pass an exception's message
  * @param statusText the name of the status in the Kubernetes API, which is kept even if this
- *     version of the library does not recognize it. It is part of the key, but {@code equals}
- *     treats all unrecognized statuses alike
+ *     version of the library does not recognize it. For any status but {@code UNKNOWN}, it is
+ *     always the standard name of that status
  */
 @Alpha("Kubernetes v1.37 stores it only behind the alpha feature gate CSIVolumeHealth")
 public record VolumeHealthCondition(
@@ -90,6 +90,11 @@ public record VolumeHealthCondition(
     return new VolumeHealthCondition(status, reason, message, statusText);
   }
 
+  /**
+   * Compares the keys, most severe first: the status, the reason and the {@link #statusText}. The
+   * message is ignored. Conditions with different unrecognized statuses have different keys, so a
+   * list keeps both.
+   */
   @Override
   public int compareTo(VolumeHealthCondition other) {
     requireNonNull(other, "other");
@@ -100,6 +105,11 @@ public record VolumeHealthCondition(
     return byReason != 0 ? byReason : statusText.compareTo(other.statusText);
   }
 
+  /**
+   * Compares all components except the {@link #statusText}, so all unrecognized statuses count as
+   * the same status, {@code UNKNOWN}. Two conditions that differ only in an unrecognized status are
+   * therefore equal, although {@link #compareTo} distinguishes them.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof VolumeHealthCondition that
