@@ -48,7 +48,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   public static final StorageHealthReport UNKNOWN =
       of(
           new StorageHealthCondition(
-              StorageHealthStatusType.UNKNOWN, "HealthUnknown", /* message= */ ""));
+              StorageHealthStatusType.UNKNOWN, FAILED_CHECK_REASON, /* message= */ ""));
 
   private StorageHealthReport(
       List<StorageHealthCondition> conditions,

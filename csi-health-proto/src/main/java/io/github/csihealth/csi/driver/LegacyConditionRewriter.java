@@ -8,6 +8,7 @@ import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.internal.causes.Causes;
 import io.github.csihealth.csi.internal.mapping.EntryFields;
 import io.github.csihealth.csi.internal.mapping.LegacyCondition;
+import io.github.csihealth.csi.internal.mapping.Markers;
 import io.github.csihealth.csi.v1.ControllerGetCapabilitiesResponse;
 import io.github.csihealth.csi.v1.ControllerGetVolumeResponse;
 import io.github.csihealth.csi.v1.ControllerGrpc;
@@ -160,11 +161,9 @@ final class LegacyConditionRewriter {
    * The message omits the error's description, to keep it out of Events.
    */
   private static VolumeHealth healthOfFailedCheck(Throwable error) {
-    var health = VolumeHealth.newBuilder();
-    health
-        .addHealthStatusesBuilder()
-        .setReason("HealthUnknown")
-        .setMessage("the health check failed with " + Causes.statusOf(error).getCode());
-    return health.build();
+    String message = "the health check failed with " + Causes.statusOf(error).getCode();
+    return VolumeHealth.newBuilder()
+        .addHealthStatuses(Markers.CHECK_FAILED.toBuilder().setMessage(message))
+        .build();
   }
 }

@@ -1,11 +1,10 @@
 package io.github.csihealth.csi.driver;
 
 import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.internal.mapping.Markers;
 import io.github.csihealth.csi.internal.mapping.PartialReports;
 import io.github.csihealth.csi.internal.mapping.RepeatedEntries;
 import io.github.csihealth.csi.v1.VolumeHealth;
-import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
-import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -23,12 +22,7 @@ record VolumeFindings(VolumeHealth plain, VolumeHealth marked) {
 
   /** The list entry of a volume whose health is wholly unknown, still without its volume ID. */
   private static final VolumeHealth UNKNOWN =
-      VolumeHealth.newBuilder()
-          .addHealthStatuses(
-              VolumeHealthEntry.newBuilder()
-                  .setStatus(VolumeHealthErrorType.UNKNOWN_VOLUME_HEALTH_TYPE)
-                  .setReason("HealthUnknown"))
-          .build();
+      VolumeHealth.newBuilder().addHealthStatuses(Markers.CHECK_FAILED).build();
 
   /**
    * Converts a report to both forms.

@@ -9,6 +9,7 @@ import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,8 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
 
   private static final int MAX_CONDITIONS = 16;
   private static final String INVALID_REASON = "InvalidDriverReason";
+  private static final String FAILED_CHECK_REASON =
+      VolumeHealthReport.UNKNOWN.unknownConditions().get(0).reason();
 
   List<VolumeHealthCondition> toVolumeConditions(List<VolumeHealthEntry> entries) {
     List<VolumeHealthCondition> conditions =
@@ -176,7 +179,7 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
 
   private void reportUnknownStatus(String reason, int statusNumber, String outcome) {
     // HealthService sends an entry without a status on purpose, to mark a check that has failed.
-    boolean marksFailedCheck = statusNumber == 0 && reason.equals("HealthUnknown");
+    boolean marksFailedCheck = statusNumber == 0 && reason.equals(FAILED_CHECK_REASON);
     String advice =
         marksFailedCheck
             ? "this entry says that one of the driver's checks has failed"

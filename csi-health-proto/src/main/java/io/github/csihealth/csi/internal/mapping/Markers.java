@@ -2,23 +2,27 @@ package io.github.csihealth.csi.internal.mapping;
 
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.model.VolumeHealthReport;
 
 /**
- * The entries of a response that describe its other entries, and no fault. They have status 0,
- * which CSI lets a caller ignore.
+ * The entries of a response that are not faults, but say that the response is incomplete or repeats
+ * earlier faults. They have status 0, which CSI lets a caller ignore.
  */
 public final class Markers {
 
+  private static final String FAILED_CHECK_REASON =
+      VolumeHealthReport.UNKNOWN.unknownConditions().get(0).reason();
+
   /**
-   * Marks a partly unknown report: a check has failed, so there may be more faults than the other
-   * entries show.
+   * Marks a failed check, with the reason {@code HealthUnknown}. There may be more faults than any
+   * other entries show.
    */
   public static final VolumeHealthEntry CHECK_FAILED =
-      VolumeHealthEntry.newBuilder().setReason("HealthUnknown").build();
+      VolumeHealthEntry.newBuilder().setReason(FAILED_CHECK_REASON).build();
 
   /** The counterpart of {@link #CHECK_FAILED} for storage backends. */
   public static final StorageBackendHealth STORAGE_CHECK_FAILED =
-      StorageBackendHealth.newBuilder().setReason(CHECK_FAILED.getReason()).build();
+      StorageBackendHealth.newBuilder().setReason(FAILED_CHECK_REASON).build();
 
   /** Ends the {@link RepeatedEntries}. */
   static final VolumeHealthEntry END_OF_REPEATS =
