@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -182,7 +183,7 @@ record ClusterObjects(String driver, Instant now) {
             FIRST_POD_RESOURCE_VERSION + number,
             node,
             number,
-            health.toJson("data"));
+            health.toJson("data", KubernetesVersion.V1_37));
   }
 
   private String otherDriver() {

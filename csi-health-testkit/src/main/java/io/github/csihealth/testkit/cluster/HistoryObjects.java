@@ -6,6 +6,7 @@ import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_N
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Iterators;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -45,7 +46,8 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
       return; // The server would drop the health, and warn of what the history intends.
     }
     var next =
-        HealthReconciler.reconcile(Claim.fromTree(claim(key)).health(), report, clock.instant());
+        HealthReconciler.reconcile(
+            Claim.fromTree(claim(key)).health(), report, clock.instant(), KubernetesVersion.V1_37);
     // In a merge patch, null removes the field.
     String healthJson = next.conditions().isEmpty() ? "null" : next.toJson();
     server.patchStatus(

@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.contract;
 
 import com.google.common.base.Ascii;
 import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -44,7 +45,7 @@ public final class ContractEnvironment {
       Pattern.compile(
           "^(GET /apis/coordination\\S+/leases/\\S+|POST \\S+/selfsubjectaccessreviews) -> 404");
 
-  private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final InMemoryApiServer server = InMemoryApiServer.start(KubernetesVersion.V1_37);
   private final Backend backend;
   private final Path kubeconfig =
       Files.writeString(Files.createTempFile("kubeconfig", ""), server.kubeconfig());

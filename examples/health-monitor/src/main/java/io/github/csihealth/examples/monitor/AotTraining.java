@@ -2,6 +2,7 @@ package io.github.csihealth.examples.monitor;
 
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.examples.monitor.telemetry.Logs;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
@@ -32,7 +33,7 @@ final class AotTraining {
     Logs.silence();
     loadTls();
     var driver = FakeDriver.start();
-    var server = InMemoryApiServer.start();
+    var server = InMemoryApiServer.start(KubernetesVersion.V1_37);
     server.boundClaim("shop", "orders", driver.name(), "vol");
     driver.setHealth(
         "vol", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "ReplicaDown", "1 of 3"));

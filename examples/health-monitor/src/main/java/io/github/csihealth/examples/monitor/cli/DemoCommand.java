@@ -18,6 +18,7 @@ import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.sidecar.DriverConnector;
 import io.github.csihealth.examples.monitor.telemetry.Logs;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.runtime.CsiSource;
 import io.github.csihealth.runtime.HealthMonitor;
@@ -102,7 +103,7 @@ final class DemoCommand implements Callable<Integer> {
     Logs.silence();
     try (var fakeDriver =
             isLegacy ? FakeDriver.start().playVolumeConditions() : FakeDriver.start();
-        var fakeServer = InMemoryApiServer.start();
+        var fakeServer = InMemoryApiServer.start(KubernetesVersion.V1_37);
         var connection = ApiConnection.open(Config.fromKubeconfig(fakeServer.kubeconfig()));
         var socket = UnixChannel.dial(fakeDriver.endpoint())) {
       driver = fakeDriver;
