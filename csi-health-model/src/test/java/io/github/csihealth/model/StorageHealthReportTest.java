@@ -103,4 +103,15 @@ class StorageHealthReportTest {
   private static StorageHealthCondition condition(AccessMode accessMode, VolumeMode volumeMode) {
     return new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", accessMode, volumeMode, null);
   }
+
+  @Test
+  void theUnknownStatusOfAVolumeAlsoStandsForAFailedCheck() {
+    for (String status : List.of("Unknown", "Unknown/More")) {
+      var condition =
+          new StorageHealthCondition(
+              StorageHealthStatusType.UNKNOWN, "Timeout", "", null, null, null, status);
+      assertThat(StorageHealthReport.of(condition).problems())
+          .containsExactly("health could not be determined: " + status + "/Timeout");
+    }
+  }
 }
