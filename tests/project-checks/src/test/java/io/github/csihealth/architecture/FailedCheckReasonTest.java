@@ -1,0 +1,37 @@
+package io.github.csihealth.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.ProjectFiles;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import org.junit.jupiter.api.Test;
+
+/** The reason that marks a failed check is defined in {@code HealthReport}. */
+class FailedCheckReasonTest {
+
+  /** Fails for a new copy of the literal, and for a listed copy that differs from the model's. */
+  @Test
+  void onlyTheListedFilesSpellOutTheReason() throws IOException {
+    String literal = '"' + VolumeHealthReport.UNKNOWN.unknownConditions().get(0).reason() + '"';
+
+    var filesWithLiteral = new ArrayList<String>();
+    for (Path file : ProjectFiles.under(ProjectFiles.ROOT)) {
+      if (isMainSource(file) && Files.readString(file).contains(literal)) {
+        filesWithLiteral.add(file.getFileName().toString());
+      }
+    }
+
+    assertThat(filesWithLiteral)
+        .as("the files with %s; read the reason from VolumeHealthReport.UNKNOWN instead", literal)
+        .containsExactlyInAnyOrder("HealthReport.java", "Report.java", "NodePlugin.java");
+  }
+
+  private static boolean isMainSource(Path file) {
+    return file.toString().replace(File.separatorChar, '/').matches(".*/src/main/.*\\.java");
+  }
+}
