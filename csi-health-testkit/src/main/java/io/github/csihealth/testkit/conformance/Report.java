@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.conformance;
 
+import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.VolumeCapability;
@@ -24,7 +25,7 @@ record Report(List<Entry> entries, List<String> problems) {
   private static final int MARKER_STATUS = 0;
 
   /** The reason of the marker that says that the other entries may be incomplete. */
-  private static final String HEALTH_UNKNOWN = "HealthUnknown";
+  private static final String HEALTH_UNKNOWN = VolumeHealthReport.UNKNOWN.unknownConditions().get(0).reason();
 
   /**
    * The reason of the marker that says that a volume's other entries repeat an earlier response.

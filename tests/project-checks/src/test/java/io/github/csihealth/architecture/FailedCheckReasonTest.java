@@ -14,9 +14,8 @@ import org.junit.jupiter.api.Test;
 /** The reason that marks a failed check is defined in {@code HealthReport}. */
 class FailedCheckReasonTest {
 
-  /** Fails for a new copy of the literal, and for a listed copy that differs from the model's. */
   @Test
-  void onlyTheListedFilesSpellOutTheReason() throws IOException {
+  void onlyTheModelSpellsOutTheReason() throws IOException {
     String literal = '"' + VolumeHealthReport.UNKNOWN.unknownConditions().get(0).reason() + '"';
 
     var filesWithLiteral = new ArrayList<String>();
@@ -28,7 +27,7 @@ class FailedCheckReasonTest {
 
     assertThat(filesWithLiteral)
         .as("the files with %s; read the reason from VolumeHealthReport.UNKNOWN instead", literal)
-        .containsExactlyInAnyOrder("HealthReport.java", "Report.java", "NodePlugin.java");
+        .containsExactly("HealthReport.java");
   }
 
   private static boolean isMainSource(Path file) {

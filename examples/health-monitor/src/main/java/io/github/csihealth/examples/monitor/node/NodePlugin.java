@@ -172,10 +172,8 @@ final class NodePlugin implements AutoCloseable {
 
   /** Returns the condition that explains an unknown report of this driver. */
   VolumeHealthCondition pollFailedCondition() {
-    return new VolumeHealthCondition(
-        VolumeHealthStatusType.UNKNOWN,
-        "HealthUnknown",
-        "polling driver " + name + " failed; see the agent's log");
+    VolumeHealthCondition failedCheck = VolumeHealthReport.UNKNOWN.unknownConditions().get(0);
+    return failedCheck.with(failedCheck.reason(), "polling driver " + name + " failed; see the agent's log");
   }
 
   /**
