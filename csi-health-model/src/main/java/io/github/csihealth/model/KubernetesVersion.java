@@ -1,7 +1,7 @@
 package io.github.csihealth.model;
 
 /**
- * The Kubernetes versions whose health APIs differ. You need a version only to write health,
+ * The minor versions of Kubernetes that have a health API. You need a version only to write health,
  * because the parsers read all of them. Later versions may add constants.
  */
 @Alpha("the health API is alpha in Kubernetes v1.37 and v1.38")
