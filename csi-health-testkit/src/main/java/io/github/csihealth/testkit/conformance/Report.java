@@ -1,10 +1,10 @@
 package io.github.csihealth.testkit.conformance;
 
-import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.VolumeCapability;
 import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.model.VolumeHealthReport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +25,8 @@ record Report(List<Entry> entries, List<String> problems) {
   private static final int MARKER_STATUS = 0;
 
   /** The reason of the marker that says that the other entries may be incomplete. */
-  private static final String HEALTH_UNKNOWN = VolumeHealthReport.UNKNOWN.unknownConditions().get(0).reason();
+  private static final String HEALTH_UNKNOWN =
+      VolumeHealthReport.UNKNOWN.unknownConditions().get(0).reason();
 
   /**
    * The reason of the marker that says that a volume's other entries repeat an earlier response.

@@ -11,7 +11,6 @@ import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatusType;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -173,7 +172,8 @@ final class NodePlugin implements AutoCloseable {
   /** Returns the condition that explains an unknown report of this driver. */
   VolumeHealthCondition pollFailedCondition() {
     VolumeHealthCondition failedCheck = VolumeHealthReport.UNKNOWN.unknownConditions().get(0);
-    return failedCheck.with(failedCheck.reason(), "polling driver " + name + " failed; see the agent's log");
+    return failedCheck.with(
+        failedCheck.reason(), "polling driver " + name + " failed; see the agent's log");
   }
 
   /**
