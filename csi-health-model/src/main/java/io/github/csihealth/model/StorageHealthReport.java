@@ -141,13 +141,19 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
       // condition even for a healthy report.
       return UNKNOWN;
     }
-    if (status.conditions().equals(UNKNOWN.all())) {
-      // This is the report UNKNOWN. Ignore its stored problem, which can have another wording, so
-      // that the result equals the constant.
+    if (isSerializedUnknown(status.conditions())) {
+      // Ignore the stored problem, which can have another wording, so that the result equals the
+      // constant.
       return UNKNOWN;
     }
     return ofAllConditions(
         status.conditions(), ReportedConditions.readProblems(report), StorageHealthReport::new);
+  }
+
+  /** Whether these are the conditions of {@link #UNKNOWN}, and have no unrecognized status. */
+  private static boolean isSerializedUnknown(List<StorageHealthCondition> conditions) {
+    return conditions.equals(UNKNOWN.all())
+        && conditions.get(0).statusText().equals(StorageHealthStatusType.UNKNOWN.value());
   }
 
   /** Serializes the conditions as a status does, with StorageHealthy if there are none. */

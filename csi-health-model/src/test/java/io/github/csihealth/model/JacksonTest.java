@@ -77,6 +77,16 @@ class JacksonTest {
     expectRead(json, value);
   }
 
+  @Test
+  void aStorageReportKeepsAnUnrecognizedStatusWithTheReasonOfAFailedCheck() throws Exception {
+    var frozen =
+        new StorageHealthCondition(
+            StorageHealthStatusType.UNKNOWN, "HealthUnknown", "", null, null, null, "Frozen");
+    var report = StorageHealthReport.of(frozen);
+
+    expectRead(TWO.writeValueAsString(report), report);
+  }
+
   @Property
   void everyStatusRoundTrips(@ForAll("statuses") Health<?> status) throws Exception {
     assertThat(TWO.readValue(TWO.writeValueAsString(status), status.getClass())).isEqualTo(status);
