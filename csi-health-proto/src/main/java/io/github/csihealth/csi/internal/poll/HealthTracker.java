@@ -7,21 +7,19 @@ import io.github.csihealth.reconcile.ProvenHealth;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
- * Keeps what the polls have proven about a driver's volumes: their health, and which were deleted.
- * It makes no calls.
+ * Keeps the health that the polls have proven for a driver's volumes, and publishes it. It makes no
+ * calls.
  *
  * <p>{@link ProvenHealth} holds the reports. Its method {@code completed} replaces them all with
  * those of the current poll. Its method {@code failed} keeps the earlier reports, and adds what a
- * poll with a failed list has found. {@link MissingVolumes} holds the evidence of deletions.
+ * poll with a failed list has found.
  *
  * <p>Terms:
  *
  * <ul>
  *   <li>To <i>publish</i> a report is to pass it to the user's {@code onReport} callback.
- *   <li>A <i>suspect</i> is a volume that may have been deleted.
  *   <li>The <i>follow-up</i> is the per-volume calls after a complete list, for some of the volumes
  *       that it omits. The <i>fallback</i> is a call for each volume after failed lists.
  *   <li>An omitted volume is <i>unanswerable</i> if its follow-up call returns {@code
@@ -29,42 +27,19 @@ import java.util.Set;
  *       lists in a row have omitted it. Each call of {@code failed} restarts that count.
  * </ul>
  *
- * <p>A poll first calls {@link #beginPoll}, and finally exactly one of the methods whose names
- * start with {@code end}. That method records the poll's evidence, publishes the reports that were
- * not published as they arrived, and returns all reports that are safe to store, by volume handle.
- * A poll whose capabilities call fails calls only {@link #endWithoutCapabilities}.
+ * <p>Each poll ends with one of the methods whose names start with {@code end}. That method
+ * publishes the reports that were not published as they arrived, and returns all reports that are
+ * safe to store, by volume handle.
  */
 final class HealthTracker {
 
   private final ProvenHealth provenHealth = new ProvenHealth();
-  private final MissingVolumes missing = new MissingVolumes();
+  private final MissingVolumes missing;
   private final ReportPublisher publisher;
 
-  HealthTracker(ReportPublisher publisher) {
+  HealthTracker(MissingVolumes missing, ReportPublisher publisher) {
+    this.missing = missing;
     this.publisher = publisher;
-  }
-
-  /** Returns the volumes whose deletion is proven. */
-  Set<String> missingVolumes() {
-    return missing.provenMissing();
-  }
-
-  /** Returns the volumes that may have been deleted, and that the last complete list omits. */
-  Set<String> unlistedSuspects() {
-    return missing.unlistedSuspects();
-  }
-
-  /**
-   * Returns whether only a list is still needed to prove that one of the volumes that were not
-   * found was deleted. Call it after {@link #endWithCalls} has recorded these responses.
-   */
-  boolean needsListAsProof(GetResults<String> responses) {
-    return missing.needsListAsProof(responses.notFound());
-  }
-
-  /** Stops looking for the deletion of volumes that are no longer polled. */
-  void beginPoll(Poll poll) {
-    missing.retainOnly(poll.volumes());
   }
 
   /**
@@ -73,15 +48,15 @@ final class HealthTracker {
    * their reports here as they arrive.
    *
    * <p>A failed poll also passes the earlier reports that it repeats. That discards no evidence,
-   * because a suspect has no earlier report: a volume becomes a suspect only in a poll that
-   * replaces all reports, and that has none for it.
+   * because a volume with such evidence has no earlier report: the evidence arises only in a poll
+   * that replaces all reports, and that has none for the volume.
    */
   void recordAndPublish(String volume, VolumeHealthReport report) {
     missing.recordReport(volume);
     publisher.publishReport(volume, report);
   }
 
-  private void recordAndPublishAll(Map<String, VolumeHealthReport> reports) {
+  void recordAndPublishAll(Map<String, VolumeHealthReport> reports) {
     reports.forEach(this::recordAndPublish);
   }
 
@@ -93,18 +68,8 @@ final class HealthTracker {
     provenHealth.failed(/* part= */ Map.of(), poll.unhealthy());
   }
 
-  /**
-   * Records a complete list, and publishes its reports. Call it before the follow-up, which needs
-   * the updated {@link #unlistedSuspects}.
-   */
-  void recordListBeforeFollowUp(Poll poll, ListResult list) {
-    missing.recordList(poll.volumes(), list, poll.driver());
-    recordAndPublishAll(list.reports());
-  }
-
   /** Ends a poll that had a complete list and its follow-up. */
   Map<String, VolumeHealthReport> endWithFollowUp(ListEvidence evidence) {
-    missing.recordFollowUp(evidence);
     Collection<String> unanswerable = evidence.unanswerable();
     Map<String, VolumeHealthReport> reports =
         provenHealth.completed(evidence.list().reports(), evidence.followUpReports(), unanswerable);
@@ -121,27 +86,11 @@ final class HealthTracker {
         list.reports(), /* responses= */ Map.of(), /* unanswerable= */ List.of());
   }
 
-  /** Ends a poll that called each volume, and did not list. */
-  Map<String, VolumeHealthReport> endWithCalls(Poll poll, GetResults<String> responses) {
-    missing.recordCalls(responses, poll.driver());
-    return replaceReportsWith(responses);
-  }
-
-  /** Ends a poll that called each volume of a central controller that has no health list. */
-  Map<String, VolumeHealthReport> endWithCentralCalls(GetResults<String> responses) {
-    missing.recordCentralCalls(responses);
-    return replaceReportsWith(responses);
-  }
-
-  /** Ends a poll that called each volume, and did not list because lists keep failing. */
-  Map<String, VolumeHealthReport> endWithCallsWhileListsFail(
-      Poll poll, GetResults<String> responses) {
-    missing.recordCallsWhileListsFail(responses, poll.driver());
-    return replaceReportsWith(responses);
-  }
-
-  /** Makes the reports of these calls the only ones. They were published as they arrived. */
-  private Map<String, VolumeHealthReport> replaceReportsWith(GetResults<String> responses) {
+  /**
+   * Ends a poll that called each volume, and did not list. The reports of the calls, which were
+   * published as they arrived, replace all earlier ones.
+   */
+  Map<String, VolumeHealthReport> endWithCalls(GetResults<String> responses) {
     return provenHealth.completed(
         /* list= */ ImmutableMap.of(), responses.reports(), /* unanswerable= */ List.of());
   }
@@ -149,7 +98,6 @@ final class HealthTracker {
   /** Ends a poll that called each volume after its list had failed. Earlier reports are kept. */
   Map<String, VolumeHealthReport> endWithFallback(
       Poll poll, ListResult failedList, GetResults<String> responses) {
-    missing.recordCallsWhileListsFail(responses, poll.driver());
     Map<String, VolumeHealthReport> fresh = responses.reports();
     Map<String, VolumeHealthReport> reports = addToEarlierReports(poll, failedList, fresh);
     // The fresh reports were published as they arrived.
