@@ -7,6 +7,7 @@ import io.github.csihealth.reconcile.ProvenHealth;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * Keeps the health that the polls have proven for a driver's volumes, and publishes it. It makes no
@@ -19,7 +20,8 @@ import java.util.Map;
  * <p>Terms:
  *
  * <ul>
- *   <li>To <i>publish</i> a report is to pass it to the user's {@code onReport} callback.
+ *   <li>To <i>publish</i> a report is to pass it to the user's {@code onReport} callback. An
+ *       exception from the callback becomes a problem of the poll, and the poll continues.
  *   <li>The <i>follow-up</i> is the per-volume calls after a complete list, for some of the volumes
  *       that it omits. The <i>fallback</i> is a call for each volume after failed lists.
  *   <li>An omitted volume is <i>unanswerable</i> if its follow-up call returns {@code
@@ -35,11 +37,14 @@ final class HealthTracker {
 
   private final ProvenHealth provenHealth = new ProvenHealth();
   private final MissingVolumes missing;
-  private final ReportPublisher publisher;
+  private final BiConsumer<String, VolumeHealthReport> onReport;
+  private final Problems problems;
 
-  HealthTracker(MissingVolumes missing, ReportPublisher publisher) {
+  HealthTracker(
+      MissingVolumes missing, BiConsumer<String, VolumeHealthReport> onReport, Problems problems) {
     this.missing = missing;
-    this.publisher = publisher;
+    this.onReport = onReport;
+    this.problems = problems;
   }
 
   /**
@@ -53,7 +58,11 @@ final class HealthTracker {
    */
   void recordAndPublish(String volume, VolumeHealthReport report) {
     missing.recordReport(volume);
-    publisher.publishReport(volume, report);
+    try {
+      onReport.accept(volume, report);
+    } catch (RuntimeException e) {
+      problems.add("onReport", e, volume);
+    }
   }
 
   void recordAndPublishAll(Map<String, VolumeHealthReport> reports) {
