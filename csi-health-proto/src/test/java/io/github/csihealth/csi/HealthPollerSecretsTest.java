@@ -1,6 +1,7 @@
 package io.github.csihealth.csi;
 
 import static io.github.csihealth.csi.ScriptedDriver.GET;
+import static io.github.csihealth.csi.ScriptedDriver.LIST;
 import static io.github.csihealth.csi.ScriptedDriver.OLD_CONDITION;
 import static io.github.csihealth.csi.ScriptedDriver.OLD_GET;
 import static io.github.csihealth.csi.ScriptedDriver.OLD_LIST;
@@ -64,6 +65,21 @@ class HealthPollerSecretsTest {
     assertThat(reports.toString() + told).contains("with ***").doesNotContain("secret");
     assertThat(poller.problem())
         .hasValue("ControllerGetVolumeHealth for volume failed: INTERNAL: *** is wrong");
+  }
+
+  @Test
+  void aFailedLookupOfSecretsHasNoProblemCode() {
+    var poller =
+        this.poller.withListSecrets(
+            () -> {
+              throw Status.UNAVAILABLE.asRuntimeException();
+            });
+    driver.capabilities = Status.INTERNAL;
+    poller.poll(NONE, NONE);
+    driver.capabilities = List.of(LIST, GET);
+    poller.poll(NONE, NONE);
+    assertThat(poller.problem().orElseThrow()).contains("the secrets for lists", "UNAVAILABLE");
+    assertThat(poller.problemCodes()).isEmpty();
   }
 
   @Test

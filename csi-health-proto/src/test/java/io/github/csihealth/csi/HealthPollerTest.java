@@ -466,6 +466,51 @@ class HealthPollerTest {
   }
 
   @Nested
+  class ProblemCodes {
+
+    @Test
+    void theCodesAreThoseOfTheLastPoll() {
+      assertThat(poller.problemCodes()).isEmpty();
+      driver.capabilities = Status.PERMISSION_DENIED;
+      poller.poll(NONE, NONE);
+      var first = poller.problemCodes();
+      driver.capabilities = List.of(LIST, GET);
+      driver.lists(Status.RESOURCE_EXHAUSTED, page(""));
+      poller.poll(NONE, NONE);
+      assertThat(first).containsExactly(Status.Code.PERMISSION_DENIED);
+      assertThat(poller.problemCodes()).containsExactly(Status.Code.RESOURCE_EXHAUSTED);
+      poller.poll(NONE, NONE);
+      assertThat(poller.problemCodes()).isEmpty();
+    }
+
+    @Test
+    void aCodeCountsEvenIfTheTextIsTruncatedBeforeIt() {
+      driver.capabilities = List.of(GET);
+      driver.answers.put("v1", Status.INTERNAL.withDescription("long ".repeat(100)));
+      driver.answers.put("v2", Status.NOT_FOUND);
+      poller.poll(List.of("v1", "v2"), NONE);
+      assertThat(poller.problem().orElseThrow()).doesNotContain("NOT_FOUND");
+      assertThat(poller.problemCodes())
+          .containsExactly(Status.Code.NOT_FOUND, Status.Code.INTERNAL);
+    }
+
+    @Test
+    void aCodeThatTheDriverOnlyQuotesDoesNotCount() {
+      driver.capabilities = Status.INTERNAL.withDescription("backend: UNAVAILABLE");
+      poller.poll(NONE, NONE);
+      assertThat(poller.problemCodes()).containsExactly(Status.Code.INTERNAL);
+    }
+
+    @Test
+    void aListThatSucceedsWhenRetriedLeavesNoCode() {
+      driver.lists(Status.INTERNAL, page(""));
+      poller.poll(NONE, NONE);
+      assertThat(driver.lists).hasSize(2);
+      assertThat(poller.problemCodes()).isEmpty();
+    }
+  }
+
+  @Nested
   class Capabilities {
 
     @Test

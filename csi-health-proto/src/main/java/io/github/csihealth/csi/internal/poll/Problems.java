@@ -3,11 +3,13 @@ package io.github.csihealth.csi.internal.poll;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.Sets;
 import io.github.csihealth.csi.internal.causes.Causes;
 import io.github.csihealth.csi.internal.redact.Redactor;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,7 +65,18 @@ public final class Problems {
 
   private record Group(String detail, List<String> volumes) {}
 
+  /**
+   * The problems of a poll that has ended.
+   *
+   * @param text the problems in one line, or empty if the poll had none
+   * @param codes the status codes of the failed calls among the problems
+   */
+  public record Summary(Optional<String> text, Set<Status.Code> codes) {
+    static final Summary NONE = new Summary(Optional.empty(), Set.of());
+  }
+
   private final Map<Kind, Group> groups = new LinkedHashMap<>();
+  private final Set<Status.Code> codes = EnumSet.noneOf(Status.Code.class);
   private final Set<Map.Entry<String, String>> secrets = new HashSet<>();
 
   /** Redacts these secrets from the problems of this poll. */
@@ -74,6 +87,7 @@ public final class Problems {
   /** Adds the problems and the secrets of a part of this poll. */
   void addAll(Problems part) {
     secrets.addAll(part.secrets);
+    codes.addAll(part.codes);
     part.groups.forEach(
         (kind, group) ->
             put(kind.subject, kind.what, group.detail, group.volumes.toArray(String[]::new)));
@@ -99,6 +113,7 @@ public final class Problems {
             .distinct()
             .collect(joining(": "));
     put(subject, status.getCode().name(), detail, volumes);
+    codes.add(status.getCode());
   }
 
   /** Adds an exception from the user's code, with the volumes that it affects, if any. */
@@ -125,20 +140,19 @@ public final class Problems {
         .addAll(Arrays.asList(volumes));
   }
 
-  /**
-   * Ends the poll, and returns the summary of its problems, or empty if it had none. Clears the
-   * problems and secrets for the next poll.
-   */
-  public Optional<String> summarizeAndClear() {
+  /** Ends the poll, and returns its summary. Clears the problems and secrets for the next poll. */
+  public Summary summarizeAndClear() {
     Optional<String> text =
         groups.entrySet().stream()
             .map(entry -> formatProblem(entry.getKey(), entry.getValue()))
             .reduce((one, other) -> one + "; " + other)
             .map(all -> Redactor.ofEntries(secrets).apply(all));
-    groups.clear();
-    secrets.clear();
     // Truncate after redacting, because a truncated secret might not be recognized.
-    return text.map(Problems::shortLine);
+    var summary = new Summary(text.map(Problems::shortLine), Sets.immutableEnumSet(codes));
+    groups.clear();
+    codes.clear();
+    secrets.clear();
+    return summary;
   }
 
   /** Returns the text as one line, truncated to {@link #MAX_LENGTH} characters. */
