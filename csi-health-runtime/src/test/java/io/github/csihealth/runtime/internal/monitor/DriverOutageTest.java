@@ -28,7 +28,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DriverOutageTest {
   @AutoClose private final MonitorRig rig = new MonitorRig();
 
-  /** This also pins the form in which DriverSource finds status codes in the poller's problem. */
   @Test
   void aDriverThatFailsFromTheStartIsAFewLinesHoweverItsErrorsVary() {
     rig.interval = Duration.ofMillis(1);

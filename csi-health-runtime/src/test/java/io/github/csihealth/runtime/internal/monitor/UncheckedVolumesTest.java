@@ -121,12 +121,24 @@ class UncheckedVolumesTest {
   @CsvSource({"NOT_FOUND, false", "INTERNAL, true"})
   void aPvcThatIsDeletedDuringAPollIsNoFailure(Status.Code code, boolean isLogged)
       throws Exception {
+    failAndDeleteDuringAPoll(code.toStatus());
+    assertThat(rig.log.has("health poll failed")).isEqualTo(isLogged);
+  }
+
+  @Test
+  void aCodeThatTheDriverQuotesDoesNotMakeADeletedPvcAFailure() throws Exception {
+    failAndDeleteDuringAPoll(Status.NOT_FOUND.withDescription("disk state: UNKNOWN"));
+    assertThat(rig.log.has("health poll failed")).isFalse();
+  }
+
+  /** Deletes the PVC "west" while its call is running, and then fails that call. */
+  private void failAndDeleteDuringAPoll(Status status) throws Exception {
     var isPolling = new CountDownLatch(1);
     var isDeleted = new CountDownLatch(1);
     rig.fake.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
     rig.fake.fail(
         GET_VOLUME_HEALTH,
-        DriverFault.status(code.toStatus()),
+        DriverFault.status(status),
         get -> {
           isPolling.countDown();
           Uninterruptibles.awaitUninterruptibly(isDeleted);
@@ -138,6 +150,5 @@ class UncheckedVolumesTest {
     eventually("the PVC is gone", () -> rig.monitor().snapshot().monitoredClaims() == 1);
     isDeleted.countDown();
     rig.awaitPolls(2);
-    assertThat(rig.log.has("health poll failed")).isEqualTo(isLogged);
   }
 }
