@@ -13,25 +13,21 @@ import java.time.Duration;
 public final class StartupRetries {
   private static final Duration RBAC_LOADING_TIME = Duration.ofSeconds(10);
 
-  /** Runs from the first error of a series that is not retryable. */
+  /** The time since the first non-retryable error. Each retryable error resets it. */
   private final Stopwatch sinceFirstRejection = Stopwatch.createUnstarted();
 
   private boolean hasSeenOutage;
 
-  public void recordFailure(ApiException error) {
+  /** Requests a retry after this error, and returns false if the error is final. */
+  public boolean tryAcquireRetry(ApiException error) {
     if (error.isRetryable()) {
       boolean isThrottled = error.status() == 429;
       hasSeenOutage |= !isThrottled;
       sinceFirstRejection.reset();
-    } else if (!sinceFirstRejection.isRunning()) {
-      sinceFirstRejection.start();
-    }
-  }
-
-  /** Returns whether to retry after the error that was last passed to {@link #recordFailure}. */
-  public boolean shouldRetry(ApiException error) {
-    if (error.isRetryable()) {
       return true;
+    }
+    if (!sinceFirstRejection.isRunning()) {
+      sinceFirstRejection.start();
     }
     return hasSeenOutage
         && error.status() == 403

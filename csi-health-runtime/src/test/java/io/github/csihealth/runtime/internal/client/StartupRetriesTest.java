@@ -14,10 +14,9 @@ class StartupRetriesTest {
   @CsvSource({"503, 401", "503, 404", "503, 302", "429, 403", "403, 403"})
   void aRejectionIsFinalUnlessItIsA403AfterAnOutage(int earlier, int status) {
     var retries = new StartupRetries();
-    retries.recordFailure(error(earlier));
-    retries.recordFailure(error(status));
+    var unused = retries.tryAcquireRetry(error(earlier));
 
-    assertThat(retries.shouldRetry(error(status))).isFalse();
+    assertThat(retries.tryAcquireRetry(error(status))).isFalse();
   }
 
   private static ApiException error(int status) {
