@@ -1,6 +1,5 @@
 package io.github.csihealth.runtime.internal.client;
 
-import static io.github.csihealth.runtime.internal.client.ResourceRequests.parameter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Comparators;
@@ -83,7 +82,7 @@ final class ResourceRequests {
       try {
         return open(query, options.idleLimit());
       } catch (ApiException e) {
-        Duration retryAfter = retryAfter(e);
+        Duration retryAfter = api.retryAfter(e);
         if (!isThrottled(e)
             || attempt == MAX_THROTTLED_ATTEMPTS
             || retryAfter.compareTo(MAX_THROTTLED_WAIT) > 0) {
@@ -115,13 +114,9 @@ final class ResourceRequests {
     }
   }
 
-  /** Returns how long the API server asked to wait; zero if it did not. */
-  Duration retryAfter(ApiException error) {
-    return api.retryAfter(error);
-  }
-
+  /** Whether the error is a 429, or is retryable and has a Retry-After delay. */
   boolean isThrottled(ApiException error) {
-    return error.status() == 429 || (error.isRetryable() && !retryAfter(error).isZero());
+    return error.status() == 429 || (error.isRetryable() && !api.retryAfter(error).isZero());
   }
 
   /** Converts an error, and names the request with this query unless it names one already. */
