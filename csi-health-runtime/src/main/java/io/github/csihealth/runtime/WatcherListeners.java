@@ -1,7 +1,5 @@
 package io.github.csihealth.runtime;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Stopwatch;
 import io.github.csihealth.model.Claim;
@@ -9,6 +7,7 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.ClusterView;
 import io.github.csihealth.reconcile.PodOwner;
+import io.github.csihealth.runtime.internal.client.Sleeper;
 import io.github.csihealth.runtime.internal.supervision.Durations;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import io.github.csihealth.runtime.internal.supervision.Threads;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -42,7 +40,7 @@ final class WatcherListeners {
   private final List<Consumer<Pod>> podListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<PodOwner>> ownerListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<Claim>> claimListeners = new CopyOnWriteArrayList<>();
-  private final Semaphore wakeUps = new Semaphore(0);
+  private final Sleeper sleeper = new Sleeper();
   private final AtomicBoolean hasNewHeartbeat = new AtomicBoolean();
   private final Thread thread;
 
@@ -93,9 +91,7 @@ final class WatcherListeners {
     if (changed == Resource.HEARTBEATS) {
       hasNewHeartbeat.set(true);
     }
-    if (wakeUps.availablePermits() == 0) {
-      wakeUps.release();
-    }
+    sleeper.wake();
   }
 
   private void run() {
@@ -120,7 +116,7 @@ final class WatcherListeners {
 
   private void awaitWakeUp() {
     try {
-      var unused = wakeUps.tryAcquire(MAX_SLEEP.toMillis(), MILLISECONDS);
+      sleeper.sleep(MAX_SLEEP);
     } catch (InterruptedException e) {
       // Only isClosed ends the loop, because a listener may have set the interrupt flag.
     }

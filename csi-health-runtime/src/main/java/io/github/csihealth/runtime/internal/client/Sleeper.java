@@ -12,23 +12,22 @@ import java.util.function.Supplier;
  * Lets one thread sleep until a time, or until any other thread wakes it. If the thread is woken
  * while it is not asleep, its next sleep ends at once.
  */
-final class Sleeper {
-  /** No wait is woken by a jump of the clock, so a thread that awaits a time has to look. */
+public final class Sleeper {
+  /** How often {@link #sleepUntil} reads the clock, because a jump of it wakes no thread. */
   private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  private final Supplier<Instant> clock;
   private final Semaphore wakeUps = new Semaphore(0);
 
-  Sleeper(Supplier<Instant> clock) {
-    this.clock = clock;
-  }
-
-  void wake() {
-    wakeUps.release();
+  /** Ends the current or the next sleep. Several calls count as one. */
+  public void wake() {
+    // Without this check, the permits would overflow if the thread never sleeps.
+    if (wakeUps.availablePermits() == 0) {
+      wakeUps.release();
+    }
   }
 
   /** Sleeps for at most this long, and returns whether the thread was woken. */
-  boolean sleep(Duration limit) throws InterruptedException {
+  public boolean sleep(Duration limit) throws InterruptedException {
     boolean isWoken = wakeUps.tryAcquire(limit.toNanos(), NANOSECONDS);
     if (isWoken) {
       wakeUps.drainPermits();
@@ -42,14 +41,15 @@ final class Sleeper {
    *
    * @param plannedAt what the clock showed before the caller chose {@code end}
    */
-  void sleepUntil(Instant end, Instant plannedAt) throws InterruptedException {
+  void sleepUntil(Supplier<Instant> clock, Instant end, Instant plannedAt)
+      throws InterruptedException {
     Instant previous = plannedAt;
     while (true) {
       Instant now = clock.get();
       boolean wasSetBack = now.isBefore(previous);
       if (wasSetBack || !now.isBefore(end)) {
-        wakeUps
-            .drainPermits(); // Otherwise they would pile up while the thread has no time to sleep.
+        // Discard a pending wake-up, because the thread stays awake anyway.
+        wakeUps.drainPermits();
         return;
       }
       boolean isWoken = sleep(Comparators.min(Duration.between(now, end), CLOCK_CHECK_INTERVAL));
