@@ -42,6 +42,9 @@ public final class Candidate {
   @GuardedBy("this")
   private int lostResponses;
 
+  @GuardedBy("this")
+  private boolean keepsLosingResponses;
+
   public Candidate() {
     this(Ticker.systemTicker());
   }
@@ -64,18 +67,22 @@ public final class Candidate {
   /**
    * Records the renewTime of a Lease that names this replica. An unknown renewTime shows that a
    * write was stored although its response was lost or late.
-   *
-   * @return whether this replica keeps losing responses: true if this renewTime is at least the
-   *     second unknown one in a row. Such a replica blocks the others, but never learns that it
-   *     leads
    */
-  synchronized boolean recordStoredRenewal(String renewTime) {
-    if (renewTime.equals(knownRenewal)) {
-      return false;
+  synchronized void observeOwnRenewal(String renewTime) {
+    boolean isUnknown = !renewTime.equals(knownRenewal);
+    if (isUnknown) {
+      knownRenewal = renewTime;
+      lostResponses++;
     }
-    knownRenewal = renewTime;
-    lostResponses++;
-    return lostResponses >= MAX_LOST_RESPONSES;
+    keepsLosingResponses = isUnknown && lostResponses >= MAX_LOST_RESPONSES;
+  }
+
+  /**
+   * Whether the last observed renewTime was at least the second unknown one in a row. Such a
+   * replica blocks the others, but never learns that it leads.
+   */
+  synchronized boolean keepsLosingResponses() {
+    return keepsLosingResponses;
   }
 
   /** Returns the readiness of a standby, which is ready only while it can access the Lease. */

@@ -13,6 +13,9 @@ final class RenewDeadline {
   @GuardedBy("this")
   private long deadline;
 
+  @GuardedBy("this")
+  private long extensionCount;
+
   private volatile boolean hasLed;
 
   RenewDeadline(Ticker ticker) {
@@ -32,6 +35,7 @@ final class RenewDeadline {
   synchronized void extendTo(long next) {
     if (!isMissed() && next - deadline > 0) {
       deadline = next;
+      extensionCount++;
     }
   }
 
@@ -44,7 +48,8 @@ final class RenewDeadline {
     return deadline - ticker.read();
   }
 
-  synchronized long get() {
-    return deadline;
+  /** Returns how often the deadline has been moved. */
+  synchronized long extensionCount() {
+    return extensionCount;
   }
 }
