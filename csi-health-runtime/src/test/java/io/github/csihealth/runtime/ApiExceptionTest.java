@@ -14,6 +14,7 @@ import okhttp3.internal.http2.StreamResetException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ApiExceptionTest {
 
@@ -85,6 +86,27 @@ class ApiExceptionTest {
       int status, String body, boolean isForbidden) {
     assertThat(Responses.isForbidden(ApiException.of(new ApiAnswer(status, Map.of(), body))))
         .isEqualTo(isForbidden);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"<html>", "  <!DOCTYPE html>", "\r\n\t<h1>Forbidden</h1>"})
+  void aBodyThatBeginsWithATagIsAWebPage(String body) {
+    ApiException error = ApiException.of(new ApiAnswer(403, Map.of(), body));
+
+    assertThat(error.isWebPage()).isTrue();
+    assertThat(error.forRequest("GET", "/api").isWebPage()).isTrue();
+    assertThat(ApiException.of(new IOException(error)).isWebPage()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "{}", "denied for <user>", "{\"message\": \"1 <a@example.com>\"}"})
+  void anyOtherBodyIsNoWebPage(String body) {
+    assertThat(ApiException.of(new ApiAnswer(403, Map.of(), body)).isWebPage()).isFalse();
+  }
+
+  @Test
+  void anErrorWithoutAResponseIsNoWebPage() {
+    assertThat(ApiException.of(new IOException("502 <html>")).isWebPage()).isFalse();
   }
 
   @Test

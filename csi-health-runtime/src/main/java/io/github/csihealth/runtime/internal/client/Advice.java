@@ -14,7 +14,7 @@ public final class Advice {
     if (error.isRetryable()) {
       return "check that it is running, and the client's server URL";
     }
-    if (Responses.isWebPage(error)) {
+    if (error.isWebPage()) {
       return "that page is from a gateway or proxy, so check the client's server URL and credentials";
     }
     if (error.isUnauthenticated()) {

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
+import io.github.csihealth.runtime.internal.supervision.Log;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Function;
@@ -45,7 +46,7 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
   /** Gets one object. A 404 is returned like a success, unless its body is an HTML page. */
   public ApiAnswer getAllowingNotFound(String path) throws ApiException, InterruptedException {
     ApiAnswer response = exchange("GET", path, /* json= */ "");
-    if (response.status() == HTTP_NOT_FOUND && !Responses.isWebPage(ApiException.of(response))) {
+    if (response.status() == HTTP_NOT_FOUND && !Responses.isWebPage(response)) {
       return response;
     }
     return requireSuccess(response, "GET", path);
@@ -95,11 +96,11 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
       }
       try (var body = new IdleLimitedStream(response, idleLimit)) {
         String text = new String(body.readNBytes(MAX_ERROR_BYTES), UTF_8);
-        var error = ApiException.of(new ApiAnswer(response.status(), response.headers(), text));
-        if (isBadRequestWithoutMessage(error) && path.contains("watch=true")) {
+        var rejection = new ApiAnswer(response.status(), response.headers(), text);
+        if (isBadRequestWithoutMessage(rejection) && path.contains("watch=true")) {
           throw ApiException.of(new ApiAnswer(400, response.headers(), WATCH_NEEDS_WEBSOCKET));
         }
-        throw error;
+        throw ApiException.of(rejection);
       }
     } catch (IOException | RuntimeException e) {
       throw ApiException.of(e).forRequest("GET", path);
@@ -110,11 +111,7 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
     return status / 100 == 2;
   }
 
-  /**
-   * Whether the response was a 400 without a message. An exception's message is the status code
-   * followed by the response's message, so only the code is left in this case.
-   */
-  private static boolean isBadRequestWithoutMessage(ApiException error) {
-    return "400".equals(error.getMessage());
+  private static boolean isBadRequestWithoutMessage(ApiAnswer response) {
+    return response.status() == 400 && Log.oneLine(Responses.messageIn(response)).isEmpty();
   }
 }

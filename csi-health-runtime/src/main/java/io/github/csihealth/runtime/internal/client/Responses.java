@@ -2,24 +2,30 @@ package io.github.csihealth.runtime.internal.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.github.csihealth.model.KubernetesJson;
+import com.google.common.base.Ascii;
+import com.google.common.primitives.Ints;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.regex.Pattern;
 
 /**
- * Distinguishes the API server's own responses from those of a gateway or proxy, which can have any
- * status code. {@link ResourceReader} checks lists and watches while it parses them.
+ * Interprets responses, and distinguishes the API server's own from those of a gateway or proxy,
+ * which can have any status code. {@link ResourceReader} checks lists and watches while it parses
+ * them.
  */
 public final class Responses {
-  private static final ObjectMapper JSON = KubernetesJson.newMapper();
+  /** How many characters of a body that is not JSON serve as its message. */
+  private static final int MAX_BODY_IN_MESSAGE = 200;
 
-  /** Matches the message of an {@link ApiException} for an HTML body, as in {@code 502 <html>}. */
-  private static final Pattern STATUS_AND_MARKUP = Pattern.compile("\\d+ +<");
+  /** The same limit as {@link ApiAnswer#retryDelay} has for the header. */
+  private static final int MAX_RETRY_AFTER_SECONDS = 3600;
+
+  /** Matches the start of a tag, after any spaces, control characters and line separators. */
+  private static final Pattern MARKUP = Pattern.compile("[ \\p{Cc}\\p{Zl}\\p{Zp}]*<");
 
   private Responses() {}
 
@@ -51,14 +57,37 @@ public final class Responses {
     return response.status() == 404 && parse(response).at("/details/name").asText().equals(name);
   }
 
-  /** Whether the response was HTML, which only a gateway or proxy sends. */
-  public static boolean isWebPage(ApiException error) {
-    return STATUS_AND_MARKUP.matcher(String.valueOf(error.getMessage())).lookingAt();
+  /** Returns the message of an error response, or the start of its body if that is not JSON. */
+  public static String messageIn(ApiAnswer response) {
+    try {
+      return Json.MAPPER.readTree(response.body()).path("message").asText();
+    } catch (JsonProcessingException e) {
+      return Ascii.truncate(response.body(), MAX_BODY_IN_MESSAGE, "...");
+    }
+  }
+
+  /** Returns how long the API server asks to wait; zero if it does not. */
+  public static Duration retryAfterIn(ApiAnswer response) {
+    Duration fromHeader = response.retryDelay();
+    if (!fromHeader.isZero()) {
+      return fromHeader;
+    }
+    // Fall back to the delay in the body, because an error in a watch has no headers.
+    int seconds = parse(response).at("/details/retryAfterSeconds").asInt();
+    return Duration.ofSeconds(Ints.constrainToRange(seconds, 0, MAX_RETRY_AFTER_SECONDS));
+  }
+
+  /**
+   * Whether the response is HTML, which only a gateway or proxy sends. A response with a negative
+   * status is not valid HTTP, and does not count.
+   */
+  public static boolean isWebPage(ApiAnswer response) {
+    return response.status() >= 0 && MARKUP.matcher(messageIn(response)).lookingAt();
   }
 
   /** Whether the API server itself has denied a permission. */
   public static boolean isForbidden(ApiException error) {
-    return error.status() == 403 && !isWebPage(error) && !error.isUnauthenticated();
+    return error.status() == 403 && !error.isWebPage() && !error.isUnauthenticated();
   }
 
   /** Whether the error has no HTTP status code, as after a timeout or a failed connection. */
@@ -68,7 +97,7 @@ public final class Responses {
 
   private static JsonNode parse(ApiAnswer response) {
     try {
-      return JSON.readTree(response.body());
+      return Json.MAPPER.readTree(response.body());
     } catch (JsonProcessingException e) {
       return MissingNode.getInstance();
     }
