@@ -5,6 +5,7 @@ import java.util.regex.Pattern;
 
 /** Chooses the advice that a log line or an exception gives for a failed request. */
 public final class Advice {
+  /** The words with which the API server denies a permission. */
   private static final Pattern DENIAL_BY_API_SERVER = Pattern.compile("is forbidden|cannot \\w");
 
   private Advice() {}
@@ -20,9 +21,6 @@ public final class Advice {
     if (error.isUnauthenticated()) {
       return "check the client's credentials";
     }
-    if (isBadClaimSelector(error)) {
-      return "check the PVC label selector";
-    }
     return switch (error.status()) {
       case 403 -> forForbidden(error);
       case 404 -> "check the namespace, and the client's server URL";
@@ -35,14 +33,5 @@ public final class Advice {
       return "grant that permission";
     }
     return "unless that response is from a gateway or proxy, grant that permission";
-  }
-
-  /**
-   * Whether a request for PVCs got a 400. The path is searched in the exception's text, as in
-   * {@code 400 invalid selector [GET /api/v1/persistentvolumeclaims]}, because it has no public
-   * accessor.
-   */
-  private static boolean isBadClaimSelector(ApiException error) {
-    return error.status() == 400 && error.toString().contains(ApiPaths.CLAIMS);
   }
 }

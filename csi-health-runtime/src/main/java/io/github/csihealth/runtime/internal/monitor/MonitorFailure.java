@@ -27,10 +27,25 @@ public final class MonitorFailure extends Exception {
   }
 
   static MonitorFailure of(ApiCaller api, ApiException error) {
+    return requestFailed(api, error, Advice.forError(error));
+  }
+
+  /**
+   * Throws a failure that points to the PVC label selector, if the API server has sent a 400.
+   *
+   * @param error the error of a list or a watch of PVCs
+   */
+  static void throwIfBadClaimRequest(ApiCaller api, ApiException error) throws MonitorFailure {
+    if (error.status() == 400 && !error.isWebPage()) {
+      throw requestFailed(api, error, "check the PVC label selector");
+    }
+  }
+
+  private static MonitorFailure requestFailed(ApiCaller api, ApiException error, String advice) {
     return new MonitorFailure(
         Reason.REQUEST_FAILED,
         "the API server at %s cannot be used (%s)".formatted(api.server(), error.getMessage()),
-        Advice.forError(error),
+        advice,
         error);
   }
 
