@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * changed. Listed objects may lack the {@code kind} field.
  *
  * <p>The informer honors 429 responses and {@code Retry-After}. It reopens its watch every 5 to 10
- * minutes. Unless the client pings its connection, it also reopens a watch that has received
- * nothing, not even a bookmark, for 70 seconds, because a load balancer may have dropped the
- * connection silently. After three failures in a row, other than throttling, it lists once more
+ * minutes. Unless the client detects a dead connection with pings, it also reopens a watch that has
+ * received nothing, not even a bookmark, for 70 seconds, because a load balancer may have dropped
+ * the connection silently. After three failures in a row, other than throttling, it lists once more
  * when the API server is back, because etcd may have been restored from a backup.
  *
  * <p>Any thread may call {@link #isWatched}, {@link #liveness} and {@link #close}, at any time.
