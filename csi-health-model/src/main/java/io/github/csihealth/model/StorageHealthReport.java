@@ -142,8 +142,10 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
       return UNKNOWN;
     }
     if (isSerializedUnknown(status.conditions())) {
-      // Ignore the stored problem, which can have another wording, so that the result equals the
-      // constant.
+      // Ignore the stored problem, so that the result equals the constant. In JSON from an older
+      // version of this library, that problem can quote the condition as
+      // "StorageHealthCondition[status=UNKNOWN, ...]", which readProblems does not reword. Volume
+      // conditions have no such long form.
       return UNKNOWN;
     }
     return ofAllConditions(
@@ -152,6 +154,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
 
   /** Whether these are the conditions of {@link #UNKNOWN}, and have no unrecognized status. */
   private static boolean isSerializedUnknown(List<StorageHealthCondition> conditions) {
+    // The equals of a condition ignores its statusText, so compare that separately.
     return conditions.equals(UNKNOWN.all())
         && conditions.get(0).statusText().equals(StorageHealthStatusType.UNKNOWN.value());
   }

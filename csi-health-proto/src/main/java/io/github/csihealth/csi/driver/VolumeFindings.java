@@ -50,8 +50,9 @@ record VolumeFindings(VolumeHealth plain, VolumeHealth marked) {
       }
     }
     if (repeated.isEmpty()) {
-      return toMessageOrUnknown(volumeId, current);
+      return toMessageOrUnknown(volumeId, current); // The current report has all conditions.
     }
+    // Conditions are repeated only while a check fails, so the ones that were found are partial.
     return RepeatedEntries.prepend(
         toMessageOrUnknown(volumeId, VolumeHealthReport.of(repeated)),
         toMessageOrUnknown(volumeId, PartialReports.ofVolume(found)));

@@ -43,7 +43,9 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
 
   void storeHealth(LiveCluster.Key key, VolumeHealthReport report) {
     if (!server.isVolumeHealthEnabled() && !claim(key).path("status").has("healthStatus")) {
-      return; // The server would drop the health, and warn of what the history intends.
+      // With the feature gate disabled, the server would drop the first health of a PVC, and log a
+      // warning. The history has disabled the gate on purpose, so skip the write.
+      return;
     }
     var next =
         HealthReconciler.reconcile(

@@ -35,6 +35,9 @@ import java.util.function.BiConsumer;
  */
 final class HealthTracker {
 
+  /** The entries of a failed list, for a poll that has received none, or keeps none. */
+  private static final ImmutableMap<String, VolumeHealthReport> NO_PARTIAL_LIST = ImmutableMap.of();
+
   private final ProvenHealth provenHealth = new ProvenHealth();
   private final MissingVolumes missing;
   private final BiConsumer<String, VolumeHealthReport> onReport;
@@ -52,9 +55,9 @@ final class HealthTracker {
    * order, the volume is never missing after the user has its report. The per-volume calls pass
    * their reports here as they arrive.
    *
-   * <p>A failed poll also passes the earlier reports that it repeats. That discards no evidence,
-   * because a volume with such evidence has no earlier report: the evidence arises only in a poll
-   * that replaces all reports, and that has none for the volume.
+   * <p>A failed poll also passes the earlier reports that it repeats. That cannot end the suspicion
+   * of a deletion: a volume becomes a suspect only in a poll that drops its report, so a suspect
+   * has no report to repeat.
    */
   void recordAndPublish(String volume, VolumeHealthReport report) {
     missing.recordReport(volume);
@@ -74,7 +77,7 @@ final class HealthTracker {
    * before and after it no longer count as two complete lists in a row.
    */
   void recordListBeforeRetry(Poll poll) {
-    provenHealth.failed(/* part= */ Map.of(), poll.unhealthy());
+    provenHealth.failed(NO_PARTIAL_LIST, poll.unhealthy());
   }
 
   /** Ends a poll that had a complete list and its follow-up. */
@@ -134,7 +137,7 @@ final class HealthTracker {
 
   /** Ends a poll whose capabilities call failed, and repeats the earlier reports. */
   Map<String, VolumeHealthReport> endWithoutCapabilities(Collection<String> unhealthy) {
-    Map<String, VolumeHealthReport> earlier = provenHealth.failed(/* part= */ Map.of(), unhealthy);
+    Map<String, VolumeHealthReport> earlier = provenHealth.failed(NO_PARTIAL_LIST, unhealthy);
     recordAndPublishAll(earlier);
     return earlier;
   }

@@ -105,6 +105,7 @@ final class ResourceRequests {
    */
   IdleLimitedStream open(String query, Duration pingedIdleLimit)
       throws ApiException, InterruptedException {
+    // The allowance also covers the pause that get() makes if this request is throttled.
     task.expectProgressWithin(options.idleLimit().plus(MAX_THROTTLED_WAIT));
     try {
       return api.stream(pathWithSelectors + query, options.idleLimit(), pingedIdleLimit);

@@ -38,7 +38,7 @@ public final class Candidate {
   @GuardedBy("this")
   private String knownRenewal = "";
 
-  /** How many writes in a row were stored although their responses were lost or late. */
+  /** How many writes since the last confirmed one were stored, but had a lost or late response. */
   @GuardedBy("this")
   private int lostResponses;
 
@@ -78,8 +78,9 @@ public final class Candidate {
   }
 
   /**
-   * Whether the last observed renewTime was at least the second unknown one in a row. Such a
-   * replica blocks the others, but never learns that it leads.
+   * Whether the last observed renewTime was unknown, and at least the second such one since the
+   * last confirmed write. Such a replica blocks the others, but never learns that it leads.
+   * Observing the same renewTime again makes this false, so that the replica can try another write.
    */
   synchronized boolean keepsLosingResponses() {
     return keepsLosingResponses;
