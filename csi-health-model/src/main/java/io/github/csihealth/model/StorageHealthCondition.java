@@ -132,12 +132,12 @@ public record StorageHealthCondition(
         AccessMode.read(json, "accessMode"),
         VolumeMode.read(json, "volumeMode"),
         json.time("lastTransitionTime"),
-        json.peekText("status"));
+        /* statusText= */ json.peekText("status"));
   }
 
   /**
-   * Reads a condition. In the form of KEP-1432, it can have a list of {@code accessModes}, and then
-   * gives one condition for each mode.
+   * Reads a condition. If the JSON has a list of {@code accessModes}, as in the design proposal
+   * KEP-1432, the result has one condition for each mode.
    */
   static Stream<StorageHealthCondition> readPerAccessMode(JsonPart json) {
     StorageHealthCondition condition = read(json);

@@ -59,8 +59,8 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
 
   /**
    * Returns a report of these conditions, which may be in any order. Without conditions, it is
-   * healthy. If all have an unknown status or mode, it is {@linkplain #isUnknown unknown}; beside
-   * known conditions, those are ignored.
+   * healthy. If all have an unknown status or mode, it is {@linkplain #isUnknown unknown}. If only
+   * some have, the unknown conditions are ignored.
    *
    * <p><b>A report of a fault and an unknown condition therefore clears all other stored
    * faults.</b> If one check has failed and another has found a fault, use {@link #combine}
@@ -73,8 +73,8 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
 
   /**
    * Returns a report of these conditions, which may be in any order. For an empty list, it is
-   * healthy. If all have an unknown status or mode, it is {@linkplain #isUnknown unknown}; beside
-   * known conditions, those are ignored.
+   * healthy. If all have an unknown status or mode, it is {@linkplain #isUnknown unknown}. If only
+   * some have, the unknown conditions are ignored.
    *
    * <p><b>A report of a fault and an unknown condition therefore clears all other stored
    * faults.</b> If one check has failed and another has found a fault, use {@link #combine}
@@ -114,7 +114,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
     }
     StorageHealthReport known = of(SortedConditions.union(conditions(), earlier.conditions()));
     StorageHealthReport unknown = of(unknownConditions());
-    return combine(List.of(known, unknown));
+    return combine(List.of(known, unknown)); // Unlike of(), this keeps the unknown conditions.
   }
 
   /**
@@ -142,19 +142,18 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
       return UNKNOWN;
     }
     if (isSerializedUnknown(status.conditions())) {
-      // Ignore the stored problem, so that the result equals the constant. In JSON from an older
-      // version of this library, that problem can quote the condition as
-      // "StorageHealthCondition[status=UNKNOWN, ...]", which readProblems does not reword. Volume
-      // conditions have no such long form.
+      // UNKNOWN has one entry in problems(), which equals() compares. JSON from an older version of
+      // this library can have a wording of that entry that readProblems does not convert. Return
+      // the constant, so that such JSON still gives a report that equals UNKNOWN.
       return UNKNOWN;
     }
     return ofAllConditions(
         status.conditions(), ReportedConditions.readProblems(report), StorageHealthReport::new);
   }
 
-  /** Whether these are the conditions of {@link #UNKNOWN}, and have no unrecognized status. */
+  /** Whether the list holds exactly the one condition of {@link #UNKNOWN}. */
   private static boolean isSerializedUnknown(List<StorageHealthCondition> conditions) {
-    // The equals of a condition ignores its statusText, so compare that separately.
+    // To equals(), any unrecognized status is UNKNOWN too. Only the statusText tells them apart.
     return conditions.equals(UNKNOWN.all())
         && conditions.get(0).statusText().equals(StorageHealthStatusType.UNKNOWN.value());
   }

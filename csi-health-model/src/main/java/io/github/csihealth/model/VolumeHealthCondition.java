@@ -77,7 +77,7 @@ public record VolumeHealthCondition(
         VolumeHealthStatusType.read(json, "status"),
         json.text("reason"),
         json.text("message"),
-        json.peekText("status"));
+        /* statusText= */ json.peekText("status"));
   }
 
   @Override

@@ -41,7 +41,7 @@ final class LegacyConditionRewriter {
   private static final ControllerServiceCapability VOLUME_CONDITION =
       HealthMethod.toCapabilityMessage(/* number= */ 11);
 
-  private static final String TRUNCATED =
+  private static final String TRUNCATION_WARNING =
       "the message of the VolumeCondition, which joins all reasons and messages, was truncated to CSI's limit of "
           + EntryFields.MAX_STRING_BYTES
           + " bytes";
@@ -87,8 +87,9 @@ final class LegacyConditionRewriter {
   }
 
   /**
-   * Adds VOLUME_CONDITION if the driver advertises an RPC whose responses carry conditions. A
-   * generated service has the methods of both RPCs even if the driver implements neither.
+   * Adds VOLUME_CONDITION if the driver advertises an RPC whose responses carry conditions. The
+   * check in {@link #wrapService} does not ensure that, because a generated service has the methods
+   * of both RPCs even if the driver implements neither.
    */
   private static ControllerGetCapabilitiesResponse addCapability(
       ControllerGetCapabilitiesResponse response) {
@@ -121,7 +122,7 @@ final class LegacyConditionRewriter {
       Function<String, CompletableFuture<VolumeHealth>> healthById) {
     var builder = entry.toBuilder();
     String volumeId = entry.getVolume().getVolumeId();
-    return convertWhenDone(volumeId, healthById.apply(volumeId))
+    return conditionAsUnknownFields(volumeId, healthById.apply(volumeId))
         .thenAccept(builder.getStatusBuilder()::mergeUnknownFields)
         .thenApply(merged -> builder.build());
   }
@@ -130,7 +131,7 @@ final class LegacyConditionRewriter {
       ControllerGetVolumeResponse response) {
     var builder = response.toBuilder();
     String volumeId = response.getVolume().getVolumeId();
-    return convertWhenDone(volumeId, sources.fetchVolume(volumeId))
+    return conditionAsUnknownFields(volumeId, sources.fetchVolume(volumeId))
         .thenAccept(builder.getStatusBuilder()::mergeUnknownFields)
         .thenApply(merged -> builder.build());
   }
@@ -139,7 +140,7 @@ final class LegacyConditionRewriter {
    * Converts the outcome of a health check to a {@code VolumeCondition}. The current CSI classes no
    * longer have that field, so the result has the form of protobuf's unknown fields.
    */
-  private CompletableFuture<UnknownFieldSet> convertWhenDone(
+  private CompletableFuture<UnknownFieldSet> conditionAsUnknownFields(
       String volumeId, CompletableFuture<VolumeHealth> check) {
     return check
         .exceptionally(LegacyConditionRewriter::healthOfFailedCheck)
@@ -150,15 +151,18 @@ final class LegacyConditionRewriter {
     if (EntryFields.fits(LegacyCondition.fullMessage(health))) {
       sources.truncationLog().clear(volumeId);
     } else {
-      sources.truncationLog().report(volumeId, /* key= */ TRUNCATED, /* text= */ TRUNCATED);
+      sources
+          .truncationLog()
+          .report(volumeId, /* key= */ TRUNCATION_WARNING, /* text= */ TRUNCATION_WARNING);
     }
     return HealthMapping.toVolumeCondition(health);
   }
 
   /**
-   * Returns health that makes the condition abnormal. Nothing else is safe: the old sidecar reads a
-   * missing condition as normal, and the external-attacher reads a missing list entry as detached.
-   * The message omits the error's description, to keep it out of Events.
+   * Returns health that makes the condition abnormal. Omitting the condition is not safe, because
+   * the external-health-monitor sidecar reads that as normal. Nor is omitting the volume's list
+   * entry, which the external-attacher reads as detached. The message omits the error's
+   * description, to keep it out of Events.
    */
   private static VolumeHealth healthOfFailedCheck(Throwable error) {
     String message = "the health check failed with " + Causes.statusOf(error).getCode();

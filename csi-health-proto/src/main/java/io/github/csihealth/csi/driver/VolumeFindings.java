@@ -11,7 +11,10 @@ import io.github.csihealth.model.VolumeHealthReport;
 import java.util.ArrayList;
 
 /**
- * A volume's conditions, including the earlier ones that are repeated while a check fails.
+ * A volume's conditions, in the two forms that responses need. While a check fails, the conditions
+ * that were found earlier are <i>repeated</i>, so that callers do not clear them.
+ *
+ * <p>A report is <i>wholly unknown</i> if it is unknown and has no adverse condition.
  *
  * @param plain the conditions without a marker for the repeated ones, for the kubelet and the
  *     legacy {@code VolumeCondition}
@@ -52,7 +55,7 @@ record VolumeFindings(VolumeHealth plain, VolumeHealth marked) {
     if (repeated.isEmpty()) {
       return toMessageOrUnknown(volumeId, current); // The current report has all conditions.
     }
-    // Conditions are repeated only while a check fails, so the ones that were found are partial.
+    // Repeats mean that a check has failed, so the found conditions go in a partly unknown report.
     return RepeatedEntries.prepend(
         toMessageOrUnknown(volumeId, VolumeHealthReport.of(repeated)),
         toMessageOrUnknown(volumeId, PartialReports.ofVolume(found)));

@@ -24,7 +24,7 @@ import java.util.function.Function;
  */
 final class CheckRunner {
 
-  /** The number of concurrent checks. A check that outlasts {@link #SLOW_MILLIS} stops counting. */
+  /** The limit on concurrent checks. Those that outlast {@link #SLOW_MILLIS} do not count. */
   private static final int CONCURRENT_CHECKS = 8;
 
   private static final long SLOW_MILLIS = 10;
@@ -76,7 +76,10 @@ final class CheckRunner {
     }
   }
 
-  /** Whether the faults of a path differ from those in its last report. */
+  /**
+   * Whether the faults of a path differ from those in its last report, or it has faults but no last
+   * report.
+   */
   private boolean needsConfirmation(Map.Entry<Path, Finding> found) {
     VolumeHealthReport report = found.getValue().report();
     VolumeHealthReport last = histories.lastReport(found.getKey()).orElse(HEALTHY);
@@ -101,6 +104,7 @@ final class CheckRunner {
           requireNonNull(access.apply(path), "the function passed to withAccess returned null");
       permits.acquireUninterruptibly();
       var resolver = new PathResolver(checks, watchdog, round, accessOfPath);
+      // A path that is given twice is checked once.
       CompletableFuture<Finding> check = started.computeIfAbsent(path, resolver::start);
       releaseWhenDoneOrSlow(check, permits);
     }
@@ -113,7 +117,7 @@ final class CheckRunner {
   private static void releaseWhenDoneOrSlow(CompletableFuture<Finding> check, Semaphore permits) {
     var unused =
         check
-            .copy() // The timeout completes only the copy.
+            .copy() // The timeout completes only this copy, whose value is never used.
             .completeOnTimeout(Finding.NOTHING, SLOW_MILLIS, MILLISECONDS)
             .whenComplete((finding, error) -> permits.release());
   }

@@ -35,6 +35,9 @@ import java.util.function.Function;
  * this source returns even if that check ignores its interrupt, and the next request checks the
  * mount again. Within a {@code HealthService}, the other thread comes from the service's executor,
  * because the check may rely on thread-local state that this executor sets up, such as the MDC.
+ *
+ * <p>Concurrent requests for a volume share one run of the driver's check, through {@link
+ * SharedCalls}. A <i>retry</i> is a new run that starts while an earlier one still hangs.
  */
 final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>> {
 
@@ -157,8 +160,8 @@ final class CombinedSource implements HealthSource<Optional<VolumeHealthReport>>
 
   /**
    * Waits for the driver's check of a mount without faults. If the executor has no free thread,
-   * this thread runs the check: it belongs to the same executor, and has nothing to report without
-   * the check.
+   * this thread runs the check itself. It is a thread of the same executor, and can report nothing
+   * until the check has ended.
    */
   private static Optional<VolumeHealthReport> awaitDriverCheck(
       Future<Optional<VolumeHealthReport>> driverCheck, TaskOffer offer) throws Exception {

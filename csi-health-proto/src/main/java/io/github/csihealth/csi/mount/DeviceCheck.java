@@ -96,10 +96,10 @@ final class DeviceCheck {
       return completedFuture(ofSysfs);
     }
     // The kernel also counts failed requests as completed, so a disk that fails every request looks
-    // busy. If the last read has found a fault, the device is therefore read again.
+    // busy. So if the last read found a fault that sysfs did not show, the device is read again.
     if (watched.isBusy() && !history.hasReadContradictedSysfs()) {
-      // The reader asks the policy, and by default skips a device that is marked as busy. The mark
-      // is kept in the policy, because Ext4Check must leave a busy device alone too.
+      // By default, this mark makes the read below skip the device. It is kept in the round's
+      // ReadPolicy, because Ext4Check must leave a busy device alone too.
       round.readPolicy().markBusy(device);
     }
     return read.apply(device)
@@ -125,6 +125,7 @@ final class DeviceCheck {
             hasProgressed -> {
               if (hasProgressed) {
                 // The device works, and the read only waits in its queue behind other requests.
+                // So no fault is added. asStuck only notes that the read has not returned.
                 return Finding.ofDevice(device, device.report()).asStuck();
               }
               return findingOfHang(device, ofReader);
@@ -157,6 +158,7 @@ final class DeviceCheck {
     return ofRead.plusMountReport(failuresOfWatch);
   }
 
+  /** Returns the finding for a device that hangs. The device keeps the state that sysfs shows. */
   private static Finding findingOfHang(Device device, Finding timedOut) {
     Device hanging = device.withState(device.state(), /* problem= */ "reading the device hangs");
     // The watchdog puts every timeout in the mount report. Move this timeout to the device report,

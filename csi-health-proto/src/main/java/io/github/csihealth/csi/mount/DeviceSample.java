@@ -32,6 +32,8 @@ record DeviceSample(Finding observation, @Nullable Activity activity, @Nullable 
   static final DeviceSample EMPTY = withoutDevice(Finding.NOTHING);
 
   static DeviceSample of(Device device, Activity activity, @Nullable Stall stall) {
+    // The device report stays HEALTHY until toVerdict replaces it. So a failure to read the
+    // counters goes in the finding's other report, the mount report, where it survives.
     VolumeHealthReport unreadableCounters = activity.report();
     Finding observation = Finding.ofDevice(device, HEALTHY).plusMountReport(unreadableCounters);
     return new DeviceSample(observation, activity, stall);
@@ -110,7 +112,10 @@ record DeviceSample(Finding observation, @Nullable Activity activity, @Nullable 
         stalled, VolumeHealthReport.combine(List.of(reportOn(stalled), losses)));
   }
 
-  /** Reports a device that is down or stalled. After a minute of blocked reads, it may be hung. */
+  /**
+   * Reports a device that is down or stalled. Once reads have been blocked for a minute, the report
+   * may say that the device is hung.
+   */
   private VolumeHealthReport reportOn(Device device) {
     if (stall != null && stall.hasBlockedReadsFor(Watchdog.HUNG_AFTER)) {
       return device.reportAfterLongStall();

@@ -47,7 +47,10 @@ final class DeviceWatch {
 
   /** Finds the watched device in sysfs. */
   interface Lookup {
-    /** Reads the device. Returns empty if it could be any of several devices, all of which work. */
+    /**
+     * Reads the device. Returns empty if the mount could belong to any of several btrfs pools, and
+     * all of them are healthy.
+     */
     Optional<Device> readFrom(DeviceStack stack) throws IOException;
   }
 
@@ -85,8 +88,9 @@ final class DeviceWatch {
     this.table = table;
     this.history = history;
     this.lookup = lookup;
-    // The watchdog lets concurrent steps with the same subject share one call. That call records
-    // its sample in only one history, so the history is the subject.
+    // The step describes the reading of sysfs to the watchdog, which lets concurrent steps with the
+    // same subject share one call. That call records its sample in only one history, so only
+    // watches with the same history may share it.
     step = Step.onDevice(Kind.SYSFS, deviceNumber, /* subject= */ history);
   }
 
@@ -105,11 +109,13 @@ final class DeviceWatch {
   /**
    * Returns the outcome if the latest sample allows a verdict, and otherwise continues the watch.
    *
+   * @param previous the sample before the latest, which may be from an earlier check
+   * @param pauseForProgress how long to pause if the next sample is needed to see progress
    * @param startNanos the ticker value just after the first sample
    */
   private CompletableFuture<Outcome> finishOrSampleAgain(
       DeviceSample previous, DeviceSample latest, Duration pauseForProgress, long startNanos) {
-    if (latest.isStuck()) {
+    if (latest.isStuck()) { // Reading sysfs has itself hung. This is not about the device's I/O.
       return completedFuture(
           new Outcome(
               latest.observation(), /* activity= */ null, /* isProgressingUnderLoad= */ false));
@@ -157,8 +163,9 @@ final class DeviceWatch {
   }
 
   /**
-   * Keeps sampling between checks for as long as the device is suspended or disconnected, because
-   * nothing else could show that it stayed in that state. Each device has at most one such timer.
+   * Keeps sampling between checks for as long as the device queues I/O, which means that it is
+   * suspended or disconnected. Only frequent samples can show that it stayed in that state. Each
+   * device has at most one such timer.
    */
   private void sampleInBackgroundWhileQueuing() {
     Activity activity = history.lastSample().activity();

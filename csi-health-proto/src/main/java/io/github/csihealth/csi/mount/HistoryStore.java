@@ -23,11 +23,12 @@ final class HistoryStore {
   /** For how many paths the results of earlier checks are kept. */
   private static final int REMEMBERED_PATHS = 10_000;
 
-  /** The path in the key of a device, which differs from that of every directory. */
+  /** The path in the key for the device under a mount. No directory has this path. */
   private static final String NO_PATH = "";
 
   /**
-   * The histories of one key. Only a raw block volume uses both.
+   * The histories of one key in {@link #byPlace}. A directory uses only {@code directory}, the
+   * device under a mount uses only {@code device}, and a raw block volume uses both.
    *
    * @param mountsById the mounts through which the histories were used
    */
@@ -51,7 +52,10 @@ final class HistoryStore {
   private final Cache<Path, VolumeHealthReport> lastReports =
       CacheBuilder.newBuilder().maximumSize(REMEMBERED_PATHS).build();
 
-  /** Returns the target for a path in a mount, with the histories of what that path shows. */
+  /**
+   * Returns the target for a path in a mount, with the histories of the directory or device at that
+   * path.
+   */
   CheckTarget getOrCreateTarget(Path path, Mount mount, boolean isDeviceFile) {
     Histories histories = getOrCreate(mount.placeOf(path), mount);
     return new CheckTarget(path, mount, isDeviceFile, histories.directory(), histories.device());
@@ -81,7 +85,8 @@ final class HistoryStore {
         (place, histories) -> {
           Collection<Mount> mounts = histories.mountsById().values();
           boolean hasLostAMount = mounts.removeIf(mount -> !table.stillHas(mount));
-          // A new entry is also empty, until getOrCreate on another thread adds its first mount.
+          // Emptiness alone is not enough: a new entry is empty too, until getOrCreate on another
+          // thread adds its first mount.
           if (hasLostAMount && mounts.isEmpty()) {
             byPlace.remove(place);
           }

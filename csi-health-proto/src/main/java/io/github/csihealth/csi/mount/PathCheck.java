@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link WritabilityCheck} checks that it can be written.
  * </ol>
  *
+ * <p>A raw block volume is a device file, which the second step recognizes. Its device is checked
+ * then, with {@link DeviceCheck#checkRaw}.
+ *
  * <p>Several paths may show the same directory, as when two pods mount one volume. Such paths share
  * the results of the first two steps. Thread-safe.
  */
@@ -41,7 +44,9 @@ final class PathCheck {
   /**
    * Starts all checks of a path.
    *
-   * @param isDeviceFile whether the path is a block device file within the mount
+   * @param isDeviceFile whether the path is already known to be a block device file within the
+   *     mount. It is always false for a mount point, so it is false for a raw block volume whose
+   *     device file is bind-mounted at the path
    */
   CompletableFuture<Finding> start(
       Path path, Mount mount, boolean isDeviceFile, VolumeAccess access, Round round) {
@@ -74,6 +79,9 @@ final class PathCheck {
         && !mount.equals(shared.mount());
   }
 
+  /**
+   * Runs the first two steps. The first is skipped for a path that is known to be a device file.
+   */
   private CompletableFuture<Finding> checkReadability(CheckTarget target, Round round) {
     Mount mount = target.mount();
     CompletableFuture<Finding> result;
@@ -96,7 +104,7 @@ final class PathCheck {
   }
 
   /**
-   * Gives a mount to a finding that has none: that of an unreadable device, or of a call that threw
+   * Sets the mount of a finding that has none, because the device was unreadable, or a call threw
    * or timed out. Any other finding keeps the mount that {@link #checkMount} has recorded. That may
    * be another pod's mount, because the watchdog lets concurrent checks share a call.
    */
@@ -115,7 +123,8 @@ final class PathCheck {
     return checkMount(target, ofDevice.device(), round)
         .thenApply(
             found -> {
-              // A raw block volume has a device of its own, which is the device that matters.
+              // The path may be a bind mount of a device file that is stored on this file system.
+              // Then its own device matters, and not the one under the file system.
               boolean isRawBlockVolume = found.device() != null;
               return isRawBlockVolume ? found : found.onTopOf(ofDevice);
             });

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Checks the volume of a {@code NodeGetVolumeHealth} request, at its publish path or else at its
- * staging path. {@link MountHealth#get} describes the rules. Thread-safe.
+ * staging path. {@link MountHealth#get} describes the rules. The <i>target</i> is the directory or
+ * file at the publish path. Thread-safe.
  */
 final class RequestCheck {
 
@@ -82,6 +83,7 @@ final class RequestCheck {
     return Optional.of(report);
   }
 
+  /** Whether the path exists, but has no mount or no block device. */
   private static boolean isMissing(VolumeHealthReport report) {
     return MountFault.MISSING.isIn(report) || MountFault.DEVICE_MISSING.isIn(report);
   }

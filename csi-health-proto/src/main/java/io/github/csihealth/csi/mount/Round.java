@@ -24,6 +24,7 @@ final class Round {
   /** The key of the check of the device under a file system, by its {@code major:minor}. */
   record DeviceKey(String deviceNumber) implements CheckKey {}
 
+  /** The key of the write probe in a directory. */
   record WriteProbeKey(Mount.Place directory, VolumeAccess access) implements CheckKey {}
 
   private final MountTable table;
@@ -51,6 +52,7 @@ final class Round {
 
   /** Starts a check, or returns the check that this round has already started with the same key. */
   CompletableFuture<Finding> startOnce(CheckKey key, Supplier<CompletableFuture<Finding>> check) {
+    // A placeholder claims the key, so that the check starts outside the map's lock.
     var result = new CompletableFuture<Finding>();
     CompletableFuture<Finding> earlier = started.putIfAbsent(key, result);
     if (earlier != null) {

@@ -33,7 +33,7 @@ final class WritabilityCheck {
     }
     Mount mount = target.mount();
     if (!mount.isReadOnly() && !mount.isSuperblockReadOnly()) {
-      target.history().recordMountedWritable();
+      target.history().recordMountedWritable(); // For isReadOnlyOnPurpose, in later checks.
     }
     if (!shouldBeWritable(target, access, round.table())) {
       return completedFuture(ofReads);
@@ -77,7 +77,8 @@ final class WritabilityCheck {
     if (ofReads.content() != Content.DIRECTORY || mount.isObjectStore()) {
       return false;
     }
-    // Any fault of the file system stops the probe, but a device that has lost redundancy does not.
+    // Any fault of the file system stops the probe. The device report is ignored, so a device that
+    // has only lost redundancy is still probed.
     return ofReads.mountReport().conditions().isEmpty();
   }
 
@@ -91,12 +92,13 @@ final class WritabilityCheck {
   /** Reports a read-only or full volume. The report is healthy if the volume is neither. */
   private static VolumeHealthReport reportObstacleToWrites(
       Mount mount, VolumeAccess access, Content content) {
+    // With AS_MOUNTED, a read-only device is no fault.
     if (content == Content.READ_ONLY_BLOCK_DEVICE && access == VolumeAccess.READ_WRITE) {
       return MountFault.READ_ONLY.report(
           "the volume is meant to be writable, but its device is read-only");
     }
     if (content != Content.DIRECTORY && content != Content.FULL_DIRECTORY) {
-      return HEALTHY;
+      return HEALTHY; // The remaining tests apply only to a directory.
     }
     if (mount.isReadOnly()) {
       return MountFault.READ_ONLY.report(

@@ -6,10 +6,11 @@ import io.github.csihealth.model.VolumeHealthReport;
 
 /**
  * The entries of a response that are not faults, but say that the response is incomplete or repeats
- * earlier faults. They have status 0, which CSI lets a caller ignore.
+ * earlier faults. Their status is left at 0 (unknown), so CSI lets a caller ignore them.
  */
 public final class Markers {
 
+  /** The text {@code HealthUnknown}, for which the model has no public constant. */
   private static final String FAILED_CHECK_REASON =
       VolumeHealthReport.UNKNOWN.unknownConditions().get(0).reason();
 
@@ -24,7 +25,7 @@ public final class Markers {
   public static final StorageBackendHealth STORAGE_CHECK_FAILED =
       StorageBackendHealth.newBuilder().setReason(FAILED_CHECK_REASON).build();
 
-  /** Ends the {@link RepeatedEntries}. */
+  /** Separates the {@linkplain RepeatedEntries repeated faults} before it from the current ones. */
   static final VolumeHealthEntry END_OF_REPEATS =
       VolumeHealthEntry.newBuilder().setReason("LastKnownHealth").build();
 

@@ -35,7 +35,7 @@ import java.util.function.BiConsumer;
  */
 final class HealthTracker {
 
-  /** The entries of a failed list, for a poll that has received none, or keeps none. */
+  /** Tells {@code ProvenHealth.failed} that there are no list entries to add. */
   private static final ImmutableMap<String, VolumeHealthReport> NO_PARTIAL_LIST = ImmutableMap.of();
 
   private final ProvenHealth provenHealth = new ProvenHealth();
@@ -51,13 +51,13 @@ final class HealthTracker {
   }
 
   /**
-   * Discards any evidence that the volume was deleted, and then publishes its report. In that
-   * order, the volume is never missing after the user has its report. The per-volume calls pass
-   * their reports here as they arrive.
+   * Discards any evidence that the volume was deleted, and then publishes its report. This order
+   * ensures that a volume no longer counts as missing when the user gets its report. The per-volume
+   * calls pass their reports here as they arrive.
    *
-   * <p>A failed poll also passes the earlier reports that it repeats. That cannot end the suspicion
-   * of a deletion: a volume becomes a suspect only in a poll that drops its report, so a suspect
-   * has no report to repeat.
+   * <p>A failed poll also passes the earlier reports that it repeats. Those discard no evidence,
+   * because a volume that {@link MissingVolumes} suspects of being deleted has no report to repeat:
+   * the poll that made it a suspect also dropped its report.
    */
   void recordAndPublish(String volume, VolumeHealthReport report) {
     missing.recordReport(volume);

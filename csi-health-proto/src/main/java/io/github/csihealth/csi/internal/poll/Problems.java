@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Summarizes the problems of a poll in one short line, however many volumes they concern. Each kind
  * of problem appears once, as in {@code ControllerGetVolumeHealth for volume a, b, c and 7 more:
- * UNAVAILABLE: no route}. That is its subject, its volumes, what went wrong, and a detail.
+ * UNAVAILABLE: no route}. The parts are the subject, the volumes, what went wrong, and a detail.
  */
 public final class Problems {
 
@@ -77,6 +77,10 @@ public final class Problems {
 
   private final Map<Kind, Group> groups = new LinkedHashMap<>();
   private final Set<Status.Code> codes = EnumSet.noneOf(Status.Code.class);
+
+  /**
+   * The secrets to redact. This is not a map, because each call can have its own value for a key.
+   */
   private final Set<Map.Entry<String, String>> secrets = new HashSet<>();
 
   /** Redacts these secrets from the problems of this poll. */

@@ -17,11 +17,12 @@ import java.util.regex.Pattern;
 
 /**
  * Reads device-mapper devices in sysfs: multipath, LVM, dm-crypt and others. Only root may read a
- * device's table, so its function is inferred from its UUID and the names of its parts.
+ * device's table, so its function is inferred from its UUID and the names of its <i>parts</i>,
+ * which are the devices directly below it.
  */
 final class DeviceMapper {
 
-  /** Matches the sub-volumes that hold the data of an LVM RAID or mirror. */
+  /** Matches the <i>images</i> of an LVM RAID or mirror: the sub-volumes that hold its data. */
   private static final Pattern LVM_IMAGE = Pattern.compile(".*_[rm]image_[0-9]+");
 
   /**
@@ -80,7 +81,10 @@ final class DeviceMapper {
     return Device.of(Kind.MULTIPATH, sysfsDir, name, "multipath", paths).withStateFromPaths();
   }
 
-  /** Marks a part of a multipath device as a storage path, unless its transport has done so. */
+  /**
+   * Marks a part of a multipath device as a storage path, unless it already is one, as an iSCSI
+   * disk is.
+   */
   private static Device asPath(Device part) {
     if (part.link() != Device.Link.NONE) {
       return part;
@@ -107,9 +111,11 @@ final class DeviceMapper {
   private static boolean isErrorTarget(Path sysfsDir, String name, List<Device> parts) {
     // The parts are listed in "slaves". If that directory is missing, the table is not known.
     boolean mapsToNoDevice = parts.isEmpty() && Files.isDirectory(sysfsDir.resolve("slaves"));
+    // LVM names the zero device under a sparse snapshot "..._vorigin".
     return mapsToNoDevice && !name.matches(".*(zero|_vorigin).*");
   }
 
+  /** Whether the device is a redundant LVM RAID or mirror, and at least one image is down. */
   private static boolean isDegradedLvmRaid(Device device) {
     List<Device> images = partsMatching(device, LVM_IMAGE);
     return images.size() > 1
@@ -119,7 +125,7 @@ final class DeviceMapper {
 
   /**
    * Derives the state of a degraded LVM RAID. Sysfs does not show its level, so the number of
-   * images that it needs is inferred from its size.
+   * images that it needs is inferred: its size divided by the size of the largest image.
    */
   private static Device withLvmRaidState(Path sysfsDir, Device device) throws IOException {
     List<Device> images = partsMatching(device, LVM_IMAGE);

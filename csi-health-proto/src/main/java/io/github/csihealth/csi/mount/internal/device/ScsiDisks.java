@@ -51,6 +51,7 @@ final class ScsiDisks {
       return alua.equals("unavailable") || alua.equals("offline");
     }
 
+    /** Whether the path to the storage works. A disk can be "offline" although its path is up. */
     boolean isLinkUp() {
       boolean isConnectionLost = isSessionLost() || isBlocked() || isTransportOffline();
       return !isConnectionLost && !isAluaUnavailable();
@@ -67,9 +68,11 @@ final class ScsiDisks {
     String deviceState = readDeviceState(sysfsDir);
     boolean isIscsi = isIscsi(sysfsDir);
     String sessionState = isIscsi ? readSessionAttribute(sysfsDir, "state") : "";
+    // A disk without a device state is not SCSI, and so has no ALUA state.
     String aluaState = deviceState.isEmpty() ? "" : readAluaState(sysfsDir);
     var states = new States(deviceState, sessionState, aluaState);
 
+    // The sysfs directory of a Fibre Channel disk is below that of its remote port.
     boolean isFibreChannel = sysfsDir.toString().contains("/rport-");
     Device disk = Device.of(sysfsDir, labelOf(isIscsi, isFibreChannel), List.of());
     if (isIscsi || isFibreChannel) {
@@ -99,6 +102,7 @@ final class ScsiDisks {
 
   private static String readDeviceState(Path sysfsDir) throws IOException {
     boolean isScsi = nameOf(sysfsDir).startsWith("sd");
+    // Both return "" for a missing file. readExpected is only faster if the file exists.
     return isScsi ? readExpected(sysfsDir, "device/state") : readOptional(sysfsDir, "device/state");
   }
 

@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A period throughout which a device had I/O pending and made no progress. Times are ticker values.
  *
- * <p>Unchanged counters prove nothing, because the device may have been idle. A stall continues
- * only if a request stayed in flight, or if the samples were close together.
+ * <p>Unchanged counters alone do not prove a stall, because the device may have been idle in
+ * between. A stall continues only if a request stayed in flight, or if the samples were close
+ * together.
  *
  * @param firstActivity the counters of the sample with which the stall began
  * @param startNanos the time of the first sample
@@ -39,6 +40,7 @@ public record Stall(
       return null;
     }
     if (earlier == null || !earlier.continuesWith(sample, now)) {
+      // A new stall begins, in which this sample is both the first and the last.
       return new Stall(sample, now, now, sample, now);
     }
     boolean readsStayedBlocked = earlier.lastActivity.blocksReads() && sample.blocksReads();
@@ -49,6 +51,8 @@ public record Stall(
   private boolean continuesWith(Activity sample, long now) {
     boolean areSamplesClose = now - lastSampleNanos <= LONGEST_GAP.toNanos();
     boolean stayedPending = areSamplesClose || sample.hasWaitedSince(lastActivity);
+    // Neither comparison covers the other. Disks that complete requests in turn show progress only
+    // since the first sample. A device that the first sample lacks can show it only since the last.
     return stayedPending
         && !sample.hasProgressedSince(firstActivity)
         && !sample.hasProgressedSince(lastActivity);
