@@ -149,6 +149,7 @@ public final class ActionGuard {
     requireNonNull(minAge, "minAge");
     requireNonNull(now, "now");
     checkCriteria(statuses, minAge);
+    // Limit the age to 10,000 years, so that adding it to a time cannot overflow.
     Duration cappedAge = Timeline.capped(minAge);
     String message = "The failure has lasted at least " + cappedAge.toSeconds() + "s";
     Decision safe = Decisions.of(Decision.Reason.SAFE, message);
@@ -164,7 +165,7 @@ public final class ActionGuard {
   }
 
   /**
-   * Returns a decision that is safe if that of {@link #checkAge} is, the observed PVCs show no
+   * Returns a decision that is safe if {@link #checkAge} finds it safe, the observed PVCs show no
    * outage of the driver, and its other volumes have been stable for the settle time.
    *
    * @throws IllegalArgumentException if {@code minAge} is negative, or a status is {@code UNKNOWN}

@@ -125,7 +125,7 @@ public final class ClaimWrite {
    * @see ClaimHealthWriter#withExplicitHealth
    */
   public boolean isLowPriority() {
-    return patch.storesHealthyOrUnknown();
+    return patch.isExplicit();
   }
 
   /**

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The checks of the {@code ReplacementRule} that a failure is not part of a backend outage. */
+/**
+ * The checks of the {@code ReplacementRule} that a failure is not part of a backend outage. The
+ * <em>peers</em> of the failed PVC are the driver's other bound PVCs.
+ */
 record OutageChecks(ReplacementInputs inputs) {
   /**
    * The most volumes that one pod is assumed to have. If more PVCs of a namespace have failed, pods
@@ -22,7 +25,7 @@ record OutageChecks(ReplacementInputs inputs) {
    */
   private static final int MAX_VOLUMES_OF_A_POD = 64;
 
-  /** Objects to an outage that the view alone proves, so that no list has to be requested. */
+  /** Objects to an outage that the watched PVCs alone prove, so that no list is requested. */
   Optional<Decision> objectionToObviousOutage() {
     var domains = new FailureDomains(inputs.claims()::nodeOf, /* pods= */ List.of());
     var context = new OutageRule.Context(domains, /* stalePeriod= */ peer -> Optional.empty());
@@ -50,8 +53,8 @@ record OutageChecks(ReplacementInputs inputs) {
   }
 
   /**
-   * Objects for the settle time after the monitor has found a working volume again. That does not
-   * apply to a driver's only volume.
+   * Objects if the monitor found no working volume for a while, and that period ended less than the
+   * settle time ago. A driver's only volume is exempt.
    */
   Optional<Decision> objectionToRecentOutage() {
     Instant contactRestored = inputs.heartbeats().contactRestored(inputs.claim());
@@ -73,9 +76,10 @@ record OutageChecks(ReplacementInputs inputs) {
   /** Objects to an outage, given which volumes share a pod or a node, and which are stale. */
   Optional<Decision> objectionAcrossPodsAndNodes(List<WorkloadPod> pods) {
     var domains = new FailureDomains(inputs.claims()::nodeOf, pods);
-    Instant start = inputs.failedSince();
+    Instant assumedStart = inputs.failedSince(); // If no heartbeat says when a peer became stale.
     var context =
-        new OutageRule.Context(domains, peer -> inputs.heartbeats().stalePeriod(peer, start));
+        new OutageRule.Context(
+            domains, peer -> inputs.heartbeats().stalePeriod(peer, assumedStart));
     return objectionWithoutWorkingPeer(domains).or(() -> outageIn(context));
   }
 
@@ -84,6 +88,7 @@ record OutageChecks(ReplacementInputs inputs) {
     return inputs.failures().outage(inputs.claim(), statuses, context, inputs.now());
   }
 
+  /** Whether the PVC has a status that counts toward an outage. */
   private boolean hasSymptom(Claim other) {
     return inputs.failures().hasAnyStatus(other, inputs.symptoms(), inputs.now());
   }
@@ -103,7 +108,7 @@ record OutageChecks(ReplacementInputs inputs) {
     if (allPeersShareDomain) {
       return objectionWithoutWorkingUnwatchedPeer();
     }
-    // No peer is known to work, so any peer with current health has failed.
+    // No peer is known to work, so any peer whose health is fully checked has failed.
     boolean hasFailedPeer = peers.stream().anyMatch(inputs.heartbeats()::isFullyChecked);
     if (hasFailedPeer) {
       return Optional.of(OutageRule.OUTAGE);

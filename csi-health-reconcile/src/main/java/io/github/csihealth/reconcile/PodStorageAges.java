@@ -79,6 +79,7 @@ public final class PodStorageAges {
   private PodStorageHealth observe(PodStorageHealth storage, Instant now, Delivery delivery) {
     Map<Part, List<Finding>> findingsByPart =
         storage.findings().stream().collect(Collectors.groupingBy(PodStorageAges::partOf));
+    // Findings are not checked for having come with a copied or restored object (mayBeCopied).
     Map<Part, Map<VolumeHealthStatusType, Instant>> startsByPart =
         ages.observe(
             storage.podUid(),
@@ -96,8 +97,8 @@ public final class PodStorageAges {
   private static Part partOf(Finding finding) {
     if (finding.source() == Source.NODE_STORAGE) {
       HealthCondition<?> condition = finding.condition();
-      return new StoragePart(
-          finding.volume(), condition.with(condition.reason(), /* message= */ ""));
+      HealthCondition<?> withoutMessage = condition.with(condition.reason(), /* message= */ "");
+      return new StoragePart(finding.volume(), withoutMessage);
     }
     if (isFromCsiAddons(finding)) {
       return new CsiAddonsPart(finding.volume(), finding.source());

@@ -28,12 +28,12 @@ final class ReplacementDecider {
   private static final String LISTING = "The PVCs and PersistentVolumes are being listed";
 
   /**
-   * The decision until the view is synced, if the volume may be due for replacement. The list may
-   * delay that replacement, so the resulting step needs attention.
+   * The decision until the view is synced, if the volume may be due for replacement. Listing may
+   * delay that replacement, so {@link ReplacementStep#needsAttention} is true for this wait.
    */
   private static final Decision LISTING_WHILE_DUE = Decisions.soon(Reason.INCOMPLETE_VIEW, LISTING);
 
-  /** The decision until the view is synced in any other case. It needs no attention. */
+  /** The decision until the view is synced if no replacement is due. It needs no attention. */
   private static final Decision LISTING_NOTHING_DUE = Waits.forListWithNothingDue(LISTING);
 
   private final ViewOptions options;
@@ -109,7 +109,7 @@ final class ReplacementDecider {
               Reason.NO_CLAIM,
               "The PVC is being deleted. Waiting until it is gone and has been created again"));
     }
-    if (!lists.isSynced()) { // The PVs are still missing.
+    if (!lists.isSynced()) { // The PVCs have been listed, but the PVs have not.
       return decided(decideWithoutSync(claim, policy, now));
     }
 
@@ -161,9 +161,9 @@ final class ReplacementDecider {
 
   /**
    * Decides while the view is not synced. The decision is never safe, but the last known version of
-   * a PVC can still show that it has not failed.
+   * a PVC can still show that the PVC has not failed.
    *
-   * @param claim that version; null if the view has none
+   * @param claim the last known version; null if the view has none
    */
   private Decision decideWithoutSync(@Nullable Claim claim, ReplacementPolicy policy, Instant now) {
     boolean mayBeDue = false;

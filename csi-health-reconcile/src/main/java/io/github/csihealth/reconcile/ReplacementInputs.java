@@ -17,7 +17,9 @@ import java.util.Set;
  * What one decision about the replacement of a volume is based on.
  *
  * @param claim the PVC whose volume may be replaced
- * @param claims all PVCs and PVs of the view
+ * @param claims all PVCs and PVs that the {@link ClusterView} has observed
+ * @param snapshot the lists that were fetched for this decision
+ * @param settleTime how long the driver's other volumes must be stable after an outage
  */
 record ReplacementInputs(
     Claim claim,
@@ -57,7 +59,7 @@ record ReplacementInputs(
     return claims.peersOf(claim);
   }
 
-  /** A list of the snapshot; empty if the snapshot lacks it. */
+  /** The objects of one resource in the snapshot; none if their list was not fetched. */
   List<JsonNode> list(Resource resource) {
     return snapshot.list(resource).orElse(List.of());
   }

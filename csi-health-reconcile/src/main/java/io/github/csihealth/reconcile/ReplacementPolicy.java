@@ -42,14 +42,14 @@ public class ReplacementPolicy {
   private final Optional<Predicate<Pod>> copyTest;
   private final Set<Waiver> waivers;
 
-  // Not private, and the class is not final, so that Spring can proxy it.
+  // This constructor is not private, and the class is not final, so that Spring can proxy it.
   ReplacementPolicy(
       Duration minAge,
       Set<VolumeHealthStatusType> statuses,
       Optional<Predicate<String>> replicaOwners,
       Optional<Predicate<Pod>> copyTest,
       Set<Waiver> waivers) {
-    this.minAge = Timeline.capped(minAge);
+    this.minAge = Timeline.capped(minAge); // So that adding it to a time cannot overflow.
     this.statuses = Set.copyOf(statuses);
     this.replicaOwners = replicaOwners;
     this.copyTest = copyTest;

@@ -82,9 +82,10 @@ final class WorkloadChecks {
       return unavailable;
     }
     if (inputs.policy().copyTest().isPresent()) {
-      // The rule's last check asks the policy which replicas have the data.
+      // ReplacementRule.lastCheck calls the user's test to find the replicas with the data.
       return Optional.empty();
     }
+    // Without such a test, a replica counts as a copy if its PVCs are older than the trouble.
     return findCopies().objectionByClaimAge();
   }
 
@@ -154,8 +155,8 @@ final class WorkloadChecks {
   }
 
   /**
-   * Whether the heartbeats do not cover a replica's PVC. A PVC with the data must be fully checked.
-   * Any other may be unmonitored, but not stale.
+   * Whether the heartbeats fail to vouch for a replica's PVC. A PVC with the data must store the
+   * current result of all checks of its volume. Any other PVC may be unmonitored, but not stale.
    */
   private boolean lacksHeartbeat(Claim replicaClaim, List<Claim> dataClaims) {
     if (dataClaims.contains(replicaClaim)) {

@@ -48,8 +48,8 @@ final class CacheCheck {
 
   /**
    * Whether the response has a health status that the cached PVC lacks. The caller ensures that
-   * both have the same resourceVersion. If that is empty, the copies may differ for other reasons,
-   * so the result is false.
+   * both have the same resourceVersion. An empty resourceVersion does not prove that they are the
+   * same version, so the result is then false.
    */
   static boolean lacksHealthOf(Claim cached, Claim response) {
     return !cached.resourceVersion().isEmpty()
@@ -68,7 +68,8 @@ final class CacheCheck {
 
   /**
    * Whether the PVC must be read before a patch is planned. That is the case if the cache has
-   * lagged for too long, or if it may lack health and no response has shown this version yet.
+   * lagged for too long, or if the cached PVC may lack health and no response has shown this
+   * version yet.
    */
   boolean mustRead() {
     if (isLagging()) {
@@ -81,7 +82,7 @@ final class CacheCheck {
 
   /**
    * Whether the cached PVC is older than the last response. The newest copy is never behind the
-   * cached one, so any difference between their versions means that.
+   * cached one, so it is enough to test that their versions differ.
    */
   private boolean isLagging() {
     return !copies.observed().resourceVersion().equals(copies.newest().resourceVersion());

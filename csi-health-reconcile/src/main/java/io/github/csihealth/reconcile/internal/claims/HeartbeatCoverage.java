@@ -11,7 +11,9 @@ import java.util.Set;
 
 /**
  * Tracks which PVCs the heartbeat may cover: all up to a resourceVersion, except for those in a
- * Bloom filter. The filter counts the PVCs of each bit, so that a PVC can also be removed from it.
+ * Bloom filter. To <em>cover</em> a PVC is to tell readers that its health is up to date. The
+ * filter has one {@linkplain FilterHalf half} for PVCs that look healthy, and one for the others.
+ * This class counts the PVCs of each bit, so that a PVC can also be removed from the filter.
  */
 final class HeartbeatCoverage {
   /** How an update has changed the coverage. */
@@ -37,7 +39,7 @@ final class HeartbeatCoverage {
     return upToVersion;
   }
 
-  /** The Bloom filter of the PVCs that {@link FilterHalf} lists. Do not modify it. */
+  /** The bits of both halves of the Bloom filter. Do not modify it. */
   BitSet exceptions() {
     return exceptions;
   }
@@ -83,9 +85,8 @@ final class HeartbeatCoverage {
 
   private static Set<FilterHalf> requiredHalvesOfObserved(TrackedClaim claim) {
     if (claim.isFresh()) {
-      // A fresh PVC whose check has failed is unhealthy. FOR_FAILED_CHECKS is an alias of the
-      // HEALTHY
-      // half, which such a PVC does not otherwise use.
+      // After a failed check, a PVC is fresh only if another check has found a fault. Readers look
+      // up such an unhealthy PVC in the UNHEALTHY half, so the other half can mark the failure.
       boolean hasFailedCheck = claim.desired().isUnknown();
       return hasFailedCheck ? Set.of(FilterHalf.FOR_FAILED_CHECKS) : Set.of();
     }
@@ -107,7 +108,7 @@ final class HeartbeatCoverage {
     boolean hasSetBit = addToCounts(hash, halves, 1);
     boolean hasClearedBit = addToCounts(hash, before, -1);
     if (hasSetBit) {
-      return Change.SHRANK;
+      return Change.SHRANK; // The filter holds the exceptions, so a new bit reduces the coverage.
     }
     return hasClearedBit ? Change.GREW : Change.NONE;
   }

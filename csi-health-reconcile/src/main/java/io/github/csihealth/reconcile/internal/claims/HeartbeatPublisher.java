@@ -113,7 +113,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     time = queue.time();
     name = HeartbeatLease.name(driver, shard);
     retry = new Retry(time, name);
-    // Allows for one missed poll, and for a minute that the next one takes.
+    // This tolerates one missed poll, and a next poll that takes a minute.
     maxPollAge = pollInterval.multipliedBy(2).plusMinutes(1);
     scheduleNextRequest();
   }
@@ -173,8 +173,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
     if (claim.desired().wasFoundUsable() || !claim.wasMonitoredAt(pollStart)) {
       return false;
     }
-    boolean showsResultOfPoll = claim.isFresh();
-    return !showsResultOfPoll;
+    return !claim.isFresh(); // A fresh PVC shows the fault that the poll found.
   }
 
   /**
@@ -197,7 +196,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   }
 
   /**
-   * Stops covering any PVC, and returns the request that publishes that; empty if the Lease does
+   * Stops covering any PVC, and returns the request that tells readers so; empty if the Lease does
    * not exist, or must be read first, as after a failed request. The request bypasses the queue, so
    * it has no deadline and its response is ignored.
    */

@@ -41,8 +41,8 @@ public final class PollStarts {
   }
 
   /**
-   * Returns a time no later than the start of the monitor's last poll. For an older monitor, that
-   * is {@link #UNKNOWN} until its contact has been seen to advance.
+   * Returns a time no later than the start of the monitor's last poll. For an older monitor, the
+   * result is {@link #UNKNOWN} until its contact has been seen to advance.
    */
   public Instant lastPollStart(HeartbeatLease lease) {
     Optional<LastPoll> lastPoll = lease.lastPoll();

@@ -14,10 +14,10 @@ public final class AdverseHealth {
 
   /** Returns the status without its Healthy marker and its Unknown conditions. */
   public static VolumeHealthStatus of(VolumeHealthStatus status) {
-    if (status.isHealthy()) {
+    if (status.isHealthy()) { // It has no conditions: it is marked Healthy, or absent.
       return VolumeHealthStatus.ABSENT;
     }
-    // Unknown conditions sort last, so a status whose last condition is known has none.
+    // Unknown conditions sort last, so if the last condition is known, there is nothing to remove.
     if (Iterables.getLast(status.conditions()).isKnown()) {
       return status;
     }
