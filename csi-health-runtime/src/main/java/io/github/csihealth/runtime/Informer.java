@@ -43,10 +43,10 @@ public final class Informer implements AutoCloseable {
 
   private final ListWatcher watcher;
 
-  private Informer(Builder options) {
+  private Informer(Builder builder) {
     Supervisor supervisor =
-        requireNonNullElseGet(options.supervisor, () -> Supervisor.of(Informer.class));
-    watcher = options.settings.build(ApiCallers.supervised(options.api, supervisor), supervisor);
+        requireNonNullElseGet(builder.supervisor, () -> Supervisor.of(Informer.class));
+    watcher = builder.settings.build(ApiCallers.supervised(builder.api, supervisor), supervisor);
   }
 
   /**
@@ -103,8 +103,8 @@ public final class Informer implements AutoCloseable {
 
   /**
    * Returns the result for a liveness probe, which fails if a restart may help. That is the case if
-   * a callback or the client has been stalled for two minutes, or if every watch has failed after
-   * opening for that long. It tolerates an API server outage of an hour.
+   * a callback or the client has been stalled for two minutes, or if for two minutes every watch
+   * has opened and then failed. It tolerates an API server outage of an hour.
    */
   public ProbeResult liveness() {
     return watcher.liveness();
@@ -171,6 +171,7 @@ public final class Informer implements AutoCloseable {
      * only a relist reveals.
      */
     public Builder onDelete(Consumer<ObjectId> callback) {
+      // ListWatcher has an internal ObjectId, which is converted to the public one.
       settings.onDelete(id -> callback.accept(new ObjectId(id.namespace(), id.name(), id.uid())));
       return this;
     }

@@ -31,6 +31,7 @@ final class WatcherListeners {
    */
   private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
 
+  /** How long the listener thread sleeps if nothing wakes it. */
   private static final Duration MAX_SLEEP = Duration.ofSeconds(1);
 
   private final ClusterView view;
@@ -41,12 +42,13 @@ final class WatcherListeners {
   private final List<Consumer<PodOwner>> ownerListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<Claim>> claimListeners = new CopyOnWriteArrayList<>();
   private final Sleeper sleeper = new Sleeper();
-  private final AtomicBoolean hasNewHeartbeat = new AtomicBoolean();
+  private final AtomicBoolean isRefreshRequested = new AtomicBoolean();
   private final Thread thread;
 
   /**
    * Creates the listener thread, but does not start it.
    *
+   * @param refreshView passes the current time and the state of the watches to the view
    * @param isClosed once this is true, the thread ends and no listener is called
    */
   WatcherListeners(
@@ -86,10 +88,13 @@ final class WatcherListeners {
     }
   }
 
-  /** Wakes the listener thread, after an object of this resource has changed in the view. */
+  /**
+   * Wakes the listener thread, after an object of this resource has changed in the view. After a
+   * changed heartbeat, the thread also refreshes the view at once.
+   */
   void wake(Resource changed) {
     if (changed == Resource.HEARTBEATS) {
-      hasNewHeartbeat.set(true);
+      isRefreshRequested.set(true);
     }
     sleeper.wake();
   }
@@ -100,8 +105,8 @@ final class WatcherListeners {
       while (!isClosed.getAsBoolean()) {
         task.expectProgressWithin(MAX_SLEEP);
         awaitWakeUp();
-        boolean hasHeartbeatChanged = hasNewHeartbeat.getAndSet(false);
-        if (hasHeartbeatChanged || isRefreshDue(sinceRefresh)) {
+        boolean wasRefreshRequested = isRefreshRequested.getAndSet(false);
+        if (wasRefreshRequested || isRefreshDue(sinceRefresh)) {
           refreshView.run();
           sinceRefresh.reset().start();
         }

@@ -13,6 +13,7 @@ public final class Advice {
   /** Returns what the user can do about a failed request. */
   public static String forError(ApiException error) {
     if (error.isRetryable()) {
+      // "It" is the API server.
       return "check that it is running, and the client's server URL";
     }
     if (error.isWebPage()) {
@@ -22,13 +23,13 @@ public final class Advice {
       return "check the client's credentials";
     }
     return switch (error.status()) {
-      case 403 -> forForbidden(error);
+      case 403 -> adviceOn403(error);
       case 404 -> "check the namespace, and the client's server URL";
       default -> "check the client's server URL, certificates and credentials";
     };
   }
 
-  private static String forForbidden(ApiException error) {
+  private static String adviceOn403(ApiException error) {
     if (DENIAL_BY_API_SERVER.matcher(String.valueOf(error.getMessage())).find()) {
       return "grant that permission";
     }

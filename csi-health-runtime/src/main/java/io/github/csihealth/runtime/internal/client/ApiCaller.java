@@ -15,7 +15,7 @@ import java.util.function.Function;
  * Calls a {@link KubernetesApi}, and turns each kind of failure into an {@link ApiException}.
  *
  * @param retryAfterReader returns an exception's {@code Retry-After} delay. It is passed in because
- *     that accessor is package-private in another package
+ *     {@code ApiException.retryAfter()} is not visible from this package
  */
 public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> retryAfterReader) {
 
@@ -43,7 +43,10 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
     return retryAfterReader.apply(error);
   }
 
-  /** Gets one object. A 404 is returned like a success, unless its body is an HTML page. */
+  /**
+   * Gets one object. A 404 is returned like a success, unless its body is an HTML page, which comes
+   * from a gateway or proxy.
+   */
   public ApiAnswer getAllowingNotFound(String path) throws ApiException, InterruptedException {
     ApiAnswer response = exchange("GET", path, /* json= */ "");
     if (response.status() == HTTP_NOT_FOUND && !Responses.isWebPage(response)) {
@@ -84,8 +87,8 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
    * Sends a GET request, and returns when a 2xx response begins.
    *
    * @param idleLimit how long a read may wait for data
-   * @param pingedIdleLimit replaces {@code idleLimit} if the client detects a dead connection by
-   *     itself
+   * @param pingedIdleLimit replaces {@code idleLimit} if the client pings the connection, and so
+   *     detects by itself that it is dead
    */
   public IdleLimitedStream stream(String path, Duration idleLimit, Duration pingedIdleLimit)
       throws ApiException, InterruptedException {
@@ -103,6 +106,7 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
         throw ApiException.of(rejection);
       }
     } catch (IOException | RuntimeException e) {
+      // This also catches the two ApiExceptions above. For those, it only adds the request.
       throw ApiException.of(e).forRequest("GET", path);
     }
   }

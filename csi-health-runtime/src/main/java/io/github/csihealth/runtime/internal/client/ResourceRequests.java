@@ -55,12 +55,12 @@ final class ResourceRequests {
     pathWithSelectors =
         options.collectionPath()
             + "?"
-            + parameter("labelSelector", options.labelSelector())
-            + parameter("fieldSelector", options.fieldSelector());
+            + parameterWithAmpersand("labelSelector", options.labelSelector())
+            + parameterWithAmpersand("fieldSelector", options.fieldSelector());
   }
 
   /** Returns {@code name=value&} for a query, or an empty string if the value is empty. */
-  static String parameter(String name, String value) {
+  static String parameterWithAmpersand(String name, String value) {
     return value.isEmpty() ? "" : name + "=" + URLEncoder.encode(value, UTF_8) + "&";
   }
 
@@ -75,12 +75,13 @@ final class ResourceRequests {
 
   /**
    * Sends a request, and retries it while the API server throttles it. Retrying here keeps a
-   * throttled page from restarting its whole list.
+   * throttled page from restarting its whole list. The usual idle limit applies, with or without
+   * pings.
    */
   InputStream get(String query) throws ApiException, InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return open(query, options.idleLimit());
+        return open(query, /* pingedIdleLimit= */ options.idleLimit());
       } catch (ApiException e) {
         Duration retryAfter = api.retryAfter(e);
         if (!isThrottled(e)
@@ -100,17 +101,18 @@ final class ResourceRequests {
   /**
    * Sends a request once.
    *
-   * @param pingedIdleLimit replaces the idle limit if the client detects a dead connection by
-   *     itself
+   * @param pingedIdleLimit how long a read may wait for data if the client pings the connection.
+   *     Such a client detects a dead connection by itself, so a watch may be silent for longer than
+   *     the usual idle limit
    */
   IdleLimitedStream open(String query, Duration pingedIdleLimit)
       throws ApiException, InterruptedException {
-    // The allowance also covers the pause that get() makes if this request is throttled.
+    // MAX_THROTTLED_WAIT covers the pause that get() makes if this request is throttled.
     task.expectProgressWithin(options.idleLimit().plus(MAX_THROTTLED_WAIT));
     try {
       return api.stream(pathWithSelectors + query, options.idleLimit(), pingedIdleLimit);
     } catch (ApiException e) {
-      watchState.recordRefusal();
+      watchState.recordRefusal(); // Any request that fails to open counts, even without a response.
       throw e;
     }
   }
@@ -120,8 +122,11 @@ final class ResourceRequests {
     return error.status() == 429 || (error.isRetryable() && !api.retryAfter(error).isZero());
   }
 
-  /** Converts an error, and names the request with this query unless it names one already. */
-  ApiException failure(Throwable error, String query) {
+  /**
+   * Returns the error as an {@code ApiException} that names the request with this query. An {@code
+   * ApiException} that already names a request is returned as it is.
+   */
+  ApiException toApiException(Throwable error, String query) {
     return ApiException.of(error).forRequest("GET", pathWithSelectors + query);
   }
 }

@@ -24,7 +24,7 @@ public final class Responses {
   /** The same limit as {@link ApiAnswer#retryDelay} has for the header. */
   private static final int MAX_RETRY_AFTER_SECONDS = 3600;
 
-  /** Matches the start of a tag, after any spaces, control characters and line separators. */
+  /** Matches the start of an HTML tag, after any spaces, control characters and line separators. */
   private static final Pattern MARKUP = Pattern.compile("[ \\p{Cc}\\p{Zl}\\p{Zp}]*<");
 
   private Responses() {}
@@ -47,6 +47,7 @@ public final class Responses {
         new IOException("the response is not a " + kind + ", so it may be a gateway's"));
   }
 
+  /** Whether this is a Kubernetes object, other than the {@code Status} that describes an error. */
   private static boolean isResource(JsonNode object, String neededField) {
     boolean hasContent = object.path("metadata").isObject() || object.path(neededField).isObject();
     return hasContent && !object.path("kind").asText().equals("Status");
@@ -78,8 +79,9 @@ public final class Responses {
   }
 
   /**
-   * Whether the response is HTML, which only a gateway or proxy sends. A response with a negative
-   * status is not valid HTTP, and does not count.
+   * Whether the response is HTML, which only a gateway or proxy sends. The result is false for a
+   * negative status code, whatever the body. That is not valid HTTP, but {@link ApiAnswer} takes
+   * any number from a custom client.
    */
   public static boolean isWebPage(ApiAnswer response) {
     return response.status() >= 0 && MARKUP.matcher(messageIn(response)).lookingAt();
@@ -95,6 +97,7 @@ public final class Responses {
     return error.status() == 0;
   }
 
+  /** Returns the body, or a missing node if it is not JSON. */
   private static JsonNode parse(ApiAnswer response) {
     try {
       return Json.MAPPER.readTree(response.body());

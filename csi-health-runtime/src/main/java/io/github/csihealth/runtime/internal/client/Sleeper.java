@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * while it is not asleep, its next sleep ends at once.
  */
 public final class Sleeper {
-  /** How often {@link #sleepUntil} reads the clock, because a jump of it wakes no thread. */
+  /** How often {@link #sleepUntil} reads the clock, because a clock jump does not end a sleep. */
   private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final Semaphore wakeUps = new Semaphore(0);
@@ -30,7 +30,7 @@ public final class Sleeper {
   public boolean sleep(Duration limit) throws InterruptedException {
     boolean isWoken = wakeUps.tryAcquire(limit.toNanos(), NANOSECONDS);
     if (isWoken) {
-      wakeUps.drainPermits();
+      wakeUps.drainPermits(); // Concurrent calls of wake() may have left more than one permit.
     }
     return isWoken;
   }

@@ -13,25 +13,25 @@ import java.time.Duration;
 public final class StartupRetries {
   private static final Duration RBAC_LOADING_TIME = Duration.ofSeconds(10);
 
-  /** The time since the first non-retryable error. Each retryable error resets it. */
-  private final Stopwatch sinceFirstRejection = Stopwatch.createUnstarted();
+  /** The time since the first non-retryable error. Each retryable error stops and resets it. */
+  private final Stopwatch sinceNonRetryable = Stopwatch.createUnstarted();
 
   private boolean hasSeenOutage;
 
-  /** Requests a retry after this error, and returns false if the error is final. */
+  /** Records the error, and returns whether the request should be retried. */
   public boolean tryAcquireRetry(ApiException error) {
     if (error.isRetryable()) {
       boolean isThrottled = error.status() == 429;
       hasSeenOutage |= !isThrottled;
-      sinceFirstRejection.reset();
+      sinceNonRetryable.reset();
       return true;
     }
-    if (!sinceFirstRejection.isRunning()) {
-      sinceFirstRejection.start();
+    if (!sinceNonRetryable.isRunning()) {
+      sinceNonRetryable.start();
     }
     return hasSeenOutage
         && error.status() == 403
-        && Durations.elapsed(sinceFirstRejection).compareTo(RBAC_LOADING_TIME) < 0;
+        && Durations.elapsed(sinceNonRetryable).compareTo(RBAC_LOADING_TIME) < 0;
   }
 
   /** Whether the API server was down, so that it may not have loaded its RBAC rules yet. */

@@ -13,14 +13,15 @@ import java.time.Duration;
 import java.util.UUID;
 
 /**
- * The state of one replica in a leader election that outlasts a single {@link LeaderElector}: its
- * identity, its readiness as a standby, and its record of lost responses. This class is
- * thread-safe, because the election's threads write it and probes read it.
+ * The state that one replica keeps from one {@link LeaderElector} to the next: its identity, its
+ * readiness as a standby, and its record of lost responses. This class is thread-safe, because the
+ * election's threads write it and probes read it.
  */
 public final class Candidate {
   /** How long a standby stays ready while the API server is unreachable. */
   private static final Duration OUTAGE_GRACE = Duration.ofMinutes(1);
 
+  /** After this many lost responses, the replica should leave the Lease to another. */
   private static final int MAX_LOST_RESPONSES = 2;
 
   /** Stays the same across terms, so that a former leader need not wait for its Lease to expire. */
@@ -36,7 +37,7 @@ public final class Candidate {
 
   /** The last renewTime that this replica knows it has stored; empty before the first. */
   @GuardedBy("this")
-  private String knownRenewal = "";
+  private String knownRenewTime = "";
 
   /** How many writes since the last confirmed one were stored, but had a lost or late response. */
   @GuardedBy("this")
@@ -60,27 +61,27 @@ public final class Candidate {
 
   /** Records a write of the Lease whose response arrived in time. */
   synchronized void recordConfirmedWrite(String renewTime) {
-    knownRenewal = renewTime;
+    knownRenewTime = renewTime;
     lostResponses = 0;
   }
 
   /**
-   * Records the renewTime of a Lease that names this replica. An unknown renewTime shows that a
+   * Records the renewTime of a Lease that names this replica. If it differs from the known one, a
    * write was stored although its response was lost or late.
    */
   synchronized void observeOwnRenewal(String renewTime) {
-    boolean isUnknown = !renewTime.equals(knownRenewal);
-    if (isUnknown) {
-      knownRenewal = renewTime;
+    boolean revealsLostResponse = !renewTime.equals(knownRenewTime);
+    if (revealsLostResponse) {
+      knownRenewTime = renewTime;
       lostResponses++;
     }
-    keepsLosingResponses = isUnknown && lostResponses >= MAX_LOST_RESPONSES;
+    keepsLosingResponses = revealsLostResponse && lostResponses >= MAX_LOST_RESPONSES;
   }
 
   /**
-   * Whether the last observed renewTime was unknown, and at least the second such one since the
-   * last confirmed write. Such a replica blocks the others, but never learns that it leads.
-   * Observing the same renewTime again makes this false, so that the replica can try another write.
+   * Whether this replica keeps storing the Lease without getting the responses. It then blocks the
+   * other replicas, but never learns that it leads. The result is true only until the next {@link
+   * #observeOwnRenewal} that reveals no lost response, so that the replica can try another write.
    */
   synchronized boolean keepsLosingResponses() {
     return keepsLosingResponses;
@@ -96,7 +97,9 @@ public final class Candidate {
     sinceLeaseAccess.reset().start();
   }
 
-  /** Makes the replica unready with this message, unless the error is part of a short outage. */
+  /**
+   * Makes the replica unready because of this problem, unless the error is part of a short outage.
+   */
   synchronized void recordFailure(ApiException error, String problem) {
     boolean isShortOutage =
         error.isRetryable()

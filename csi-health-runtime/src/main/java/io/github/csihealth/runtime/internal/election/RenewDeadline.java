@@ -4,8 +4,8 @@ import com.google.common.base.Ticker;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 
 /**
- * The time until which a replica may act as leader, as a reading of a ticker. A new deadline has
- * already passed. This class is thread-safe.
+ * The time until which a replica may act as leader, as a reading of a ticker. It starts out as
+ * passed, until {@link #extendTo} moves it. This class is thread-safe.
  */
 final class RenewDeadline {
   private final Ticker ticker;
@@ -33,7 +33,8 @@ final class RenewDeadline {
    * acted on the loss already.
    */
   synchronized void extendTo(long next) {
-    if (!isMissed() && next - deadline > 0) {
+    boolean isLater = next - deadline > 0; // Subtracts, because a ticker's readings may overflow.
+    if (!isMissed() && isLater) {
       deadline = next;
       extensionCount++;
     }

@@ -11,8 +11,8 @@ import io.github.csihealth.runtime.internal.supervision.Log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failure that stops the monitor. The user gets it as a {@link MonitorException}, which has no
- * public constructor.
+ * A failure that stops the monitor. The user gets it as a {@link MonitorException}, which this
+ * package cannot create, because it has no public constructor.
  */
 public final class MonitorFailure extends Exception {
   private static final long serialVersionUID = 1L;
@@ -62,6 +62,7 @@ public final class MonitorFailure extends Exception {
     return problem;
   }
 
+  /** Returns the problem and the advice. Unlike the inherited method, it never returns null. */
   @Override
   public String getMessage() {
     return requireNonNull(super.getMessage());
