@@ -114,8 +114,8 @@ public final class HealthArbitraries {
   private static final ConditionArbitraries<StorageHealthCondition> STORAGE =
       ConditionArbitraries.storage(ApiRules.KUBERNETES);
 
-  // These arbitraries are created once, so that jqwik can reuse its cached generators for them. A
-  // flatMap over conditionsNear would otherwise build new generators for each value.
+  // An edit turns stored conditions into the next report. These arbitraries are constants, so that
+  // jqwik reuses its cached generators even if a flatMap calls conditionsNear for each value.
   private static final Arbitrary<ConditionEdit<VolumeHealthCondition>> VOLUME_EDITS =
       ConditionEdit.any(VOLUME);
   private static final Arbitrary<ConditionEdit<StorageHealthCondition>> STORAGE_EDITS =

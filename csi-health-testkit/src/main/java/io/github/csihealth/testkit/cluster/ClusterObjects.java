@@ -65,7 +65,7 @@ record ClusterObjects(String driver, Instant now) {
         spec.health().reported().toBuilder().setVolumeId(handle(number)).build());
   }
 
-  // The three PVCs that a volume can involve differ in the upper half of their UIDs.
+  // A volume's PVC, its deleted predecessor and its namesake differ in the upper half of the UID.
 
   private static UUID claimUid(int number) {
     return new UUID(1, number);
@@ -94,7 +94,10 @@ record ClusterObjects(String driver, Instant now) {
         : new VolumeHealthStatus(conditions, now.minus(health.age()));
   }
 
-  /** Returns a volume's contribution to {@link TestCluster#others()}. */
+  /**
+   * Returns the objects that a controller may confuse with a volume's own: a second pod on its PVC,
+   * or a PVC of the same name in another namespace, with its PV.
+   */
   private Stream<String> confusableObjects(int number, ClusterGenerator.Volume spec, String node) {
     var others = Stream.<String>builder();
     if (spec.oddities().contains(Oddity.SHARED)) {

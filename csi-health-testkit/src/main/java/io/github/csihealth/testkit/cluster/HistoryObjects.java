@@ -115,6 +115,7 @@ record HistoryObjects(InMemoryApiServer server, ManualClock clock) {
   /** Gives the PVC and the PV new UIDs, a new PV name and a new volume handle, and creates both. */
   private void createWithNewIdentity(
       ObjectNode claim, ObjectNode volume, List<VolumeHealthCondition> health) {
+    // The PV's claimRef needs the PVC's UID, so choose it here. The server assigns the PV's UID.
     String uid = UUID.randomUUID().toString();
     objectAt(claim, "/metadata").put("uid", uid).remove(List.of("creationTimestamp"));
     objectAt(claim, "/spec").put("volumeName", "pvc-" + uid);

@@ -21,7 +21,10 @@ record Report(List<Entry> entries, List<String> problems) {
   private static final int MAX_STORAGE_CONDITIONS = 16;
   private static final String NO_MODES = "";
 
-  /** The status of a marker, which is an entry that describes the other entries of a response. */
+  /**
+   * The status of a marker, which is unset. A <em>marker</em> is an entry that is no condition, but
+   * describes the other entries of a response.
+   */
   private static final int MARKER_STATUS = 0;
 
   /** The reason of the marker that says that the other entries may be incomplete. */
@@ -135,6 +138,7 @@ record Report(List<Entry> entries, List<String> problems) {
             capability.getAccessTypeCase());
   }
 
+  /** Returns the name of a protobuf enum value, or its number if csi.proto does not define it. */
   private static String nameOrNumber(Enum<?> value, int number) {
     return value.name().equals("UNRECOGNIZED") ? String.valueOf(number) : value.name();
   }

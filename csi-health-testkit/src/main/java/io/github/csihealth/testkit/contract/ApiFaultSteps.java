@@ -70,6 +70,7 @@ final class ApiFaultSteps {
     return target.isWrittenBy(request) && hang.hold(target, /* isAbandoned= */ () -> false);
   }
 
+  /** Disables the feature gate for a while, so that the API server drops the written health. */
   void disableGate() throws Exception {
     server.setVolumeHealthEnabled(false);
     context.reportConditions();
@@ -95,7 +96,7 @@ final class ApiFaultSteps {
   }
 
   void endWatches() throws Exception {
-    recreateUnwatched(() -> {});
+    recreateUnwatched(/* meanwhile= */ () -> {});
   }
 
   void expireWatches() throws Exception {
@@ -109,8 +110,8 @@ final class ApiFaultSteps {
    * @param meanwhile runs last, before new watches are let through
    */
   private void recreateUnwatched(Runnable meanwhile) throws Exception {
-    // First give the watches a bookmark, so that the controller may have to resume from one. With
-    // unusual reads, the server sends a bookmark after each change, such as this resize.
+    // First give the watches a bookmark, so that the controller may have to resume from one.
+    // setUnusualReads makes the server send a bookmark after each change, such as this resize.
     server.setUnusualReads(true);
     context.getOrCreateClaim().resize();
     context.runPolls(POLLS_TO_NOTICE_A_CHANGE);
@@ -136,19 +137,19 @@ final class ApiFaultSteps {
    * that expires.
    */
   void shortenPages() throws Exception {
-    // Unusual reads also shorten the pages. They stay enabled until another step disables them, or
-    // the history ends.
+    // This shortens the pages until another step turns it off, or the history ends.
     server.setUnusualReads(true);
     context.environment().runBefore(ApiFaultSteps::isListWithLimit, this::recordExercised);
     context.restartAndReport();
     context.convergence().awaitStoredHealth();
     context.convergence().awaitNoMoreWrites();
-    // A token expires only now, because a controller may exit if its first list fails.
+    // Expire a continue token only now, because a controller may exit if its first list fails.
     server.failNext(1, ApiFaultSteps::isContinuedList, Fault.status(410, "Expired"));
-    server.expireWatches();
+    server.expireWatches(); // Makes an informer list again.
     context.recreateClaim();
   }
 
+  /** Ends the watches, fails the next read of PVCs and of PVs, and recreates the PVC. */
   void failReads() {
     context.environment().runBefore(PvcRequests::readsPvcsOrPvs, this::recordExercised);
     for (String resource : List.of(TestClaim.PVC_RESOURCE, TestClaim.PV_RESOURCE)) {
@@ -188,7 +189,7 @@ final class ApiFaultSteps {
     if (context.rule() == WRITES_HAVE_A_PRECONDITION) {
       context.claims().forbidInheritedHealth();
     } else {
-      successor.tolerate(stored -> true);
+      successor.tolerate(stored -> true); // Allows any health for the rest of the step.
     }
   }
 

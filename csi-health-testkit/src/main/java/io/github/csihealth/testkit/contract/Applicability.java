@@ -18,6 +18,10 @@ import org.junit.jupiter.api.Assumptions;
 /**
  * Decides which tests and steps apply to the controller under test. That depends on the options,
  * and on what the controller has shown so far, such as whether it uses CSI or the simulated clock.
+ *
+ * <p>An outage step lets a fault hit several PVCs. Its {@link Step#briefFaults} are the kinds of
+ * ordinary steps that inject the same fault briefly. The outage applies only if those kinds suit
+ * the controller, and their rules are enabled.
  */
 final class Applicability {
   /**
@@ -45,13 +49,13 @@ final class Applicability {
     this.options = options;
   }
 
-  private Stream<History> scenarios(ContractRule rule) {
+  private Stream<History> allHistories(ContractRule rule) {
     return Scenarios.of(rule, options.conditions, options.maxConditions).stream();
   }
 
   /** Returns the histories of a rule's test, without the steps that do not apply. */
   List<History> playableHistories(ContractRule rule) {
-    return scenarios(rule)
+    return allHistories(rule)
         .map(this::withoutInapplicableSteps)
         .filter(history -> !history.steps().isEmpty())
         .toList();
@@ -61,13 +65,13 @@ final class Applicability {
     return new History(
         history.steps().stream()
             .filter(this::stepSuitsController)
-            .filter(this::areRulesOfOutageEnabled)
+            .filter(this::areRulesOfBriefFaultsEnabled)
             .toList());
   }
 
-  /** Returns the rules that must be enabled for all outages in the test of this rule. */
+  /** Returns the rules of the brief faults of those outages in a test that suit the controller. */
   Stream<ContractRule> rulesOfPlayableOutages(ContractRule rule) {
-    return scenarios(rule)
+    return allHistories(rule)
         .flatMap(history -> history.steps().stream())
         .filter(this::stepSuitsController)
         .flatMap(step -> step.briefFaults().stream())
@@ -114,12 +118,8 @@ final class Applicability {
     }
   }
 
-  /**
-   * Whether the rules about the fault of an outage are enabled; true if the step is no outage.
-   * Those are the rules of its <em>brief faults</em>, the kinds of steps that inject the same fault
-   * briefly.
-   */
-  private boolean areRulesOfOutageEnabled(Step step) {
+  /** Whether the rules of the step's brief faults are enabled. Only an outage has any. */
+  private boolean areRulesOfBriefFaultsEnabled(Step step) {
     return step.briefFaults().stream().allMatch(kind -> options.isEnabled(kind.rule()));
   }
 
@@ -147,7 +147,7 @@ final class Applicability {
 
   private boolean occursInRandomHistories(Kind kind) {
     if (kind == Kind.REPORT) {
-      return true;
+      return true; // Plain reports occur even if their rule is disabled.
     }
     // Restarting a process takes seconds, so only the tests of single rules do that.
     boolean isSlow = kind.isSlow() || (kind.restarts() && !controller.lifecycle().isStepped());

@@ -36,6 +36,7 @@ final class BindingSteps {
     context.claims().recreateWithVolumeName(context.step().pvc(), context.step().report());
   }
 
+  /** Recreates the PVC on a new volume, while its old PV stays Bound for a few polls. */
   void recreateBesideBoundVolume() throws Exception {
     TestClaim predecessor = context.getOrCreateClaim();
     context.claims().recreateWithoutRelease(context.step().pvc(), context.step().report());
@@ -44,6 +45,7 @@ final class BindingSteps {
     predecessor.objects().releaseVolume();
   }
 
+  /** For a few polls, adds a PVC whose PV names another UID, so that it must get no health. */
   void showForeignBinding() throws Exception {
     TestClaim restored = fixtures.addWithForeignVolume(context.step().report());
     context.runPolls(POLLS_TO_MAKE_A_MISTAKE);
@@ -51,6 +53,7 @@ final class BindingSteps {
     context.claims().remove(restored);
   }
 
+  /** Recreates the PVC as Pending, and binds it once the controller has seen it. */
   void bindLate() throws Exception {
     TestClaim pending = context.claims().recreatePending(context.step().pvc());
     context.runPolls(POLLS_TO_NOTICE_A_CHANGE);
@@ -58,6 +61,7 @@ final class BindingSteps {
     pending.objects().bind();
   }
 
+  /** Changes the report, and adds a twin, which is a second PVC on the step's volume. */
   void shareVolume() throws Exception {
     List<VolumeHealthCondition> earlier = context.getOrCreateClaim().expectedConditions();
     context.reportConditions();
@@ -66,15 +70,13 @@ final class BindingSteps {
     context.claims().remove(twin);
   }
 
-  /**
-   * Adds a twin, which is a second PVC on the step's volume, and lets one list skip that volume.
-   */
+  /** Adds a twin, and lets one list skip the shared volume. */
   void skipSharedVolume(GapPlayer gaps) throws Exception {
     TestClaim original = context.getOrCreateClaim();
     TestClaim twin = fixtures.addTwin(original, original.expectedConditions());
     context.convergence().awaitStoredHealth();
     context.convergence().awaitNoMoreWrites();
-    twin.beginStep(); // Makes the stored fault the twin's baseline, which it must keep.
+    twin.beginStep(); // From here on, the twin must keep the fault that it has stored.
     gaps.playWithoutGet();
     context.claims().remove(twin);
   }
@@ -97,9 +99,9 @@ final class BindingSteps {
   }
 
   /**
-   * Makes the first half of the variants unhealthy, and then only the second half. Each form of
-   * handle occurs in both halves, so a controller that confuses similar handles stores the wrong
-   * health.
+   * Creates a PVC for each variant of the aspect, such as each form of volume handle. Makes the
+   * first half of the PVCs unhealthy, and then only the second half. Each form of handle occurs in
+   * both halves, so a controller that confuses similar handles stores the wrong health.
    */
   void reportForAllVariants(Aspect aspect) throws Exception {
     List<TestClaim> all = context.claims().getOrCreateAllVariants(aspect);
@@ -108,13 +110,14 @@ final class BindingSteps {
     first.forEach(claim -> claim.report(context.step().report()));
     context.convergence().awaitStoredHealth();
     context.convergence().awaitNoMoreWrites();
-    context.checker().beginStep(context.rule());
+    context.checker().beginStep(context.rule()); // Checks the second change as its own step.
     first.forEach(claim -> claim.report(List.of()));
     second.forEach(claim -> claim.report(context.step().report()));
   }
 
-  /** Returns the conditions of the unhealthy volumes beside the step's own. */
+  /** Returns the report of an unhealthy neighbor: the first condition that the options allow. */
   private List<VolumeHealthCondition> neighborFault() {
-    return context.options().conditions.subList(0, 1);
+    List<VolumeHealthCondition> possibleConditions = context.options().conditions;
+    return possibleConditions.subList(0, 1);
   }
 }

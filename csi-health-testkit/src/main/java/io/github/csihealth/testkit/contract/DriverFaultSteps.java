@@ -38,11 +38,14 @@ final class DriverFaultSteps {
     backend.setMode(Mode.NORMAL);
   }
 
+  /** Lets one list omit all unhealthy volumes, while Get fails. */
   void omitVolumes() throws Exception {
+    // A controller for a vendor API may store a volume's absence as a fault.
     context.checker().tolerateAbsenceAsFault();
     failPolls(Mode.GAP);
   }
 
+  /** Lets the page tokens of a few lists expire, and requires the controller to start over. */
   void expireTokens() throws Exception {
     failPolls(Mode.TOKENS_EXPIRE);
     ContractRule.ALL_PAGES_ARE_READ.require(
@@ -51,6 +54,7 @@ final class DriverFaultSteps {
             "the controller keeps sending a starting_token that got ABORTED; it must list from the start");
   }
 
+  /** Serves lists whose next_token never changes, and requires the controller to abandon them. */
   void repeatTokens() throws Exception {
     Duration timeout = context.options().timeout;
     EndlessLists lists = backend.serveEndlessLists(timeout);
@@ -81,6 +85,7 @@ final class DriverFaultSteps {
     context.reportConditions();
   }
 
+  /** Restarts the controller on a driver that does not offer ControllerListVolumeHealth. */
   void restartWithoutList() throws Exception {
     context.restart(
         () -> {

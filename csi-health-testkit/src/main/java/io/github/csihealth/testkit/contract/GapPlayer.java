@@ -36,7 +36,10 @@ final class GapPlayer {
     }
   }
 
-  /** Plays the simplest gap. Get is unimplemented, so that a controller has to count absences. */
+  /**
+   * Plays a gap in which one list skips the first volume, and the next list the second. Get is
+   * unimplemented, so a controller can confirm a recovery only with another list.
+   */
   void playWithoutGet() throws Exception {
     play(List.of(PagingGaps.inTurn(/* statusOfGet= */ Status.Code.UNIMPLEMENTED)));
   }
@@ -63,6 +66,7 @@ final class GapPlayer {
   }
 
   private void serve(PagingGap gap) {
+    // A controller for a vendor API may store a skipped volume's absence as a fault.
     context.checker().tolerateAbsenceAsFault();
     backend.servePagingGap(gap, getOrCreateHandles());
   }
@@ -76,7 +80,7 @@ final class GapPlayer {
         .toList();
   }
 
-  /** Returns whether the controller has read all lists of the gap. */
+  /** Lets the controller poll, ends the gap, and returns whether all its lists were read. */
   private boolean pollThrough(PagingGap gap) throws Exception {
     try {
       int polls = 0;

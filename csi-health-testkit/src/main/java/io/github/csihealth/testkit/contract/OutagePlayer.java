@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Leads the controller through an outage that hits several PVCs, and checks that it resumes. */
+/**
+ * Leads the controller through an outage that hits several PVCs, and checks that it resumes. An
+ * outage either fails each request <em>once</em>, or is <em>lasting</em> and fails the retries too.
+ */
 final class OutagePlayer {
   /**
    * The length of a lasting outage, which exceeds the retries that work queues allow by default. On
@@ -32,8 +35,8 @@ final class OutagePlayer {
   private static final Duration REAL_TIME_FOR_OLD_RETRIES = Duration.ofMillis(600);
 
   /**
-   * The outage proceeds after more than this many polls without a failure, because a controller
-   * need not send the kind of request that fails.
+   * The wait for the first failed request ends after more than this many polls, because a
+   * controller need not send the kind of request that fails.
    */
   private static final int POLLS_WITHOUT_FAILED_REQUEST = 3;
 
@@ -108,6 +111,7 @@ final class OutagePlayer {
     }
   }
 
+  /** Lets the controller store what each volume reports before the outage. */
   private void prepare() throws Exception {
     if (outage.cause().needsDriverWithoutList()) {
       context.controller().lifecycle().stop();
@@ -117,9 +121,10 @@ final class OutagePlayer {
     report(Course::before);
     context.convergence().awaitStoredHealth();
     context.convergence().awaitNoMoreWrites();
-    context.checker().beginStep(rule);
+    context.checker().beginStep(rule); // Checks the outage as its own step.
   }
 
+  /** Begins the outage, changes the reports meanwhile, and ends the outage if it is lasting. */
   private void disrupt() throws Exception {
     if (outage.onset() == Outage.Onset.BEFORE_START) {
       context.controller().lifecycle().stop();
@@ -141,8 +146,9 @@ final class OutagePlayer {
   }
 
   /**
-   * Launches the controller if it is stopped, and waits until the outage has failed a request. This
-   * requires neither a poll nor a failure, because the outage may keep a controller from polling.
+   * Launches the controller if it is stopped, and waits until the outage has failed a request or a
+   * few polls have passed. A timeout is no violation, because the outage may keep a controller from
+   * polling.
    */
   private void launchAndAwaitFirstFailure() throws Exception {
     context.environment().backend().resetPolls();
@@ -158,6 +164,7 @@ final class OutagePlayer {
 
   /** Keeps the outage going for the time of this many polls, even if the controller backs off. */
   private void sustainOutage(int polls) throws Exception {
+    // attempts() counts the failures of the request that has been retried most often.
     int enoughAttempts = active.attempts() + polls;
     var elapsed = Stopwatch.createStarted();
     stepThrough(polls);
@@ -199,7 +206,7 @@ final class OutagePlayer {
   /** Lets the controller work once per poll, at growing simulated intervals. */
   private void stepThrough(int polls) throws Exception {
     for (int round = 0; round < polls; round++) {
-      active.extend();
+      active.extend(); // Otherwise, the outage ends by itself after MAX_BLOCKING.
       context.controller().waiter().work(rule, interval);
       interval = Comparators.min(interval.multipliedBy(2), MAX_INTERVAL);
     }

@@ -14,6 +14,9 @@ import java.util.List;
 /**
  * Adds the unusual PVCs and PVs that steps need to the PVCs of a history. Each fixture is added
  * atomically, so that a check sees either all of its objects or none.
+ *
+ * <p>{@link TestClaim#serve} only sets what the driver returns for a volume. {@link
+ * TestClaim#report} also expects the controller to store those conditions on the PVC.
  */
 final class PvcFixtures {
   /**
@@ -48,7 +51,8 @@ final class PvcFixtures {
   }
 
   /**
-   * Adds a Pending PVC that names the original's PV, and a PVC of another driver with its handle.
+   * Adds a Pending PVC that names the original's PV, and a PVC of another driver with the
+   * original's volume handle.
    */
   void addLookalikes(TestClaim original) {
     claims.atomically(
@@ -68,13 +72,13 @@ final class PvcFixtures {
   TestClaim addWithForeignVolume(List<VolumeHealthCondition> report) {
     return claims.callAtomically(
         () -> {
-          TestClaim former = addUnchecked("restored");
+          TestClaim former = addUnchecked("restored"); // Only its PV is created.
           former.objects().createVolume(driver, "Bound");
           return claims.addOrReplace(
               former.name(),
               former.handle(),
               restored -> {
-                restored.serve(report);
+                restored.serve(report); // The PVC must not get this health.
                 restored.create(former.volumeName(), "Bound", ABSENT);
               });
         });
@@ -87,6 +91,7 @@ final class PvcFixtures {
   void addNamesakes(TestClaim original, List<VolumeHealthCondition> report) {
     claims.atomically(
         () -> {
+          // The count of PVCs so far gives each call namespaces of its own.
           String suffix = claims.count() + "-" + claims.namespace();
           addNamesake("a" + suffix, original.name(), report);
           addNamesake("z" + suffix, original.name(), List.of());
@@ -130,6 +135,7 @@ final class PvcFixtures {
   private void createTwin(
       TestClaim twin, List<VolumeHealthCondition> earlier, List<VolumeHealthCondition> current) {
     twin.report(current);
+    // The new twin starts without health, and may get the earlier report before the current one.
     twin.tolerate(
         stored ->
             stored.isHealthy()
@@ -175,7 +181,7 @@ final class PvcFixtures {
       String prefix, Breakage breakage, List<VolumeHealthCondition> fault) {
     TestClaim claim = addUnchecked(prefix + Ascii.toLowerCase(breakage.name()));
     boolean isMissing = breakage == Breakage.MISSING;
-    if (!isMissing) {
+    if (!isMissing) { // The driver knows a volume only once it has a report.
       claim.report(fault);
     }
     Fault rejection =

@@ -14,7 +14,12 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The steps with unusual reports, or with health that is already stored. */
+/**
+ * The steps with unusual reports, or with health that is already stored.
+ *
+ * <p>{@link TestClaim#serve} only sets what the driver returns for a volume. {@link
+ * TestClaim#report} also expects the controller to store those conditions.
+ */
 final class ReportSteps {
   /** The most conditions that the API server accepts. */
   private static final int MAX_CONDITIONS = 16;
@@ -57,9 +62,10 @@ final class ReportSteps {
     context.claims().recreate(context.step().pvc(), List.of(), storedAnHourAgo());
   }
 
-  /** Reports only an unrecognized status for a while, which must not clear a stored fault. */
+  /** Serves only an unrecognized status for a while, which must not clear a stored fault. */
   void reportUnknown() throws Exception {
     boolean wasHealthy = context.getOrCreateClaim().expectedConditions().isEmpty();
+    // A healthy PVC may store anything meanwhile. An unhealthy PVC may store anything but healthy.
     context.getOrCreateClaim().tolerate(stored -> wasHealthy || !stored.isHealthy());
     for (var unknown : List.of(WITH_UNDEFINED_STATUS, WITH_UNSET_STATUS)) {
       context.getOrCreateClaim().serve(List.of(unknown));
@@ -69,18 +75,19 @@ final class ReportSteps {
     serveExpectedConditions();
   }
 
-  /** Reports an unrecognized status beside the step's conditions, which must still be stored. */
+  /** Serves an unrecognized status beside the step's conditions, which must still be stored. */
   void reportMixed() throws Exception {
     List<VolumeHealthCondition> known = context.step().report();
+    Predicate<VolumeHealthStatus> hasAllKnown =
+        stored -> Conditions.keys(stored.conditions()).containsAll(Conditions.keys(known));
     serveUntil(
-        Stream.concat(Stream.of(WITH_UNDEFINED_STATUS), known.stream()).toList(),
-        stored -> Conditions.keys(stored.conditions()).containsAll(Conditions.keys(known)));
+        Stream.concat(Stream.of(WITH_UNDEFINED_STATUS), known.stream()).toList(), hasAllKnown);
     context.reportConditions();
   }
 
   /**
-   * Reports a fault with an invalid reason, a long message and a duplicate, among too many
-   * conditions. Its status must still be stored.
+   * Serves a fault with an invalid reason, a long message and a duplicate, among too many
+   * conditions. The fault's status must still be stored.
    */
   void reportInvalid() throws Exception {
     var invalid =

@@ -31,8 +31,8 @@ record StepContext(
   static final int POLLS_TO_MAKE_A_MISTAKE = 4;
 
   /**
-   * Chooses the rule of a step. The rule of a plain report depends on the PVC's previous
-   * conditions, so this creates that PVC if it is missing.
+   * Creates the context of a step, and chooses its rule. The rule of a plain report depends on the
+   * PVC's previous conditions, so this creates that PVC if it is missing.
    */
   static StepContext prepare(
       ContractEnvironment environment,
@@ -47,6 +47,7 @@ record StepContext(
       rule = ReconcilerRules.ruleFor(claim.expectedConditions(), step.report());
     } else if (step.kind() == Kind.RECREATE_IN_WRITE
         && options.isEnabled(WRITES_HAVE_A_PRECONDITION)) {
+      // This rule is stricter than the kind's own: the write must not reach the recreated PVC.
       rule = WRITES_HAVE_A_PRECONDITION;
     }
     var convergence = new Convergence(environment, controller, claims, checker, rule, options);

@@ -193,6 +193,7 @@ record KubeletMapping(KubernetesVersion version, Consumer<String> problems) {
   private <C extends HealthCondition<C>> C repairTexts(C condition) {
     CsiEntries.Texts valid = CsiEntries.sanitizeTexts(condition.reason(), condition.message());
     String reason = condition.reason();
+    // The sanitized reason only reveals an invalid one, which the kubelet replaces as a whole.
     if (!valid.reason().equals(reason)) {
       problems.accept(
           "the reason \"%s\" becomes %s: use CamelCase of at most 256 bytes"
