@@ -34,6 +34,7 @@ final class AotTraining {
     loadTls();
     var driver = FakeDriver.start();
     var server = InMemoryApiServer.start(KubernetesVersion.V1_37);
+    // An unhealthy volume with a bound PVC makes the sidecar emit an Event.
     server.boundClaim("shop", "orders", driver.name(), "vol");
     driver.setHealth(
         "vol", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "ReplicaDown", "1 of 3"));
@@ -53,9 +54,9 @@ final class AotTraining {
     while (server.list("events").isEmpty() && Instant.now().isBefore(deadline)) {
       Thread.sleep(20);
     }
-    int code = server.list("events").isEmpty() ? 1 : 0;
+    int exitCode = server.list("events").isEmpty() ? 1 : 0;
     driver.close(); // Removes the driver's socket file.
-    System.exit(code);
+    System.exit(exitCode);
   }
 
   /**
@@ -67,6 +68,6 @@ final class AotTraining {
     client.setUseClientMode(true);
     client.wrap(
         ByteBuffer.allocate(0), ByteBuffer.allocate(client.getSession().getPacketBufferSize()));
-    Cipher.getInstance("ChaCha20-Poly1305"); // The cipher that the monitor prefers.
+    Cipher.getInstance("ChaCha20-Poly1305"); // Loads the cipher that the monitor prefers.
   }
 }

@@ -51,7 +51,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
   static final String REPLACE_AFTER = "csihealth.github.io/replace-after";
 
   /**
-   * PVC annotation: also replace the volume for this status, such as {@code Degraded}. Without it,
+   * PVC annotation: also replace the volume for this status, such as {@code Degraded}. By default,
    * only {@code Inaccessible} counts.
    */
   static final String REPLACE_ON = "csihealth.github.io/replace-on";
@@ -60,7 +60,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
   static final String CLAIM = "csihealth.github.io/claim";
 
   /**
-   * PV annotation with which {@link VolumeReplacer} replaces {@link #CLAIM} once the new PVC
+   * PV annotation that {@link VolumeReplacer} writes instead of {@link #CLAIM} once the new PVC
    * exists. It stays until a pod is Ready on the new volume.
    */
   private static final String AWAITING_READY = "csihealth.github.io/awaiting-ready";
@@ -68,7 +68,10 @@ final class Remediator implements Reconciler<PersistentVolume> {
   private static final Logger LOG = LoggerFactory.getLogger(Remediator.class);
 
   private final HealthWatcher health;
+
+  /** Decides whether a PVC's volume may be replaced. */
   private final Function<Claim, Decision> preflight;
+
   private final Events events;
   private final VolumeReplacer replacer;
   private final Duration resync;
@@ -106,15 +109,15 @@ final class Remediator implements Reconciler<PersistentVolume> {
         flags.isDryRun()
             ? "dry run: emitting Events only; --act replaces volumes"
             : "replacing failed volumes");
-    // With HTTP/2, the JDK's client would keep using a dead connection.
+    // Disable HTTP/2, because with it the JDK's client would keep using a dead connection.
     var config = new ConfigBuilder().withHttp2Disable(true).build();
     var client = new KubernetesClientBuilder().withConfig(config).build();
     // Reconcile one PV at a time.
     var operator =
         new Operator(
             options -> options.withKubernetesClient(client).withConcurrentReconciliationThreads(1));
-    operator.register(
-        Remediator.of(client, flags.watcher(client).start(), flags, Duration.ofMinutes(1)));
+    HealthWatcher health = flags.watcher(client).start();
+    operator.register(Remediator.of(client, health, flags, /* resync= */ Duration.ofMinutes(1)));
     operator.start();
   }
 
@@ -151,9 +154,9 @@ final class Remediator implements Reconciler<PersistentVolume> {
   }
 
   /**
-   * Whether this operator is responsible for the PV, which it is if the PV's PVC has opted in.
-   * Other operators record their replacements in the same annotations, and this check leaves those
-   * PVs to them until the new PVC exists.
+   * Whether this operator is responsible for the PV, because its PVC has opted in with {@link
+   * #REPLACE_AFTER}. The {@link #CLAIM} annotation alone is not enough, because other operators
+   * that use a {@link VolumeReplacer} write it too.
    */
   private boolean isResponsibleFor(PersistentVolume volume) {
     ObjectReference claimRef = volume.getSpec().getClaimRef();
@@ -165,8 +168,8 @@ final class Remediator implements Reconciler<PersistentVolume> {
       return hadOptedIn(annotations.get(CLAIM));
     }
     if (annotations.containsKey(AWAITING_READY)) {
-      // The PV no longer records the old PVC, so accept it whichever operator has replaced it. Only
-      // the wait for a Ready pod remains, and a further replacement would need its own opt-in.
+      // The opt-in can no longer be checked, so accept the PV even if another operator replaced it.
+      // Only the wait for a Ready pod remains, and a further replacement needs its own opt-in.
       return true;
     }
     return health
@@ -186,8 +189,9 @@ final class Remediator implements Reconciler<PersistentVolume> {
   }
 
   /**
-   * Takes the next step for the PV's PVC, unless that step concerns another PV. A PVC can have
-   * several old PVs, and each is reconciled according to its own opt-in.
+   * Takes the next step for the PV's PVC, unless that step concerns another PV. The replacer works
+   * by PVC name, and earlier replacements can have left several PVs with that name in their
+   * claimRef. Each of those PVs is reconciled separately, according to its own opt-in.
    */
   private ReplacementStep takeStep(PersistentVolume volume) {
     String namespace = volume.getSpec().getClaimRef().getNamespace();
@@ -210,7 +214,7 @@ final class Remediator implements Reconciler<PersistentVolume> {
                 name,
                 () -> health.claim(namespace, name).map(preflight).orElse(noClaim));
     if (!concernsAnotherVolume(step, volume)) {
-      events.explain(namespace, name, step);
+      events.explain(namespace, name, step); // If no step was taken, this reports why.
     }
     return step;
   }

@@ -77,6 +77,7 @@ final class DemoCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  /** Waits for the expected result of a step, and returns whether it came. */
   private final Predicate<BooleanSupplier> awaitStep;
 
   // These two are set when the demo starts.
@@ -89,11 +90,7 @@ final class DemoCommand implements Callable<Integer> {
     this(DemoCommand::await);
   }
 
-  /**
-   * Creates a demo with a custom way to wait, for tests.
-   *
-   * @param awaitStep waits for the expected result of a step, and returns whether it came
-   */
+  /** Creates a demo with a custom way to wait, for tests. */
   DemoCommand(Predicate<BooleanSupplier> awaitStep) {
     this.awaitStep = awaitStep;
   }
@@ -101,8 +98,7 @@ final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws ExitException, InterruptedException {
     Logs.silence();
-    try (var fakeDriver =
-            isLegacy ? FakeDriver.start().playVolumeConditions() : FakeDriver.start();
+    try (var fakeDriver = startDriver();
         var fakeServer = InMemoryApiServer.start(KubernetesVersion.V1_37);
         var connection = ApiConnection.open(Config.fromKubeconfig(fakeServer.kubeconfig()));
         var socket = UnixChannel.dial(fakeDriver.endpoint())) {
@@ -119,13 +115,18 @@ final class DemoCommand implements Callable<Integer> {
               .source(CsiSource.of(socket.channel()))
               .interval(POLL_INTERVAL)
               .annotations(isLegacy)
-              .heartbeat("default")
+              .heartbeat(/* namespace= */ "default")
               .start()) {
         runSteps();
         isAsExpected &= monitor.readiness().isOk();
       }
     }
     return isAsExpected ? 0 : 1;
+  }
+
+  /** Starts the fake driver. A legacy driver has VolumeCondition instead of the health RPCs. */
+  private FakeDriver startDriver() {
+    return isLegacy ? FakeDriver.start().playVolumeConditions() : FakeDriver.start();
   }
 
   private void runSteps() {
@@ -172,9 +173,15 @@ final class DemoCommand implements Callable<Integer> {
     return isLegacy ? LIST_VOLUMES : LIST_VOLUME_HEALTH;
   }
 
-  /** Returns a condition in the form in which a PVC stores it. */
-  private String storedForm(String status, String details) {
-    return isLegacy ? VolumeHealthCondition.abnormal(details).toString() : status + "/" + details;
+  /**
+   * Returns the text that {@link #storedHealth} gives for a condition. A legacy driver reports no
+   * status, so all of its faults are stored as the same "abnormal" condition.
+   */
+  private String storedForm(String status, String reasonAndMessage) {
+    if (isLegacy) {
+      return VolumeHealthCondition.abnormal(reasonAndMessage).toString();
+    }
+    return status + "/" + reasonAndMessage;
   }
 
   /** Prints a step, waits until the two PVCs store the given health, and prints what changed. */
@@ -225,6 +232,7 @@ final class DemoCommand implements Callable<Integer> {
     return condition.getAsBoolean();
   }
 
+  /** Prints a line with picocli's color markup, such as {@code @|bold text|@}. */
   private void print(String markup) {
     spec.commandLine().getOut().println(Ansi.AUTO.string(markup));
     spec.commandLine().getOut().flush();

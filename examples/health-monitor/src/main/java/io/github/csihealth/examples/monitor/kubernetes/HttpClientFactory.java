@@ -77,8 +77,8 @@ final class HttpClientFactory extends OkHttpClientFactory {
   }
 
   /**
-   * Tries the client key as RSA, which is the default, and then as EC. The header of a PKCS #8 key
-   * names no algorithm.
+   * Tries the client key as RSA, which is the default, and then as EC, because the PEM header of a
+   * PKCS #8 key does not name the algorithm.
    */
   private OkHttpClientImpl buildWithRsaOrEcKey() {
     try {
@@ -107,10 +107,11 @@ final class HttpClientFactory extends OkHttpClientFactory {
     builder
         .connectionPool(pool)
         .pingInterval(PING_INTERVAL)
-        .fastFallback(false) // Fast fallback would connect on other threads.
+        // Try the server's addresses one by one on the calling thread, without Happy Eyeballs.
+        .fastFallback(false)
         .connectionSpecs(List.of(preferChaCha20(fabric8Client), ConnectionSpec.CLEARTEXT))
         .addInterceptor(new Authentication(config, pool));
-    proxy.ifPresent(builder::addInterceptor);
+    proxy.ifPresent(builder::addInterceptor); // Reports a failed proxy login as a 407.
     var trust =
         new RotatingTrustManager(
             Objects.requireNonNull(fabric8Client.x509TrustManager()), reloadCa);
@@ -137,9 +138,9 @@ final class HttpClientFactory extends OkHttpClientFactory {
    */
   private static ConnectionSpec preferChaCha20(OkHttpClient client) {
     String[] ciphers = client.sslSocketFactory().getDefaultCipherSuites();
+    // false sorts before true, so the ChaCha20 ciphers come first.
     Arrays.sort(ciphers, Comparator.comparing(cipher -> !cipher.contains("CHACHA20")));
-    return new ConnectionSpec.Builder(client.connectionSpecs().get(0))
-        .cipherSuites(ciphers)
-        .build();
+    ConnectionSpec tlsSpec = client.connectionSpecs().get(0);
+    return new ConnectionSpec.Builder(tlsSpec).cipherSuites(ciphers).build();
   }
 }

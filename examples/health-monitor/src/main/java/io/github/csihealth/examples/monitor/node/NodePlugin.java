@@ -35,8 +35,8 @@ final class NodePlugin implements AutoCloseable {
   record Poll(NodeHealthPoller.Result result) {
 
     /**
-     * Returns the driver's report for a volume: unknown if the call failed, and without conditions
-     * if the driver does not support the call.
+     * Returns the driver's report for a volume: unknown if the call failed, and healthy if the
+     * driver does not support the call.
      */
     VolumeHealthReport report(NodeVolume volume) {
       if (!result.offersVolumeHealth()) {
@@ -46,8 +46,8 @@ final class NodePlugin implements AutoCloseable {
     }
 
     /**
-     * Returns the driver's report for its backends: unknown if the call failed, and without
-     * conditions if the driver does not support the call.
+     * Returns the driver's report for its backends: unknown if the call failed, and healthy if the
+     * driver does not support the call.
      */
     StorageHealthReport storage() {
       StorageHealthReport withoutResponse =
@@ -70,8 +70,8 @@ final class NodePlugin implements AutoCloseable {
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
   private final LogThrottle logThrottle = new LogThrottle(Duration.ofMinutes(10));
 
-  /** The poll that was started last; complete before the first. Only {@link #startPoll} uses it. */
-  private CompletableFuture<?> latestPoll = CompletableFuture.allOf();
+  /** The poll that {@link #startPoll} started last. It begins as an already completed future. */
+  private CompletableFuture<?> startedPoll = CompletableFuture.allOf();
 
   private final Duration timeout;
   private volatile NodeHealthPoller.Result lastResult = unreachable("not polled yet");
@@ -92,15 +92,15 @@ final class NodePlugin implements AutoCloseable {
    * still running. Returns the poll that is running now.
    */
   CompletableFuture<?> startPoll(List<NodeVolume> volumes) {
-    if (latestPoll.isDone()) {
+    if (startedPoll.isDone()) {
       List<NodeHealthPoller.Volume> own =
           volumes.stream()
               .filter(volume -> volume.driver().equals(name))
               .map(NodeVolume::published)
               .toList();
-      latestPoll = CompletableFuture.runAsync(() -> poll(own), thread);
+      startedPoll = CompletableFuture.runAsync(() -> poll(own), thread);
     }
-    return latestPoll;
+    return startedPoll;
   }
 
   private void poll(List<NodeHealthPoller.Volume> volumes) {
@@ -116,7 +116,8 @@ final class NodePlugin implements AutoCloseable {
       LOG.info("polling driver {}", name);
     }
     Optional<String> problem = lastResult.problem();
-    if (problem.isPresent() && !thread.isShutdown() && logThrottle.tryAcquire(name)) {
+    boolean isClosing = thread.isShutdown();
+    if (problem.isPresent() && !isClosing && logThrottle.tryAcquire(name)) {
       LOG.warn("polling driver {} failed; keeping its last reports: {}", name, problem.get());
     }
   }
@@ -127,8 +128,8 @@ final class NodePlugin implements AutoCloseable {
   }
 
   /**
-   * Verifies the driver's name, then polls it. With a wrong name, no volume would be polled, and
-   * that would look healthy.
+   * Checks that the driver behind the socket has the configured name, then polls it. Volumes are
+   * selected by that name, so a wrong name would select none, and nothing would look unhealthy.
    */
   private NodeHealthPoller.Result verifyNameAndPoll(List<NodeHealthPoller.Volume> volumes) {
     try {
@@ -151,8 +152,9 @@ final class NodePlugin implements AutoCloseable {
   }
 
   /**
-   * Returns the result for a driver that could not be polled. It claims both capabilities, so that
-   * the volumes and backends count as unknown instead of healthy.
+   * Returns the result for a driver that could not be polled. The result says that the driver
+   * offers both kinds of health, so that its volumes and backends count as unknown instead of
+   * healthy.
    */
   private static NodeHealthPoller.Result unreachable(String problem) {
     return new NodeHealthPoller.Result(
@@ -171,9 +173,10 @@ final class NodePlugin implements AutoCloseable {
 
   /** Returns the condition that explains an unknown report of this driver. */
   VolumeHealthCondition pollFailedCondition() {
-    VolumeHealthCondition failedCheck = VolumeHealthReport.UNKNOWN.unknownConditions().get(0);
-    return failedCheck.with(
-        failedCheck.reason(), "polling driver " + name + " failed; see the agent's log");
+    // Take the only condition of the generic unknown report, and give it a message.
+    VolumeHealthCondition generic = VolumeHealthReport.UNKNOWN.unknownConditions().get(0);
+    return generic.with(
+        generic.reason(), "polling driver " + name + " failed; see the agent's log");
   }
 
   /**

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * Collects what one round checked and what it could not, for the log, the metrics and the Lease.
+ * Collects which volumes the node agent could and could not check in one round of checks. The
+ * results go to the log, the metrics, and the {@link NodeReport} in the agent's Lease.
  */
 final class RoundResults implements VolumeDiscovery.Listener {
 
@@ -37,10 +38,11 @@ final class RoundResults implements VolumeDiscovery.Listener {
    * Records a monitored volume, whether or not its checks have run. Call this once the controller
    * has the volume's report.
    *
-   * @param volume the volume as the metrics show it
-   * @param unknownForLease why checks did not run, which is also logged; empty if all have run. It
-   *     can differ from the volume's extra conditions. For example, the metrics omit an unreachable
-   *     driver, which has a metric of its own
+   * <p>The reasons why checks did not run are passed twice, because the metrics and the Lease can
+   * differ. For example, a volume's metrics omit an unreachable driver, which has its own metric.
+   *
+   * @param volume the volume, with the reasons for the metrics as its extra conditions
+   * @param unknownForLease the reasons for the Lease and the log; empty if all checks have run
    */
   void addMonitored(NodeMetrics.Volume volume, List<VolumeHealthCondition> unknownForLease) {
     Pod pod = volume.pod();
@@ -67,12 +69,12 @@ final class RoundResults implements VolumeDiscovery.Listener {
   void addWaiting(NodeMetrics.Volume volume) {
     waiting.add(volume);
     report.add(volume.pod(), volume.spec().name(), volume.extraConditions());
-    String what =
+    String description =
         "volume %s of Pod %s/%s"
             .formatted(volume.spec().name(), volume.pod().namespace(), volume.pod().name());
     String firstReason = volume.extraConditions().get(0).reason();
-    if (logThrottle.tryAcquire(what + firstReason)) {
-      LOG.info("{}, which waits to start, has {}", what, volume.extraConditions());
+    if (logThrottle.tryAcquire(description + firstReason)) {
+      LOG.info("{}, which waits to start, has {}", description, volume.extraConditions());
     }
   }
 
@@ -85,10 +87,9 @@ final class RoundResults implements VolumeDiscovery.Listener {
 
   @Override
   public void onExcluded(Pod pod, Pod.Volume volume, String flag) {
-    report.add(
-        pod,
-        volume.name(),
-        List.of(AgentReason.EXCLUDED.condition(VolumeHealthStatusType.UNKNOWN, flag)));
+    VolumeHealthCondition excluded =
+        AgentReason.EXCLUDED.condition(VolumeHealthStatusType.UNKNOWN, /* message= */ flag);
+    report.add(pod, volume.name(), List.of(excluded));
   }
 
   List<NodeMetrics.Volume> monitored() {

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  * @param firstStarts when each container first started, by its name, except ephemeral containers;
  *     may be {@link #NEVER_STARTED} or {@link #UNKNOWN_PAST}
  * @param gracePeriodEnd present if the pod is terminating
- * @param waitingSince present while the kubelet has yet to mount the volumes or create the sandbox
+ * @param waitingSince present while the kubelet has yet to mount the volumes or create the pod's
+ *     sandbox
  * @param readOnlySources the volumes whose source in the pod sets {@code readOnly}
  * @param runtimeClass the name of the pod's RuntimeClass; empty if it has none
  */
@@ -48,8 +49,8 @@ public record PodMounts(
   private static final Instant UNKNOWN_PAST = Instant.EPOCH;
 
   /**
-   * Matches the RuntimeClass names that are known not to be sandboxes: those with runc, crun or
-   * nvidia, but without kata. A class can have any name, so any other class may be a sandbox.
+   * Matches the RuntimeClass names that are known to run containers on the host: those with runc,
+   * crun or nvidia, but without kata. Any other class may run them in a guest, such as a VM.
    */
   private static final Pattern HOST_RUNTIME_CLASS =
       Pattern.compile("(?!.*kata).*(runc|crun|nvidia).*");
@@ -113,7 +114,7 @@ public record PodMounts(
     for (ContainerKind kind : ContainerKind.values()) {
       for (JsonNode spec : pod.at(kind.specs)) {
         JsonNode status = statusOf(spec, pod.at(kind.statuses));
-        List<Use> target = hasExitedWithZero(status) ? completedUses : uses;
+        List<Use> target = hasCompleted(status) ? completedUses : uses;
         addUses(spec, containerOf(pod, spec, status), target);
         if (kind != ContainerKind.EPHEMERAL) {
           firstStarts.put(spec.path("name").asText(), firstStartOf(status));
@@ -130,7 +131,8 @@ public record PodMounts(
         pod.at("/spec/runtimeClassName").asText());
   }
 
-  private static boolean hasExitedWithZero(JsonNode status) {
+  /** Whether the container has exited with 0. */
+  private static boolean hasCompleted(JsonNode status) {
     return status.at("/state/terminated/exitCode").asInt(/* defaultValue= */ 1) == 0;
   }
 
@@ -183,7 +185,7 @@ public record PodMounts(
             || status.path("lastState").has("terminated")
             || state.has("terminated");
     if (hasEverTerminated) {
-      return UNKNOWN_PAST;
+      return UNKNOWN_PAST; // It has started, but the status may no longer say when it first did.
     }
     return state.has("running") ? timeOf(state.at("/running/startedAt")) : NEVER_STARTED;
   }
@@ -209,14 +211,13 @@ public record PodMounts(
     }
   }
 
-  /**
-   * Whether a container mounts the volume. The kubelet skips the volumes that no container mounts.
-   */
+  /** Whether any container, even a completed one, uses the volume. The kubelet mounts no others. */
   boolean needs(String volume) {
     return Stream.concat(uses.stream(), completedUses.stream())
         .anyMatch(use -> use.volume.equals(volume));
   }
 
+  /** Returns the volume's mounts in the containers that are running or will run. */
   Stream<Use> usesOf(String volume) {
     return uses.stream().filter(use -> use.volume.equals(volume));
   }
@@ -230,7 +231,7 @@ public record PodMounts(
       return VolumeAccess.READ_ONLY;
     }
     if (usesOf(volume).findAny().isEmpty()) {
-      // No current container uses the volume, so it does not have to be writable.
+      // No current container uses the volume, so the result is never READ_WRITE.
       List<Use> earlier = completedUses.stream().filter(use -> use.volume.equals(volume)).toList();
       boolean wasOnlyRead = !earlier.isEmpty() && earlier.stream().allMatch(Use::isReadOnly);
       return wasOnlyRead || claimAccess == VolumeAccess.READ_ONLY
@@ -242,7 +243,7 @@ public record PodMounts(
 
   /** Returns the containers that have not started, or that first started after this time. */
   public Set<String> startingAfter(Instant time) {
-    return Maps.filterValues(firstStarts, time::isBefore).keySet();
+    return Maps.filterValues(firstStarts, start -> start.isAfter(time)).keySet();
   }
 
   public boolean isTerminating() {
@@ -250,11 +251,12 @@ public record PodMounts(
   }
 
   /**
-   * Whether the pod may run in a sandbox, whose guest can mount a volume that is not mounted on the
-   * host.
+   * Whether the pod may run in a guest, such as a Kata VM. A guest can mount a volume that is not
+   * mounted on the host.
    *
    * @param hasHiddenProcesses whether the host shows the processes of other pods, but not those of
-   *     this running pod. If so, any RuntimeClass counts as a sandbox. If not, its name decides
+   *     this running pod. If so, any RuntimeClass counts as a guest. If not, the class's name
+   *     decides
    */
   public boolean mayRunInAGuest(boolean hasHiddenProcesses) {
     if (runtimeClass.isEmpty()) {

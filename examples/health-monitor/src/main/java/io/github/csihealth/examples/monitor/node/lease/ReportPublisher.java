@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Writes the {@link NodeReport} to a Lease after each round that changed the report, and otherwise
- * about once a minute. Not thread-safe.
+ * Writes the {@link NodeReport} to a Lease after each round of checks that changed the report, and
+ * otherwise about once a minute. Not thread-safe.
  *
  * <p>During an update with {@code maxSurge}, a node has two agents, and the agent that started
  * later gets the Lease. So each write but the first has a {@code resourceVersion}, and fails with a
@@ -42,8 +42,8 @@ public final class ReportPublisher {
   private static final Logger LOG = Loggers.forNodeAgent(ReportPublisher.class);
 
   /**
-   * The pause before an unchanged report is written again: just under two default rounds. The
-   * kubelet renews its own Lease six times as often.
+   * The pause before an unchanged report is written again: just under two rounds at the default
+   * interval.
    */
   private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(55);
 
@@ -62,7 +62,7 @@ public final class ReportPublisher {
    * The namespace and owner of the Lease.
    *
    * @param podName the name of the agent's pod, which owns the Lease so that both are deleted
-   *     together; may be empty
+   *     together; empty if unknown, and then the Lease gets no owner
    */
   public record Place(String namespace, String podName, String podUid) {}
 
@@ -101,7 +101,8 @@ public final class ReportPublisher {
 
   /** Writes the report if a write is due. A failure is only logged. */
   public void publish(NodeReport report) throws InterruptedException {
-    if (sinceAttempt.isRunning() && sinceAttempt.elapsed().compareTo(minPause(report)) < 0) {
+    boolean hasAttempted = sinceAttempt.isRunning();
+    if (hasAttempted && sinceAttempt.elapsed().compareTo(minPause(report)) < 0) {
       return;
     }
     sinceAttempt.reset().start();
@@ -186,8 +187,8 @@ public final class ReportPublisher {
   private void completeWrite(NodeReport report, ApiAnswer patchResponse)
       throws IOException, InterruptedException {
     if (mayChangeOwner && isOwnerChangeForbidden(patchResponse)) {
-      // The Lease of an earlier pod keeps its owner. It is recreated once the garbage collector
-      // has deleted it.
+      // Leave the earlier agent's pod as the owner. When that pod is gone, the garbage collector
+      // deletes the Lease, and this agent creates a new one.
       mayChangeOwner = false;
       completeWrite(report, renew(report));
     } else if (patchResponse.status() == HTTP_NOT_FOUND) {
@@ -208,8 +209,9 @@ public final class ReportPublisher {
     return response.status() == HTTP_FORBIDDEN && response.body().contains("ownerRef");
   }
 
+  /** Patches the Lease with the report, and with this agent as its holder. */
   private ApiAnswer renew(NodeReport report) throws IOException, InterruptedException {
-    ObjectNode lease = newLease(report, node);
+    ObjectNode lease = newLease(report, /* holder= */ node);
     if (mayChangeOwner) {
       addOwnerReference(lease);
     }
@@ -217,17 +219,22 @@ public final class ReportPublisher {
   }
 
   /**
-   * Creates the Lease after a 404. That is harmless if the 404 came from a gateway, because the
-   * request then fails, and the next round patches the Lease again.
+   * Creates the Lease after a patch has returned 404. That 404 may have come from a gateway in
+   * front of the API server. If the Lease does exist, creating it fails, and a later round patches
+   * it.
    */
   private ApiAnswer create(NodeReport report) throws IOException, InterruptedException {
-    ObjectNode lease = newLease(report, node);
+    ObjectNode lease = newLease(report, /* holder= */ node);
     addOwnerReference(lease);
     ApiAnswer response = send("POST", collectionPath(), "application/json", lease.toString());
-    boolean isUnproven404 =
-        response.status() == HTTP_NOT_FOUND
-            && !ApiResponses.provesAbsenceOf(place.namespace, response);
-    if (isUnproven404 || response.status() == HTTP_CONFLICT) {
+    boolean suggestsGateway =
+        switch (response.status()) {
+          // The API server's own 404 says that the namespace does not exist.
+          case HTTP_NOT_FOUND -> !ApiResponses.provesAbsenceOf(place.namespace, response);
+          case HTTP_CONFLICT -> true; // The Lease exists, although the patch did not find it.
+          default -> false;
+        };
+    if (suggestsGateway) {
       throw new IOException(
           "a patch of the Lease returned 404, and creating it returned %d; something other than the API server may have responded"
               .formatted(response.status()));

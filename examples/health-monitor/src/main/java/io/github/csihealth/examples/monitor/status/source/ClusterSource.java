@@ -50,11 +50,14 @@ public final class ClusterSource implements AutoCloseable {
   /** The resources that RBAC does not allow listing, and what the report lacks as a result. */
   private final Map<String, String> impactByForbiddenResource = new LinkedHashMap<>();
 
+  /** The optional resources that could not be read for a reason other than RBAC. */
   private final List<Gap> gaps = new ArrayList<>();
+
+  /** The required resources that could not be read, which make the command fail. */
   private final List<String> errors = new ArrayList<>();
 
-  /** The time up to which the cached Leases are known to be current. */
-  private Instant time = Instant.EPOCH;
+  /** The time up to which the cached Leases are known to be current. Set by {@link #load}. */
+  private Instant snapshotTime = Instant.EPOCH;
 
   public ClusterSource(ApiConnection connection, boolean isWatching, InstantSource clock) {
     this.connection = connection;
@@ -63,7 +66,7 @@ public final class ClusterSource implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** Lists all objects, and starts the watches. */
+  /** Lists all objects. With {@code --watch}, also starts the watches. */
   public void load(Scope scope) throws ExitException, InterruptedException {
     Set<String> leaseNamespaces =
         scope.heartbeatNamespaces().isEmpty()
@@ -72,7 +75,7 @@ public final class ClusterSource implements AutoCloseable {
     for (String namespace : leaseNamespaces) {
       loadOptional(Kind.LEASE, namespace);
     }
-    time = clock.instant();
+    snapshotTime = clock.instant();
     for (Kind kind : EnumSet.complementOf(EnumSet.of(Kind.LEASE))) {
       if (scope.shows(kind)) {
         loadRequired(kind, scope.namespace());
@@ -80,7 +83,8 @@ public final class ClusterSource implements AutoCloseable {
         loadOptional(kind, scope.namespace());
       }
     }
-    if (loadedKinds.stream().noneMatch(scope::shows)) {
+    boolean hasAnyRequiredKind = loadedKinds.stream().anyMatch(scope::shows);
+    if (!hasAnyRequiredKind) {
       throw new ExitException(
           Code.NO_PERMISSION,
           "cannot read health at %s: %s; check your credentials and RBAC%s"
@@ -172,7 +176,7 @@ public final class ClusterSource implements AutoCloseable {
             .build();
     informer.list();
     if (isWatching) {
-      informer.checkWatch();
+      informer.checkWatch(); // Throws if the watch is rejected, which start() would retry forever.
       informers.add(informer);
       informer.start();
     }
@@ -180,32 +184,33 @@ public final class ClusterSource implements AutoCloseable {
 
   /** Returns the current state. With {@code --watch}, this may read Leases again. */
   public Snapshot takeSnapshot() throws InterruptedException {
-    var all = new ArrayList<>(gaps);
+    var allGaps = new ArrayList<>(gaps);
     if (!impactByForbiddenResource.isEmpty()) {
-      all.add(permissionGap());
+      allGaps.add(permissionGap());
     }
     if (isWatching && !tryAdvanceTime()) {
-      all.add(
+      allGaps.add(
           Gap.of(
               Cause.WATCH_DOWN,
               "A watch is down, so this shows the state at "
-                  + time.truncatedTo(ChronoUnit.SECONDS)
+                  + snapshotTime.truncatedTo(ChronoUnit.SECONDS)
                   + ". Check the connection to the API server."));
     }
-    return new Snapshot(objects, loadedKinds, time, /* isLive= */ true, all, errors);
+    return new Snapshot(objects, loadedKinds, snapshotTime, /* isLive= */ true, allGaps, errors);
   }
 
   /**
-   * Advances the snapshot time, and returns whether it could. A Lease also appears to expire when
-   * the connection is lost, which may not have been detected yet. So the time advances only if the
-   * newly expired Leases can be read again.
+   * Advances the snapshot time, and returns whether it could. If the connection is lost unnoticed,
+   * renewals stop arriving, and the cached Leases seem to expire. So the time advances only if all
+   * watches are up, and the newly expired Leases can be listed again.
    */
   private boolean tryAdvanceTime() throws InterruptedException {
-    if (!informers.stream().allMatch(informer -> informer.isWatched(WATCH_GRACE))) {
+    boolean areWatchesUp = informers.stream().allMatch(informer -> informer.isWatched(WATCH_GRACE));
+    if (!areWatchesUp) {
       return false;
     }
     Instant now = clock.instant();
-    List<String> namespaces =
+    List<String> namespacesToRelist =
         objects
             .leases()
             .all()
@@ -214,7 +219,7 @@ public final class ClusterSource implements AutoCloseable {
             .distinct()
             .toList();
     try {
-      for (String namespace : namespaces) {
+      for (String namespace : namespacesToRelist) {
         Informer.builder(api, Kind.LEASE.path(namespace))
             .onChange(objects.leases()::put)
             .build()
@@ -223,12 +228,12 @@ public final class ClusterSource implements AutoCloseable {
     } catch (ApiException e) {
       return false;
     }
-    time = now;
+    snapshotTime = now;
     return true;
   }
 
   private boolean hasJustExpired(LeaseEntry lease, Instant now) {
-    return lease.hasLiveReportOrHeartbeat(time) && !lease.hasLiveReportOrHeartbeat(now);
+    return lease.hasLiveReportOrHeartbeat(snapshotTime) && !lease.hasLiveReportOrHeartbeat(now);
   }
 
   @Override

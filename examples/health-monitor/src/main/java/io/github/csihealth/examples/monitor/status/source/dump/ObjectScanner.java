@@ -19,7 +19,7 @@ final class ObjectScanner {
 
   private static final int MAX_TRUNCATED_NAMES = 10;
 
-  /** The item kind of a value that is not in a typed list. */
+  /** The item kind of a value that is not in a typed list, such as a {@code PodList}. */
   private static final String NO_KIND = "";
 
   private final ObjectSink sink;
@@ -58,6 +58,7 @@ final class ObjectScanner {
     return hasObjects;
   }
 
+  /** Whether the file has a value that is not a Kubernetes object with a name. */
   boolean hasOtherValues() {
     return hasOtherValues;
   }
@@ -71,6 +72,7 @@ final class ObjectScanner {
     return truncatedNames;
   }
 
+  /** Whether the file lacks the last page of a paginated list. */
   boolean lacksPages() {
     return !continuedLists.isEmpty();
   }
@@ -91,28 +93,28 @@ final class ObjectScanner {
         case ARRAY -> scanArray(values, itemKind, depth);
         default -> accept(values, values.read(), itemKind);
       }
-      budget.releaseSince(mark);
+      budget.resetTo(mark); // Reading has spent the budget, but the value is no longer held.
     }
   }
 
   private void scanArray(ValueStream values, String itemKind, int depth) throws IOException {
-    values.step();
+    values.step(); // Enters the array.
     scanAll(values, itemKind, depth + 1);
-    values.step();
+    values.step(); // Leaves the array.
     afterValue.run();
   }
 
   private void scanObject(ValueStream values, String itemKind, int depth) throws IOException {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
     int mark = budget.mark();
-    values.step();
+    values.step(); // Enters the object.
     while (values.peek() != Token.END) {
       String field = values.read().asText();
       if (object.has(field)) {
         // A repeated field starts the next object: YAML files were joined without a separator.
         accept(values, object, itemKind);
         object = JsonNodeFactory.instance.objectNode();
-        budget.releaseSince(mark);
+        budget.resetTo(mark);
       }
       if (field.equals("items") && values.peek() == Token.ARRAY) {
         scanArray(values, itemKindOf(object), depth);
@@ -123,10 +125,11 @@ final class ObjectScanner {
         discardValue(values);
       }
     }
-    values.step();
+    values.step(); // Leaves the object.
     accept(values, object, itemKind);
   }
 
+  /** Skips the next value, which counts as a truncation of the current object. */
   private void discardValue(ValueStream values) throws IOException {
     int mark = budget.mark();
     values.read();
@@ -137,6 +140,7 @@ final class ObjectScanner {
     return list.path("kind").asText("").replaceFirst("List$", "");
   }
 
+  /** Handles a value that has been read completely: a list, a watch event or a single object. */
   private void accept(ValueStream values, JsonNode value, String itemKind)
       throws UnreadableException {
     afterValue.run();
@@ -204,8 +208,8 @@ final class ObjectScanner {
   }
 
   /**
-   * Records the name of the object that has just been read, if it lost values. That cannot be done
-   * when the values are discarded, because the name may come after them.
+   * Records the name of the object that has just been read, if it lost values. The name is not
+   * recorded at the moment of the loss, because it may come later in the object.
    */
   private void recordNameIfTruncated(JsonNode metadata) {
     boolean isTruncated = budget.truncationCount() > earlierTruncations;

@@ -4,8 +4,8 @@ package io.github.csihealth.examples.monitor.status.source.dump;
  * Counts the values in the JSON tree of the object that is being read, to bound its memory. A tree
  * takes up to 50 times the memory of its text.
  *
- * <p>A reader takes a {@link #mark} before it reads a value, and goes back to the mark once it no
- * longer holds that value.
+ * <p>A reader takes a {@link #mark} before it reads a value, and resets the count to the mark once
+ * it no longer holds that value.
  */
 final class ValueBudget {
 
@@ -31,14 +31,14 @@ final class ValueBudget {
     return spent > MAX_VALUES;
   }
 
-  /** Frees the values that were read since the mark, after they have been passed on. */
-  void releaseSince(int mark) {
+  /** Takes the count back to the mark, once the values read since then have been passed on. */
+  void resetTo(int mark) {
     spent = mark;
   }
 
-  /** Frees the values that were read since the mark, and counts that as a truncation. */
+  /** Records that the values read since the mark are lost: a truncation. Also resets the count. */
   void discardSince(int mark) {
-    releaseSince(mark);
+    resetTo(mark);
     truncationCount++;
   }
 
