@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
-import io.github.csihealth.runtime.internal.supervision.Log;
+import io.github.csihealth.runtime.internal.error.ErrorResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Function;
@@ -49,7 +49,7 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
    */
   public ApiAnswer getAllowingNotFound(String path) throws ApiException, InterruptedException {
     ApiAnswer response = exchange("GET", path, /* json= */ "");
-    if (response.status() == HTTP_NOT_FOUND && !Responses.isWebPage(response)) {
+    if (response.status() == HTTP_NOT_FOUND && !ErrorResponse.parse(response).isWebPage()) {
       return response;
     }
     return requireSuccess(response, "GET", path);
@@ -116,6 +116,6 @@ public record ApiCaller(KubernetesApi client, Function<ApiException, Duration> r
   }
 
   private static boolean isBadRequestWithoutMessage(ApiAnswer response) {
-    return response.status() == 400 && Log.oneLine(Responses.messageIn(response)).isEmpty();
+    return response.status() == 400 && !ErrorResponse.parse(response).hasMessage();
   }
 }

@@ -4,29 +4,15 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.base.Ascii;
-import com.google.common.primitives.Ints;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.ApiException;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.regex.Pattern;
 
 /**
- * Interprets responses, and distinguishes the API server's own from those of a gateway or proxy,
- * which can have any status code. {@link ResourceReader} checks lists and watches while it parses
- * them.
+ * Distinguishes the API server's own responses from those of a gateway or proxy, which can have any
+ * status code. {@link ResourceReader} checks lists and watches while it parses them.
  */
 public final class Responses {
-  /** How many characters of a body that is not JSON serve as its message. */
-  private static final int MAX_BODY_IN_MESSAGE = 200;
-
-  /** The same limit as {@link ApiAnswer#retryDelay} has for the header. */
-  private static final int MAX_RETRY_AFTER_SECONDS = 3600;
-
-  /** Matches the start of an HTML tag, after any spaces, control characters and line separators. */
-  private static final Pattern MARKUP = Pattern.compile("[ \\p{Cc}\\p{Zl}\\p{Zp}]*<");
-
   private Responses() {}
 
   /**
@@ -56,35 +42,6 @@ public final class Responses {
   /** Whether the response is a 404 that names this object, which a gateway's 404 does not. */
   public static boolean isNotFound(ApiAnswer response, String name) {
     return response.status() == 404 && parse(response).at("/details/name").asText().equals(name);
-  }
-
-  /** Returns the message of an error response, or the start of its body if that is not JSON. */
-  public static String messageIn(ApiAnswer response) {
-    try {
-      return Json.MAPPER.readTree(response.body()).path("message").asText();
-    } catch (JsonProcessingException e) {
-      return Ascii.truncate(response.body(), MAX_BODY_IN_MESSAGE, "...");
-    }
-  }
-
-  /** Returns how long the API server asks to wait; zero if it does not. */
-  public static Duration retryAfterIn(ApiAnswer response) {
-    Duration fromHeader = response.retryDelay();
-    if (!fromHeader.isZero()) {
-      return fromHeader;
-    }
-    // Fall back to the delay in the body, because an error in a watch has no headers.
-    int seconds = parse(response).at("/details/retryAfterSeconds").asInt();
-    return Duration.ofSeconds(Ints.constrainToRange(seconds, 0, MAX_RETRY_AFTER_SECONDS));
-  }
-
-  /**
-   * Whether the response is HTML, which only a gateway or proxy sends. The result is false for a
-   * negative status code, whatever the body. That is not valid HTTP, but {@link ApiAnswer} takes
-   * any number from a custom client.
-   */
-  public static boolean isWebPage(ApiAnswer response) {
-    return response.status() >= 0 && MARKUP.matcher(messageIn(response)).lookingAt();
   }
 
   /** Whether the API server itself has denied a permission. */

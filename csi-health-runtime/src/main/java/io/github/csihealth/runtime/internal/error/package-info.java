@@ -1,0 +1,5 @@
+/** The content of an error response. Not API; may change in any release. */
+@NullMarked
+package io.github.csihealth.runtime.internal.error;
+
+import org.jspecify.annotations.NullMarked;
