@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * to confirm a new fault, and while I/O is pending but has neither progressed nor timed out. If the
  * device is suspended or disconnected, the sampling continues in the background after the verdict.
  *
- * <p>Each sample is taken under the watchdog, and recorded in the device's history. A watch has no
- * other state, and holds no thread between samples. Thread-safe.
+ * <p>A <em>check</em> is one health check of a volume on the device, and starts a watch. Each
+ * sample is taken under the watchdog, and recorded in the device's history. A watch has no other
+ * state, and holds no thread between samples. Thread-safe.
  */
 final class DeviceWatch {
 
@@ -55,8 +56,8 @@ final class DeviceWatch {
   }
 
   /**
-   * The pause after the first sample, within which a busy disk completes a request. Each further
-   * pause is twice as long.
+   * The first pause while waiting for progress, within which a busy disk completes a request. Each
+   * further pause is twice as long.
    */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(1);
 
@@ -94,7 +95,7 @@ final class DeviceWatch {
     step = Step.onDevice(Kind.SYSFS, deviceNumber, /* subject= */ history);
   }
 
-  /** Starts the watch. Its first sample uses the states that the stack may have cached already. */
+  /** Starts the watch. Its first sample reuses any device states that the stack has cached. */
   CompletableFuture<Outcome> start(DeviceStack stack) {
     DeviceSample beforeThisCheck = history.lastSample();
     history.recordCheck(options.time().read());
@@ -153,7 +154,8 @@ final class DeviceWatch {
     if (stall.lastActivity().blocksReads()) {
       return !stall.hasBlockedReadsFor(options.timeout());
     }
-    // For I/O that blocks no read, wait only long enough to notice that the disk is busy.
+    // Other I/O, such as a discard, can take long on a working disk.
+    // So wait only long enough to notice that the disk is busy.
     return !stall.hasLasted(longestPause());
   }
 
@@ -164,8 +166,8 @@ final class DeviceWatch {
 
   /**
    * Keeps sampling between checks for as long as the device queues I/O, which means that it is
-   * suspended or disconnected. Only frequent samples can show that it stayed in that state. Each
-   * device has at most one such timer.
+   * suspended or disconnected. Only frequent samples can show that it stayed in that state. At most
+   * one background sample per device is scheduled at a time.
    */
   private void sampleInBackgroundWhileQueuing() {
     Activity activity = history.lastSample().activity();
@@ -189,7 +191,7 @@ final class DeviceWatch {
             });
   }
 
-  /** Takes a sample in which all states are read anew. */
+  /** Takes a sample with a new stack, so that no device state comes from a cache. */
   CompletableFuture<DeviceSample> sampleAgain() {
     return sample(new DeviceStack(options.root(), table));
   }
@@ -197,7 +199,9 @@ final class DeviceWatch {
   private CompletableFuture<DeviceSample> sample(DeviceStack stack) {
     // The watchdog can return only a Finding: the observation, or its own finding if the read hangs
     // or throws. So readAndRecord passes the rest of the sample, which is the counters and the
-    // stall, through the history. A concurrent check may have put newer ones there.
+    // stall, through the history.
+    // Limit: they may come from another sample of this device. That is the previous sample if the
+    // read hangs or throws, and a newer one if a concurrent check has just recorded it.
     return watchdog
         .run(step, table, () -> completedFuture(readAndRecord(stack).observation()))
         .thenApply(observation -> history.lastSample().withObservation(observation));
@@ -217,7 +221,7 @@ final class DeviceWatch {
       return DeviceSample.ofFailedLookup(
           "cannot follow the device in /sys: " + SystemError.text(e));
     }
-    if (device.isEmpty()) {
+    if (device.isEmpty()) { // Not a failure; see Lookup.readFrom.
       return DeviceSample.EMPTY;
     }
     Activity activity = Activity.read(device.get());

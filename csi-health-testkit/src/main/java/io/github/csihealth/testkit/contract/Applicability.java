@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * Decides which tests and steps apply to the controller under test. That depends on the options,
- * and on what the controller has shown so far, such as whether it uses CSI or the simulated clock.
+ * and on what the controller has shown so far, such as whether it uses the simulated clock, and
+ * whether it polls a CSI driver or a vendor's own API.
  *
  * <p>An outage step lets a fault hit several PVCs. Its {@link Step#briefFaults} are the kinds of
  * ordinary steps that inject the same fault briefly. The outage applies only if those kinds suit
@@ -34,7 +35,10 @@ final class Applicability {
           ALL_API_PAGES_ARE_READ, "list of PVCs or PVs with a limit",
           FAILED_READS_ARE_RETRIED, "read of PVCs or PVs");
 
-  /** The test for delays times only the writes that these rules require, if they are enabled. */
+  /**
+   * {@code REPORTS_ARE_NOT_DELAYED} measures the delay of a write only if one of these rules is
+   * enabled and requires that write.
+   */
   private static final Set<ContractRule> RULES_OF_TIMED_WRITES =
       Set.of(ContractRule.REPORTS_ARE_STORED, ContractRule.RECOVERY_CLEARS_CONDITIONS);
 
@@ -69,8 +73,11 @@ final class Applicability {
             .toList());
   }
 
-  /** Returns the rules of the brief faults of those outages in a test that suit the controller. */
-  Stream<ContractRule> rulesOfPlayableOutages(ContractRule rule) {
+  /**
+   * Returns the rules that the outages of this rule's test depend on, whether they are enabled or
+   * not. Outages that do not suit the controller are ignored.
+   */
+  Stream<ContractRule> rulesRequiredByOutages(ContractRule rule) {
     return allHistories(rule)
         .flatMap(history -> history.steps().stream())
         .filter(this::stepSuitsController)
@@ -147,9 +154,9 @@ final class Applicability {
 
   private boolean occursInRandomHistories(Kind kind) {
     if (kind == Kind.REPORT) {
-      return true; // Plain reports occur even if their rule is disabled.
+      return true; // Reports occur even if the rule of this kind is disabled.
     }
-    // Restarting a process takes seconds, so only the tests of single rules do that.
+    // Restarting a controller that is not stepped takes seconds, so random histories avoid that.
     boolean isSlow = kind.isSlow() || (kind.restarts() && !controller.lifecycle().isStepped());
     return kindSuitsController(kind)
         && options.isEnabled(kind.rule())
@@ -166,12 +173,12 @@ final class Applicability {
   }
 
   /**
-   * Prints the disabled rules that keep a rule from being checked. Maven only counts skipped tests,
-   * and does not show why they were skipped.
+   * Warns that a rule was not checked, if any of the rules that it depends on is disabled. Maven
+   * only counts skipped tests, and does not show why they were skipped.
    */
-  void warnOfDisabledRules(ContractRule unchecked, Stream<ContractRule> causes) {
+  void warnOfDisabledRules(ContractRule unchecked, Stream<ContractRule> dependencies) {
     List<ContractRule> disabled =
-        causes.filter(cause -> !options.isEnabled(cause)).distinct().sorted().toList();
+        dependencies.filter(rule -> !options.isEnabled(rule)).distinct().sorted().toList();
     if (!disabled.isEmpty()) {
       System.err.printf(
           "WARNING: the enabled rule %s was not checked, because it depends on the disabled rules %s. To check it, enable those rules too.%n",

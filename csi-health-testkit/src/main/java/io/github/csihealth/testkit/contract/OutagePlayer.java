@@ -31,12 +31,12 @@ final class OutagePlayer {
    */
   private static final int POLLS_FOR_OLD_RETRIES = 8;
 
-  /** How long those polls take if the controller retries in real time. */
+  /** The real time in which delayed retries become due, if the controller retries in real time. */
   private static final Duration REAL_TIME_FOR_OLD_RETRIES = Duration.ofMillis(600);
 
   /**
    * The wait for the first failed request ends after more than this many polls, because a
-   * controller need not send the kind of request that fails.
+   * controller may never send the kind of request that the outage fails.
    */
   private static final int POLLS_WITHOUT_FAILED_REQUEST = 3;
 
@@ -62,20 +62,23 @@ final class OutagePlayer {
       List<VolumeHealthCondition> halfway) {}
 
   private final StepContext context;
-  private final ContractRule rule;
   private final Outage outage;
+  private final boolean changesHealthHalfway;
   private final ActiveOutage active;
   private final List<VolumeHealthCondition> mild;
   private final List<Course> courses = new ArrayList<>();
 
-  /** The simulated time before the next poll of {@link #stepThrough}. It doubles each time. */
+  /**
+   * The simulated time before the next poll of {@link #pollAtGrowingIntervals}. It doubles each
+   * time.
+   */
   private Duration interval = FIRST_INTERVAL;
 
   OutagePlayer(StepContext context) {
     this.context = context;
     Step step = context.step();
-    rule = step.kind().rule();
     outage = step.outage().orElseThrow();
+    changesHealthHalfway = outage.reportsChange();
     ContractEnvironment environment = context.environment();
     active = new ActiveOutage(outage, environment.backend(), environment.server(), MAX_BLOCKING);
 
@@ -85,7 +88,7 @@ final class OutagePlayer {
     courses.add(new Course("stays-unhealthy", severe, severe, severe));
     courses.add(new Course("fails", none, mild, mild));
     courses.add(new Course("recovers", mild, none, none));
-    if (outage.reportsChange()) {
+    if (changesHealthHalfway) {
       courses.add(new Course("fails-and-worsens", none, mild, severe));
       courses.add(new Course("fails-and-recovers", none, mild, none));
       courses.add(new Course("recovers-and-fails", mild, none, severe));
@@ -99,10 +102,11 @@ final class OutagePlayer {
       disrupt();
       context.convergence().awaitStoredHealthAfterBackoff();
       active.end(); // An outage that happens once is still active here.
-      if (outage.reportsChange()) {
+      if (changesHealthHalfway) {
         letOldRetriesBecomeDue();
       }
       context.convergence().awaitNoMoreWrites();
+      // A write during that wait may have put outdated health back.
       context.convergence().awaitStoredHealth();
       changeEveryVolume();
     } finally {
@@ -115,13 +119,14 @@ final class OutagePlayer {
   private void prepare() throws Exception {
     if (outage.cause().needsDriverWithoutList()) {
       context.controller().lifecycle().stop();
-      context.environment().backend().removeList();
-      context.controller().start(rule);
+      context.environment().backend().removeList(); // The driver no longer offers the list RPC.
+      context.controller().start(context.rule());
     }
     report(Course::before);
     context.convergence().awaitStoredHealth();
     context.convergence().awaitNoMoreWrites();
-    context.checker().beginStep(rule); // Checks the outage as its own step.
+    // From here on, the checker compares each PVC with the health that it stores now.
+    context.checker().beginStep(context.rule());
   }
 
   /** Begins the outage, changes the reports meanwhile, and ends the outage if it is lasting. */
@@ -132,7 +137,7 @@ final class OutagePlayer {
     active.begin();
     report(Course::atOnset);
     // This PVC first appears during the outage. It has no course, so its report never changes.
-    context.claims().recreate("is-new", mild, VolumeHealthStatus.ABSENT);
+    context.claims().recreate("is-new", mild, /* stored= */ VolumeHealthStatus.ABSENT);
     launchAndAwaitFirstFailure();
 
     if (outage.length() == Outage.Length.ONCE) {
@@ -153,31 +158,24 @@ final class OutagePlayer {
   private void launchAndAwaitFirstFailure() throws Exception {
     context.environment().backend().resetPolls();
     context.controller().lifecycle().launch();
-    context
-        .controller()
-        .await(
-            rule,
-            () ->
-                active.attempts() > 0
-                    || context.environment().backend().polls() > POLLS_WITHOUT_FAILED_REQUEST);
+    context.await(
+        () ->
+            active.attempts() > 0
+                || context.environment().backend().polls() > POLLS_WITHOUT_FAILED_REQUEST);
   }
 
   /** Keeps the outage going for the time of this many polls, even if the controller backs off. */
   private void sustainOutage(int polls) throws Exception {
     // attempts() counts the failures of the request that has been retried most often.
-    int enoughAttempts = active.attempts() + polls;
+    int enoughFailures = active.attempts() + polls;
     var elapsed = Stopwatch.createStarted();
-    stepThrough(polls);
+    pollAtGrowingIntervals(polls);
     if (retriesInRealTime()) {
       // In real time, wait for one failure per poll, or for these polls' share of REAL_LENGTH.
       long enoughMillis = REAL_LENGTH.toMillis() * polls / LASTING_POLLS;
-      context
-          .controller()
-          .await(
-              rule,
-              () ->
-                  active.attempts() >= enoughAttempts
-                      || elapsed.elapsed(MILLISECONDS) > enoughMillis);
+      context.await(
+          () ->
+              active.attempts() >= enoughFailures || elapsed.elapsed(MILLISECONDS) > enoughMillis);
     }
   }
 
@@ -185,11 +183,9 @@ final class OutagePlayer {
   private void letOldRetriesBecomeDue() throws Exception {
     interval = FIRST_INTERVAL;
     var elapsed = Stopwatch.createStarted();
-    stepThrough(POLLS_FOR_OLD_RETRIES);
+    pollAtGrowingIntervals(POLLS_FOR_OLD_RETRIES);
     if (retriesInRealTime()) {
-      context
-          .controller()
-          .await(rule, () -> elapsed.elapsed(MILLISECONDS) > REAL_TIME_FOR_OLD_RETRIES.toMillis());
+      context.await(() -> elapsed.elapsed(MILLISECONDS) > REAL_TIME_FOR_OLD_RETRIES.toMillis());
     }
   }
 
@@ -204,10 +200,10 @@ final class OutagePlayer {
   }
 
   /** Lets the controller work once per poll, at growing simulated intervals. */
-  private void stepThrough(int polls) throws Exception {
+  private void pollAtGrowingIntervals(int polls) throws Exception {
     for (int round = 0; round < polls; round++) {
       active.extend(); // Otherwise, the outage ends by itself after MAX_BLOCKING.
-      context.controller().waiter().work(rule, interval);
+      context.controller().waiter().work(context.rule(), interval);
       interval = Comparators.min(interval.multipliedBy(2), MAX_INTERVAL);
     }
   }
@@ -217,7 +213,8 @@ final class OutagePlayer {
    * on, but that happens to store the right health.
    */
   private void changeEveryVolume() throws Exception {
-    context.checker().beginStep(rule);
+    context.checker().beginStep(context.rule());
+    // The halfway report is the latest. Healthy volumes now fail, and the others recover.
     report(course -> course.halfway().isEmpty() ? mild : List.of());
     context.convergence().awaitStoredHealthAfterBackoff();
   }

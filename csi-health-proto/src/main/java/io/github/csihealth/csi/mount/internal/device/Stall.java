@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param firstActivity the counters of the sample with which the stall began
  * @param startNanos the time of the first sample
- * @param readsBlockedSinceNanos since when every sample has {@linkplain Activity#blocksReads
- *     blocked reads}; the time of the last sample if that sample blocks none
- * @param lastActivity the counters of the latest sample
- * @param lastSampleNanos the time of the latest sample
+ * @param readsBlockedSinceNanos since when reads have been {@linkplain Activity#blocksReads
+ *     blocked} in every sample. It equals {@code lastSampleNanos} if they are not blocked now
+ * @param lastActivity the counters of the last sample
+ * @param lastSampleNanos the time of the last sample
  */
 public record Stall(
     Activity firstActivity,
@@ -24,7 +24,7 @@ public record Stall(
     Activity lastActivity,
     long lastSampleNanos) {
 
-  /** How often to sample a device that queues I/O. */
+  /** How often to sample a device that queues I/O, because it is suspended or disconnected. */
   public static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(5);
 
   /** The longest time between two samples that count as close together. */
@@ -50,9 +50,11 @@ public record Stall(
 
   private boolean continuesWith(Activity sample, long now) {
     boolean areSamplesClose = now - lastSampleNanos <= LONGEST_GAP.toNanos();
-    boolean stayedPending = areSamplesClose || sample.hasWaitedSince(lastActivity);
-    // Neither comparison covers the other. Disks that complete requests in turn show progress only
-    // since the first sample. A device that the first sample lacks can show it only since the last.
+    boolean requestStayedInFlight = sample.hasWaitedSince(lastActivity);
+    boolean stayedPending = areSamplesClose || requestStayedInFlight;
+    // A sample also has the counters of the disks below the device, and one stuck disk hides the
+    // progress of the others. If the disks complete requests in turn, only the comparison with the
+    // first sample shows progress. A disk that was added since then needs the second comparison.
     return stayedPending
         && !sample.hasProgressedSince(firstActivity)
         && !sample.hasProgressedSince(lastActivity);
