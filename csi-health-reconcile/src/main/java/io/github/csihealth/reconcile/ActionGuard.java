@@ -184,6 +184,6 @@ public final class ActionGuard {
     if (!age.isSafe()) {
       return age;
     }
-    return failures.outage(claim, statuses, OutageRule.Context.NONE, now).orElse(age);
+    return failures.objectionToOutage(claim, statuses, OutageRule.Context.NONE, now).orElse(age);
   }
 }

@@ -103,7 +103,8 @@ public final class ClaimWrite {
   }
 
   Plan completed(Response response) {
-    // Users' tests pass {} in place of a Status, and assert the plan that follows.
+    // Treat the body {} as the API server's Status object, because users' tests pass it as a stub.
+    // Otherwise a rejection would count as a gateway's response, and get another retry delay.
     return owner.completed(writer, patch, response.withEmptyJsonAsStatus());
   }
 

@@ -85,7 +85,7 @@ record OutageChecks(ReplacementInputs inputs) {
 
   private Optional<Decision> outageIn(OutageRule.Context context) {
     Set<VolumeHealthStatusType> statuses = inputs.policy().statuses();
-    return inputs.failures().outage(inputs.claim(), statuses, context, inputs.now());
+    return inputs.failures().objectionToOutage(inputs.claim(), statuses, context, inputs.now());
   }
 
   /** Whether the PVC has a status that counts toward an outage. */

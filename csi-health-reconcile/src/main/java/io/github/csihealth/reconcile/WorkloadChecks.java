@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The checks of the {@code ReplacementRule} that a PVC's workload is running, and can do without
- * the replica that uses the PVC.
+ * the replica that uses the PVC. A <em>copy</em> is another replica that has the PVC's data. A
+ * <em>symptom</em> is a status that counts as a failure of another volume.
  */
 final class WorkloadChecks {
   private final ReplacementInputs inputs;
@@ -117,6 +118,8 @@ final class WorkloadChecks {
   /** When the PVC first reported a fault, or a pod that uses it first showed trouble. */
   private Instant firstSignOfTrouble() {
     Claim claim = inputs.claim();
+    // Unlike in plausibleFailureStart, a time that is too early is safe here: it only makes fewer
+    // replicas count as copies.
     Stream<Instant> ofClaim = inputs.failures().unhealthySince(claim).stream();
     Stream<Instant> ofPods = users().stream().map(pod -> pod.troubleSince(claim.name()));
     // A running workload has a pod that uses the PVC, so there is at least one time.
@@ -128,7 +131,7 @@ final class WorkloadChecks {
     List<Claim> dataClaims = claims.usedBy(pod, workload.volumes());
     boolean isOlderThanTrouble =
         dataClaims.stream().noneMatch(each -> claims.created(each).isAfter(troubleSince));
-    return new Copies.Replica(pod, fault(pod, dataClaims), isOlderThanTrouble);
+    return new Copies.Replica(pod, storageFault(pod, dataClaims), isOlderThanTrouble);
   }
 
   /**
@@ -136,7 +139,7 @@ final class WorkloadChecks {
    *
    * @param dataClaims the replica's PVCs that hold its copy of the failed volume's data
    */
-  private Optional<String> fault(Pod pod, List<Claim> dataClaims) {
+  private Optional<String> storageFault(Pod pod, List<Claim> dataClaims) {
     ObservedClaims claims = inputs.claims();
     for (Claim each : claims.usedBy(pod)) {
       if (claims.isTerminating(each)) {
@@ -147,7 +150,7 @@ final class WorkloadChecks {
       }
     }
     Set<VolumeHealthStatusType> symptoms = inputs.symptoms();
-    // A PVC that the view lacks is an UNKNOWN finding here, and UNKNOWN is always a symptom.
+    // A PVC that was not observed is an UNKNOWN finding here, and UNKNOWN is always a symptom.
     return claims.storageOf(pod, csiNode(pod)).findings().stream()
         .filter(finding -> symptoms.contains(finding.severity()))
         .findFirst()

@@ -11,9 +11,12 @@ import java.util.Set;
 
 /**
  * Tracks which PVCs the heartbeat may cover: all up to a resourceVersion, except for those in a
- * Bloom filter. To <em>cover</em> a PVC is to tell readers that its health is up to date. The
- * filter has one {@linkplain FilterHalf half} for PVCs that look healthy, and one for the others.
- * This class counts the PVCs of each bit, so that a PVC can also be removed from the filter.
+ * Bloom filter. To <em>cover</em> a PVC is to tell readers that its health is up to date. A PVC is
+ * <em>fresh</em> if it stores the health that the last poll found, and so may be covered.
+ *
+ * <p>The filter has two {@linkplain FilterHalf halves}: HEALTHY for PVCs that look healthy, and
+ * UNHEALTHY for the others. This class counts the PVCs of each bit, so that a PVC can also be
+ * removed from the filter.
  */
 final class HeartbeatCoverage {
   /** How an update has changed the coverage. */
@@ -65,11 +68,11 @@ final class HeartbeatCoverage {
     if (isNewer) {
       upToVersion = claim.observed().resourceVersion();
     }
-    Change ofFilter = updateFilter(claim.uid(), requiredHalves(claim));
-    if (ofFilter != Change.NONE) {
-      return ofFilter;
+    Change filterChange = updateFilter(claim.uid(), requiredHalves(claim));
+    if (filterChange != Change.NONE) {
+      return filterChange;
     }
-    // The heartbeat is only about monitored PVCs, so the version of any other gains nothing.
+    // The heartbeat is only about monitored PVCs, so another PVC's newer version gains nothing.
     return isNewer && claim.isMonitored() ? Change.GREW : Change.NONE;
   }
 
@@ -85,8 +88,9 @@ final class HeartbeatCoverage {
 
   private static Set<FilterHalf> requiredHalvesOfObserved(TrackedClaim claim) {
     if (claim.isFresh()) {
-      // After a failed check, a PVC is fresh only if another check has found a fault. Readers look
-      // up such an unhealthy PVC in the UNHEALTHY half, so the other half can mark the failure.
+      // If one health check of a volume has failed, its PVC is fresh only if another check has
+      // found a fault. The PVC is then unhealthy, and only the UNHEALTHY half decides whether it is
+      // covered. So the HEALTHY half, under its alias FOR_FAILED_CHECKS, can mark the failure.
       boolean hasFailedCheck = claim.desired().isUnknown();
       return hasFailedCheck ? Set.of(FilterHalf.FOR_FAILED_CHECKS) : Set.of();
     }
@@ -105,8 +109,8 @@ final class HeartbeatCoverage {
       halvesByUid.put(uid, halves);
     }
     long hash = HeartbeatLease.hash(uid);
-    boolean hasSetBit = addToCounts(hash, halves, 1);
-    boolean hasClearedBit = addToCounts(hash, before, -1);
+    boolean hasSetBit = addToCounts(hash, halves, /* delta= */ 1);
+    boolean hasClearedBit = addToCounts(hash, before, /* delta= */ -1);
     if (hasSetBit) {
       return Change.SHRANK; // The filter holds the exceptions, so a new bit reduces the coverage.
     }
