@@ -88,9 +88,9 @@ final class HeartbeatCoverage {
 
   private static Set<FilterHalf> requiredHalvesOfObserved(TrackedClaim claim) {
     if (claim.isFresh()) {
-      // If one health check of a volume has failed, its PVC is fresh only if another check has
-      // found a fault. The PVC is then unhealthy, and only the UNHEALTHY half decides whether it is
-      // covered. So the HEALTHY half, under its alias FOR_FAILED_CHECKS, can mark the failure.
+      // Mark a failed check, for HeartbeatLease.coversAllChecks. The PVC stays covered: it is fresh
+      // only because another check has found a fault, so readers look it up in the UNHEALTHY half,
+      // while FOR_FAILED_CHECKS is an alias of the HEALTHY half.
       boolean hasFailedCheck = claim.desired().isUnknown();
       return hasFailedCheck ? Set.of(FilterHalf.FOR_FAILED_CHECKS) : Set.of();
     }

@@ -52,9 +52,9 @@ public record Stall(
     boolean areSamplesClose = now - lastSampleNanos <= LONGEST_GAP.toNanos();
     boolean requestStayedInFlight = sample.hasWaitedSince(lastActivity);
     boolean stayedPending = areSamplesClose || requestStayedInFlight;
-    // A sample also has the counters of the disks below the device, and one stuck disk hides the
-    // progress of the others. If the disks complete requests in turn, only the comparison with the
-    // first sample shows progress. A disk that was added since then needs the second comparison.
+    // Progress of the disks below the device counts only if none of them is stuck. Disks that
+    // complete requests in turn each look stuck between two samples, so compare with firstActivity.
+    // A disk that was added later is not in firstActivity, so compare with lastActivity too.
     return stayedPending
         && !sample.hasProgressedSince(firstActivity)
         && !sample.hasProgressedSince(lastActivity);
