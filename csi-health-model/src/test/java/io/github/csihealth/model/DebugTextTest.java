@@ -15,7 +15,7 @@ class DebugTextTest {
   private static List<Object> valuesWith(StorageHealthCondition condition) {
     var report = StorageHealthReport.of(condition);
     return List.of(
-        new StorageHealthStatus(List.of(condition), false, null),
+        new StorageHealthStatus(List.of(condition), /* isReportedHealthy= */ false, null),
         report,
         report.diff(StorageHealthReport.HEALTHY));
   }

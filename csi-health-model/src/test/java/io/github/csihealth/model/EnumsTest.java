@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The spellings and the order of the model's enums. */
 class EnumsTest {
   private final ObjectMapper jackson2 = new ObjectMapper();
   private final tools.jackson.databind.ObjectMapper jackson3 =

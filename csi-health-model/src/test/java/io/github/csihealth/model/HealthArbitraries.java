@@ -50,7 +50,7 @@ final class HealthArbitraries {
 
   private static Arbitrary<Instant> times() {
     return Arbitraries.longs()
-        .between(0, 4_000_000_000L)
+        .between(0, Instant.parse("2096-10-02T07:06:40Z").getEpochSecond())
         .map(Instant::ofEpochSecond)
         .injectNull(0.3);
   }

@@ -3,14 +3,15 @@ package io.github.csihealth.model;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
+import static io.github.csihealth.model.TestJson.applyPatch;
+import static io.github.csihealth.model.TestJson.json;
+import static io.github.csihealth.model.TestJson.tree;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.List;
 import net.jqwik.api.Arbitrary;
@@ -25,7 +26,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 class HealthPatchTest {
   private static final Instant TIME = Instant.parse("2026-03-01T10:00:00Z");
   private static final Claim CLAIM =
-      new Claim("shop", "data", "u1", "7", "pv", true, VolumeHealthStatus.ABSENT, List.of());
+      new Claim(
+          "shop",
+          "data",
+          "u1",
+          "7",
+          "pv",
+          /* isBound= */ true,
+          VolumeHealthStatus.ABSENT,
+          List.of());
 
   private static final VolumeHealthStatus SLOW =
       new VolumeHealthStatus(List.of(new VolumeHealthCondition(DEGRADED, "Slow", "m")), TIME);
@@ -108,21 +117,30 @@ class HealthPatchTest {
 
   @Test
   void newHealthKeepsThePositionAndTheOtherFieldsOfItsEntry() {
-    String list =
-        "'volumeStatuses': [{'name': 'data', 'hostPhase': 'HostMounted', 'healthStatus': {%s}},"
-            + " {'name': 'logs'}]";
-    assertThat(body(HealthPatch.ofPod(pod(list.formatted("'future': 1")), "data", SLOW, V1_38)))
-        .isEqualTo(listPatch(list, SLOW_FIELDS));
+    String before =
+        """
+        'volumeStatuses': [{'name': 'data', 'hostPhase': 'HostMounted', 'healthStatus': {'future': 1}},
+                           {'name': 'logs'}]""";
+    String after =
+        """
+        'volumeStatuses': [{'name': 'data', 'hostPhase': 'HostMounted', 'healthStatus': {%s}},
+                           {'name': 'logs'}]""";
+    assertThat(body(HealthPatch.ofPod(pod(before), "data", SLOW, V1_38)))
+        .isEqualTo(listPatch(after, SLOW_FIELDS));
   }
 
   @Test
   void aRecoveryPatchClearsOnlyItsOwnHealth() {
-    String list =
-        "'volumeStatuses': [{'name': 'data', %s 'hostPhase': 'HostMounted'},"
-            + " {'name': 'logs', 'healthStatus': {'future': 1}}]";
-    String pod = pod(list.formatted("'healthStatus': {},"));
-    assertThat(body(HealthPatch.ofPod(pod, "data", VolumeHealthStatus.ABSENT, V1_38)))
-        .isEqualTo(listPatch(list, ""));
+    String before =
+        """
+        'volumeStatuses': [{'name': 'data', 'hostPhase': 'HostMounted', 'healthStatus': {}},
+                           {'name': 'logs', 'healthStatus': {'future': 1}}]""";
+    String after =
+        """
+        'volumeStatuses': [{'name': 'data', 'hostPhase': 'HostMounted'},
+                           {'name': 'logs', 'healthStatus': {'future': 1}}]""";
+    assertThat(body(HealthPatch.ofPod(pod(before), "data", VolumeHealthStatus.ABSENT, V1_38)))
+        .isEqualTo(listPatch(after));
   }
 
   @Test
@@ -179,7 +197,7 @@ class HealthPatchTest {
         json("{'metadata': {'uid': 'u1'}, 'status': {'phase': 'Bound', 'healthStatus': %s}}")
             .formatted(before.toJson());
 
-    Claim patched = Claim.parse(apply(claim, HealthPatch.ofClaim(CLAIM, health, version)));
+    Claim patched = Claim.parse(applyPatch(claim, HealthPatch.ofClaim(CLAIM, health, version)));
 
     assertThat(patched.health())
         .isEqualTo(isCleared(health, version) ? VolumeHealthStatus.ABSENT : health);
@@ -198,7 +216,7 @@ class HealthPatchTest {
             "'%s': [%s, %s]"
                 .formatted(list, before.toJson("data", version), SLOW.toJson("logs", version)));
 
-    Pod patched = Pod.parse(apply(pod, HealthPatch.ofPod(pod, "data", health, version)));
+    Pod patched = Pod.parse(applyPatch(pod, HealthPatch.ofPod(pod, "data", health, version)));
 
     assertThat(patched.volumeHealth().get("data"))
         .isEqualTo(isCleared(health, version) ? null : health);
@@ -215,7 +233,7 @@ class HealthPatchTest {
         csiNode("'storageHealth': [%s, %s]".formatted(before.toJson("disk"), BUSY.toJson("nfs")));
 
     CsiNode patched =
-        CsiNode.parse(apply(node, HealthPatch.ofCsiNode(node, "disk", health, version)));
+        CsiNode.parse(applyPatch(node, HealthPatch.ofCsiNode(node, "disk", health, version)));
 
     assertThat(patched.storageHealth().get("disk"))
         .isEqualTo(isCleared(health, version) ? null : health);
@@ -242,28 +260,6 @@ class HealthPatchTest {
         || (health.state() == HealthState.REPORTED_HEALTHY && version == V1_37);
   }
 
-  private static String apply(String object, HealthPatch patch) {
-    return merge(JsonText.read(object), body(patch)).toString();
-  }
-
-  /** A JSON merge patch as in RFC 7386: null removes a field, and a list replaces the old one. */
-  private static JsonNode merge(JsonNode target, JsonNode patch) {
-    if (!patch.isObject()) {
-      return patch;
-    }
-    ObjectNode result =
-        target instanceof ObjectNode object ? object : JsonNodeFactory.instance.objectNode();
-    patch.forEachEntry(
-        (field, value) -> {
-          if (value.isNull()) {
-            result.remove(field);
-          } else {
-            result.set(field, merge(result.path(field), value));
-          }
-        });
-    return result;
-  }
-
   private static String pod(String status) {
     return json(
         "{'kind': 'Pod', 'metadata': {'namespace': 'shop', 'name': 'db', 'resourceVersion': '7'},"
@@ -277,22 +273,16 @@ class HealthPatchTest {
   }
 
   private static JsonNode claimPatch(String health) {
-    return JsonText.read(
-        json("{'metadata': {'uid': 'u1'}, 'status': {'healthStatus': %s}}".formatted(health)));
+    return tree("{'metadata': {'uid': 'u1'}, 'status': {'healthStatus': %s}}".formatted(health));
   }
 
-  private static JsonNode listPatch(String list, Object... entries) {
-    return JsonText.read(
-        json(
-            "{'metadata': {'resourceVersion': '7'}, 'status': {%s}}"
-                .formatted(list.formatted(entries))));
+  /** The patch of a pod or CSINode that writes this list, with its placeholders filled in. */
+  private static JsonNode listPatch(String listFormat, Object... values) {
+    String list = listFormat.formatted(values);
+    return tree("{'metadata': {'resourceVersion': '7'}, 'status': {%s}}".formatted(list));
   }
 
   private static JsonNode body(HealthPatch patch) {
     return JsonText.read(patch.body());
-  }
-
-  private static String json(String singleQuoted) {
-    return singleQuoted.replace('\'', '"');
   }
 }

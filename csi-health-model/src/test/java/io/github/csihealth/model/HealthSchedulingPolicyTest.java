@@ -35,25 +35,26 @@ class HealthSchedulingPolicyTest {
 
   @ParameterizedTest
   @CsvSource({
+    // status, mode, is avoided
     "StorageUnreachable, ReadWriteOnce, true",
     "StorageUnreachable, ReadWriteMany, true",
     "StorageDegraded, ReadWriteOnce, false"
   })
   void allPodsAvoidANodeThatCannotReachTheStorage(String status, String mode, boolean isAvoided) {
-    assertThat(UNREACHABLE.avoids(node(condition(status, "")), volume(mode, "Filesystem")))
+    assertThat(UNREACHABLE.avoids(node(condition(status)), volume(mode, "Filesystem")))
         .isEqualTo(isAvoided);
   }
 
   @ParameterizedTest
   @CsvSource({
+    // status, mode, is avoided
     "StorageUnreachable, ReadWriteOnce, true",
     "StorageUnreachable, ReadWriteMany, true",
     "StorageDegraded, ReadWriteOnce, true",
     "StorageDegraded, ReadWriteMany, false"
   })
   void onlySomePodsAvoidANodeWithDegradedStorage(String status, String mode, boolean isAvoided) {
-    assertThat(
-            DEGRADED_FOR_ONE_NODE.avoids(node(condition(status, "")), volume(mode, "Filesystem")))
+    assertThat(DEGRADED_FOR_ONE_NODE.avoids(node(condition(status)), volume(mode, "Filesystem")))
         .isEqualTo(isAvoided);
   }
 
@@ -62,25 +63,27 @@ class HealthSchedulingPolicyTest {
     PersistentVolume volume = volume("ReadWriteOnce", "Filesystem");
     assertThat(UNREACHABLE.avoids(node(""), volume)).isFalse();
     assertThat(UNREACHABLE.avoids(CsiNode.parse("{}"), volume)).isFalse();
-    assertThat(UNREACHABLE.avoids(node(condition("StorageHealthy", "")), volume)).isFalse();
+    assertThat(UNREACHABLE.avoids(node(condition("StorageHealthy")), volume)).isFalse();
   }
 
   @Test
   void healthLeftByADriverThatIsNotRegisteredAnyMoreDoesNotCount() {
-    CsiNode node = node("other.example.com", condition("StorageUnreachable", ""));
+    CsiNode node = node("other.example.com", condition("StorageUnreachable"));
     assertThat(UNREACHABLE.avoids(node, volume("ReadWriteOnce", "Filesystem"))).isFalse();
   }
 
   @Test
   void thePolicyOfADriverIsNotForVolumesOfOthers() {
-    CsiNode node = node(condition("StorageUnreachable", ""));
+    CsiNode node = node(condition("StorageUnreachable"));
     PersistentVolume tape =
         PersistentVolume.parse("{\"spec\": {\"csi\": {\"driver\": \"tape.example.com\"}}}");
     assertThat(UNREACHABLE.avoids(node, tape)).isFalse();
   }
 
+  /** The volume is ReadWriteOnce and Block. */
   @ParameterizedTest
   @CsvSource({
+    // volume mode of the rule, scope of the condition, is avoided; empty means all
     "'', '', true",
     "Block, '', true",
     "Filesystem, '', false",
@@ -104,10 +107,10 @@ class HealthSchedulingPolicyTest {
 
   @Test
   void oneOfSeveralAccessModesIsEnough() {
-    CsiNode node = node(condition("StorageDegraded", ""));
+    CsiNode node = node(condition("StorageDegraded"));
     assertThat(
             DEGRADED_FOR_ONE_NODE.avoids(
-                node, volume("ReadOnlyMany\", \"ReadWriteOnce", "Filesystem")))
+                node, volume(List.of("ReadOnlyMany", "ReadWriteOnce"), "Filesystem")))
         .isTrue();
   }
 
@@ -119,7 +122,7 @@ class HealthSchedulingPolicyTest {
             "spec.healthSchedulingPolicy.rules[0].status: unknown value \"Unreachable\"");
     assertThat(
             policy.avoids(
-                node(condition("Unreachable", "") + "," + condition("StorageUnreachable", "")),
+                node(condition("Unreachable") + "," + condition("StorageUnreachable")),
                 volume("ReadWriteOnce", "Filesystem")))
         .isFalse();
   }
@@ -140,15 +143,15 @@ class HealthSchedulingPolicyTest {
     for (String mode : new String[] {"Filesystem", "Tape"}) {
       assertThat(
               policy.avoids(
-                  node(condition("StorageUnreachable", "")),
-                  volume("ReadWriteOnce\", \"ReadWriteTwice", mode)))
+                  node(condition("StorageUnreachable")),
+                  volume(List.of("ReadWriteOnce", "ReadWriteTwice"), mode)))
           .isFalse();
     }
   }
 
   @Test
-  void twoUnknownValuesAreNotEqual() {
-    CsiNode node = node(condition("StorageUnreachable", ""));
+  void anUnknownModeMatchesNoUnknownMode() {
+    CsiNode node = node(condition("StorageUnreachable"));
     PersistentVolume odd = volume("AModeOfTheFuture", "AnotherOfTheFuture");
     for (var rule :
         List.of(
@@ -157,12 +160,16 @@ class HealthSchedulingPolicyTest {
       assertThat(new HealthSchedulingPolicy("disk.example.com", List.of(rule), List.of()))
           .matches(policy -> !policy.avoids(node, odd));
     }
+  }
+
+  @Test
+  void aPolicyWithoutADriverAvoidsNoNode() {
     var nameless = new HealthSchedulingPolicy("", UNREACHABLE.rules(), List.of());
     String json = "{\"name\": \"\", \"healthConditions\": [{\"status\": \"StorageUnreachable\"}]}";
-    CsiNode odder =
+    CsiNode namelessDriver =
         CsiNode.parse(
             "{\"spec\": {\"drivers\": [{}]}, \"status\": {\"storageHealth\": [" + json + "]}}");
-    assertThat(nameless.avoids(odder, PersistentVolume.parse("{}"))).isFalse();
+    assertThat(nameless.avoids(namelessDriver, PersistentVolume.parse("{}"))).isFalse();
   }
 
   @Test
@@ -261,7 +268,7 @@ class HealthSchedulingPolicyTest {
     assertThat(policy.rules()).isEmpty();
     assertThat(
             policy.avoids(
-                node(condition("StorageUnreachable", "")), volume("ReadWriteOnce", "Filesystem")))
+                node(condition("StorageUnreachable")), volume("ReadWriteOnce", "Filesystem")))
         .isFalse();
   }
 
@@ -279,13 +286,17 @@ class HealthSchedulingPolicyTest {
     return node("disk.example.com", conditions);
   }
 
-  private static CsiNode node(String registered, String conditions) {
+  private static CsiNode node(String registeredDriver, String conditions) {
     return CsiNode.parse(
         """
         {"metadata": {"name": "node-1"}, "spec": {"drivers": [{"name": "%s"}]},
          "status": {"storageHealth": [{"name": "disk.example.com", "healthConditions": [%s]}]}}
         """
-            .formatted(registered, conditions));
+            .formatted(registeredDriver, conditions));
+  }
+
+  private static String condition(String status) {
+    return condition(status, /* scope= */ "");
   }
 
   private static String condition(String status, String scope) {
@@ -293,13 +304,17 @@ class HealthSchedulingPolicyTest {
         .formatted(status, scope.isEmpty() ? "" : ", " + scope);
   }
 
-  private static PersistentVolume volume(String accessModes, String volumeMode) {
+  private static PersistentVolume volume(String accessMode, String volumeMode) {
+    return volume(List.of(accessMode), volumeMode);
+  }
+
+  private static PersistentVolume volume(List<String> accessModes, String volumeMode) {
     return PersistentVolume.parse(
         """
         {"metadata": {"name": "pv-1"},
          "spec": {"csi": {"driver": "disk.example.com", "volumeHandle": "vol-1"},
-           "accessModes": ["%s"], "volumeMode": "%s"}}
+           "accessModes": %s, "volumeMode": "%s"}}
         """
-            .formatted(accessModes, volumeMode));
+            .formatted(new JsonMapper().valueToTree(accessModes), volumeMode));
   }
 }

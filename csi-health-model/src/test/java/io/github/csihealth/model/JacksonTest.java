@@ -1,6 +1,7 @@
 package io.github.csihealth.model;
 
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
+import static io.github.csihealth.model.TestJson.json;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The form in which an application's own Jackson 2 or 3 writes and reads the model's values. */
 class JacksonTest {
   private static final Instant TIME = Instant.parse("2026-03-01T10:00:00Z");
   private static final VolumeHealthCondition SLOW =
@@ -32,11 +34,13 @@ class JacksonTest {
   private static final StorageHealthCondition BUSY =
       new StorageHealthCondition(
           STORAGE_DEGRADED, "Busy", "", AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK, TIME);
-  private static final ObjectMapper TWO = new ObjectMapper();
-  private static final tools.jackson.databind.ObjectMapper THREE =
+  private static final ObjectMapper JACKSON_2 = new ObjectMapper();
+  private static final tools.jackson.databind.ObjectMapper JACKSON_3 =
       new tools.jackson.databind.ObjectMapper();
 
-  /** Add new ones at the end. */
+  /**
+   * Add new ones at the end, because {@link #format3IsReadWhole} pairs them with lines of a file.
+   */
   static Stream<Object> values() {
     var future = new VolumeHealthCondition(UNKNOWN, "New", "", "Frozen");
     return Stream.of(
@@ -57,13 +61,13 @@ class JacksonTest {
         StorageHealthReport.HEALTHY,
         StorageHealthReport.UNKNOWN,
         StorageHealthReport.of(BUSY),
-        new PodStorageHealth("p", List.of(), true, TIME),
+        new PodStorageHealth("p", List.of(), /* isReportedHealthy= */ true, TIME),
         new PodStorageHealth(
             "p",
             List.of(
                 new PodStorageHealth.Finding(
                     "v", "c", PodStorageHealth.Source.NODE_STORAGE, DEGRADED, BUSY, TIME, null)),
-            false,
+            /* isReportedHealthy= */ false,
             null),
         new PodStorageHealth.Finding(
             "v", "", PodStorageHealth.Source.NODE, UNKNOWN, future, null, TIME));
@@ -72,9 +76,10 @@ class JacksonTest {
   @ParameterizedTest
   @MethodSource("values")
   void bothJacksonsWriteTheSameAndReadItBack(Object value) throws Exception {
-    String json = TWO.writeValueAsString(value);
-    assertThat(TWO.readTree(THREE.writeValueAsString(value))).isEqualTo(TWO.readTree(json));
-    expectRead(json, value);
+    String json = JACKSON_2.writeValueAsString(value);
+    assertThat(JACKSON_2.readTree(JACKSON_3.writeValueAsString(value)))
+        .isEqualTo(JACKSON_2.readTree(json));
+    assertBothRead(json, value);
   }
 
   @Test
@@ -84,13 +89,14 @@ class JacksonTest {
             StorageHealthStatusType.UNKNOWN, "HealthUnknown", "", null, null, null, "Frozen");
     var report = StorageHealthReport.of(frozen);
 
-    expectRead(TWO.writeValueAsString(report), report);
+    assertBothRead(JACKSON_2.writeValueAsString(report), report);
   }
 
   @Property
   void everyStatusRoundTrips(@ForAll("statuses") Health<?> status) throws Exception {
-    assertThat(TWO.readValue(TWO.writeValueAsString(status), status.getClass())).isEqualTo(status);
-    assertThat(THREE.readValue(THREE.writeValueAsString(status), status.getClass()))
+    assertThat(JACKSON_2.readValue(JACKSON_2.writeValueAsString(status), status.getClass()))
+        .isEqualTo(status);
+    assertThat(JACKSON_3.readValue(JACKSON_3.writeValueAsString(status), status.getClass()))
         .isEqualTo(status);
   }
 
@@ -100,34 +106,37 @@ class JacksonTest {
         HealthArbitraries.volumeStatuses(), HealthArbitraries.storageStatuses());
   }
 
-  private static void expectRead(String text, Object value) throws Exception {
-    String json = text.replace('\'', '"');
+  private static void assertBothRead(String text, Object value) throws Exception {
+    String json = json(text);
     assertThat(
-            List.of(TWO.readValue(json, value.getClass()), THREE.readValue(json, value.getClass())))
+            List.of(
+                JACKSON_2.readValue(json, value.getClass()),
+                JACKSON_3.readValue(json, value.getClass())))
         .allSatisfy(read -> assertThat(read).isEqualTo(value).hasToString(value.toString()));
   }
 
   @Test
   void theShapeIsThatOfKubernetes() throws Exception {
     var status = new VolumeHealthStatus(List.of(SLOW), TIME);
-    assertThat(TWO.writeValueAsString(status)).isEqualTo(status.toJson());
-    assertThat(TWO.writeValueAsString(VolumeHealthStatus.ABSENT))
+    assertThat(JACKSON_2.writeValueAsString(status)).isEqualTo(status.toJson());
+    assertThat(JACKSON_2.writeValueAsString(VolumeHealthStatus.ABSENT))
         .isEqualTo("{\"healthConditions\":[]}");
   }
 
+  /** Each is {@link #TIME}: as text, in seconds and in milliseconds. */
   @ParameterizedTest
   @ValueSource(strings = {"'2026-03-01T10:00:00Z'", "1772359200.000000000", "1772359200000"})
   void whatJacksonWroteForEarlierReleasesIsRead(String time) throws Exception {
-    expectRead(
+    assertBothRead(
         "{'conditions':[{'status':'DEGRADED','reason':'Slow','message':'m','known':true}],'lastTransitionTime':%s}"
             .formatted(time),
         new VolumeHealthStatus(List.of(SLOW), TIME));
-    expectRead(
+    assertBothRead(
         "{'conditions':[{'status':'STORAGE_DEGRADED','reason':'Busy','message':'','accessMode':'READ_WRITE_MANY','volumeMode':'BLOCK','lastTransitionTime':%s,'known':true}]}"
             .formatted(time),
         StorageHealthStatus.ABSENT.with(BUSY));
-    expectRead("{'unknown':false}", VolumeHealthReport.UNKNOWN);
-    expectRead("{'unknown':false}", StorageHealthReport.UNKNOWN);
+    assertBothRead("{'unknown':false}", VolumeHealthReport.UNKNOWN);
+    assertBothRead("{'unknown':false}", StorageHealthReport.UNKNOWN);
   }
 
   /** The file has what commit 0b0a909 wrote for {@link #values}. Never change a line of it. */
@@ -135,13 +144,13 @@ class JacksonTest {
   void format3IsReadWhole() throws Exception {
     Iterator<Object> values = values().iterator();
     for (String line : Files.readAllLines(Path.of("src/test/resources/jackson-format-3.jsonl"))) {
-      expectRead(line, values.next());
+      assertBothRead(line, values.next());
     }
   }
 
   @Test
   void aPartlyUnknownReportOfAnEarlierReleaseEqualsANewOne() throws Exception {
-    expectRead(
+    assertBothRead(
         """
         {'healthConditions': [{'status': 'StorageDegraded', 'reason': 'Busy'},
                               {'status': 'StorageHealthUnknown', 'reason': 'HealthUnknown'}],
@@ -153,30 +162,35 @@ class JacksonTest {
 
   @Test
   void nullFieldsAreAbsent() throws Exception {
-    expectRead("{'healthConditions':null,'lastTransitionTime':null}", VolumeHealthStatus.ABSENT);
+    assertBothRead(
+        "{'healthConditions':null,'lastTransitionTime':null}", VolumeHealthStatus.ABSENT);
   }
 
   @ParameterizedTest
   @CsvSource({"99999999999, SECONDS", "100000000000, MILLIS"})
   void aTimestampIsInSecondsUntilTheYear5138(long timestamp, ChronoUnit unit) throws Exception {
-    expectRead(
+    assertBothRead(
         "{'lastTransitionTime':%s}".formatted(timestamp),
         VolumeHealthStatus.ABSENT.since(Instant.EPOCH.plus(timestamp, unit)));
   }
 
   @Test
   void aFindingWithoutASeverityIsUnknown() throws Exception {
-    var finding = TWO.readValue("{}", PodStorageHealth.Finding.class);
+    var finding = JACKSON_2.readValue("{}", PodStorageHealth.Finding.class);
     assertThat(finding.severity()).isEqualTo(UNKNOWN);
     assertThat(finding.source()).isEqualTo(PodStorageHealth.Source.NONE);
   }
 
   @Test
   void malformedHealthIsUnknown() throws Exception {
-    assertThat(TWO.readValue("{\"healthConditions\": 5}", VolumeHealthStatus.class).state())
+    assertThat(JACKSON_2.readValue("{\"healthConditions\": 5}", VolumeHealthStatus.class).state())
         .isEqualTo(HealthState.UNKNOWN);
   }
 
+  /**
+   * An application's Jackson inspects these classes. Before 2.18, it fails on the reports if their
+   * superclass, {@code HealthReport}, has fields of Guava's types.
+   */
   @ParameterizedTest
   @MethodSource("values")
   void reflectionSeesOnlyPublicAndStandardTypes(Object value) {
@@ -188,11 +202,12 @@ class JacksonTest {
 
   @Test
   void aRecoveryOverwritesWhatAMergePatchWouldKeep() throws Exception {
-    assertThat(TWO.writeValueAsString(VolumeHealthReport.HEALTHY)).contains("\"problems\":[]");
-    var recovered = new PodStorageHealth("p", List.of(), false, null);
-    String json = TWO.writeValueAsString(recovered);
+    assertThat(JACKSON_2.writeValueAsString(VolumeHealthReport.HEALTHY))
+        .contains("\"problems\":[]");
+    var recovered = new PodStorageHealth("p", List.of(), /* isReportedHealthy= */ false, null);
+    String json = JACKSON_2.writeValueAsString(recovered);
     assertThat(json).contains("\"findings\":[]", "\"healthySince\":\"\"");
-    expectRead(json, recovered);
+    assertBothRead(json, recovered);
   }
 
   @ParameterizedTest
@@ -206,7 +221,7 @@ class JacksonTest {
         List.of(
             new VolumeHealthStatus(List.of(SLOW), TIME),
             VolumeHealthStatus.reportedHealthy(TIME))) {
-      expectRead(around.formatted(status.toJson()), status);
+      assertBothRead(around.formatted(status.toJson()), status);
     }
   }
 
@@ -223,12 +238,12 @@ class JacksonTest {
         "{'name':'db-0','storage':{'findings':[{}]}}"
       })
   void anyOtherObjectIsUnknown(String text) throws Exception {
-    String json = text.replace('\'', '"');
+    String json = json(text);
     assertThat(
             List.of(
-                TWO.readValue(json, VolumeHealthStatus.class).state(),
-                THREE.readValue(json, StorageHealthStatus.class).state(),
-                TWO.readValue(json, PodStorageHealth.class).state()))
+                JACKSON_2.readValue(json, VolumeHealthStatus.class).state(),
+                JACKSON_3.readValue(json, StorageHealthStatus.class).state(),
+                JACKSON_2.readValue(json, PodStorageHealth.class).state()))
         .containsOnly(HealthState.UNKNOWN);
   }
 
@@ -244,7 +259,17 @@ class JacksonTest {
         "{'healthy':true,'reportedHealthy':false}"
       })
   void aStatusWithoutConditionsStaysHealthy(String json) throws Exception {
-    expectRead(json, VolumeHealthStatus.ABSENT);
-    expectRead(json, StorageHealthStatus.ABSENT);
+    assertBothRead(json, VolumeHealthStatus.ABSENT);
+    assertBothRead(json, StorageHealthStatus.ABSENT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Healthy", "Degraded", "Failure"})
+  void anObjectWithAStatusIsNoReport(String status) throws Exception {
+    String json = "{\"status\": \"" + status + "\"}";
+    assertThat(JACKSON_2.readValue(json, VolumeHealthReport.class))
+        .isEqualTo(VolumeHealthReport.UNKNOWN);
+    assertThat(JACKSON_2.readValue(json, StorageHealthReport.class))
+        .isEqualTo(StorageHealthReport.UNKNOWN);
   }
 }

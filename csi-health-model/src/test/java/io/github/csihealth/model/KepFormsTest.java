@@ -1,10 +1,8 @@
 package io.github.csihealth.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -37,6 +35,7 @@ class KepFormsTest {
   /** The third story has CSI's spelling, which Kubernetes does not store. */
   @ParameterizedTest
   @CsvSource({
+    // status, reason, read
     "Inaccessible, VolumeNotFound,         INACCESSIBLE",
     "Inaccessible, DiskFailure,            INACCESSIBLE",
     "DataLoss,     DiskFailure,            DATA_LOSS",
@@ -61,6 +60,7 @@ class KepFormsTest {
 
   @ParameterizedTest
   @CsvSource({
+    // status, reason, read
     "StorageUnreachable, NetworkPartition,      STORAGE_UNREACHABLE",
     "StorageDegraded,    PhysicalVolumeMissing, STORAGE_DEGRADED",
     "STORAGE_DEGRADED,   PhysicalVolumeMissing, UNKNOWN"
@@ -93,23 +93,5 @@ class KepFormsTest {
             tuple("Slow", null, null, null),
             tuple("Cut", AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK, Instant.parse(TIME)),
             tuple("Cut", AccessMode.READ_ONLY_MANY, VolumeMode.BLOCK, Instant.parse(TIME)));
-  }
-
-  @Test
-  void onlyYamlIsReferredToFromTree() {
-    assertThatThrownBy(() -> Pod.parse("---\n# A pod\nkind: Pod\n"))
-        .hasMessageContainingAll("not JSON", "fromTree");
-    assertThatThrownBy(() -> Pod.parse("{\"kind\": ")).hasMessageNotContaining("fromTree");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"Healthy", "Degraded", "Failure"})
-  void anObjectWithAStatusIsNoReport(String status) throws Exception {
-    String json = "{\"status\": \"" + status + "\"}";
-    var mapper = new ObjectMapper();
-    assertThat(mapper.readValue(json, VolumeHealthReport.class))
-        .isEqualTo(VolumeHealthReport.UNKNOWN);
-    assertThat(mapper.readValue(json, StorageHealthReport.class))
-        .isEqualTo(StorageHealthReport.UNKNOWN);
   }
 }

@@ -13,10 +13,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LabelSelectorTest {
+  /** The labels are app=web, size=3 and example.com/empty without a value. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
+        // selector | matches
         "''|true",
         "app|true",
         "!app|false",

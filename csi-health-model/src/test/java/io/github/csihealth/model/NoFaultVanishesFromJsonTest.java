@@ -1,9 +1,9 @@
 package io.github.csihealth.model;
 
+import static io.github.csihealth.model.TestJson.applyPatch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -47,70 +47,73 @@ class NoFaultVanishesFromJsonTest {
   }
 
   @Property(seed = SEED)
-  void jacksonOfVolumes(@ForAll("volume") List<VolumeHealthCondition> faults) throws IOException {
-    assertAllKept(faults, copy(status(faults), VolumeHealthStatus.class));
-    var report = VolumeHealthReport.combine(faults.stream().map(VolumeHealthReport::of).toList());
-    assertThat(copy(report, VolumeHealthReport.class)).isEqualTo(report);
-  }
-
-  @Property(seed = SEED)
-  void jacksonOfStorage(@ForAll("storage") List<StorageHealthCondition> faults) throws IOException {
-    assertAllKept(faults, copy(new StorageHealthStatus(faults), StorageHealthStatus.class));
-    var report = StorageHealthReport.combine(faults.stream().map(StorageHealthReport::of).toList());
-    assertThat(copy(report, StorageHealthReport.class)).isEqualTo(report);
-  }
-
-  @Property(seed = SEED)
-  void aPatchOfAPvc(
-      @ForAll("volume") List<VolumeHealthCondition> faults, @ForAll KubernetesVersion version)
+  void jacksonKeepsVolumeFaults(@ForAll("volume") List<VolumeHealthCondition> faults)
       throws IOException {
+    assertAllKept(faults, writtenAndReadBack(status(faults), VolumeHealthStatus.class));
+    var report = VolumeHealthReport.combine(faults.stream().map(VolumeHealthReport::of).toList());
+    assertThat(writtenAndReadBack(report, VolumeHealthReport.class)).isEqualTo(report);
+  }
+
+  @Property(seed = SEED)
+  void jacksonKeepsStorageFaults(@ForAll("storage") List<StorageHealthCondition> faults)
+      throws IOException {
+    assertAllKept(
+        faults, writtenAndReadBack(new StorageHealthStatus(faults), StorageHealthStatus.class));
+    var report = StorageHealthReport.combine(faults.stream().map(StorageHealthReport::of).toList());
+    assertThat(writtenAndReadBack(report, StorageHealthReport.class)).isEqualTo(report);
+  }
+
+  @Property(seed = SEED)
+  void aPvcPatchKeepsAllFaults(
+      @ForAll("volume") List<VolumeHealthCondition> faults, @ForAll KubernetesVersion version) {
     var storable = storable(faults, version);
-    String claim = apply(CLAIM, HealthPatch.ofClaim(Claim.parse(CLAIM), status(storable), version));
+    String claim =
+        applyPatch(CLAIM, HealthPatch.ofClaim(Claim.parse(CLAIM), status(storable), version));
     assertAllKept(storable, Claim.parse(claim).health());
   }
 
   @Property(seed = SEED)
-  void aPatchOfAPodAndThenOneOfItsOtherVolume(
-      @ForAll("volume") List<VolumeHealthCondition> faults, @ForAll KubernetesVersion version)
-      throws IOException {
+  void faultsOfAPodSurviveAPatchOfItsOtherVolume(
+      @ForAll("volume") List<VolumeHealthCondition> faults, @ForAll KubernetesVersion version) {
     var storable = storable(faults, version);
-    String pod = apply(POD, HealthPatch.ofPod(POD, "data", status(storable), version));
-    pod = apply(pod, HealthPatch.ofPod(pod, "logs", VolumeHealthStatus.ABSENT, version));
+    String pod = applyPatch(POD, HealthPatch.ofPod(POD, "data", status(storable), version));
+    pod = applyPatch(pod, HealthPatch.ofPod(pod, "logs", VolumeHealthStatus.ABSENT, version));
     assertAllKept(storable, Pod.parse(pod).volumeHealthOf("data"));
   }
 
   @Property(seed = SEED)
-  void aPatchOfACsiNodeAndThenOneOfItsOtherDriver(
-      @ForAll("storage") List<StorageHealthCondition> faults, @ForAll KubernetesVersion version)
-      throws IOException {
+  void faultsOfACsiNodeSurviveAPatchOfItsOtherDriver(
+      @ForAll("storage") List<StorageHealthCondition> faults, @ForAll KubernetesVersion version) {
     var storable = storable(faults, version);
     String node =
-        apply(
+        applyPatch(
             NODE, HealthPatch.ofCsiNode(NODE, "disk", new StorageHealthStatus(storable), version));
-    node = apply(node, HealthPatch.ofCsiNode(node, "tape", StorageHealthStatus.ABSENT, version));
+    node =
+        applyPatch(node, HealthPatch.ofCsiNode(node, "tape", StorageHealthStatus.ABSENT, version));
     assertAllKept(storable, CsiNode.parse(node).storageHealthOf("disk"));
   }
 
   @Property(seed = SEED)
-  void theAnnotationOfAPvc(@ForAll("volume") List<VolumeHealthCondition> faults)
+  void thePvcAnnotationKeepsAllFaults(@ForAll("volume") List<VolumeHealthCondition> faults)
       throws IOException {
     var annotations = Map.of("annotations", HealthAnnotation.of(status(faults), "u"));
     String patch = JSON.writeValueAsString(Map.of("metadata", annotations));
-    assertAllKept(faults, Claim.parse(apply(CLAIM, new HealthPatch("", patch))).health());
+    assertAllKept(faults, Claim.parse(applyPatch(CLAIM, new HealthPatch("", patch))).health());
   }
 
   @Property(seed = SEED)
-  void theAnnotationOfAPodEvenWithoutRoomForMessages(
-      @ForAll("volume") List<VolumeHealthCondition> faults) throws IOException {
+  void thePodAnnotationKeepsAllFaultsEvenWithoutRoomForMessages(
+      @ForAll("volume") List<VolumeHealthCondition> faults) {
     var health = Map.of("data", status(faults), "logs", status(faults), "cache", status(faults));
-    Pod pod = Pod.parse(apply(POD, PodHealthAnnotation.patch(Pod.parse(POD), health)));
+    Pod pod = Pod.parse(applyPatch(POD, PodHealthAnnotation.patch(Pod.parse(POD), health)));
 
     assertThat(pod.annotatedHealth()).containsOnlyKeys(health.keySet());
     for (VolumeHealthStatus stored : pod.annotatedHealth().values()) {
       assertThat(stored.withoutMessages()).isEqualTo(status(faults).withoutMessages());
     }
-    Statistics.collect(pod.annotatedHealth().equals(health));
-    Statistics.coverage(tries -> tries.check(false).count(count -> count >= 5));
+    boolean hasDroppedMessages = !pod.annotatedHealth().equals(health);
+    Statistics.collect(hasDroppedMessages);
+    Statistics.coverage(tries -> tries.check(true).count(count -> count >= 5));
   }
 
   private static <C extends HealthCondition<C>> void assertAllKept(List<C> in, Health<C> out) {
@@ -121,7 +124,7 @@ class NoFaultVanishesFromJsonTest {
     return new VolumeHealthStatus(conditions, NOW);
   }
 
-  /** Leaves out the conditions for which a patch throws. */
+  /** Leaves out the unknown conditions on v1.37, for which a patch throws. */
   private static <C extends HealthCondition<C>> List<C> storable(
       List<C> conditions, KubernetesVersion version) {
     return conditions.stream()
@@ -129,16 +132,7 @@ class NoFaultVanishesFromJsonTest {
         .toList();
   }
 
-  private static <T> T copy(T value, Class<T> type) throws IOException {
+  private static <T> T writtenAndReadBack(T value, Class<T> type) throws IOException {
     return JSON.readValue(JSON.writeValueAsString(value), type);
-  }
-
-  /** Applies a merge patch that goes no deeper than the fields of metadata and status. */
-  private static String apply(String json, HealthPatch patch) throws IOException {
-    var object = (ObjectNode) JSON.readTree(json);
-    for (var part : JSON.readTree(patch.body()).properties()) {
-      object.withObjectProperty(part.getKey()).setAll((ObjectNode) part.getValue());
-    }
-    return object.toString();
   }
 }

@@ -14,6 +14,8 @@ import net.jqwik.api.Provide;
 /** Each fault that goes into a report comes out, or the report's problems name its loss. */
 class NoFaultVanishesFromReportsTest {
   private static final String SEED = "1432";
+  private static final int FAULTS_PER_CHECK = 3;
+  private static final int MAX_PROBLEMS = 20;
 
   @Provide
   Arbitrary<List<VolumeHealthCondition>> volume() {
@@ -26,35 +28,40 @@ class NoFaultVanishesFromReportsTest {
   }
 
   @Property(seed = SEED)
-  void ofVolume(@ForAll("volume") List<VolumeHealthCondition> faults) {
+  void aVolumeReportKeepsItsFaults(@ForAll("volume") List<VolumeHealthCondition> faults) {
     assertKeptOrNamed(faults, VolumeHealthReport.of(faults));
   }
 
   @Property(seed = SEED)
-  void ofStorage(@ForAll("storage") List<StorageHealthCondition> faults) {
+  void aStorageReportKeepsItsFaults(@ForAll("storage") List<StorageHealthCondition> faults) {
     assertKeptOrNamed(faults, StorageHealthReport.of(faults));
   }
 
   @Property(seed = SEED)
-  void plus(@ForAll("volume") List<VolumeHealthCondition> faults) {
+  void plusKeepsTheFaultsOfEachPart(@ForAll("volume") List<VolumeHealthCondition> faults) {
     var parts = faults.stream().map(VolumeHealthReport::of);
     assertKeptOrNamed(faults, parts.reduce(VolumeHealthReport::plus).orElseThrow());
   }
 
   @Property(seed = SEED)
-  void combineVolume(@ForAll("volume") List<VolumeHealthCondition> faults) {
-    var checks = Lists.partition(faults, 3).stream().map(VolumeHealthReport::of).toList();
+  void combineKeepsTheVolumeFaultsOfEachCheck(
+      @ForAll("volume") List<VolumeHealthCondition> faults) {
+    var checks =
+        Lists.partition(faults, FAULTS_PER_CHECK).stream().map(VolumeHealthReport::of).toList();
     assertKeptOrNamed(faults, VolumeHealthReport.combine(checks));
   }
 
   @Property(seed = SEED)
-  void combineStorage(@ForAll("storage") List<StorageHealthCondition> faults) {
-    var checks = Lists.partition(faults, 3).stream().map(StorageHealthReport::of).toList();
+  void combineKeepsTheStorageFaultsOfEachCheck(
+      @ForAll("storage") List<StorageHealthCondition> faults) {
+    var checks =
+        Lists.partition(faults, FAULTS_PER_CHECK).stream().map(StorageHealthReport::of).toList();
     assertKeptOrNamed(faults, StorageHealthReport.combine(checks));
   }
 
   @Property(seed = SEED)
-  void afterVolume(@ForAll("volume") List<VolumeHealthCondition> faults) {
+  void aPartlyUnknownVolumeReportKeepsEarlierFaults(
+      @ForAll("volume") List<VolumeHealthCondition> faults) {
     int half = faults.size() / 2;
     var earlier = VolumeHealthReport.of(faults.subList(0, half));
     var found = VolumeHealthReport.of(faults.subList(half, faults.size()));
@@ -63,7 +70,8 @@ class NoFaultVanishesFromReportsTest {
   }
 
   @Property(seed = SEED)
-  void afterStorage(@ForAll("storage") List<StorageHealthCondition> faults) {
+  void aPartlyUnknownStorageReportKeepsEarlierFaults(
+      @ForAll("storage") List<StorageHealthCondition> faults) {
     int half = faults.size() / 2;
     var earlier = StorageHealthReport.of(faults.subList(0, half));
     var found = StorageHealthReport.of(faults.subList(half, faults.size()));
@@ -79,7 +87,7 @@ class NoFaultVanishesFromReportsTest {
   private static <C extends HealthCondition<C>> void assertKeptOrNamed(
       List<C> in, HealthReport<C> report) {
     Faults.assertWorstStay(in.stream().filter(C::isKnown).toList(), report.conditions());
-    boolean hasNoRoomForMoreProblems = report.problems().size() == 20;
+    boolean hasNoRoomForMoreProblems = report.problems().size() == MAX_PROBLEMS;
     for (C lost : Faults.lost(in, report.all())) {
       if (lost.isKnown()) {
         assertThat(report.problems()).anyMatch(problem -> problem.startsWith("only the worst 16"));

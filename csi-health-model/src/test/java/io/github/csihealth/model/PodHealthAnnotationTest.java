@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PodHealthAnnotationTest {
 
+  /** The annotation of the pod with the UID "a". */
   private static final String STORED =
       """
       {"podUid":"a","volumeHealth":[{"name":"data","healthConditions":[{"status":"Degraded",\
@@ -36,24 +36,29 @@ class PodHealthAnnotationTest {
     assertThat(patch.at("/metadata/uid").asText()).isEqualTo("a");
   }
 
+  @Test
+  void theAnnotationOfAnotherPodIsIgnored() {
+    assertProblemAndState(pod("b", STORED), HealthState.NOT_REPORTED);
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {STORED, "", "[]", "{", "{\"podUid\": \"b\", \"volumeHealth\": 5}"})
-  void aCopiedAnnotationIsIgnoredAndAMalformedOneIsUnknown(String annotation) {
-    assertThat(PodStorageHealth.of(pod("b", annotation), List.of(), List.of(), null).state())
-        .isEqualTo(annotation.equals(STORED) ? HealthState.NOT_REPORTED : HealthState.UNKNOWN);
-    assertThat(pod("b", annotation).problems())
+  @ValueSource(strings = {"", "[]", "{", "{\"podUid\": \"b\", \"volumeHealth\": 5}"})
+  void aMalformedAnnotationIsUnknown(String annotation) {
+    assertProblemAndState(pod("b", annotation), HealthState.UNKNOWN);
+  }
+
+  private static void assertProblemAndState(Pod pod, HealthState state) {
+    assertThat(PodStorageHealth.of(pod, List.of(), List.of(), null).state()).isEqualTo(state);
+    assertThat(pod.problems())
         .isNotEmpty()
         .allMatch(problem -> problem.contains(PodHealthAnnotation.NAME));
   }
 
   @Test
-  void messagesGiveWayToConditions() {
+  void messagesAreDroppedIfTheAnnotationWouldBeTooLarge() {
     var health = VolumeHealthStatus.ABSENT.with(VolumeHealthCondition.abnormal("x".repeat(1000)));
-    assertThat(
-            PodHealthAnnotation.storable(
-                    Maps.toMap(
-                        IntStream.range(0, 100).mapToObj(i -> "v" + i).toList(), name -> health))
-                .values())
+    List<String> volumes = IntStream.range(0, 100).mapToObj(i -> "v" + i).toList();
+    assertThat(PodHealthAnnotation.storable(Maps.toMap(volumes, name -> health)).values())
         .hasSize(100)
         .containsOnly(VolumeHealthStatus.ABSENT.with(VolumeHealthCondition.abnormal("")));
   }
@@ -61,10 +66,11 @@ class PodHealthAnnotationTest {
   @Test
   void messagesStayUpToExactly64KiB() throws Exception {
     String uid = "6f1c2b0e-8a53-4d7e-9c41-0b7d5e3a9f12";
-    int overhead = STORED.length() - "a".length() + uid.length() - "full".length();
+    // storable() leaves room for a UID of the usual length, so STORED must have one too.
+    int sizeWithoutMessage = STORED.length() - "a".length() + uid.length() - "full".length();
     VolumeHealthStatus stored = pod("a", STORED).annotatedHealth().get("data");
     VolumeHealthCondition full = stored.conditions().get(0);
-    String message = "x".repeat(64 * 1024 - overhead);
+    String message = "x".repeat(64 * 1024 - sizeWithoutMessage);
     var fits = Map.of("data", stored.with(full.with(full.reason(), message)));
     var tooLarge = Map.of("data", stored.with(full.with(full.reason(), message + "x")));
     assertThat(PodHealthAnnotation.storable(fits)).isEqualTo(fits);
@@ -92,25 +98,6 @@ class PodHealthAnnotationTest {
   @Test
   void aNamelessEntryWithoutConditionsMakesNoVolumeUnknown() {
     assertThat(pod("a", "{\"podUid\": \"a\", \"volumeHealth\": [{}]}").annotatedHealth()).isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "Running, null, True, true",
-    "Pending, null, True, false",
-    "Succeeded, null, True, false",
-    "Running, \"2026-01-01T00:00:00Z\", True, false",
-    "Running, null, False, false"
-  })
-  void onlyARunningPodMustHaveItsVolumes(
-      String phase, String deletion, String sandbox, boolean isRunning) {
-    String json =
-        """
-        {"metadata": {"deletionTimestamp": %s}, "status": {"phase": "%s", "conditions": [
-          {"type": "Ready", "status": "False"}, {"type": "PodReadyToStartContainers", "status": "%s"}]}}
-        """;
-    assertThat(Pod.parse(json.formatted(deletion, phase, sandbox)).isRunning())
-        .isEqualTo(isRunning);
   }
 
   private static Pod pod(String uid, String annotation) {

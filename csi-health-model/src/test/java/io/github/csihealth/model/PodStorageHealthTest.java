@@ -1,6 +1,8 @@
 package io.github.csihealth.model;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_38;
+import static io.github.csihealth.model.TestJson.embedded;
+import static io.github.csihealth.model.TestJson.json;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
@@ -27,6 +29,9 @@ class PodStorageHealthTest {
   private static final VolumeHealthStatus NONE = VolumeHealthStatus.ABSENT;
   private static final VolumeHealthStatus SLOW =
       NONE.with(new VolumeHealthCondition(DEGRADED, "Slow", "")).since(TIME);
+  private static final CsiNode NO_CSI_NODE = null;
+
+  /** The PV of the PVC, of the driver "d". */
   private static final List<PersistentVolume> VOLUMES =
       List.of(
           new PersistentVolume(
@@ -34,10 +39,11 @@ class PodStorageHealthTest {
               "d",
               "h",
               "c1",
-              true,
+              /* isBound= */ true,
               Set.of(AccessMode.READ_WRITE_ONCE),
               VolumeMode.FILESYSTEM));
 
+  /** The pod shop/db, with the UID "p1", on the node "n". Its volume "data" has this source. */
   private static Pod pod(String source, VolumeHealthStatus health) {
     return Pod.parse(
         """
@@ -45,47 +51,61 @@ class PodStorageHealthTest {
          "spec": {"nodeName": "n", "volumes": [{"name": "data", %s}, {"name": "tmp", "emptyDir": {}}]},
          "status": {"volumeStatuses": [%s]}}
         """
-            .formatted(source.replace('\'', '"'), health.toJson("data", V1_38)));
+            .formatted(json(source), health.toJson("data", V1_38)));
   }
 
-  private static List<Claim> claim(String namespace, String owner, VolumeHealthStatus health) {
+  private static List<Claim> pvc(VolumeHealthStatus health) {
+    return pvc("shop", /* ownerUid= */ "", health);
+  }
+
+  /** The PVC that {@link #PVC} names, as a list of one. */
+  private static List<Claim> pvc(String namespace, String ownerUid, VolumeHealthStatus health) {
     return Claim.parseList(
         """
         {"metadata": {"namespace": "%s", "name": "db-data", "uid": "c1",
            "ownerReferences": [{"kind": "Pod", "uid": "%s", "controller": true}]},
          "spec": {"volumeName": "pv"}, "status": {"phase": "Bound", "healthStatus": %s}}
         """
-            .formatted(namespace, owner, health.toJson()));
+            .formatted(namespace, ownerUid, health.toJson()));
   }
 
-  private static List<Claim> claimCreatedAt(
+  private static List<Claim> pvcCreatedAt(
       Instant time, String metadata, VolumeHealthStatus health) {
     return Claim.parseList(
         """
         {"metadata": {"namespace": "shop", "name": "db-data", "creationTimestamp": "%s", %s},
          "status": {"phase": "Bound", "healthStatus": %s}}
         """
-            .formatted(time, metadata.replace('\'', '"'), health.toJson()));
+            .formatted(time, json(metadata), health.toJson()));
   }
 
-  private static CsiNode node(String list, String field, String value) {
+  /** The node "n", which cannot reach the backend of the driver "d" for any volume. */
+  private static CsiNode unreachableNode() {
+    return unreachableNode("drivers", "volumeMode", /* mode= */ "");
+  }
+
+  /** The same for one mode, with the driver in this list of the CSINode's spec. */
+  private static CsiNode unreachableNode(String driverList, String modeField, String mode) {
+    String scope = mode.isEmpty() ? "" : json(", '%s': '%s'".formatted(modeField, mode));
     return CsiNode.parse(
         """
         {"metadata": {"name": "n"}, "spec": {"%s": [{"name": "d"}]},
          "status": {"storageHealth": [{"name": "d", "healthConditions": [
-           {"status": "StorageUnreachable", "reason": "NoRoute", "%s": "%s"}]}]}}
+           {"status": "StorageUnreachable", "reason": "NoRoute"%s}]}]}}
         """
-            .formatted(list, field, value));
+            .formatted(driverList, scope));
+  }
+
+  /** The annotation in which csi-addons stores the report of one node. */
+  private static String csiAddons(String nodeUid, String report) {
+    return "'csiaddons.openshift.io/volumehealth.%s': %s".formatted(nodeUid, embedded(report));
   }
 
   @Test
   void theThreeSourcesStayApartWithTheWorstFirst() {
     var storage =
         PodStorageHealth.of(
-            pod(PVC, SLOW),
-            claim("shop", "", SLOW.since(TIME.plusSeconds(1))),
-            VOLUMES,
-            node("drivers", "message", ""));
+            pod(PVC, SLOW), pvc(SLOW.since(TIME.plusSeconds(1))), VOLUMES, unreachableNode());
     assertThat(storage.findings())
         .map(Object::toString)
         .containsExactly(
@@ -96,25 +116,27 @@ class PodStorageHealthTest {
     assertThat(storage.findings().get(1).age(TIME.plusSeconds(60))).contains(Duration.ofMinutes(1));
   }
 
+  /** The volume is ReadWriteOnce and Filesystem. */
   @ParameterizedTest
   @CsvSource({
+    // driver list, mode field, mode, state
     "drivers, accessMode, ReadWriteOnce, UNHEALTHY",
     "drivers, accessMode, ReadWriteMany, NOT_REPORTED",
     "drivers, accessMode, Future, UNKNOWN",
     "drivers, volumeMode, Block, NOT_REPORTED",
     "drivers, volumeMode, Future, UNKNOWN",
     "driverRegistrations, volumeMode, Filesystem, UNHEALTHY",
-    "deregistered, volumeMode, Filesystem, NOT_REPORTED"
+    "notAListOfDrivers, volumeMode, Filesystem, NOT_REPORTED"
   })
   void aBackendAffectsOnlyVolumesOfItsModes(
-      String list, String field, String value, HealthState state) {
+      String driverList, String modeField, String mode, HealthState state) {
     for (String source : List.of(PVC, "'ephemeral': {}", "'csi': {'driver': 'd'}")) {
       assertThat(
               PodStorageHealth.of(
                       pod(source, NONE),
-                      claim("shop", "p1", NONE),
+                      pvc("shop", /* ownerUid= */ "p1", NONE),
                       VOLUMES,
-                      node(list, field, value))
+                      unreachableNode(driverList, modeField, mode))
                   .state())
           .isEqualTo(state);
     }
@@ -122,18 +144,20 @@ class PodStorageHealthTest {
 
   @Test
   void whatIsMissingOrForeignIsUnknown() {
-    assertThat(
-            List.of(
-                PodStorageHealth.of(pod(PVC, NONE), claim("bank", "", SLOW), VOLUMES, null),
-                PodStorageHealth.of(
-                    pod("'ephemeral': {}", NONE), claim("shop", "p0", SLOW), VOLUMES, null),
-                PodStorageHealth.of(
-                    pod(PVC, NONE),
-                    claim("shop", "", NONE),
-                    List.of(),
-                    node("drivers", "message", "")),
-                PodStorageHealth.of(
-                    Pod.parse("{\"kind\": \"Status\"}"), List.of(), List.of(), null)))
+    var pvcOfAnotherNamespace =
+        PodStorageHealth.of(
+            pod(PVC, NONE), pvc("bank", /* ownerUid= */ "", SLOW), VOLUMES, NO_CSI_NODE);
+    var pvcOfAnotherPod =
+        PodStorageHealth.of(
+            pod("'ephemeral': {}", NONE),
+            pvc("shop", /* ownerUid= */ "p0", SLOW),
+            VOLUMES,
+            NO_CSI_NODE);
+    var missingPv = PodStorageHealth.of(pod(PVC, NONE), pvc(NONE), List.of(), unreachableNode());
+    var notAPod =
+        PodStorageHealth.of(Pod.parse("{\"kind\": \"Status\"}"), List.of(), List.of(), NO_CSI_NODE);
+
+    assertThat(List.of(pvcOfAnotherNamespace, pvcOfAnotherPod, missingPv, notAPod))
         .allMatch(storage -> storage.state() == HealthState.UNKNOWN && !storage.isHealthy());
   }
 
@@ -141,10 +165,7 @@ class PodStorageHealthTest {
   void aHealthyPodSaysSinceWhen() {
     var storage =
         PodStorageHealth.of(
-            pod(PVC, VolumeHealthStatus.reportedHealthy(TIME)),
-            claim("shop", "", NONE),
-            VOLUMES,
-            null);
+            pod(PVC, VolumeHealthStatus.reportedHealthy(TIME)), pvc(NONE), VOLUMES, NO_CSI_NODE);
     assertThat(storage.state()).isEqualTo(HealthState.REPORTED_HEALTHY);
     assertThat(storage.since()).contains(TIME);
   }
@@ -160,12 +181,10 @@ class PodStorageHealthTest {
         "{'kind': 'Status', 'code': 500}"
       })
   void aMalformedCsiNodeIsUnknown(String json) {
-    CsiNode node = CsiNode.parse(json.replace('\'', '"'));
-    assertThat(PodStorageHealth.of(pod(PVC, NONE), claim("shop", "", NONE), VOLUMES, node).state())
+    CsiNode node = CsiNode.parse(json(json));
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), pvc(NONE), VOLUMES, node).state())
         .isEqualTo(HealthState.UNKNOWN);
-    assertThat(
-            PodStorageHealth.ofAll(
-                List.of(pod(PVC, NONE)), claim("shop", "", NONE), VOLUMES, List.of(node)))
+    assertThat(PodStorageHealth.ofAll(List.of(pod(PVC, NONE)), pvc(NONE), VOLUMES, List.of(node)))
         .extracting(PodStorageHealth::state)
         .containsExactly(HealthState.UNKNOWN);
   }
@@ -174,8 +193,8 @@ class PodStorageHealthTest {
   void manyPodsGetWhatEachWouldGetAlone() {
     List<Pod> pods =
         List.of(pod(PVC, SLOW), pod("'persistentVolumeClaim': {'claimName': 'other'}", NONE));
-    List<Claim> claims = List.of(claim("bank", "", NONE).get(0), claim("shop", "", SLOW).get(0));
-    CsiNode node = node("drivers", "volumeMode", "Filesystem");
+    List<Claim> claims = List.of(pvc("bank", /* ownerUid= */ "", NONE).get(0), pvc(SLOW).get(0));
+    CsiNode node = unreachableNode("drivers", "volumeMode", "Filesystem");
     assertThat(PodStorageHealth.ofAll(pods, claims, VOLUMES, List.of(node)))
         .isEqualTo(
             pods.stream().map(pod -> PodStorageHealth.of(pod, claims, VOLUMES, node)).toList())
@@ -187,8 +206,9 @@ class PodStorageHealthTest {
 
   @Test
   void aPvcThatIsNotBoundIsUnknown() {
-    Claim lost = new Claim("shop", "db-data", "c1", "7", "pv", false, SLOW, List.of());
-    assertThat(PodStorageHealth.of(pod(PVC, NONE), List.of(lost), VOLUMES, null).findings())
+    Claim lost =
+        new Claim("shop", "db-data", "c1", "7", "pv", /* isBound= */ false, SLOW, List.of());
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), List.of(lost), VOLUMES, NO_CSI_NODE).findings())
         .singleElement()
         .hasToString("volume data: Unknown/ClaimNotBound (NONE)");
   }
@@ -196,22 +216,23 @@ class PodStorageHealthTest {
   @Test
   void aFaultThatMayHaveBeenCopiedIsUnknown() {
     String restored = "'labels': {'velero.io/restore-name': 'r'}";
-    var copiedFault = claimCreatedAt(TIME.plusSeconds(1), restored, SLOW);
-    assertThat(PodStorageHealth.of(pod(PVC, NONE), copiedFault, VOLUMES, null).findings())
+    var copiedFault = pvcCreatedAt(TIME.plusSeconds(1), restored, SLOW);
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), copiedFault, VOLUMES, NO_CSI_NODE).findings())
         .extracting(Finding::severity, Finding::source)
         .containsExactly(tuple(UNKNOWN, Source.NONE));
-    var noHealth = claimCreatedAt(TIME.plusSeconds(1), restored, NONE);
-    assertThat(PodStorageHealth.of(pod(PVC, NONE), noHealth, VOLUMES, null).state())
+    var noHealth = pvcCreatedAt(TIME.plusSeconds(1), restored, NONE);
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), noHealth, VOLUMES, NO_CSI_NODE).state())
         .isEqualTo(HealthState.NOT_REPORTED);
   }
 
-  /** The pod runs on the node "n". */
+  /** The pod runs on the node "n". An empty last column means that there is no finding. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       quoteCharacter = '"',
       textBlock =
           """
+          # report | second node | second state | expected
           {'state': 'unheal                       | other | healthy   | UNKNOWN
           ""                                      | other | healthy   | UNKNOWN
           []                                      | other | healthy   | UNKNOWN
@@ -225,15 +246,12 @@ class PodStorageHealthTest {
           """)
   void anUnreadableCsiAddonsReportIsUnknownUnlessItIsOfAnotherNode(
       String report, String secondNode, String secondState, VolumeHealthStatusType expected) {
+    String second = "{'node': '%s', 'state': '%s'}".formatted(secondNode, secondState);
     String annotations =
-        """
-        'annotations': {'csiaddons.openshift.io/volumehealth.uid-1': '%s',
-          'csiaddons.openshift.io/volumehealth.uid-2': '{\\'node\\': \\'%s\\', \\'state\\': \\'%s\\'}'}
-        """
-            .formatted(report.replace("'", "\\'"), secondNode, secondState);
-    var claims = claimCreatedAt(TIME, annotations, NONE);
+        "'annotations': {%s, %s}".formatted(csiAddons("uid-1", report), csiAddons("uid-2", second));
+    var claims = pvcCreatedAt(TIME, annotations, NONE);
 
-    assertThat(PodStorageHealth.of(pod(PVC, NONE), claims, VOLUMES, null).findings())
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), claims, VOLUMES, NO_CSI_NODE).findings())
         .extracting(Finding::severity)
         .isEqualTo(Stream.ofNullable(expected).toList());
   }
@@ -241,6 +259,7 @@ class PodStorageHealthTest {
   /** The PVC was created at 10:00. */
   @ParameterizedTest
   @CsvSource({
+    // since, last checked, age
     "2026-03-01T10:01:00Z, 2026-03-01T10:05:00Z, PT4M",
     "2026-03-01T09:00:00Z, 2026-03-01T10:05:00Z, PT5M",
     "2026-03-01T10:01:00Z, '', PT0S",
@@ -248,14 +267,11 @@ class PodStorageHealthTest {
   })
   void aCsiAddonsReportCountsFromThePvcsCreationToItsLastCheck(
       String since, String lastChecked, Duration age) {
-    String annotations =
-        """
-        'annotations': {'csiaddons.openshift.io/volumehealth.n':
-          '{\\'state\\': \\'unhealthy\\', \\'since\\': \\'%s\\', \\'lastChecked\\': \\'%s\\'}'}
-        """
-            .formatted(since, lastChecked);
-    var claims = claimCreatedAt(TIME, annotations, NONE);
-    assertThat(PodStorageHealth.of(pod(PVC, NONE), claims, VOLUMES, null).findings())
+    String report =
+        "{'state': 'unhealthy', 'since': '%s', 'lastChecked': '%s'}".formatted(since, lastChecked);
+    String annotations = "'annotations': {%s}".formatted(csiAddons("n", report));
+    var claims = pvcCreatedAt(TIME, annotations, NONE);
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), claims, VOLUMES, NO_CSI_NODE).findings())
         .extracting(Finding::source, finding -> finding.age(TIME.plusSeconds(3600)).orElse(null))
         .containsExactly(tuple(Source.NODE, age));
   }
@@ -269,13 +285,13 @@ class PodStorageHealthTest {
             "c1",
             "7",
             "pv",
-            true,
+            /* isBound= */ true,
             NONE,
             List.of(),
-            Map.of(),
-            Map.of("n", SLOW),
-            Map.of());
-    assertThat(PodStorageHealth.of(pod(PVC, NONE), List.of(claim), VOLUMES, null).since())
+            /* healthByPlace= */ Map.of(),
+            /* nodeHealth= */ Map.of("n", SLOW),
+            /* annotations= */ Map.of());
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), List.of(claim), VOLUMES, NO_CSI_NODE).since())
         .contains(TIME);
   }
 
@@ -284,10 +300,12 @@ class PodStorageHealthTest {
     Set<AccessMode> modes = Set.of(AccessMode.READ_WRITE_ONCE);
     var others =
         List.of(
-            new PersistentVolume("other", "d", "h", "c1", true, modes, VolumeMode.FILESYSTEM),
-            new PersistentVolume("pv", "d", "h", "other", true, modes, VolumeMode.FILESYSTEM));
-    CsiNode node = node("drivers", "message", "");
-    assertThat(PodStorageHealth.of(pod(PVC, NONE), claim("shop", "", NONE), others, node).state())
+            new PersistentVolume(
+                "other", "d", "h", "c1", /* isBound= */ true, modes, VolumeMode.FILESYSTEM),
+            new PersistentVolume(
+                "pv", "d", "h", "other", /* isBound= */ true, modes, VolumeMode.FILESYSTEM));
+    CsiNode node = unreachableNode();
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), pvc(NONE), others, node).state())
         .isEqualTo(HealthState.UNKNOWN);
   }
 
@@ -296,9 +314,7 @@ class PodStorageHealthTest {
     var node =
         new CsiNode(
             "n", Set.of("d"), Map.of("d", StorageHealthStatus.reportedHealthy(TIME)), List.of());
-    assertThat(
-            PodStorageHealth.of(pod(PVC, NONE), claim("shop", "", NONE), List.of(), node)
-                .isHealthy())
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), pvc(NONE), List.of(), node).isHealthy())
         .isTrue();
   }
 
@@ -312,8 +328,7 @@ class PodStorageHealthTest {
           .isThrownBy(() -> PodStorageHealth.of(pod(PVC, NONE), List.of(), VOLUMES, other))
           .withMessageContaining("runs on node \"n\"");
       assertThat(
-              PodStorageHealth.ofAll(
-                  List.of(pod(PVC, NONE)), claim("shop", "", NONE), VOLUMES, List.of(other)))
+              PodStorageHealth.ofAll(List.of(pod(PVC, NONE)), pvc(NONE), VOLUMES, List.of(other)))
           .extracting(PodStorageHealth::state)
           .containsExactly(HealthState.NOT_REPORTED);
     }
@@ -321,9 +336,9 @@ class PodStorageHealthTest {
 
   @Test
   void noCsiNodeAffectsAPodThatIsNotScheduled() {
-    var volumes = List.of(new Pod.Volume("data", "", false, "d"));
+    var volumes = List.of(new Pod.Volume("data", "", /* isEphemeral= */ false, "d"));
     Pod pending = new Pod("shop", "db", "p1", Map.of(), List.of(), "", volumes);
-    CsiNode node = node("drivers", "message", "");
+    CsiNode node = unreachableNode();
     assertThat(PodStorageHealth.of(pending, List.of(), List.of(), node).findings()).isEmpty();
   }
 
@@ -331,7 +346,9 @@ class PodStorageHealthTest {
   void aPodIsReportedHealthyOnlyIfItHasVolumesAndEachOneIs() {
     var health = Map.of("data", VolumeHealthStatus.reportedHealthy(TIME));
     var volumes =
-        List.of(new Pod.Volume("data", "", false, "d"), new Pod.Volume("logs", "", false, "d"));
+        List.of(
+            new Pod.Volume("data", "", /* isEphemeral= */ false, "d"),
+            new Pod.Volume("logs", "", /* isEphemeral= */ false, "d"));
     var pods =
         List.of(
             new Pod("shop", "db", "p1", health, List.of(), "n", volumes),
@@ -348,14 +365,13 @@ class PodStorageHealthTest {
         new CsiNode(
             "n", Set.of("d"), Map.of("d", StorageHealthStatus.reportedHealthy(later)), List.of());
     Pod pod = pod(PVC, VolumeHealthStatus.reportedHealthy(TIME));
-    assertThat(PodStorageHealth.of(pod, claim("shop", "", NONE), VOLUMES, node).since())
-        .contains(later);
+    assertThat(PodStorageHealth.of(pod, pvc(NONE), VOLUMES, node).since()).contains(later);
   }
 
   @Test
   void aFindingOutweighsTheHealthyReportOfAnotherSource() {
     Pod pod = pod(PVC, VolumeHealthStatus.reportedHealthy(TIME.plusSeconds(1)));
-    var storage = PodStorageHealth.of(pod, claim("shop", "", SLOW), VOLUMES, null);
+    var storage = PodStorageHealth.of(pod, pvc(SLOW), VOLUMES, NO_CSI_NODE);
     assertThat(storage.isReportedHealthy()).isFalse();
     assertThat(storage.healthySince()).isNull();
     assertThat(storage.since()).contains(TIME);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -15,7 +17,7 @@ class RecordedFactsTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** A report changes just what the API server refuses. */
+  /** Covers the recorded patches that were sent with the feature gate enabled. */
   @TestFactory
   Stream<DynamicTest> aReportHasProblemsIfTheApiServerRefusesItsConditions() throws IOException {
     return read("apiserver-v1.37.2-status-patches.json")
@@ -27,7 +29,10 @@ class RecordedFactsTest {
                 test.get("steps")
                     .valueStream()
                     .filter(RecordedFactsTest::isAboutConditions)
-                    .map(step -> DynamicTest.dynamicTest(name(test), () -> check(step))));
+                    .map(
+                        step ->
+                            DynamicTest.dynamicTest(
+                                name(test), () -> assertProblemsOnlyIfRejected(step))));
   }
 
   private static String name(JsonNode test) {
@@ -42,24 +47,31 @@ class RecordedFactsTest {
                 .anyMatch(field -> field.contains("healthConditions")));
   }
 
-  private static void check(JsonNode step) {
-    String patch = step.get("patch").toString();
-    var problems =
-        Stream.of(
-                Stream.of(Claim.parse(patch).health()),
-                Pod.parse(patch).volumeHealth().values().stream())
-            .flatMap(health -> health)
-            .map(health -> VolumeHealthReport.of(health.conditions()).problems());
-    var storageProblems =
-        CsiNode.parse(patch).storageHealth().values().stream()
-            .map(health -> StorageHealthReport.of(health.conditions()).problems());
-    // A status holds each key once, so duplicates are a problem of reading.
-    boolean hasDuplicates =
-        ("" + Claim.parse(patch).problems() + Pod.parse(patch).problems()).contains("occur twice");
-    assertThat(
-            !hasDuplicates
-                && Stream.concat(problems, storageProblems).allMatch(list -> list.isEmpty()))
-        .isEqualTo(step.get("code").asInt() == 200);
+  private static void assertProblemsOnlyIfRejected(JsonNode step) {
+    List<String> problems = problemsOf(step.get("patch").toString());
+    if (step.get("code").asInt() == 200) {
+      assertThat(problems).isEmpty();
+    } else {
+      assertThat(problems).isNotEmpty();
+    }
+  }
+
+  /** The problems of the reports that have the conditions of this patch. */
+  private static List<String> problemsOf(String patch) {
+    Claim claim = Claim.parse(patch);
+    Pod pod = Pod.parse(patch);
+    var problems = new ArrayList<>(VolumeHealthReport.of(claim.health().conditions()).problems());
+    for (VolumeHealthStatus health : pod.volumeHealth().values()) {
+      problems.addAll(VolumeHealthReport.of(health.conditions()).problems());
+    }
+    for (StorageHealthStatus health : CsiNode.parse(patch).storageHealth().values()) {
+      problems.addAll(StorageHealthReport.of(health.conditions()).problems());
+    }
+    // A status holds each key once, so duplicates are a problem of parsing, and reach no report.
+    Stream.concat(claim.problems().stream(), pod.problems().stream())
+        .filter(problem -> problem.contains("occur twice"))
+        .forEach(problems::add);
+    return problems;
   }
 
   /** What Go writes is read, and written in the same way. */
@@ -68,23 +80,25 @@ class RecordedFactsTest {
     return read("kubernetes-v1.37.2-json.json")
         .get("samples")
         .valueStream()
-        .filter(sample -> !sample.get("type").asText().endsWith("Status") || isVolumeHealth(sample))
+        .filter(sample -> !isWholeStatus(sample))
         .map(
             sample ->
                 DynamicTest.dynamicTest(
                     sample.get("id").asText(),
                     () ->
-                        assertThat(map(written(sample)))
+                        assertThat(map(parsedAndWritten(sample)))
                             .usingRecursiveComparison()
                             .ignoringCollectionOrder()
                             .isEqualTo(map(sample.get("json").toString()))));
   }
 
-  private static boolean isVolumeHealth(JsonNode sample) {
-    return sample.get("type").asText().equals("core/v1 VolumeHealthStatus");
+  /** The model writes only health, and not the whole status of a PVC or CSINode. */
+  private static boolean isWholeStatus(JsonNode sample) {
+    String type = sample.get("type").asText();
+    return type.endsWith("PersistentVolumeClaimStatus") || type.endsWith("CSINodeStatus");
   }
 
-  private static String written(JsonNode sample) {
+  private static String parsedAndWritten(JsonNode sample) {
     String json = sample.get("json").toString();
     String name = sample.get("json").path("name").asText();
     return switch (sample.get("type").asText()) {

@@ -11,16 +11,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class StorageHealthReportTest {
-  private static final StorageHealthReport SLOW = StorageHealthReport.of(condition(null, null));
+  private static final StorageHealthCondition FOR_ALL_MODES = condition(null, null);
+  private static final StorageHealthReport SLOW = StorageHealthReport.of(FOR_ALL_MODES);
 
   @Test
   void conditionsThatDifferOnlyInTheirModesAreDistinct() {
-    var all = condition(null, null);
+
     var once = condition(AccessMode.READ_WRITE_ONCE, VolumeMode.FILESYSTEM);
     var many = condition(AccessMode.READ_WRITE_MANY, VolumeMode.FILESYSTEM);
     var block = condition(AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK);
-    StorageHealthReport report = StorageHealthReport.of(block, many, once, all, many);
-    assertThat(report.conditions()).containsExactly(all, once, many, block);
+    StorageHealthReport report = StorageHealthReport.of(block, many, once, FOR_ALL_MODES, many);
+    assertThat(report.conditions()).containsExactly(FOR_ALL_MODES, once, many, block);
     assertThat(report.problems()).containsExactly("reported more than once: " + many);
   }
 
@@ -38,8 +39,6 @@ class StorageHealthReportTest {
   @Test
   void noConditionsMeanHealthy() {
     assertThat(StorageHealthReport.of().isUnknown()).isFalse();
-    assertThat(StorageHealthStatus.ABSENT.toJson("a.example.com"))
-        .isEqualTo("{\"name\":\"a.example.com\"}");
   }
 
   @Test
@@ -74,7 +73,7 @@ class StorageHealthReportTest {
 
   @Test
   void aPartlyUnknownReportUpdatesTheEarlierMessage() {
-    var now = condition(null, null).with("Slow", "now");
+    var now = FOR_ALL_MODES.with("Slow", "now");
     var partial =
         StorageHealthReport.combine(
             List.of(StorageHealthReport.of(now), StorageHealthReport.UNKNOWN));
@@ -85,8 +84,9 @@ class StorageHealthReportTest {
   @Test
   void ofEquallySevereConditionsTheFirstByReasonStayWhateverTheirModes() {
     var narrow = condition(AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK);
+    // A report keeps 16 conditions. The reasons "R10" to "R25" sort before "Slow".
     var sixteen = IntStream.range(10, 26).mapToObj(i -> narrow.with("R" + i, "")).toList();
-    var reported = new ArrayList<>(List.of(condition(null, null)));
+    var reported = new ArrayList<>(List.of(FOR_ALL_MODES));
     reported.addAll(sixteen);
 
     assertThat(StorageHealthReport.of(reported).conditions()).isEqualTo(sixteen);
@@ -95,13 +95,9 @@ class StorageHealthReportTest {
   @Test
   void onlyAKnownReportClearsEarlierConditions() {
     assertThat(StorageHealthReport.HEALTHY.after(SLOW)).isEqualTo(StorageHealthReport.HEALTHY);
-    StorageHealthReport known = StorageHealthReport.UNKNOWN.after(SLOW);
-    assertThat(known.conditions()).isEqualTo(SLOW.conditions());
-    assertThat(known.isUnknown()).isTrue();
-  }
-
-  private static StorageHealthCondition condition(AccessMode accessMode, VolumeMode volumeMode) {
-    return new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", accessMode, volumeMode, null);
+    StorageHealthReport merged = StorageHealthReport.UNKNOWN.after(SLOW);
+    assertThat(merged.conditions()).isEqualTo(SLOW.conditions());
+    assertThat(merged.isUnknown()).isTrue();
   }
 
   @Test
@@ -113,5 +109,9 @@ class StorageHealthReportTest {
       assertThat(StorageHealthReport.of(condition).problems())
           .containsExactly("health could not be determined: " + status + "/Timeout");
     }
+  }
+
+  private static StorageHealthCondition condition(AccessMode accessMode, VolumeMode volumeMode) {
+    return new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", accessMode, volumeMode, null);
   }
 }

@@ -1,5 +1,9 @@
 package io.github.csihealth.model;
 
+import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.PodStorageHealth.Finding;
@@ -15,95 +19,106 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class WorkloadHealthTest {
   private static final Instant THEN = Instant.parse("2026-03-01T10:00:00Z");
-  private static final Instant NOW = THEN.plusMillis(60_500);
-  private static final PodStorageHealth HEALTHY = new PodStorageHealth("a", List.of(), true, null);
-  private static final PodStorageHealth SILENT = new PodStorageHealth("b", List.of(), false, null);
+  private static final Instant NOW = Instant.parse("2026-03-01T10:01:00.500Z");
+  private static final int GENERATION = 3;
+  private static final PodStorageHealth HEALTHY =
+      new PodStorageHealth("a", List.of(), /* isReportedHealthy= */ true, null);
+  private static final PodStorageHealth SILENT =
+      new PodStorageHealth("b", List.of(), /* isReportedHealthy= */ false, null);
 
-  private static PodStorageHealth with(
+  private static PodStorageHealth podWith(
       VolumeHealthStatusType status, String reason, String message) {
-    return with(status, reason, message, THEN);
+    return podWith(status, reason, message, THEN);
   }
 
-  private static PodStorageHealth with(
+  private static PodStorageHealth podWith(
       VolumeHealthStatusType status, String reason, String message, Instant since) {
     var condition = new VolumeHealthCondition(status, reason, message);
     var finding = new Finding("data", "data", Source.NODE_AGENT, status, condition, since, null);
-    return new PodStorageHealth("c", List.of(finding), false, null);
+    return new PodStorageHealth("c", List.of(finding), /* isReportedHealthy= */ false, null);
   }
 
-  private static StatusCondition of(StatusCondition previous, PodStorageHealth... pods) {
+  private static StatusCondition firstCondition(PodStorageHealth... pods) {
+    return conditionAfter(null, pods);
+  }
+
+  /** The condition at {@link #NOW} of a workload whose pods are named db-0, db-1 and so on. */
+  private static StatusCondition conditionAfter(
+      StatusCondition previous, PodStorageHealth... pods) {
     var byName = new HashMap<String, PodStorageHealth>();
     List.of(pods).forEach(pod -> byName.put("db-" + byName.size(), pod));
-    return new WorkloadHealth(byName, NOW).toCondition("StorageHealthy", 3, previous);
+    return new WorkloadHealth(byName, NOW).toCondition("StorageHealthy", GENERATION, previous);
   }
 
-  private static String summary(PodStorageHealth... pods) {
-    return of(null, pods).status() + "/" + of(null, pods).reason();
+  private static String statusAndReason(PodStorageHealth... pods) {
+    return firstCondition(pods).status() + "/" + firstCondition(pods).reason();
   }
 
   @Test
   void onlyEvidenceMakesItTrue() {
-    var unknown = with(VolumeHealthStatusType.UNKNOWN, "Odd", "");
-    var slow = with(VolumeHealthStatusType.DEGRADED, "Slow", "");
-    assertThat(summary(HEALTHY, HEALTHY)).isEqualTo("True/Healthy");
-    assertThat(summary()).isEqualTo("Unknown/NoVolumes");
-    assertThat(summary(HEALTHY, SILENT)).isEqualTo("Unknown/NotReported");
-    assertThat(summary(HEALTHY, unknown)).isEqualTo("Unknown/Odd");
-    assertThat(summary(unknown, slow)).isEqualTo("False/Slow");
-    assertThat(summary(slow, with(VolumeHealthStatusType.DATA_LOSS, "Lost", "")))
-        .isEqualTo("False/Lost");
+    var unknown = podWith(UNKNOWN, "Odd", "");
+    var slow = podWith(DEGRADED, "Slow", "");
+    assertThat(statusAndReason(HEALTHY, HEALTHY)).isEqualTo("True/Healthy");
+    assertThat(statusAndReason()).isEqualTo("Unknown/NoVolumes");
+    assertThat(statusAndReason(HEALTHY, SILENT)).isEqualTo("Unknown/NotReported");
+    assertThat(statusAndReason(HEALTHY, unknown)).isEqualTo("Unknown/Odd");
+    assertThat(statusAndReason(unknown, slow)).isEqualTo("False/Slow");
+    assertThat(statusAndReason(slow, podWith(DATA_LOSS, "Lost", ""))).isEqualTo("False/Lost");
   }
 
   @Test
   void theTimeMovesOnlyWithTheStatus() {
-    StatusCondition first = of(null, with(VolumeHealthStatusType.DEGRADED, "Slow", ""));
+    StatusCondition first = firstCondition(podWith(DEGRADED, "Slow", ""));
     assertThat(first.lastTransitionTime()).isEqualTo("2026-03-01T10:00:00Z");
-    assertThat(
-            of(first, with(VolumeHealthStatusType.INACCESSIBLE, "Gone", "")).lastTransitionTime())
+    assertThat(conditionAfter(first, podWith(INACCESSIBLE, "Gone", "")).lastTransitionTime())
         .isEqualTo(first.lastTransitionTime());
-    assertThat(of(first, HEALTHY).lastTransitionTime()).isEqualTo("2026-03-01T10:01:00Z");
+    assertThat(conditionAfter(first, HEALTHY).lastTransitionTime())
+        .isEqualTo("2026-03-01T10:01:00Z");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "not valid", "1st", "Größe", "Ends:"})
   void whatTenantsWriteCannotMakeItInvalid(String reason) {
     var pods = new PodStorageHealth[100];
-    Arrays.fill(pods, with(VolumeHealthStatusType.DEGRADED, reason, "x".repeat(100_000)));
-    assertThat(of(null, pods).reason()).isEqualTo("Degraded");
-    assertThat(of(null, pods).message()).hasSizeLessThan(2000).endsWith("; and 97 more");
+    Arrays.fill(pods, podWith(DEGRADED, reason, "x".repeat(100_000)));
+    assertThat(firstCondition(pods).reason()).isEqualTo("Degraded");
+    assertThat(firstCondition(pods).message()).hasSizeLessThan(2000).endsWith("; and 97 more");
   }
 
   @Test
   void theMessageNamesTheThreeWorstFindings() {
-    var slow = with(VolumeHealthStatusType.DEGRADED, "Slow", "");
-    var lost = with(VolumeHealthStatusType.DATA_LOSS, "Lost", "2 blocks");
+    var slow = podWith(DEGRADED, "Slow", "");
+    var lost = podWith(DATA_LOSS, "Lost", "2 blocks");
     String three =
         "pod db-2, volume data: DataLoss/Lost: 2 blocks; pod db-0, volume data: Degraded/Slow;"
             + " pod db-1, volume data: Degraded/Slow";
-    assertThat(of(null, slow, slow, lost).message()).isEqualTo(three);
-    assertThat(of(null, slow, slow, lost, slow).message()).isEqualTo(three + "; and 1 more");
+    assertThat(firstCondition(slow, slow, lost).message()).isEqualTo(three);
+    assertThat(firstCondition(slow, slow, lost, slow).message()).isEqualTo(three + "; and 1 more");
   }
 
   @Test
   void theMessageNamesAPvcThatNoPodUses() {
-    var pods = Map.of("pvc/data", with(VolumeHealthStatusType.DEGRADED, "Slow", ""));
-    assertThat(new WorkloadHealth(pods, NOW).toCondition("StorageHealthy", 3, null).message())
+    var pods = Map.of("pvc/data", podWith(DEGRADED, "Slow", ""));
+    assertThat(
+            new WorkloadHealth(pods, NOW).toCondition("StorageHealthy", GENERATION, null).message())
         .isEqualTo("PVC data: Degraded/Slow");
   }
 
   @Test
   void withoutFindingsTheMessageExplainsTheStatus() {
-    assertThat(of(null, HEALTHY).message()).contains("are healthy");
-    assertThat(of(null, HEALTHY, SILENT).message()).contains("Nothing reports");
-    assertThat(of(null).message()).contains("No pod");
+    assertThat(firstCondition(HEALTHY).message()).contains("are healthy");
+    assertThat(firstCondition(HEALTHY, SILENT).message()).contains("Nothing reports");
+    assertThat(firstCondition().message()).contains("No pod");
   }
 
   @Test
   void aWorkloadIsHealthySinceItsLastRecovery() {
     var pods =
         Map.of(
-            "db-0", new PodStorageHealth("a", List.of(), true, THEN),
-            "db-1", new PodStorageHealth("b", List.of(), true, THEN.minusSeconds(1)),
+            "db-0", new PodStorageHealth("a", List.of(), /* isReportedHealthy= */ true, THEN),
+            "db-1",
+                new PodStorageHealth(
+                    "b", List.of(), /* isReportedHealthy= */ true, THEN.minusSeconds(1)),
             "db-2", HEALTHY);
     assertThat(new WorkloadHealth(pods, NOW).since()).contains(THEN);
   }
@@ -112,22 +127,24 @@ class WorkloadHealthTest {
   void aWorkloadIsUnhealthySinceItsWorstFindingBegan() {
     var pods =
         Map.of(
-            "db-0", new PodStorageHealth("a", List.of(), true, NOW),
-            "db-1", with(VolumeHealthStatusType.DEGRADED, "Slow", "", THEN.minusSeconds(30)),
-            "db-2", with(VolumeHealthStatusType.DATA_LOSS, "Lost", "", THEN.plusSeconds(30)),
-            "db-3", with(VolumeHealthStatusType.DATA_LOSS, "Lost", "", THEN));
+            "db-0", new PodStorageHealth("a", List.of(), /* isReportedHealthy= */ true, NOW),
+            "db-1", podWith(DEGRADED, "Slow", "", THEN.minusSeconds(30)),
+            "db-2", podWith(DATA_LOSS, "Lost", "", THEN.plusSeconds(30)),
+            "db-3", podWith(DATA_LOSS, "Lost", "", THEN));
     assertThat(new WorkloadHealth(pods, NOW).since()).contains(THEN);
   }
 
   @Test
   void aChangedStatusHasTheTimeOfTheObservation() {
-    var slow = with(VolumeHealthStatusType.DEGRADED, "Slow", "");
-    assertThat(of(of(null, HEALTHY), slow).lastTransitionTime()).isEqualTo("2026-03-01T10:01:00Z");
+    var slow = podWith(DEGRADED, "Slow", "");
+    assertThat(conditionAfter(firstCondition(HEALTHY), slow).lastTransitionTime())
+        .isEqualTo("2026-03-01T10:01:00Z");
   }
 
   @Test
   void aPreviousConditionWithoutATimeGetsOne() {
-    var previous = new StatusCondition("StorageHealthy", "True", 3, null, "Healthy", "");
-    assertThat(of(previous, HEALTHY).lastTransitionTime()).isEqualTo("2026-03-01T10:01:00Z");
+    var previous = new StatusCondition("StorageHealthy", "True", GENERATION, null, "Healthy", "");
+    assertThat(conditionAfter(previous, HEALTHY).lastTransitionTime())
+        .isEqualTo("2026-03-01T10:01:00Z");
   }
 }

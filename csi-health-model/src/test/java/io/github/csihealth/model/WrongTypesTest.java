@@ -1,5 +1,7 @@
 package io.github.csihealth.model;
 
+import static io.github.csihealth.model.TestJson.embedded;
+import static io.github.csihealth.model.TestJson.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -12,9 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,6 +42,10 @@ class WrongTypesTest {
   }
 
   static Stream<Stored> faults() {
+    return Stream.of(inPvcs(), inPods(), inCsiNodes(), inJacksonForms()).flatMap(List::stream);
+  }
+
+  private static List<Stored> inPvcs() {
     var faults = new ArrayList<Stored>();
     faults.add(claim("PVC status", "{'status': {'healthStatus': {%s}}}".formatted(FAULT)));
     faults.add(
@@ -55,12 +59,19 @@ class WrongTypesTest {
                         HealthAnnotation.CLAIM_UID))));
     faults.add(
         claim("vSphere", annotated("'volumehealth.storage.kubernetes.io/health': 'inaccessible'")));
-    faults.add(claim("csi-addons", annotated(nodeReport("a", "unhealthy", 2))));
+    faults.add(claim("csi-addons", annotated(nodeReport("a", "unhealthy", "2026-01-02"))));
     faults.add(
         claim(
             "csi-addons, after a healthy node of that name",
-            annotated(nodeReport("a", "healthy", 1) + ", " + nodeReport("b", "unhealthy", 2))));
+            annotated(
+                nodeReport("a", "healthy", "2026-01-01")
+                    + ", "
+                    + nodeReport("b", "unhealthy", "2026-01-02"))));
+    return faults;
+  }
 
+  private static List<Stored> inPods() {
+    var faults = new ArrayList<Stored>();
     for (String entries : entriesWith(FAULT, HEALTHY)) {
       faults.add(
           pod("v1.37 pod " + entries, "{'status': {'volumeHealth': %s}}".formatted(entries)));
@@ -82,15 +93,24 @@ class WrongTypesTest {
             {'status': {'volumeHealth': [{'name': 'data', %s}],
               'volumeStatuses': [{'name': 'data', 'healthStatus': {%s}}]}}"""
                 .formatted(FAULT, HEALTHY)));
+    return faults;
+  }
+
+  private static List<Stored> inCsiNodes() {
+    var faults = new ArrayList<Stored>();
     for (String entries : entriesWith(BACKEND_FAULT, "'healthConditions': []")) {
       String node = "{'spec': {'drivers': [{'name': 'data'}]}, 'status': {'storageHealth': %s}}";
       faults.add(
           new Stored(
               "CSINode " + entries,
-              json(node.formatted(entries)),
+              tree(node.formatted(entries)),
               json -> CsiNode.fromTree(json).storageHealthOf("data").isHealthy()));
     }
+    return faults;
+  }
 
+  private static List<Stored> inJacksonForms() {
+    var faults = new ArrayList<Stored>();
     faults.add(mapped(VolumeHealthStatus.class, FAULT, VolumeHealthStatus::isHealthy));
     faults.add(mapped(StorageHealthStatus.class, BACKEND_FAULT, StorageHealthStatus::isHealthy));
     faults.add(mapped(VolumeHealthReport.class, FAULT, VolumeHealthReport.HEALTHY::equals));
@@ -103,7 +123,7 @@ class WrongTypesTest {
             'podUid': 'u1', 'findings': [{'volume': 'data', 'source': 'NODE', 'severity': 'DataLoss',
               'condition': {'status': 'DataLoss', 'reason': 'DiskFailed'}}]""",
             PodStorageHealth::isHealthy));
-    return faults.stream();
+    return faults;
   }
 
   @ParameterizedTest
@@ -114,48 +134,6 @@ class WrongTypesTest {
         .isNotEmpty()
         .filteredOn(fault.readsAsHealthy)
         .isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"Degraded, DataLoss", "Frozen, DataLoss", "DataLoss, Frozen"})
-  void theConditionsOfBothEntriesOfAVolumeCount(String first, String second) {
-    String health = "'healthConditions': [{'status': '%s', 'reason': 'R'}]";
-    String v137 = "{'name': 'data', " + health + "}";
-    String v138 = "{'name': 'data', 'healthStatus': {" + health + "}}";
-
-    for (String fields :
-        List.of(
-            "'volumeHealth': [" + v137 + ", " + v137 + "]",
-            "'volumeStatuses': [" + v138 + ", " + v138 + "]",
-            "'volumeHealth': [" + v137 + "], 'volumeStatuses': [" + v138 + "]")) {
-      Pod pod = Pod.fromTree(json("{'status': {" + fields.formatted(first, second) + "}}"));
-
-      assertThat(pod.volumeHealthOf("data").conditions())
-          .as(fields)
-          .map(VolumeHealthCondition::statusText)
-          .containsExactlyInAnyOrder(first, second);
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "StorageDegraded, StorageUnreachable",
-    "Frozen, StorageDegraded",
-    "StorageDegraded, Frozen"
-  })
-  void theConditionsOfBothEntriesOfADriverCount(String first, String second) {
-    String node =
-        """
-      {'status': {'storageHealth': [
-        {'name': 'disk', 'healthConditions': [{'status': '%s', 'reason': 'R'}]},
-        {'name': 'disk', 'healthConditions': [{'status': '%s', 'reason': 'R'}]}]}}""";
-
-    assertThat(
-            CsiNode.fromTree(json(node.formatted(first, second)))
-                .storageHealthOf("disk")
-                .conditions())
-        .map(StorageHealthCondition::statusText)
-        .containsExactlyInAnyOrder(first, second);
   }
 
   @ParameterizedTest
@@ -176,58 +154,9 @@ class WrongTypesTest {
             + health.formatted("StorageDegraded")
             + "}]}}";
 
-    assertThat(Claim.fromTree(json(claim)).health().state()).isEqualTo(HealthState.UNHEALTHY);
-    assertThat(CsiNode.fromTree(json(node)).storageHealthOf("disk").state())
+    assertThat(Claim.fromTree(tree(claim)).health().state()).isEqualTo(HealthState.UNHEALTHY);
+    assertThat(CsiNode.fromTree(tree(node)).storageHealthOf("disk").state())
         .isEqualTo(HealthState.UNHEALTHY);
-  }
-
-  @Test
-  void anEntryWithoutANameHidesNoFaultOfAPodAndMakesItsOtherVolumesUnknown() {
-    String entries = "[{'name': 5, %s}, {'name': 'b', %s}]".formatted(FAULT, FAULT);
-    String annotation = embedded("{'podUid': 'u1', 'volumeHealth': %s}".formatted(entries));
-    String text =
-        """
-      {'metadata': {'uid': 'u1', 'annotations': {'%s': %s}},
-       'spec': {'volumes': [{'name': 'a', 'ephemeral': {}}, {'name': 'b', 'ephemeral': {}},
-         {'name': 'c', 'ephemeral': {}}]},
-       'status': {'volumeHealth': %s}}""";
-    Pod pod = Pod.fromTree(json(text.formatted(PodHealthAnnotation.NAME, annotation, entries)));
-
-    var expected = List.of(HealthState.UNKNOWN, HealthState.UNHEALTHY, HealthState.UNKNOWN);
-    assertThat(List.of("a", "b", "c"))
-        .map(pod::volumeHealthOf)
-        .map(Health::state)
-        .isEqualTo(expected);
-    assertThat(List.of("a", "b", "c"))
-        .map(pod.annotatedHealth()::get)
-        .map(Health::state)
-        .isEqualTo(expected);
-  }
-
-  @Test
-  void aHealthyAnnotationDoesNotHideAnUnreadableStatus() {
-    String claim =
-        """
-      {'metadata': {'annotations': {'volumehealth.storage.kubernetes.io/health': 'accessible'}},
-       'status': {'healthStatus': 5}}""";
-
-    assertThat(Claim.fromTree(json(claim)).health().state()).isEqualTo(HealthState.UNKNOWN);
-  }
-
-  @Test
-  void duplicateEntriesKeepAllConditionsAndTheLaterTime() {
-    String slow =
-        """
-        'healthConditions': [{'status': 'Degraded', 'reason': 'Slow'}],
-        'lastTransitionTime': '2025-01-01T00:00:00Z'""";
-    for (String entries : entriesWith(FAULT, slow).subList(1, 3)) {
-      Pod pod = Pod.fromTree(json("{'status': {'volumeHealth': %s}}".formatted(entries)));
-
-      assertThat(pod.volumeHealthOf("data").conditions())
-          .extracting(VolumeHealthCondition::reason)
-          .containsExactly("DiskFailed", "Slow");
-      assertThat(pod.volumeHealthOf("data").lastTransitionTime()).isEqualTo("2026-01-01T00:00:00Z");
-    }
   }
 
   /** Returns each copy of a value in which it, or one of its parts, has another type. */
@@ -258,7 +187,7 @@ class WrongTypesTest {
   private static List<JsonNode> ofOtherTypes(JsonNode value) {
     Stream<JsonNode> plain =
         Stream.of("true", "false", "0", "1.5", "''", "'text'", "[]", "[[]]", "{}")
-            .map(WrongTypesTest::json);
+            .map(TestJson::tree);
     Stream<JsonNode> wrapped =
         Stream.of(
             JSON.createArrayNode().add(value),
@@ -269,7 +198,7 @@ class WrongTypesTest {
         .toList();
   }
 
-  /** A list with the entry alone, and with a duplicate after and before it. */
+  /** Returns three JSON lists: the entry alone, and with a duplicate after and before it. */
   private static List<String> entriesWith(String health, String healthOfDuplicate) {
     String entry = "{'name': 'data', " + health + "}";
     String duplicate = "{'name': 'data', " + healthOfDuplicate + "}";
@@ -281,7 +210,7 @@ class WrongTypesTest {
   private static Stored claim(String place, String claim) {
     return new Stored(
         place,
-        json(claim),
+        tree(claim),
         json -> {
           Claim read = Claim.fromTree(json);
           return read.health().isHealthy()
@@ -292,13 +221,14 @@ class WrongTypesTest {
   private static Stored pod(String place, String pod) {
     return new Stored(
         place,
-        json(pod),
+        tree(pod),
         json -> {
           JsonNode withSpec = json.deepCopy();
           if (withSpec instanceof ObjectNode object) {
-            object.set("spec", json("{'volumes': [{'name': 'data', 'csi': {'driver': 'disk'}}]}"));
+            object.set("spec", tree("{'volumes': [{'name': 'data', 'csi': {'driver': 'disk'}}]}"));
           }
           Pod read = Pod.fromTree(withSpec);
+          // volumeHealthOf reads only the status, so it cannot see a fault in the annotation.
           boolean isHiddenFromLookup =
               json.has("status") && read.volumeHealthOf("data").isHealthy();
           return isHiddenFromLookup
@@ -309,7 +239,7 @@ class WrongTypesTest {
   private static <T> Stored mapped(Class<T> type, String fields, Predicate<T> isHealthy) {
     return new Stored(
         "Jackson form of " + type.getSimpleName(),
-        json("{" + fields + "}"),
+        tree("{" + fields + "}"),
         json -> {
           try {
             return isHealthy.test(JSON.treeToValue(json, type));
@@ -323,17 +253,9 @@ class WrongTypesTest {
     return "{'metadata': {'uid': 'u1', 'annotations': {%s}}}".formatted(annotations);
   }
 
-  private static String nodeReport(String uid, String state, int day) {
-    String report = "{'node': 'n', 'state': '%s', 'lastChecked': '2026-01-0%sT00:00:00Z'}";
+  private static String nodeReport(String uid, String state, String day) {
+    String report = "{'node': 'n', 'state': '%s', 'lastChecked': '%sT00:00:00Z'}";
     return "'csiaddons.openshift.io/volumehealth.%s': %s"
         .formatted(uid, embedded(report.formatted(state, day)));
-  }
-
-  private static String embedded(String json) {
-    return TextNode.valueOf(json(json).toString()).toString();
-  }
-
-  private static JsonNode json(String text) {
-    return JsonText.read(text.replace('\'', '"'));
   }
 }

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ConditionTest {
+/** {@link VolumeHealthCondition} and {@link StorageHealthCondition}. */
+class HealthConditionTest {
   private static final Instant TIME = Instant.parse("2026-03-01T10:00:00Z");
   private static final StorageHealthCondition BUSY =
       new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "m", READ_WRITE_MANY, BLOCK, TIME);
@@ -97,8 +98,10 @@ class ConditionTest {
         .containsExactly(INACCESSIBLE, DEGRADED, UNKNOWN);
   }
 
+  /** The volume is Block, ReadWriteOnce and ReadOnlyMany. An empty mode stands for all. */
   @ParameterizedTest
   @CsvSource({
+    // access mode, volume mode, may affect
     "               ,           , true",
     "READ_WRITE_ONCE,           , true",
     "READ_ONLY_MANY , BLOCK     , true",
@@ -112,20 +115,21 @@ class ConditionTest {
     "UNKNOWN        , FILESYSTEM, false"
   })
   void aConditionMayAffectAVolumeIfBothModesMatchWhateverItsStatus(
-      AccessMode accessMode, VolumeMode volumeMode, boolean expected) {
+      AccessMode accessMode, VolumeMode volumeMode, boolean mayAffect) {
     var accessModes = Set.of(AccessMode.READ_WRITE_ONCE, AccessMode.READ_ONLY_MANY);
-    var volume = new PersistentVolume("pv", "disk", "v1", "", false, accessModes, BLOCK);
+    var volume =
+        new PersistentVolume("pv", "disk", "v1", "", /* isBound= */ false, accessModes, BLOCK);
     for (StorageHealthStatusType status : StorageHealthStatusType.values()) {
       var condition = new StorageHealthCondition(status, "R", "", accessMode, volumeMode, null);
-      assertThat(condition.mayAffect(volume)).isEqualTo(expected);
+      assertThat(condition.mayAffect(volume)).isEqualTo(mayAffect);
     }
   }
 
-  private static VolumeHealthCondition volume(VolumeHealthStatusType status, String text) {
-    return new VolumeHealthCondition(status, "R", "", text);
+  private static VolumeHealthCondition volume(VolumeHealthStatusType status, String statusText) {
+    return new VolumeHealthCondition(status, "R", "", statusText);
   }
 
-  private static StorageHealthCondition storage(StorageHealthStatusType status, String text) {
-    return new StorageHealthCondition(status, "R", "", null, null, null, text);
+  private static StorageHealthCondition storage(StorageHealthStatusType status, String statusText) {
+    return new StorageHealthCondition(status, "R", "", null, null, null, statusText);
   }
 }

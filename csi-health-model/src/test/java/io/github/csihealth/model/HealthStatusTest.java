@@ -2,6 +2,7 @@ package io.github.csihealth.model;
 
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
+import static io.github.csihealth.model.TestJson.claimWithHealth;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
@@ -19,23 +20,22 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
-class StatusTest {
+/** {@link VolumeHealthStatus} and {@link StorageHealthStatus}. */
+class HealthStatusTest {
   private static final Instant TIME = Instant.parse("2026-03-01T10:00:00Z");
   private static final VolumeHealthCondition SLOW =
       new VolumeHealthCondition(DEGRADED, "Slow", "1");
   private static final VolumeHealthCondition DOWN =
       new VolumeHealthCondition(INACCESSIBLE, "Down", "");
 
+  /** Parses a status that has a condition with the reason "R" for each of these statuses. */
   private static VolumeHealthStatus read(String... statuses) {
-    var conditions =
-        Stream.of(statuses).map("{\"status\": \"%s\", \"reason\": \"R\"}"::formatted).toList();
-    return Claim.parse(
-            "{\"status\": {\"healthStatus\": {\"healthConditions\": " + conditions + "}}}")
-        .health();
+    var conditions = Stream.of(statuses).map("{'status': '%s', 'reason': 'R'}"::formatted).toList();
+    return claimWithHealth("{'healthConditions': " + conditions + "}").health();
   }
 
   @Test
-  void aStatusIsAMapList() {
+  void aStatusHasOneConditionForEachStatusAndReason() {
     var slower = SLOW.with("Slow", "2");
     var status = new VolumeHealthStatus(List.of(SLOW, slower), null);
     assertThat(status.conditions()).containsExactly(SLOW);
@@ -62,7 +62,13 @@ class StatusTest {
   void theFourStatesDiffer() {
     var statuses =
         List.of(read("Degraded", "Unknown"), read("Healthy", "Frozen"), read(), read("Healthy"));
-    assertThat(statuses).map(Health::state).containsExactly(HealthState.values());
+    assertThat(statuses)
+        .map(Health::state)
+        .containsExactly(
+            HealthState.UNHEALTHY,
+            HealthState.UNKNOWN,
+            HealthState.NOT_REPORTED,
+            HealthState.REPORTED_HEALTHY);
     assertThat(statuses).map(Health::isHealthy).containsExactly(false, false, true, true);
   }
 
@@ -106,9 +112,12 @@ class StatusTest {
 
   @Test
   void aStatusWithConditionsIsNotReportedHealthy() {
-    assertThat(new VolumeHealthStatus(List.of(SLOW), TIME, true).isReportedHealthy()).isFalse();
+    assertThat(
+            new VolumeHealthStatus(List.of(SLOW), TIME, /* isReportedHealthy= */ true)
+                .isReportedHealthy())
+        .isFalse();
     var busy = new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "");
-    var storage = new StorageHealthStatus(List.of(busy), true, TIME);
+    var storage = new StorageHealthStatus(List.of(busy), /* isReportedHealthy= */ true, TIME);
     assertThat(storage.isReportedHealthy()).isFalse();
     assertThat(storage.healthySince()).isNull();
     assertThat(storage.state()).isEqualTo(HealthState.UNHEALTHY);
@@ -126,6 +135,12 @@ class StatusTest {
   void aV137PodEntryCannotSayHealthy() {
     assertThat(VolumeHealthStatus.reportedHealthy(TIME).toJson("data"))
         .isEqualTo("{\"name\":\"data\",\"lastTransitionTime\":\"2026-03-01T10:00:00Z\"}");
+  }
+
+  @Test
+  void anAbsentStorageStatusIsWrittenAsItsNameAlone() {
+    assertThat(StorageHealthStatus.ABSENT.toJson("a.example.com"))
+        .isEqualTo("{\"name\":\"a.example.com\"}");
   }
 
   @Property

@@ -1,0 +1,141 @@
+package io.github.csihealth.model;
+
+import static io.github.csihealth.model.TestJson.json;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.collect.Collections2;
+import com.google.common.collect.ImmutableMap;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The health that the vSphere driver and csi-addons write into annotations of a PVC. */
+class ForeignAnnotationsTest {
+
+  private static final String VSPHERE = "volumehealth.storage.kubernetes.io/health";
+  private static final String CSI_ADDONS = "csiaddons.openshift.io/volumehealth.";
+  private static final Instant TIME = Instant.parse("2026-04-03T09:32:36Z");
+
+  /** Parses a PVC that was created at {@link #TIME}. */
+  private static Claim claim(Map<String, String> annotations) {
+    String claim = "{\"metadata\": {\"creationTimestamp\": \"%s\", \"annotations\": %s}}";
+    return Claim.parse(claim.formatted(TIME, new JsonMapper().valueToTree(annotations)));
+  }
+
+  @Test
+  void vsphereReportsAnInaccessibleVolume() {
+    Claim claim =
+        claim(
+            Map.of(
+                VSPHERE, "inaccessible", VSPHERE + "-timestamp", "Fri Apr  3 09:32:36 UTC 2026"));
+    assertThat(claim.place()).isEqualTo(HealthPlace.VSPHERE);
+    assertThat(claim.health().lastTransitionTime()).isEqualTo(TIME);
+    assertThat(claim.health().conditions())
+        .containsExactly(new VolumeHealthCondition(INACCESSIBLE, "VolumeInaccessible", ""));
+    assertThat(claim.problems()).isEmpty();
+  }
+
+  @Test
+  void vsphereReportsAnAccessibleVolume() {
+    Claim claim = claim(Map.of(VSPHERE, "accessible"));
+    assertThat(claim.health().conditions()).isEmpty();
+    assertThat(claim.problems()).isEmpty();
+  }
+
+  @Test
+  void anOddVsphereValueIsUnknownAndAnOddTimeIsAnotherProblem() {
+    Claim claim = claim(Map.of(VSPHERE, "odd", VSPHERE + "-timestamp", "now"));
+    assertThat(claim.health().conditions().get(0).status()).isEqualTo(UNKNOWN);
+    assertThat(claim.problems()).hasSize(2);
+  }
+
+  @Test
+  void csiAddonsReportsAreKeptByNodeAndApartFromThePvcHealth() {
+    Claim claim =
+        claim(
+            Map.of(
+                CSI_ADDONS + "6aed389b",
+                "{\"state\": \"unhealthy\", \"since\": \"2026-04-03T09:32:36Z\", \"node\": \"n1\"}",
+                CSI_ADDONS + "7c4f36ac",
+                "{\"state\": \"healthy\", \"node\": \"n2\"}",
+                CSI_ADDONS + "8d5f",
+                "{\"state\": \"odd\"}"));
+    assertThat(claim.health()).isEqualTo(VolumeHealthStatus.ABSENT);
+    assertThat(claim.place()).isEqualTo(HealthPlace.NONE);
+    assertThat(claim.nodeHealth()).containsOnlyKeys("n1", "n2", "8d5f");
+    assertThat(claim.nodeHealth().get("n1"))
+        .isEqualTo(new VolumeHealthStatus(List.of(VolumeHealthCondition.abnormal("")), TIME));
+    assertThat(claim.nodeHealth().get("n2").conditions()).isEmpty();
+    assertThat(claim.nodeHealth().get("8d5f").conditions().get(0).status()).isEqualTo(UNKNOWN);
+  }
+
+  @Test
+  void thirdPartyAnnotationsMayHaveComeWithACopy() {
+    var vsphere = Map.of(VSPHERE, "inaccessible");
+    var csiAddons = Map.of(CSI_ADDONS + "1", "{\"state\": \"unhealthy\"}");
+    assertThat(claim(vsphere).healthNotBefore()).isEqualTo(TIME);
+    assertThat(claim(csiAddons).healthNotBefore()).isEqualTo(TIME);
+  }
+
+  @Test
+  void ofTwoReportsOfARecreatedNodeTheLaterCounts() {
+    String report = "{\"node\": \"n1\", \"state\": \"%s\", \"lastChecked\": \"%s\"}";
+    String earlier = report.formatted("unhealthy", TIME.minusSeconds(1));
+    String later = report.formatted("healthy", TIME);
+    for (var annotations :
+        List.of(
+            ImmutableMap.of(CSI_ADDONS + "1", earlier, CSI_ADDONS + "2", later),
+            ImmutableMap.of(CSI_ADDONS + "1", later, CSI_ADDONS + "2", earlier))) {
+      Claim claim = claim(annotations);
+      assertThat(claim.nodeHealth())
+          .isEqualTo(Map.of("n1", VolumeHealthStatus.reportedHealthy(null)));
+      assertThat(claim.nodeLastChecked()).isEqualTo(Map.of("n1", TIME));
+    }
+  }
+
+  @Test
+  void aNodeThatGivesNoTimeHasNoLastCheck() {
+    Claim claim = claim(Map.of(CSI_ADDONS + "1", "{\"state\": \"healthy\"}"));
+    assertThat(claim.nodeLastChecked()).isEmpty();
+  }
+
+  /** In any order, three reports name the same node: the two of a row, and a fault of January 1. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          # state   | its lastChecked        | a healthy report's     | node is healthy
+          unhealthy | "yesterday"            | "2026-01-02T00:00:00Z" | false
+          unhealthy | "2026-13-01T00:00:00Z" | "2026-01-02T00:00:00Z" | false
+          unhealthy | 5                      | "2026-01-02T00:00:00Z" | false
+          unhealthy | "yesterday"            | "today"                | false
+          healthy   | "yesterday"            | "today"                | false
+          healthy   | "yesterday"            | "2026-01-02T00:00:00Z" | true
+          unhealthy | null                   | "2026-01-02T00:00:00Z" | true
+          unhealthy | "0001-01-01T00:00:00Z" | "2026-01-02T00:00:00Z" | true
+          """)
+  void aFaultCountsIfAnUnreadableTimeMayMakeItTheLatestReport(
+      String state, String lastChecked, String healthyLastChecked, boolean isHealthy) {
+    String report = json("{'node': 'n1', 'state': '%s', 'lastChecked': %s}");
+    List<String> reports =
+        List.of(
+            report.formatted("unhealthy", json("'2026-01-01T00:00:00Z'")),
+            report.formatted(state, lastChecked),
+            report.formatted("healthy", healthyLastChecked));
+    for (List<String> order : Collections2.permutations(reports)) {
+      var annotations = new LinkedHashMap<String, String>();
+      order.forEach(each -> annotations.put(CSI_ADDONS + annotations.size(), each));
+      assertThat(claim(annotations).nodeHealth().get("n1").isHealthy())
+          .as("%s", order)
+          .isEqualTo(isHealthy);
+    }
+  }
+}
