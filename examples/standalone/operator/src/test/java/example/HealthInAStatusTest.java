@@ -94,7 +94,7 @@ class HealthInAStatusTest {
               backend,
               VolumeHealthReport.UNKNOWN,
               new WorkloadHealth(Map.of("db-0", storage), THEN)
-                  .toCondition("StorageHealthy", 1, null));
+                  .toCondition("StorageHealthy", /* generation= */ 1, /* previous= */ null));
       report.setStatus(status);
       api.resource(report).updateStatus();
       assertEquals(status, api.resource(report).get().getStatus());

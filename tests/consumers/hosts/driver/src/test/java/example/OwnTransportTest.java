@@ -10,10 +10,11 @@ import org.junit.jupiter.api.Test;
 class OwnTransportTest {
   @Test
   void grpcStillChoosesTheTransportOfTheHost() {
-    FakeDriver.start().close();
+    FakeDriver.start().close(); // The testkit has an embedded transport of its own.
     var server = ServerBuilder.forPort(0);
     assertTrue(server.getClass().getName().startsWith("io.grpc.netty."));
     server.build().shutdownNow();
+    // Building is the check, because it throws without a usable transport. Nothing connects.
     ManagedChannelBuilder.forAddress("127.0.0.1", 1).usePlaintext().build().shutdownNow();
   }
 }

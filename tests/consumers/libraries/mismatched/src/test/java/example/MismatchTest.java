@@ -23,9 +23,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** With jars whose versions do not fit, the first call into the library says what to change. */
 class MismatchTest {
   @ParameterizedTest
   @CsvSource({
+    // call, jars that go first on the class path, what the message names, its cure
     "driver, protobuf-java-3.24.0, protobuf-java-3.24.0.jar, protobuf-java 3.25",
     "service, protobuf-java-3.24.0, protobuf-java-3.24.0.jar, protobuf-java 3.25",
     "poller, protobuf-java-3.24.0, protobuf-java-3.24.0.jar, protobuf-java 3.25",
@@ -40,13 +42,14 @@ class MismatchTest {
     "driver, grpc-core-1.79.0 grpc-netty-1.79.0 netty-codec-http2-4.2.15.Final, http2-4.2.15, netty-bom",
     "socket, grpc-core-1.79.0, grpc-api-, Add io.grpc:grpc-netty-shaded"
   })
-  void theFirstCallNamesTheJarAndTheCure(String call, String jars, String jar, String cure)
-      throws Exception {
+  void theFirstCallNamesTheJarAndTheCure(
+      String call, String oldJars, String namedInMessage, String cure) throws Exception {
     var classPath = new ArrayList<URL>();
-    for (String name : jars.split(" ")) {
+    for (String name : oldJars.split(" ")) {
       classPath.add(Path.of("target/dependency", name + ".jar").toUri().toURL());
     }
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+      // With the testkit, a socket would fall back on the transport that is embedded there.
       if (!call.equals("socket") || !entry.contains("csi-health-testkit")) {
         classPath.add(Path.of(entry).toUri().toURL());
       }
@@ -60,7 +63,7 @@ class MismatchTest {
                   .getConstructor(String.class)
                   .newInstance(call);
       String message = assertThrows(RuntimeException.class, first::run).getMessage();
-      assertTrue(message.contains(jar) && message.contains(cure), message);
+      assertTrue(message.contains(namedInMessage) && message.contains(cure), message);
     }
   }
 

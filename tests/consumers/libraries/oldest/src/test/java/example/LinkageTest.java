@@ -13,7 +13,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Resolves each reference in the published jars against the libraries on this class path. */
+/**
+ * Resolves each reference in the published jars against the libraries on this class path. {@code
+ * invoker.properties} runs each test with the oldest version of gRPC that its classes support.
+ */
 class LinkageTest {
   private static final JavaClasses PUBLISHED =
       new ClassFileImporter()
@@ -56,14 +59,16 @@ class LinkageTest {
         "io\\.grpc\\.[A-Z].*|com\\.google\\.common\\..*");
   }
 
-  private static void assertLinks(Predicate<JavaClass> origins, String targets) {
+  private static void assertLinks(Predicate<JavaClass> origins, String targetPattern) {
     List<JavaClass> classes = PUBLISHED.stream().filter(origins).toList();
     assertThat(classes).hasSizeGreaterThan(100);
     var broken = new ArrayList<String>();
     for (JavaClass type : classes) {
       for (JavaAccess<?> access : type.getAccessesFromSelf()) {
         JavaClass owner = access.getTargetOwner();
-        if (!owner.isArray() && owner.getName().matches(targets) && !resolves(access.getTarget())) {
+        if (!owner.isArray()
+            && owner.getName().matches(targetPattern)
+            && !resolves(access.getTarget())) {
           broken.add(access.getDescription());
         }
       }

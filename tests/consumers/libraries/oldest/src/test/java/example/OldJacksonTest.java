@@ -106,18 +106,19 @@ class OldJacksonTest {
              "template": {"metadata": {"labels": {"app": "db"}}, "spec": {"containers": [{"name": "db", "image": "db"}]}},
              "volumeClaimTemplates": [{"metadata": {"name": "data"},
                "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}]}}""");
+      // Each sync runs each controller once, and a pod needs several of them in turn.
       cluster.sync().sync().sync();
       Claim old = server.claim("shop", "data-db-0");
       cluster.monitor().report("shop", "data-db-0", DATA_LOSS, "DiskFailed");
 
-      replace(old, cluster);
+      reconcileUntilReplaced(old, cluster);
 
       assertThat(server.claim("shop", "data-db-0").volumeName()).isNotIn("", old.volumeName());
       assertThat(cluster.destroyedVolumes()).isEmpty();
     }
   }
 
-  private void replace(Claim old, FakeCluster cluster) throws Exception {
+  private void reconcileUntilReplaced(Claim old, FakeCluster cluster) throws Exception {
     var safe = new Decision(Decision.Reason.SAFE, "", Optional.empty());
     var healthy = new Decision(Decision.Reason.NOT_FAILED, "", Optional.empty());
     try (var watcher =
@@ -131,10 +132,13 @@ class OldJacksonTest {
         Thread.sleep(50);
         clock.advance(Duration.ofSeconds(5));
         cluster.sync();
-        Decision decision =
-            server.list("persistentvolumeclaims").toString().contains(old.volumeName())
-                ? safe
-                : healthy;
+        boolean hasOldPvc =
+            server
+                .get("persistentvolumeclaims", "shop", "data-db-0")
+                .map(Claim::parse)
+                .filter(claim -> claim.uid().equals(old.uid()))
+                .isPresent();
+        Decision decision = hasOldPvc ? safe : healthy;
         step = replacer.reconcile("shop", "data-db-0", () -> decision);
       } while (step.kind() != ReplacementStep.Kind.FINISHED);
     }

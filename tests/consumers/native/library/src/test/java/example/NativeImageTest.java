@@ -52,44 +52,45 @@ class NativeImageTest {
     }
   }
 
-  private String sameOutputOf(String arguments) throws Exception {
+  /** Runs the program on a JVM and as a binary, and returns the output of both. */
+  private String assertSameOutputOf(String arguments) throws Exception {
     String expected = run(JVM + arguments);
     assertThat(run(BINARY + arguments)).isEqualTo(expected).doesNotContain("FAILED");
     return expected;
   }
 
   @Test
-  void jsonAndYaml() throws Exception {
-    assertThat(sameOutputOf("json")).contains("\"status\":\"DataLoss\"");
+  void jsonAndYamlAreReadAndWritten() throws Exception {
+    assertThat(assertSameOutputOf("json")).contains("\"status\":\"DataLoss\"");
   }
 
   @Test
-  void printedAndRedactedMessages() throws Exception {
-    assertThat(sameOutputOf("messages")).contains("secrets: ***");
+  void messagesArePrintedWithoutSecrets() throws Exception {
+    assertThat(assertSameOutputOf("messages")).contains("secrets: ***");
   }
 
   @Test
-  void aDirectRead() throws Exception {
+  void aDeviceIsReadDirectly() throws Exception {
     run("truncate --size=16M disk");
     String device = run("losetup --find --show disk").strip();
     try {
-      assertThat(sameOutputOf("device " + device)).contains("REPORTED_HEALTHY");
+      assertThat(assertSameOutputOf("device " + device)).contains("REPORTED_HEALTHY");
     } finally {
       run("losetup --detach " + device);
     }
   }
 
   @Test
-  void aPoll() throws Exception {
+  void aDriverIsPolled() throws Exception {
     try (var driver = FakeDriver.start()) {
       driver.setHealth("vol-1", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", ""));
-      assertThat(sameOutputOf("poll " + driver.endpoint())).contains("Degraded/Slow");
+      assertThat(assertSameOutputOf("poll " + driver.endpoint())).contains("Degraded/Slow");
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"fabric8-jdk", "fabric8-okhttp", "official"})
-  void eachClient(String client) throws Exception {
+  void eachKubernetesClientWorks(String client) throws Exception {
     assertThat(onANewServer(BINARY + client))
         .isEqualTo(onANewServer(JVM + client))
         .contains("Inaccessible/Offline", "version=");

@@ -31,30 +31,38 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The driver template, on a storage system whose inventory is incomplete or slow. */
 @Timeout(600)
-class DiskInventoryTest implements DiskDriver.Backend {
+class DiskInventoryTest {
   private static final VolumeHealthReport OFFLINE =
       VolumeHealthReport.of(new VolumeHealthCondition(INACCESSIBLE, "Offline", ""));
 
   private final Map<String, VolumeHealthReport> disks =
       new ConcurrentHashMap<>(Map.of("a", OFFLINE, "b", HEALTHY));
+
+  /** The volumes that the driver knows to have created. It reads this very set. */
   private final Set<String> created = new HashSet<>(disks.keySet());
-  private final DiskDriver driver = new DiskDriver(this, created);
+
+  private final DiskDriver driver = new DiskDriver(new FakeBackend(), created);
   private Supplier<Map<String, VolumeHealthReport>> inventory = Map::of;
+
+  /** What happens concurrently, while the backend looks up one disk. */
   private Runnable duringLookup = () -> {};
+
   @TempDir private Path folder;
 
-  @Override
-  public Map<String, VolumeHealthReport> disks() {
-    return inventory.get();
-  }
-
-  @Override
-  public Optional<VolumeHealthReport> disk(String id) throws IOException {
-    if (id.equals("unreachable")) {
-      throw new IOException("its array is down");
+  private final class FakeBackend implements DiskDriver.Backend {
+    @Override
+    public Map<String, VolumeHealthReport> disks() {
+      return inventory.get();
     }
-    duringLookup.run();
-    return Optional.ofNullable(disks.get(id));
+
+    @Override
+    public Optional<VolumeHealthReport> disk(String id) throws IOException {
+      if (id.equals("unreachable")) {
+        throw new IOException("its array is down");
+      }
+      duringLookup.run();
+      return Optional.ofNullable(disks.get(id));
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package example;
 
+import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +25,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -77,7 +77,7 @@ class MyControllerOnAClusterTest {
   @Test
   void itSurvivesAVendorOutageAnApiServerRestartAndAKilledLeader() throws Exception {
     try (var server = new KubeApiServer()) {
-      server.start(true);
+      server.start(/* volumeHealth= */ true);
       try (var client =
           new KubernetesClientBuilder()
               .withConfig(Config.fromKubeconfig(server.kubeconfig()))
@@ -87,44 +87,60 @@ class MyControllerOnAClusterTest {
         Path vendor = Files.writeString(folder.resolve("vendor.json"), "{\"vol-1\": \"offline\"}");
         Replica first = start(kubeconfig, vendor);
         Replica second = start(kubeconfig, vendor);
-        await("health is stored", () -> health().equals("[Inaccessible/Offline]") && isFresh());
-        await("it has a metric", () -> leader().metrics().contains("status=\"Inaccessible\"} 1"));
+        eventually(
+            "health is stored", () -> health().equals("[Inaccessible/Offline]") && isFresh());
+        eventually(
+            "it has a metric", () -> leader().metrics().contains("status=\"Inaccessible\"} 1"));
         assertThat(first.leads() && second.leads()).isFalse();
 
-        Files.delete(vendor);
-        await("the outage is logged", () -> leader().output().contains("health poll failed"));
-        await("the vendor's outage ends the freshness", () -> !isFresh());
-        assertThat(health()).isEqualTo("[Inaccessible/Offline]");
-
-        Replica before = leader();
-        server.kill();
-        Files.writeString(vendor, "{\"vol-1\": \"rebuilding\"}");
-        await("the leader gives up", () -> !before.leads());
-        server.start(true);
-        await("it goes on", () -> health().equals("[Degraded/Rebuilding]") && isFresh());
-        assertThat(replicas).allMatch(replica -> replica.process.isAlive());
-
-        leader().process.destroyForcibly().onExit().join();
-        Files.writeString(vendor, "{\"vol-1\": \"online\"}");
-        await("the standby takes over", () -> health().equals("[]") && isFresh());
-        await(
-            "the recovery has an Event",
-            () -> admin.raw("/api/v1/events").contains("VolumeHealthRecovered"));
-
-        Process last = leader().process;
-        last.destroy();
-        last.waitFor();
-        assertThat(isFresh()).as("after SIGTERM").isFalse();
-        var leases = admin.leases().inNamespace("storage");
-        assertThat(
-                leases
-                    .withName("external-health-monitor-leader-csi-vendor-com")
-                    .get()
-                    .getSpec()
-                    .getHolderIdentity())
-            .isNull();
+        assertAVendorOutageKeepsTheFault(vendor);
+        assertItSurvivesAnApiServerRestart(server, vendor);
+        assertTheStandbyReplacesAKilledLeader(vendor);
+        assertSigtermEndsFreshnessAndReleasesTheLease();
       }
     }
+  }
+
+  private void assertAVendorOutageKeepsTheFault(Path vendor) throws Exception {
+    Files.delete(vendor);
+    eventually("the outage is logged", () -> leader().output().contains("health poll failed"));
+    eventually("the vendor's outage ends the freshness", () -> !isFresh());
+    assertThat(health()).isEqualTo("[Inaccessible/Offline]");
+  }
+
+  private void assertItSurvivesAnApiServerRestart(KubeApiServer server, Path vendor)
+      throws Exception {
+    Replica before = leader();
+    server.kill();
+    Files.writeString(vendor, "{\"vol-1\": \"rebuilding\"}");
+    eventually("the leader gives up", () -> !before.leads());
+    server.start(/* volumeHealth= */ true);
+    eventually("it goes on", () -> health().equals("[Degraded/Rebuilding]") && isFresh());
+    assertThat(replicas).allMatch(replica -> replica.process.isAlive());
+  }
+
+  private void assertTheStandbyReplacesAKilledLeader(Path vendor) throws Exception {
+    leader().process.destroyForcibly().onExit().join();
+    Files.writeString(vendor, "{\"vol-1\": \"online\"}");
+    eventually("the standby takes over", () -> health().equals("[]") && isFresh());
+    eventually(
+        "the recovery has an Event",
+        () -> admin.raw("/api/v1/events").contains("VolumeHealthRecovered"));
+  }
+
+  private void assertSigtermEndsFreshnessAndReleasesTheLease() throws Exception {
+    Process last = leader().process;
+    last.destroy();
+    last.waitFor();
+    assertThat(isFresh()).as("after SIGTERM").isFalse();
+    var leases = admin.leases().inNamespace("storage");
+    assertThat(
+            leases
+                .withName("external-health-monitor-leader-csi-vendor-com")
+                .get()
+                .getSpec()
+                .getHolderIdentity())
+        .isNull();
   }
 
   /** Returns the kubeconfig of the controller's service account. */
@@ -208,13 +224,5 @@ class MyControllerOnAClusterTest {
             Set.of("storage"),
             Instant.now())
         == Freshness.FRESH;
-  }
-
-  private static void await(String what, BooleanSupplier isSo) throws InterruptedException {
-    Instant end = Instant.now().plusSeconds(120);
-    while (!isSo.getAsBoolean()) {
-      assertThat(Instant.now()).as(what).isBefore(end);
-      Thread.sleep(200);
-    }
   }
 }

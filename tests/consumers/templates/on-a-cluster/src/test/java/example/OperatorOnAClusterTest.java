@@ -143,11 +143,37 @@ class OperatorOnAClusterTest {
   }
 
   @Test
-  void alsoInOneNamespaceAndBesideAWriterLikeUpstreamsSidecar() throws Exception {
+  void aFailedDiskIsReplacedInOneNamespaceBesideAWriterLikeUpstreamsSidecar() throws Exception {
     namespace = "shop";
     apply("apiVersion: v1\nkind: Namespace\nmetadata: {name: shop}");
     String kubeconfig =
         cluster.kubeconfig("database-operator-volumes", OPERATOR.resolve("rbac-volumes.yaml"));
+    grantTheClusterRoleOnlyInShop();
+    createVolumeInAnotherNamespace();
+    startOperator(kubeconfig, Map.of("WATCH_NAMESPACE", "shop", "TRUSTED_DRIVER", DRIVER));
+    createDatabase("witness"); // It stays healthy.
+    createDatabase("db");
+    Claim failed = claim();
+
+    // The stored time stays younger than replaceAfterSeconds until the replacement begins.
+    var polls = Executors.newSingleThreadScheduledExecutor();
+    try {
+      var writer =
+          polls.scheduleWithFixedDelay(() -> writeAsUpstream(failed), 0, 3, TimeUnit.SECONDS);
+      cluster.await(() -> hasReason("db", "DiskFailure"));
+      cluster.await(writer::isDone); // Its next write fails once the old PVC is gone.
+      assertThat(admin.raw("/api/v1/namespaces/shop/events"))
+          .as("only the replacement has ended the writer")
+          .contains("ReplacingVolume");
+      cluster.await(() -> hasReason("db", "Healthy"));
+    } finally {
+      polls.shutdownNow();
+    }
+    assertWasReplaced(failed);
+  }
+
+  /** Turns the ClusterRole, the first document of rbac.yaml, into a Role, and binds that. */
+  private static void grantTheClusterRoleOnlyInShop() throws Exception {
     apply(
         Files.readString(OPERATOR.resolve("rbac.yaml"))
             .split("---")[0]
@@ -161,27 +187,6 @@ class OperatorOnAClusterTest {
         roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: database-operator}
         subjects: [{kind: ServiceAccount, namespace: kube-system, name: database-operator-volumes}]
         """);
-    createVolumeInAnotherNamespace();
-    startOperator(kubeconfig, Map.of("WATCH_NAMESPACE", "shop", "TRUSTED_DRIVER", DRIVER));
-    createDatabase("witness");
-    createDatabase("db");
-    Claim failed = claim();
-
-    // The stored time stays younger than replaceAfterSeconds until the replacement begins.
-    var polls = Executors.newSingleThreadScheduledExecutor();
-    try {
-      var writer =
-          polls.scheduleWithFixedDelay(() -> writeAsUpstream(failed), 0, 3, TimeUnit.SECONDS);
-      cluster.await(() -> hasReason("db", "DiskFailure"));
-      cluster.await(writer::isDone);
-      assertThat(admin.raw("/api/v1/namespaces/shop/events"))
-          .as("only the replacement has ended the writer")
-          .contains("ReplacingVolume");
-      cluster.await(() -> hasReason("db", "Healthy"));
-    } finally {
-      polls.shutdownNow();
-    }
-    assertWasReplaced(failed);
   }
 
   /** The operator sees its PV, but has no permission to read its PVC. */

@@ -75,6 +75,7 @@ class OperatorPropertyTest {
     };
   }
 
+  /** Takes each replacement for safe, so that only the replacer itself protects the data. */
   private static StorageHealth reckless(HealthWatcher watcher) {
     var safe = new Decision(Reason.SAFE, "", Optional.empty());
     return new StorageHealth(watcher) {

@@ -70,7 +70,7 @@ class ReadmesTest {
   @AfterEach
   void stopPrograms() {
     template.stopPrograms();
-    assertThat(template.commands).as("the commands that did not run").isExhausted();
+    template.assertAllCommandsWereTaken();
   }
 
   /** To the operator, the failed volume of an earlier test would look like an outage. */
@@ -82,16 +82,16 @@ class ReadmesTest {
   }
 
   @Test
-  void reader() throws Exception {
-    build("reader");
+  void theReaderBuilds() throws Exception {
+    copyAndBuild("reader");
   }
 
   @Test
-  void driver() throws Exception {
-    assertThat(build("driver")).doesNotContain("\tat ");
-    String command = template.commands.next();
-    Program driver = start(command, "listening on");
-    assertThat(template.start(command, "").exitsWith(1))
+  void theDriverConformsAndServesTheSidecar() throws Exception {
+    assertThat(copyAndBuild("driver")).doesNotContain("\tat ");
+    String command = template.takeCommand("example.DiskDriver");
+    Program driver = startUntilItPrints(command, "listening on");
+    assertThat(template.start(command, /* kubeconfig= */ "").exitsWith(1))
         .as("a second replica")
         .contains("csi.sock");
     assertThat(
@@ -99,12 +99,13 @@ class ReadmesTest {
                 "csi-sanity --csi.endpoint=unix://$PWD/csi.sock --csi.mountdir=$PWD/mount --csi.stagingdir=$PWD/staging"
                     + " --ginkgo.focus='Identity Service' --ginkgo.no-color"))
         .contains("3 Passed | 0 Failed");
-    assertThat(run(template.commands.next())).contains("Inaccessible/Offline");
-    assertThat(run(template.commands.next())).contains("The driver conforms");
+    assertThat(run(template.takeCommand("disk-1=offline"))).contains("Inaccessible/Offline");
+    assertThat(run(template.takeCommand("--inject"))).contains("The driver conforms");
 
     bind("disk", "disk.example.com", "disk-1");
     run("echo disk-2=online >disks.properties");
-    Program sidecar = start(template.commands.next(), "with a poll every 10 s");
+    Program sidecar =
+        startUntilItPrints(template.takeCommand("health-monitor.jar"), "with a poll every 10 s");
     awaitHealth("disk", "Inaccessible/VolumeNotFound");
     run("rm disks.properties");
     awaitOutput(sidecar, "UNAVAILABLE: cannot read the disks");
@@ -114,14 +115,15 @@ class ReadmesTest {
   }
 
   @Test
-  void controller() throws Exception {
-    build("controller");
-    run(template.commands.next());
-    assertMonitorsSafely("controller", template.commands.next());
+  void theControllerMonitorsAndItsDeploymentIsAdmitted() throws Exception {
+    copyAndBuild("controller");
+    run(template.takeCommand("offline"));
+    assertMonitorsSafely("controller", template.takeCommand("MyController"));
 
-    String imageCommands = template.commands.next(); // The end-to-end tests build the image.
+    // The end-to-end tests build the image.
+    String imageCommands = template.takeCommand("docker build");
     run("kubectl label namespace storage pod-security.kubernetes.io/enforce=restricted");
-    assertThat(run(template.commands.next())).doesNotContain("Warning");
+    assertThat(run(template.takeCommand("kubectl apply"))).doesNotContain("Warning");
     var deployment =
         admin.apps().deployments().inNamespace("storage").withName("my-controller").get().getSpec();
     PodSpec spec = deployment.getTemplate().getSpec();
@@ -142,13 +144,13 @@ class ReadmesTest {
   }
 
   @Test
-  void spring() throws Exception {
-    build("spring");
-    run(template.commands.next());
-    String command = template.commands.next();
+  void theSpringApplicationMonitorsAndHasProbes() throws Exception {
+    copyAndBuild("spring");
+    run(template.takeCommand("offline"));
+    String command = template.takeCommand("java -jar");
     assertMonitorsSafely("spring", command);
 
-    Program ready = start(command, "Started Application");
+    Program ready = startUntilItPrints(command, "Started Application");
     cluster.await(() -> ready.statusOf("/actuator/health/readiness") == 200);
     assertThat(ready.statusOf("/actuator/prometheus")).isEqualTo(200);
     ready.terminate();
@@ -162,13 +164,14 @@ class ReadmesTest {
     }
   }
 
+  /** Checks missing permissions, a failover during an outage of the vendor, and a recovery. */
   private void assertMonitorsSafely(String claim, String command) throws Exception {
     assertThat(template.start(command, readOnly).exitsWith(1)).contains("no permission to patch");
 
     bind(claim, "csi.vendor.com", "vol-1");
-    Program leader = start(command, "which is this replica");
+    Program leader = startUntilItPrints(command, "which is this replica");
     awaitHealth(claim, "Inaccessible/Offline");
-    Program standby = start(command, "is held by");
+    Program standby = startUntilItPrints(command, "is held by");
     assertThat(standby.output()).doesNotContain("which is this replica");
 
     run("rm volumes.json");
@@ -183,24 +186,29 @@ class ReadmesTest {
     assertThat(lease.get().getSpec().getHolderIdentity()).isNull();
     assertThat(claim(claim).health().isHealthy()).isFalse();
 
-    run(template.commands.next());
-    Program clearing = start(command, "which is this replica");
+    run(template.takeCommand("online"));
+    Program clearing = startUntilItPrints(command, "which is this replica");
     cluster.await(() -> claim(claim).health().isHealthy());
     clearing.terminate();
   }
 
   @Test
-  void operator() throws Exception {
-    build("operator");
-    run(template.commands.next());
-    String command = template.commands.next();
+  void theOperatorReplacesAFailedVolume() throws Exception {
+    copyAndBuild("operator");
+    run(template.takeCommand("kubectl apply"));
+    String command = template.takeCommand("example.DatabaseReconciler");
     assertThat(template.start(command, readOnly).exitsWith(1)).contains("databases", "forbidden");
 
     run("kubectl get namespace storage || kubectl create namespace storage");
-    List<Program> replicas = List.of(start(command, "started"), start(command, "started"));
+    List<Program> replicas =
+        List.of(startUntilItPrints(command, "started"), startUntilItPrints(command, "started"));
     run(
         "kubectl -n default apply -f - <<END\n%sEND"
-            .formatted(template.blocks("yaml").get(0).replace("300", "5")));
+            .formatted(
+                template
+                    .blocks("yaml")
+                    .get(0)
+                    .replace("replaceAfterSeconds: 300", "replaceAfterSeconds: 5")));
     awaitCondition("NoHeartbeat");
 
     var faults = new ConcurrentHashMap<String, VolumeHealthReport>();
@@ -233,9 +241,9 @@ class ReadmesTest {
         () -> admin.raw("/apis/example.com/v1/databases").contains("\"reason\":\"" + reason + '"'));
   }
 
-  private String build(String name) throws Exception {
+  private String copyAndBuild(String name) throws Exception {
     template = new TemplateCopy(name, folder);
-    String output = run(template.commands.next());
+    String output = run(template.takeCommand("mvn package"));
     assertThat(output).containsPattern("Tests run: [1-9]");
     return output;
   }
@@ -244,7 +252,7 @@ class ReadmesTest {
     return template.start(script, cluster.kubeconfig()).exitsWith(0);
   }
 
-  private Program start(String script, String expectedOutput) throws Exception {
+  private Program startUntilItPrints(String script, String expectedOutput) throws Exception {
     Program program = template.start(script, cluster.kubeconfig());
     awaitOutput(program, expectedOutput);
     return program;

@@ -10,7 +10,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -40,14 +39,14 @@ final class TemplateCopy {
 
     void terminate() throws InterruptedException {
       process.destroy();
-      exitsWith(143);
+      exitsWith(143); // 128 + SIGTERM
     }
   }
 
   final Path folder;
 
-  /** The README's blocks of shell commands. */
-  final Iterator<String> commands;
+  /** The README's blocks of shell commands that no test has taken yet. */
+  private final List<String> unusedCommands;
 
   private final List<Program> programs = new ArrayList<>();
 
@@ -59,7 +58,22 @@ final class TemplateCopy {
         Files.copy(file, folder.resolve(template.relativize(file)));
       }
     }
-    commands = blocks("sh").iterator();
+    unusedCommands = new ArrayList<>(blocks("sh"));
+  }
+
+  /** Takes the README's first unused block of shell commands that contains this text. */
+  String takeCommand(String text) {
+    for (String command : unusedCommands) {
+      if (command.contains(text)) {
+        unusedCommands.remove(command);
+        return command;
+      }
+    }
+    throw new AssertionError("no unused block of the README contains: " + text);
+  }
+
+  void assertAllCommandsWereTaken() {
+    assertThat(unusedCommands).as("the commands that did not run").isEmpty();
   }
 
   List<String> blocks(String language) throws IOException {

@@ -5,6 +5,6 @@ import io.github.csihealth.csi.unix.internal.netty.NettyTransport;
 /** The transport for {@code grpc-netty}. */
 public class NettyInteropTest extends UnixInterop {
   public NettyInteropTest() {
-    super(new NettyTransport("interop", 2));
+    super(new NettyTransport("interop", /* threads= */ 2));
   }
 }
