@@ -24,6 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(OS.LINUX)
 @Tag("slow")
 class NightlyScriptTest {
+  private static final int SUCCESS = 0;
+  private static final int A_STEP_FAILED = 1;
+  private static final int USAGE_ERROR = 2;
+
   @TempDir private Path copy;
 
   @BeforeEach
@@ -32,10 +36,12 @@ class NightlyScriptTest {
     Files.copy(ROOT.resolve(".ci/nightly"), ci.resolve("nightly"));
     Files.copy(ROOT.resolve(".ci/steps"), ci.resolve("steps"));
     Files.writeString(ci.resolve("released/commits"), "old\nnew\n");
+    // Steps that run .ci/test pass, as poller-1 does. Those that run mvn fail, as controllers does.
     Files.createSymbolicLink(ci.resolve("test"), Path.of("/bin/true"));
     Files.createSymbolicLink(ci.resolve("mvn"), Path.of("/bin/false"));
   }
 
+  /** Asserts the exit code, and returns the output without durations and padding. */
   private String run(String arguments, int exitCode) throws Exception {
     Process script =
         new ProcessBuilder("sh", "-c", "PATH=$PWD/.ci:$PATH bash .ci/nightly " + arguments)
@@ -49,7 +55,7 @@ class NightlyScriptTest {
 
   @Test
   void itGoesOnAfterAFailureAndRunsNoStepWithoutWhatItNeeds() throws Exception {
-    assertThat(run("controllers poller-1 javadoc api", 1))
+    assertThat(run("controllers poller-1 javadoc api", A_STEP_FAILED))
         .containsSubsequence(
             "FAILED controllers", "passed poller-1", "NOT RUN javadoc", "NOT RUN api")
         .contains("NOT RUN api: because 'build jars' failed")
@@ -58,13 +64,14 @@ class NightlyScriptTest {
 
   @Test
   void itContinuesFromAStep() throws Exception {
-    assertThat(run("--from poller-2 controllers poller-2 poller-3", 0))
+    // The step controllers, which would fail, comes before poller-2.
+    assertThat(run("--from poller-2 controllers poller-2 poller-3", SUCCESS))
         .contains("all passed", "passed poller-2", "passed poller-3");
   }
 
   @Test
   void itListsTheNewestReleaseFirst() throws Exception {
-    assertThat(run("--list --percent 5", 0))
+    assertThat(run("--list --percent 5", SUCCESS))
         .startsWith("checks standalone-new")
         .contains("baselines examples-old", " 5000 simulated")
         .containsOnlyOnce("examples-new");
@@ -81,6 +88,7 @@ class NightlyScriptTest {
     }
     String script = Files.readString(ROOT.resolve(".ci/nightly"));
     String mutationProfile = Files.readString(ROOT.resolve("csi-health-testkit/pom.xml"));
+    // A class may also run under PIT, which the script starts with a profile of that POM.
     List<String> named = List.of((script + mutationProfile).split("\\W+"));
 
     assertThat(tagged).isNotEmpty();
@@ -93,6 +101,8 @@ class NightlyScriptTest {
   @ValueSource(
       strings = {"poller", "--from", "--from nothing", "--from two-cpus checks", "--percent 0"})
   void aWrongChoiceRunsNothing(String arguments) throws Exception {
-    assertThat(run(arguments, 2)).contains("Usage: nightly", "--list").doesNotContain("==>");
+    assertThat(run(arguments, USAGE_ERROR))
+        .contains("Usage: nightly", "--list")
+        .doesNotContain("==>");
   }
 }

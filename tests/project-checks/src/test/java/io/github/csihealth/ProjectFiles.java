@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,6 +22,12 @@ public final class ProjectFiles {
     Path ownOutput = Path.of(System.getProperty("csihealth.buildDirectory", "target"));
     Path output = Path.of("").toAbsolutePath().relativize(ownOutput.toAbsolutePath());
     return ROOT.resolve(module).resolve(output).resolve("classes");
+  }
+
+  /** The Java files in any {@code src/main} of the repository. */
+  public static List<Path> mainSources() throws IOException {
+    PathMatcher isMainSource = ROOT.getFileSystem().getPathMatcher("glob:**/src/main/**.java");
+    return under(ROOT).stream().filter(isMainSource::matches).toList();
   }
 
   /** The files at any depth, except for build output, which other modules may be changing. */

@@ -1,34 +1,20 @@
 package io.github.csihealth.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Streams;
-import com.google.common.graph.Traverser;
 import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import io.github.csihealth.ProjectFiles;
-import io.github.csihealth.architecture.PackageTable.Row;
-import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.FieldSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Which packages may use which others, as docs/architecture.md says, and which libraries. */
+/** What the classes of each module may use: other modules, libraries, threads and clocks. */
 class ArchitectureTest {
 
   private static final String MODEL = "io.github.csihealth.model..";
@@ -40,39 +26,34 @@ class ArchitectureTest {
   private static final String ARBITRARIES = "io.github.csihealth.testkit.arbitraries..";
   private static final String ASSERTIONS = "io.github.csihealth.testkit.assertions..";
 
+  /** Matches the start of the full name of a method or field that the core must not use. */
   private static final Pattern IMPURE =
       Pattern.compile(
           String.join(
               "|",
+              // Threads, except for handling an interrupt of the caller's own
               "java.lang.Thread\\.(?!currentThread|interrupt|isInterrupted)",
+              // Executors, futures and locks
               "java.util.concurrent\\.(?!Callable|ConcurrentHashMap)",
+              // The environment, processes and I/O
               "java.lang.(System|Runtime|ProcessBuilder)\\.",
               "java.io.(File|Print)",
               "java.nio.channels",
+              // The system clock
               "java.time.*\\.(now|system)",
+              // Randomness, timers and parallel streams
               "java.*([Rr]andom|Timer|\\.parallel)",
+              // Calls that block
               ".*\\.(wait|Plan.send)\\(",
+              // Guava's classes that use clocks or threads
               "com.google.common.(cache|util.concurrent|base.Stopwatch|base.Ticker)"));
 
   private static final Pattern TEST_CLASSES = Pattern.compile(".*(/test-classes/|-tests\\.jar!).*");
 
-  private static final String GENERATED = "/csi/v1/";
-
-  private static final List<String> MODULES =
-      List.of(
-          "csi-health-model",
-          "csi-health-reconcile",
-          "csi-health-proto",
-          "csi-health-runtime",
-          "csi-health-testkit",
-          "examples/health-monitor");
-
-  private static final Map<String, JavaClasses> CLASSES_BY_MODULE = new HashMap<>();
-
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(location -> !location.matches(TEST_CLASSES))
-          .withImportOption(location -> !location.contains(GENERATED))
+          .withImportOption(location -> !location.contains("/csi/v1/"))
           .withImportOption(location -> !location.contains("/testkit/internal/embedded/"))
           .importPackages("io.github.csihealth");
 
@@ -129,95 +110,6 @@ class ArchitectureTest {
         .check(CLASSES);
   }
 
-  static List<PackageTable> tables() throws IOException {
-    List<PackageTable> tables = PackageTable.readAll();
-    assertThat(tables).map(PackageTable::module).containsExactlyInAnyOrderElementsOf(MODULES);
-    return tables;
-  }
-
-  @ParameterizedTest
-  @MethodSource("tables")
-  void theTableOfAModuleNamesItsPackagesAndTheirClasses(PackageTable table) {
-    JavaClasses classes = classesOf(table.module());
-    assertThat(classes.stream().map(JavaClass::getPackageName).distinct())
-        .as("the packages, which docs/architecture.md must list")
-        .containsExactlyInAnyOrderElementsOf(table.packages());
-    for (Row row : table.rows()) {
-      assertThat(row.startWith()).allMatch(name -> classes.contain(row.name() + "." + name));
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("tables")
-  void aPackageUsesOnlyPackagesBelowIt(PackageTable table) {
-    JavaClasses classes = classesOf(table.module());
-    List<String> packages = table.packages();
-    for (Row row : table.rows()) {
-      List<String> below = packages.subList(packages.indexOf(row.name()) + 1, packages.size());
-      assertThat(usedBy(row.name(), classes).stream().map(JavaClass::getPackageName).distinct())
-          .as("what %s uses", row.name())
-          // The next test checks these.
-          .filteredOn(used -> !isInternal(row.name()) || isInternal(used))
-          .isSubsetOf(below);
-    }
-  }
-
-  /** Released values cannot move below the internal packages, so the rule applies to each class. */
-  @ParameterizedTest
-  @MethodSource("tables")
-  void anInternalPackageUsesNoTypeThatDependsOnIt(PackageTable table) {
-    JavaClasses classes = classesOf(table.module());
-    Traverser<JavaClass> dependencies = Traverser.forGraph(type -> usedBy(type, classes).toList());
-    for (String name : table.packages()) {
-      if (isInternal(name)) {
-        assertThat(usedBy(name, classes))
-            .as("types that %s uses, and that depend on it", name)
-            .filteredOn(
-                used ->
-                    Streams.stream(dependencies.breadthFirst(used))
-                        .anyMatch(type -> type.getPackageName().equals(name)))
-            .isEmpty();
-      }
-    }
-  }
-
-  @ParameterizedTest
-  @FieldSource("MODULES")
-  void noModuleUsesTheInternalsOfAnother(String module) {
-    JavaClasses classes = classesOf(module);
-    assertThat(classes.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream()))
-        .filteredOn(use -> isInternal(use.getTargetClass().getPackageName()))
-        .allMatch(use -> classes.contain(use.getTargetClass().getBaseComponentType().getName()));
-  }
-
-  private static boolean isInternal(String packageName) {
-    return packageName.matches("io\\.github\\.csihealth\\..*\\.internal(\\..*)?");
-  }
-
-  private static JavaClasses classesOf(String module) {
-    return CLASSES_BY_MODULE.computeIfAbsent(
-        module,
-        unused ->
-            new ClassFileImporter()
-                .withImportOption(location -> !location.contains(GENERATED))
-                .importPath(ProjectFiles.classesOf(module)));
-  }
-
-  /** The classes in other packages of the module that this package uses. */
-  private static Set<JavaClass> usedBy(String packageName, JavaClasses module) {
-    return module.stream()
-        .filter(type -> type.getPackageName().equals(packageName))
-        .flatMap(type -> usedBy(type, module))
-        .filter(used -> !used.getPackageName().equals(packageName))
-        .collect(toSet());
-  }
-
-  private static Stream<JavaClass> usedBy(JavaClass type, JavaClasses module) {
-    return type.getDirectDependenciesFromSelf().stream()
-        .map(use -> use.getTargetClass().getBaseComponentType())
-        .filter(used -> module.contain(used.getName()));
-  }
-
   @Test
   void theCoreNeedsNoGrpcAndDoesNoInputOrOutput() {
     noClasses()
@@ -248,6 +140,21 @@ class ArchitectureTest {
   }
 
   @Test
+  void theCoreIsDeterministicAndStartsNoThread() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(MODEL, RECONCILE)
+        .and()
+        .doNotHaveSimpleName("Plan") // Its released send(PatchSender) has a thread.
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe(
+                "threads, clocks, randomness or I/O",
+                access -> IMPURE.matcher(access.getTarget().getFullName()).lookingAt()))
+        .check(CLASSES);
+  }
+
+  @Test
   void nettyIsNeededOnlyForUnixSockets() {
     noClasses()
         .that()
@@ -263,6 +170,7 @@ class ArchitectureTest {
   /** The proxy of a bean, as in Quarkus or Spring, forwards calls, but its own fields are null. */
   @Test
   void noClassReadsTheFieldsOfAPossibleBean() {
+    // The three classes have no public constructor: the library creates each instance.
     String neverBeans =
         ".*(\\.(internal|contract|conformance)\\..*|ClaimWrite|ControllerRequest|Heartbeat)";
     assertThat(
@@ -324,21 +232,6 @@ class ArchitectureTest {
             "io.github.csihealth.testkit.junit..",
             "io.github.csihealth.testkit.contract..",
             CLUSTER)
-        .check(CLASSES);
-  }
-
-  @Test
-  void theCoreIsDeterministicAndStartsNoThread() {
-    noClasses()
-        .that()
-        .resideInAnyPackage(MODEL, RECONCILE)
-        .and()
-        .doNotHaveSimpleName("Plan") // Its released send(PatchSender) has a thread.
-        .should()
-        .accessTargetWhere(
-            DescribedPredicate.describe(
-                "threads, clocks, randomness or I/O",
-                access -> IMPURE.matcher(access.getTarget().getFullName()).lookingAt()))
         .check(CLASSES);
   }
 }

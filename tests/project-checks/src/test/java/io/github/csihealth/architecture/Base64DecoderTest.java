@@ -3,7 +3,6 @@ package io.github.csihealth.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.ProjectFiles;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,14 +17,7 @@ class Base64DecoderTest {
 
   @Test
   void noMainSourceUsesTheDecoderOfTheJdk() throws IOException {
-    List<Path> sources =
-        ProjectFiles.under(ProjectFiles.ROOT).stream()
-            .filter(
-                file ->
-                    file.toString()
-                        .replace(File.separatorChar, '/')
-                        .matches(".*/src/main/.*\\.java"))
-            .toList();
+    List<Path> sources = ProjectFiles.mainSources();
     assertThat(sources).anyMatch(file -> file.endsWith("HeartbeatLease.java"));
     for (Path source : sources) {
       assertThat(Files.readAllLines(source))

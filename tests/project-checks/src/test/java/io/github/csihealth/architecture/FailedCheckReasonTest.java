@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.ProjectFiles;
 import io.github.csihealth.model.VolumeHealthReport;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +18,8 @@ class FailedCheckReasonTest {
     String literal = '"' + VolumeHealthReport.UNKNOWN.unknownConditions().get(0).reason() + '"';
 
     var filesWithLiteral = new ArrayList<String>();
-    for (Path file : ProjectFiles.under(ProjectFiles.ROOT)) {
-      if (isMainSource(file) && Files.readString(file).contains(literal)) {
+    for (Path file : ProjectFiles.mainSources()) {
+      if (Files.readString(file).contains(literal)) {
         filesWithLiteral.add(file.getFileName().toString());
       }
     }
@@ -28,9 +27,5 @@ class FailedCheckReasonTest {
     assertThat(filesWithLiteral)
         .as("the files with %s; read the reason from VolumeHealthReport.UNKNOWN instead", literal)
         .containsExactly("HealthReport.java");
-  }
-
-  private static boolean isMainSource(Path file) {
-    return file.toString().replace(File.separatorChar, '/').matches(".*/src/main/.*\\.java");
   }
 }

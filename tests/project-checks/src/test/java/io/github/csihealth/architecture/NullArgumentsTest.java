@@ -56,47 +56,47 @@ class NullArgumentsTest {
   @ParameterizedTest
   @ValueSource(strings = {"io.github.csihealth.model", "io.github.csihealth.reconcile"})
   void eachForbiddenNullIsRejectedByName(String packageName) throws Exception {
-    var accepted = new ArrayList<String>();
-    int checked = 0;
-    for (Class<?> type : publicTypes(packageName)) {
-      for (Executable member : entryPoints(type)) {
-        for (Parameter parameter : member.getParameters()) {
-          if (!parameter.getType().isPrimitive()
-              && !parameter.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
-            checked++;
-            Throwable thrown = callWithNull(type, member, parameter);
-            if (!(thrown instanceof NullPointerException
-                && parameter.getName().equals(thrown.getMessage()))) {
-              accepted.add("%s with a null %s: %s".formatted(member, parameter.getName(), thrown));
-            }
-          }
-        }
-      }
-    }
-    assertThat(checked).isGreaterThan(100);
-    assertThat(String.join("\n", accepted)).isEmpty();
+    assertThat(callsWithOneNull(packageName))
+        .filteredOn(call -> !call.isNullAllowed())
+        .hasSizeGreaterThan(100)
+        .filteredOn(call -> !call.isRejectedByName())
+        .isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"io.github.csihealth.model", "io.github.csihealth.reconcile"})
   void eachAllowedNullIsAccepted(String packageName) throws Exception {
-    var rejected = new ArrayList<String>();
-    int checked = 0;
+    assertThat(callsWithOneNull(packageName))
+        .filteredOn(Call::isNullAllowed)
+        .hasSizeGreaterThan(10)
+        .filteredOn(call -> call.thrown() != null)
+        .isEmpty();
+  }
+
+  /** A call with null for one parameter. */
+  private record Call(Executable member, Parameter parameter, @Nullable Throwable thrown) {
+    boolean isNullAllowed() {
+      return parameter.getAnnotatedType().isAnnotationPresent(Nullable.class);
+    }
+
+    boolean isRejectedByName() {
+      return thrown instanceof NullPointerException
+          && parameter.getName().equals(thrown.getMessage());
+    }
+  }
+
+  private static List<Call> callsWithOneNull(String packageName) throws Exception {
+    var calls = new ArrayList<Call>();
     for (Class<?> type : publicTypes(packageName)) {
       for (Executable member : entryPoints(type)) {
         for (Parameter parameter : member.getParameters()) {
-          if (parameter.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
-            checked++;
-            Throwable thrown = callWithNull(type, member, parameter);
-            if (thrown != null) {
-              rejected.add("%s with a null %s: %s".formatted(member, parameter.getName(), thrown));
-            }
+          if (!parameter.getType().isPrimitive()) {
+            calls.add(new Call(member, parameter, callWithNull(type, member, parameter)));
           }
         }
       }
     }
-    assertThat(checked).isGreaterThan(10);
-    assertThat(String.join("\n", rejected)).isEmpty();
+    return calls;
   }
 
   private static List<Class<?>> publicTypes(String packageName) throws IOException {
@@ -184,12 +184,25 @@ class NullArgumentsTest {
     return type.getConstructor(parts).newInstance(arguments.toArray());
   }
 
-  /** Values of the types that cannot be made from their components or without arguments. */
+  /**
+   * Values of the types that cannot be made from their components or without arguments. The order
+   * matters, because the first value that fits a type is used.
+   */
   private static List<Object> samples() {
     var fault = new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, "Slow", "");
     Claim claim =
-        new Claim("shop", "data", "uid", "1", "pv", true, VolumeHealthStatus.ABSENT, List.of());
-    var volume = new PersistentVolume("pv", "a", "vol", "uid", true, Set.of(), VolumeMode.BLOCK);
+        new Claim(
+            "shop",
+            "data",
+            "uid",
+            "1",
+            "pv",
+            /* isBound= */ true,
+            VolumeHealthStatus.ABSENT,
+            List.of());
+    var volume =
+        new PersistentVolume(
+            "pv", "a", "vol", "uid", /* isBound= */ true, Set.of(), VolumeMode.BLOCK);
     ClaimHealthWriter writer = ClaimHealthWriter.forDriver("a");
     Plan plan = writer.plan(claim, volume, Map.of("vol", VolumeHealthReport.of(fault)), NOW);
     ClaimHealthController controller = ClaimHealthController.forDriver("a");

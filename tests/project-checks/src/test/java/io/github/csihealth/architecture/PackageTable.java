@@ -15,9 +15,9 @@ record PackageTable(String module, List<Row> rows) {
   /**
    * One package. All package names are fully qualified.
    *
-   * @param startWith the simple names of its main classes
+   * @param mainClasses the simple names in the column "Start with"
    */
-  record Row(String name, List<String> startWith) {}
+  record Row(String name, List<String> mainClasses) {}
 
   /** The name of a module's top package in its table. */
   private static final String TOP = ".";
@@ -33,6 +33,7 @@ record PackageTable(String module, List<Row> rows) {
     for (int i = 0; i < paragraphs.size(); i++) {
       Matcher caption = CAPTION.matcher(paragraphs.get(i));
       if (caption.find()) {
+        // The table is the next paragraph, and its first two lines are its header.
         List<Row> rows =
             paragraphs.get(i + 1).lines().skip(2).map(row -> row(caption.group(2), row)).toList();
         tables.add(new PackageTable(caption.group(1), rows));

@@ -63,7 +63,7 @@ class TestIsolationTest {
   private static List<Source> changingTheJvm(List<Source> sources) {
     var found = new ArrayList<>(sources);
     found.removeIf(source -> !CHANGES_THE_JVM.matcher(source.code()).find());
-    for (int i = 0; i < found.size(); i++) {
+    for (int i = 0; i < found.size(); i++) { // The list grows, so indirect uses count too.
       for (Source source : sources) {
         if (!found.contains(source) && source.uses(found.get(i))) {
           found.add(source);
@@ -85,6 +85,7 @@ class TestIsolationTest {
     return modules;
   }
 
+  /** Returns the code without comments and strings. */
   private static List<Source> testSources(Path module) throws IOException {
     var sources = new ArrayList<Source>();
     try (Stream<Path> files = Files.walk(module.resolve("src/test/java"))) {

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 /** Compares two versions of a list that {@link ListedApiTest} writes. */
 final class ApiList {
 
+  /** As in {@code record a.Disk(String name, String uid) : Closeable}. */
   private static final Pattern HEADER =
       Pattern.compile("(?<type>.+?)(?:\\((?<components>.*)\\))?(?: : (?<supertypes>.+))?");
 
@@ -40,6 +41,7 @@ final class ApiList {
 
   private ApiList(String text) {
     String type = "";
+    // The first line is the title.
     for (String line : text.replace("@Deprecated ", "").lines().skip(1).toList()) {
       if (line.startsWith(" ")) {
         addMember(type, line.strip());
@@ -73,7 +75,8 @@ final class ApiList {
   }
 
   private static boolean isClosedEnum(String type) {
-    return type.contains("enum ") && !OPEN_ENUMS.contains(type.replaceFirst("^[^A-Z]+", ""));
+    String name = type.replaceFirst("^[^A-Z]+", ""); // "enum a.Plan.Reason" gives "Plan.Reason".
+    return type.contains("enum ") && !OPEN_ENUMS.contains(name);
   }
 
   private String addType(String line) {
@@ -97,10 +100,11 @@ final class ApiList {
   }
 
   private void addMember(String type, String line) {
+    // "new Disk(String name)" becomes "constructor(String)", because parameter names may change.
     String member =
         line.replace("abstract ", "")
             .replaceFirst("\\bnew [\\w.]*", "constructor")
-            .replaceAll(" [a-z]\\w*(?=[,)])", ""); // Parameter names may change.
+            .replaceAll(" [a-z]\\w*(?=[,)])", "");
     members.put(type, member);
     if (line.contains("abstract ") && type.matches("(class|interface) .*")) {
       abstractMethods.put(type, member);
@@ -114,8 +118,11 @@ final class ApiList {
     int start = 0;
     for (int i = 0; i < list.length(); i++) {
       char c = list.charAt(i);
-      depth += c == '<' ? 1 : c == '>' ? -1 : 0;
-      if (c == ',' && depth == 0) {
+      if (c == '<') {
+        depth++;
+      } else if (c == '>') {
+        depth--;
+      } else if (c == ',' && depth == 0) {
         parts.add(list.substring(start, i));
         start = i + ", ".length();
       }

@@ -39,6 +39,7 @@ class ApiListTest {
       delimiter = '|',
       textBlock =
           """
+          # text in LIST   | its replacement, with ; for a line break
           only proposed    | still alpha
           record           | @Deprecated record
           static           | @Deprecated static
@@ -61,6 +62,7 @@ class ApiListTest {
       delimiter = '|',
       textBlock =
           """
+          # text in LIST   | its replacement     | end of the message
           class a.Empty    | ''                  | a.Empty has lost its declaration
           interface        | sealed interface    | a.Source has lost its declaration
           LEFT             | LEFT;  RIGHT        | a.Side is closed, but has gained RIGHT
@@ -85,7 +87,7 @@ class ApiListTest {
         .containsExactlyInAnyOrderElementsOf(ApiList.OPEN_ENUMS);
   }
 
-  /** A semicolon stands for a line break. */
+  /** Replaces text in {@link #LIST}, and compares the two. A semicolon stands for a line break. */
   private static List<String> changes(String before, String after) {
     assertThat(LIST).contains(before);
     return ApiList.breakingChanges(LIST, LIST.replace(before, after.replace(';', '\n')));

@@ -1,7 +1,9 @@
 package io.github.csihealth.compatibility;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import static io.github.csihealth.compatibility.ShopObjects.STORED_AT;
+import static io.github.csihealth.compatibility.ShopObjects.claim;
+import static io.github.csihealth.compatibility.ShopObjects.volume;
+
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -15,49 +17,47 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AutoClose;
 
 /** Runs a controller against an API server, from half a minute after a release stored something. */
-abstract class ControllerFixture {
+final class ControllerFixture implements AutoCloseable {
+  /** How often a controller renews a Warning while its fault lasts. */
+  static final Duration WARNING_RENEWAL = Duration.ofMinutes(25);
 
-  static final String DRIVER = "disk.csi.example.com";
-  static final Instant STORED_AT = Instant.parse("2026-01-02T03:04:05Z");
+  private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final List<String> writes = new ArrayList<>();
+  private Instant now = STORED_AT.plusSeconds(30);
 
-  static final String CLAIM =
-      """
-      {"kind": "PersistentVolumeClaim",
-       "metadata": {"namespace": "shop", "name": "orders", "uid": "%s", "resourceVersion": "%s",
-         "finalizers": ["kubernetes.io/pvc-protection"],
-         "annotations": {"pv.kubernetes.io/bind-completed": "yes",
-           "pv.kubernetes.io/bound-by-controller": "yes",
-           "volume.kubernetes.io/storage-provisioner": "disk.csi.example.com"}},
-       "spec": {"volumeName": "pv-1"}, "status": {"phase": "Bound"}}
-      """;
+  InMemoryApiServer server() {
+    return server;
+  }
 
-  static final String VOLUME =
-      """
-      {"kind": "PersistentVolume",
-       "metadata": {"name": "pv-1", "finalizers": ["kubernetes.io/pv-protection"],
-         "annotations": {"pv.kubernetes.io/provisioned-by": "disk.csi.example.com"}},
-       "spec": {"csi": {"driver": "disk.csi.example.com", "volumeHandle": "vol-1"},
-                "claimRef": {"namespace": "shop", "name": "orders", "uid": "%s"}},
-       "status": {"phase": "Bound"}}
-      """;
+  /** The requests other than GET that controllers have sent. */
+  List<String> writes() {
+    return List.copyOf(writes);
+  }
 
-  @AutoClose final InMemoryApiServer server = InMemoryApiServer.start();
-  final List<String> writes = new ArrayList<>();
-  Instant now = STORED_AT.plusSeconds(30);
+  Instant now() {
+    return now;
+  }
 
-  ClaimHealthController start(ClaimHealthController.Builder options) {
+  void advance(Duration time) {
+    now = now.plus(time);
+  }
+
+  /**
+   * Creates shop/orders with the UID uid-1, shows it to a new controller, and sends what is due.
+   */
+  ClaimHealthController startWithPvc(ClaimHealthController.Builder options) {
     ClaimHealthController controller = options.build();
-    controller.observe(Claim.parse(server.create(CLAIM.formatted("uid-1", ""))));
-    controller.observe(PersistentVolume.parse(server.create(VOLUME.formatted("uid-1"))));
+    controller.observe(Claim.parse(server.create(claim("uid-1", /* resourceVersion= */ ""))));
+    controller.observe(PersistentVolume.parse(server.create(volume("uid-1"))));
     sendAfter(Duration.ZERO, controller);
     return controller;
   }
 
+  /** Advances the time, and sends the requests that are due then. */
   void sendAfter(Duration time, HealthController controller) {
-    now = now.plus(time);
+    advance(time);
     controller.sendDue(this::send, () -> now);
   }
 
@@ -68,22 +68,16 @@ abstract class ControllerFixture {
     return new HttpSender(server.url()).send(request);
   }
 
-  List<String> events() {
+  /** The reason and the count of each Event, as in "VolumeHealthAbnormal 2". */
+  List<String> eventCounts() {
     return server.list("events").stream()
-        .map(ControllerFixture::json)
+        .map(ShopObjects::json)
         .map(event -> event.path("reason").asText() + " " + event.path("count"))
         .toList();
   }
 
-  static String ofOtherVolume(String object) {
-    return object.replace("orders", "media").replace("pv-1", "pv-2").replace("vol-1", "vol-2");
-  }
-
-  static JsonNode json(String text) {
-    try {
-      return new JsonMapper().readTree(text);
-    } catch (IOException e) {
-      throw new AssertionError(text, e);
-    }
+  @Override
+  public void close() {
+    server.close();
   }
 }

@@ -97,7 +97,7 @@ class ListedApiTest {
     Stream<String> constructors =
         Stream.of(type.getDeclaredConstructors())
             .filter(ListedApiTest::isVisible)
-            .filter(constructor -> !header.contains(signature(constructor)))
+            .filter(constructor -> !isCanonical(constructor, header))
             .map(constructor -> modifiers(constructor) + "new " + signature(constructor))
             .sorted();
     Stream<String> methods =
@@ -112,6 +112,11 @@ class ListedApiTest {
         .flatMap(lines -> lines)
         .map(ListedApiTest::shortened)
         .collect(joining("\n  ", "", "\n"));
+  }
+
+  /** Whether it is the constructor of a record that the header shows already. */
+  private static boolean isCanonical(Executable constructor, String header) {
+    return header.contains(signature(constructor));
   }
 
   private static String header(Class<?> type) {
@@ -183,7 +188,10 @@ class ListedApiTest {
     return element.isAnnotationPresent(Deprecated.class) ? "@Deprecated " : "";
   }
 
-  /** Only the header keeps the package of the type. */
+  /**
+   * Removes each package, except for that of a declared type: {@code record a.Disk(java.lang.String
+   * name)} becomes {@code record a.Disk(String name)}.
+   */
   private static String shortened(String line) {
     return line.replace("@org.jspecify.annotations.Nullable()", "@Nullable")
         .replaceAll("(?<![\\w.]|(?:record|class|enum|interface) )([a-z]\\w*\\.)+(?=[A-Z])", "")

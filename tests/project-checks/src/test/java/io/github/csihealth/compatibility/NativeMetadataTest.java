@@ -35,8 +35,9 @@ class NativeMetadataTest {
     "csi-health-runtime, io.github.csihealth.runtime.HealthMonitor"
   })
   void eachJsonValueHasAnEntry(String module, Class<?> oneOfItsTypes) throws IOException {
+    String publicPackages = "io\\.github\\.(?!.*\\.(internal|v1)\\.).*"; // v1 is generated.
     Stream<String> entries =
-        classesBeside(oneOfItsTypes, "io\\.github\\.(?!.*\\.(internal|v1)\\.).*")
+        classesBeside(oneOfItsTypes, publicPackages)
             .filter(NativeMetadataTest::isJsonValue)
             .map(type -> entry(type.getName(), ALL_MEMBERS));
 

@@ -1,5 +1,11 @@
 package io.github.csihealth.compatibility;
 
+import static io.github.csihealth.compatibility.ControllerFixture.WARNING_RENEWAL;
+import static io.github.csihealth.compatibility.ShopObjects.DRIVER;
+import static io.github.csihealth.compatibility.ShopObjects.STORED_AT;
+import static io.github.csihealth.compatibility.ShopObjects.claim;
+import static io.github.csihealth.compatibility.ShopObjects.json;
+import static io.github.csihealth.compatibility.ShopObjects.volume;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
@@ -15,19 +21,25 @@ import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.NodeHealthController;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
  * The controllers continue what commit 0b0a909 stored. Clusters hold these fixtures, so never
  * change one: add another for a new format.
  */
-class StoredFormat3Test extends ControllerFixture {
+class StoredFormat3Test {
 
-  /** It vouches for the PVCs up to version 1006, except for the healthy one with UID uid-2. */
+  /**
+   * It vouches for the PVCs up to version 1006, except for the healthy one with UID uid-2. The long
+   * string is the Bloom filter of the exceptions, in Base64.
+   */
   private static final String HEARTBEAT =
       """
       {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
@@ -88,24 +100,29 @@ class StoredFormat3Test extends ControllerFixture {
               INACCESSIBLE, "MountMissing", "nothing is mounted on the directory"),
           new VolumeHealthCondition(DEGRADED, "VolumeFull", ""));
 
+  @AutoClose private final ControllerFixture fixture = new ControllerFixture();
+  private final InMemoryApiServer server = fixture.server();
+
   @Test
   void theHeartbeatIsRead() {
     assertThat(freshness(HEARTBEAT, "uid-1", "1006")).isEqualTo(Freshness.FRESH);
     assertThat(freshness(HEARTBEAT, "uid-1", "1007")).isEqualTo(Freshness.STALE);
     assertThat(freshness(HEARTBEAT, "uid-2", "1003")).isEqualTo(Freshness.STALE);
-    now = now.plusSeconds(36);
+    // The Lease was renewed at 03:04:11 for 60 seconds, so it has just expired at 03:05:11.
+    fixture.advance(Duration.between(fixture.now(), Instant.parse("2026-01-02T03:05:11Z")));
     assertThat(freshness(HEARTBEAT, "uid-1", "1006")).isEqualTo(Freshness.STALE);
   }
 
   @Test
   void theHeartbeatIsRenewedInTheSameLease() {
     server.create(HEARTBEAT);
-    now = now.plus(Duration.ofHours(1));
+    fixture.advance(Duration.ofHours(1));
     var controller =
-        start(ClaimHealthController.builder(DRIVER).heartbeat("storage", Duration.ofSeconds(30)));
-    controller.report("vol-1", VolumeHealthReport.HEALTHY, now);
-    controller.confirm(volume -> true, now);
-    sendAfter(Duration.ofSeconds(5), controller);
+        fixture.startWithPvc(
+            ClaimHealthController.builder(DRIVER).heartbeat("storage", Duration.ofSeconds(30)));
+    controller.report("vol-1", VolumeHealthReport.HEALTHY, fixture.now());
+    controller.confirm(handle -> true, fixture.now());
+    fixture.sendAfter(Duration.ofSeconds(5), controller);
 
     assertThat(server.list("leases")).hasSize(1);
     String lease = server.list("leases").get(0);
@@ -132,24 +149,24 @@ class StoredFormat3Test extends ControllerFixture {
   void aWarningIsRenewedAndNotRepeated() {
     server.setVolumeHealthEnabled(false);
     server.create(CLAIM_EVENT);
-    var controller = start(ClaimHealthController.builder(DRIVER));
-    controller.report("vol-1", CLAIM_REPORT, now);
-    sendAfter(Duration.ofMinutes(1), controller);
-    assertThat(writes).noneMatch(write -> write.contains("/events"));
+    var controller = fixture.startWithPvc(ClaimHealthController.builder(DRIVER));
+    controller.report("vol-1", CLAIM_REPORT, fixture.now());
+    fixture.sendAfter(Duration.ofMinutes(1), controller);
+    assertThat(fixture.writes()).noneMatch(write -> write.contains("/events"));
 
-    sendAfter(Duration.ofMinutes(25), controller);
-    assertThat(events()).containsExactly("VolumeHealthAbnormal 2");
+    fixture.sendAfter(WARNING_RENEWAL, controller);
+    assertThat(fixture.eventCounts()).containsExactly("VolumeHealthAbnormal 2");
   }
 
   @Test
   void aRecoveryDuringTheUpgradeIsAnnounced() {
     server.setVolumeHealthEnabled(false);
     server.create(CLAIM_EVENT);
-    var controller = start(ClaimHealthController.builder(DRIVER));
+    var controller = fixture.startWithPvc(ClaimHealthController.builder(DRIVER));
     assertThat(controller.unhealthyVolumes()).containsExactly("vol-1");
-    controller.report("vol-1", VolumeHealthReport.HEALTHY, now);
-    sendAfter(Duration.ZERO, controller);
-    assertThat(events())
+    controller.report("vol-1", VolumeHealthReport.HEALTHY, fixture.now());
+    fixture.sendAfter(Duration.ZERO, controller);
+    assertThat(fixture.eventCounts())
         .containsExactlyInAnyOrder("VolumeHealthAbnormal 1", "VolumeHealthRecovered 1");
   }
 
@@ -162,12 +179,12 @@ class StoredFormat3Test extends ControllerFixture {
     assertThat(server.pod("shop", "web").annotatedHealth())
         .isEqualTo(Map.of("data", new VolumeHealthStatus(POD_REPORT.conditions(), STORED_AT)));
 
-    controller.report("uid-3", "data", Map.of("mount", POD_REPORT), now);
-    sendAfter(Duration.ofMinutes(1), controller);
-    assertThat(writes).isEmpty();
+    controller.report("uid-3", "data", Map.of("mount", POD_REPORT), fixture.now());
+    fixture.sendAfter(Duration.ofMinutes(1), controller);
+    assertThat(fixture.writes()).isEmpty();
 
-    controller.report("uid-3", "data", Map.of("mount", VolumeHealthReport.HEALTHY), now);
-    sendAfter(Duration.ZERO, controller);
+    controller.report("uid-3", "data", Map.of("mount", VolumeHealthReport.HEALTHY), fixture.now());
+    fixture.sendAfter(Duration.ZERO, controller);
     assertThat(server.list("pods").get(0)).doesNotContain("csihealth.github.io/volume-health");
     var announced =
         server.list("events").stream()
@@ -181,10 +198,10 @@ class StoredFormat3Test extends ControllerFixture {
 
   private Freshness freshness(String lease, String uid, String resourceVersion) {
     return Freshness.of(
-        Claim.parse(CLAIM.formatted(uid, resourceVersion)),
-        PersistentVolume.parse(VOLUME.formatted(uid)),
+        Claim.parse(claim(uid, resourceVersion)),
+        PersistentVolume.parse(volume(uid)),
         Heartbeat.parseList(lease),
         Set.of("storage"),
-        now);
+        fixture.now());
   }
 }

@@ -1,5 +1,13 @@
 package io.github.csihealth.compatibility;
 
+import static io.github.csihealth.compatibility.ControllerFixture.WARNING_RENEWAL;
+import static io.github.csihealth.compatibility.ShopObjects.DRIVER;
+import static io.github.csihealth.compatibility.ShopObjects.STORED_AT;
+import static io.github.csihealth.compatibility.ShopObjects.claim;
+import static io.github.csihealth.compatibility.ShopObjects.failedClaim;
+import static io.github.csihealth.compatibility.ShopObjects.json;
+import static io.github.csihealth.compatibility.ShopObjects.ofOtherVolume;
+import static io.github.csihealth.compatibility.ShopObjects.volume;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
@@ -19,10 +27,12 @@ import io.github.csihealth.reconcile.ClusterView;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.NodeHealthController;
 import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The controllers continue what commit e6417b22 stored. Clusters hold these fixtures, so never
  * change one: add another for a new format.
  */
-class StoredFormat4Test extends ControllerFixture {
+class StoredFormat4Test {
 
   private static final String HEARTBEAT =
       """
@@ -76,6 +86,9 @@ class StoredFormat4Test extends ControllerFixture {
           new StorageHealthCondition(STORAGE_UNREACHABLE, "ArrayDown", "no path"),
           new StorageHealthCondition(STORAGE_DEGRADED, "PoolSlow", ""));
 
+  @AutoClose private final ControllerFixture fixture = new ControllerFixture();
+  private final InMemoryApiServer server = fixture.server();
+
   @Test
   void aReplacementWaitsForTheSettleTimeAfterTheContactWasRestored() {
     Duration settleTime = Duration.ofMinutes(10);
@@ -86,48 +99,43 @@ class StoredFormat4Test extends ControllerFixture {
                 "orders",
                 ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE)),
                 ClusterSnapshot.EMPTY.with(Resource.HEARTBEATS, List.of(json(HEARTBEAT))),
-                now);
+                fixture.now());
 
     assertThat(decision.reason()).isEqualTo(Decision.Reason.SETTLING);
-    assertThat(decision.checkAgain()).hasValue(Duration.between(now, STORED_AT.plus(settleTime)));
+    assertThat(decision.checkAgain())
+        .hasValue(Duration.between(fixture.now(), STORED_AT.plus(settleTime)));
   }
 
   /** For an hour, one PVC has been failed and another healthy. */
   private ClusterView viewOfAnOldFailure(Duration settleTime) {
-    Instant start = now.minus(Duration.ofHours(1));
-    String failure =
-        """
-        "phase": "Bound", "healthStatus": {"lastTransitionTime": "%s",
-          "healthConditions": [{"status": "Inaccessible", "reason": "PathLost"}]}
-        """
-            .formatted(start);
+    Instant start = fixture.now().minus(Duration.ofHours(1));
     var view = new ClusterView(Set.of("storage"), settleTime);
-    view.observe(Resource.VOLUMES, json(VOLUME.formatted("uid-1")), start);
-    view.observe(Resource.VOLUMES, json(ofOtherVolume(VOLUME.formatted("uid-2"))), start);
+    view.observe(Resource.VOLUMES, json(volume("uid-1")), start);
+    view.observe(Resource.VOLUMES, json(ofOtherVolume(volume("uid-2"))), start);
     view.listEnded(Resource.VOLUMES, start);
-    view.observe(
-        Resource.CLAIMS,
-        json(CLAIM.formatted("uid-1", "1006").replace("\"phase\": \"Bound\"", failure)),
-        start);
-    view.observe(Resource.CLAIMS, json(ofOtherVolume(CLAIM.formatted("uid-2", "1003"))), start);
+    view.observe(Resource.CLAIMS, json(failedClaim("1006", start)), start);
+    view.observe(Resource.CLAIMS, json(ofOtherVolume(claim("uid-2", "1003"))), start);
     view.listEnded(Resource.CLAIMS, start);
     return view;
   }
 
+  /** The upgrade begins at 03:04:35, and the new controller polls when it ends. */
   @ParameterizedTest
   @CsvSource({
+    // upgrade, last contact, restored
     "PT1M, 2026-01-02T03:05:35Z, 2026-01-02T03:04:05Z",
     "PT1H, 2026-01-02T04:04:35Z, 2026-01-02T04:04:35Z"
   })
   void theContactTimesAreContinuedAndALongUpgradeIsAGap(
       Duration upgrade, String lastContact, String restored) {
     server.create(HEARTBEAT);
-    now = now.plus(upgrade);
+    fixture.advance(upgrade);
     var controller =
-        start(ClaimHealthController.builder(DRIVER).heartbeat("storage", Duration.ofSeconds(30)));
-    controller.report("vol-1", VolumeHealthReport.HEALTHY, now);
-    controller.confirm(volume -> true, now);
-    sendAfter(Duration.ofSeconds(5), controller);
+        fixture.startWithPvc(
+            ClaimHealthController.builder(DRIVER).heartbeat("storage", Duration.ofSeconds(30)));
+    controller.report("vol-1", VolumeHealthReport.HEALTHY, fixture.now());
+    controller.confirm(handle -> true, fixture.now());
+    fixture.sendAfter(Duration.ofSeconds(5), controller);
 
     assertThat(server.list("leases")).hasSize(1);
     JsonNode stored = json(server.list("leases").get(0)).at("/metadata/annotations");
@@ -156,27 +164,27 @@ class StoredFormat4Test extends ControllerFixture {
 
   @Test
   void aWarningOnANodeIsRenewedAndNotRepeated() {
-    NodeHealthController controller = upgradeAgent(BACKEND_REPORT);
-    assertThat(writes).isEmpty();
+    NodeHealthController controller = startAgentAfterUpgrade(BACKEND_REPORT);
+    assertThat(fixture.writes()).isEmpty();
 
-    sendAfter(Duration.ofMinutes(25), controller);
-    assertThat(events()).containsExactly("StorageHealthAbnormal 2");
+    fixture.sendAfter(WARNING_RENEWAL, controller);
+    assertThat(fixture.eventCounts()).containsExactly("StorageHealthAbnormal 2");
   }
 
   @Test
   void aBackendThatRecoversDuringTheUpgradeIsAnnounced() {
-    upgradeAgent(StorageHealthReport.HEALTHY);
-    assertThat(events())
+    startAgentAfterUpgrade(StorageHealthReport.HEALTHY);
+    assertThat(fixture.eventCounts())
         .containsExactlyInAnyOrder("StorageHealthAbnormal 1", "StorageHealthRecovered 1");
   }
 
-  private NodeHealthController upgradeAgent(StorageHealthReport report) {
+  private NodeHealthController startAgentAfterUpgrade(StorageHealthReport report) {
     server.create(NODE_EVENT);
     var controller = NodeHealthController.builder("node-1").storageEvents(true).build();
     controller.loadEventHistory();
-    controller.reportStorage(DRIVER, report, now);
-    sendAfter(Duration.ZERO, controller);
-    sendAfter(Duration.ofMinutes(1), controller);
+    controller.reportStorage(DRIVER, report, fixture.now());
+    fixture.sendAfter(Duration.ZERO, controller);
+    fixture.sendAfter(Duration.ofMinutes(1), controller);
     return controller;
   }
 }

@@ -1,5 +1,11 @@
 package io.github.csihealth.compatibility;
 
+import static io.github.csihealth.compatibility.ShopObjects.DRIVER;
+import static io.github.csihealth.compatibility.ShopObjects.claim;
+import static io.github.csihealth.compatibility.ShopObjects.failedClaim;
+import static io.github.csihealth.compatibility.ShopObjects.json;
+import static io.github.csihealth.compatibility.ShopObjects.ofOtherVolume;
+import static io.github.csihealth.compatibility.ShopObjects.volume;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,10 +21,12 @@ import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,8 +36,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  * has the rest of that format. Clusters hold this fixture, so never change it: add another for a
  * new format.
  */
-class StoredFormat5Test extends ControllerFixture {
+class StoredFormat5Test {
 
+  /** The Bloom filter that holds the PVC uid-2, in Base64. */
   private static final String EXCEPTIONS =
       "A".repeat(5745) + "I" + "A".repeat(440) + "g" + "A".repeat(1507) + "g=";
 
@@ -55,16 +64,25 @@ class StoredFormat5Test extends ControllerFixture {
        "status": {"phase": "Running"}}
       """;
 
+  @AutoClose private final ControllerFixture fixture = new ControllerFixture();
+  private final InMemoryApiServer server = fixture.server();
+
   @ParameterizedTest
   @CsvSource({"uid-1, FRESH", "uid-2, STALE", "uid-3, FRESH"})
   void onlyThePvcWhosePollsStillFailIsStale(String uid, Freshness expected) {
-    Claim claim = Claim.parse(CLAIM.formatted(uid, "1005"));
-    PersistentVolume volume = PersistentVolume.parse(VOLUME.formatted(uid));
+    Claim claim = Claim.parse(claim(uid, "1005"));
+    PersistentVolume volume = PersistentVolume.parse(volume(uid));
 
-    assertThat(Freshness.of(claim, volume, Heartbeat.parseList(HEARTBEAT), Set.of("storage"), now))
+    assertThat(
+            Freshness.of(
+                claim, volume, Heartbeat.parseList(HEARTBEAT), Set.of("storage"), fixture.now()))
         .isEqualTo(expected);
   }
 
+  /**
+   * The stored poll began at 03:04:28. A wait for the next heartbeat means that this poll has
+   * counted, and a wait for the next poll that it has not.
+   */
   @ParameterizedTest
   @CsvSource({
     "2026-01-02T03:04:28Z, Waiting for the next heartbeat",
@@ -73,18 +91,10 @@ class StoredFormat5Test extends ControllerFixture {
   void aPollConfirmsAFailureThatWasDueWhenItBegan(Instant due, String message) {
     Duration minAge = Duration.ofMinutes(5);
     Instant start = due.minus(minAge);
-    String failure =
-        """
-        "phase": "Bound", "healthStatus": {"lastTransitionTime": "%s",
-          "healthConditions": [{"status": "Inaccessible", "reason": "PathLost"}]}
-        """
-            .formatted(start);
-    JsonNode claim =
-        json(CLAIM.formatted("uid-1", "1005").replace("\"phase\": \"Bound\"", failure));
     var view = new ClusterView(Set.of("storage"), Duration.ZERO);
-    view.observe(Resource.VOLUMES, json(VOLUME.formatted("uid-1")), start);
+    view.observe(Resource.VOLUMES, json(volume("uid-1")), start);
     view.listEnded(Resource.VOLUMES, start);
-    view.observe(Resource.CLAIMS, claim, start);
+    view.observe(Resource.CLAIMS, json(failedClaim("1005", start)), start);
     view.listEnded(Resource.CLAIMS, start);
     ClusterSnapshot snapshot =
         ClusterSnapshot.EMPTY
@@ -94,7 +104,7 @@ class StoredFormat5Test extends ControllerFixture {
             .with(Resource.DISRUPTION_BUDGETS, List.of());
     var policy = ReplacementPolicy.after(minAge, Set.of(INACCESSIBLE)).allowingOnlyCopy();
 
-    Decision decision = view.checkReplacement("shop", "orders", policy, snapshot, now);
+    Decision decision = view.checkReplacement("shop", "orders", policy, snapshot, fixture.now());
 
     assertThat(decision.message()).startsWith(message);
   }
@@ -103,15 +113,15 @@ class StoredFormat5Test extends ControllerFixture {
   void theUncheckedVolumesKeepTheirTimesAcrossAnUpgrade() {
     server.create(HEARTBEAT);
     var controller =
-        start(ClaimHealthController.builder(DRIVER).heartbeat("storage", Duration.ofSeconds(30)));
-    controller.observe(Claim.parse(server.create(ofOtherVolume(CLAIM.formatted("uid-2", "")))));
-    controller.observe(
-        PersistentVolume.parse(server.create(ofOtherVolume(VOLUME.formatted("uid-2")))));
-    Instant pollStart = now.plusSeconds(1);
-    now = now.plusSeconds(2);
-    controller.report("vol-1", VolumeHealthReport.HEALTHY, now);
-    controller.confirm("vol-1"::equals, pollStart, now);
-    sendAfter(Duration.ofSeconds(5), controller);
+        fixture.startWithPvc(
+            ClaimHealthController.builder(DRIVER).heartbeat("storage", Duration.ofSeconds(30)));
+    controller.observe(Claim.parse(server.create(ofOtherVolume(claim("uid-2", "")))));
+    controller.observe(PersistentVolume.parse(server.create(ofOtherVolume(volume("uid-2")))));
+    Instant pollStart = Instant.parse("2026-01-02T03:04:36Z");
+    fixture.advance(Duration.ofSeconds(2));
+    controller.report("vol-1", VolumeHealthReport.HEALTHY, fixture.now());
+    controller.confirm("vol-1"::equals, pollStart, fixture.now());
+    fixture.sendAfter(Duration.ofSeconds(5), controller);
 
     assertThat(server.list("leases")).hasSize(1);
     JsonNode stored = json(server.list("leases").get(0)).at("/metadata/annotations");

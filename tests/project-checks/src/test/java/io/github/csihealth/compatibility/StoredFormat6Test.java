@@ -1,19 +1,24 @@
 package io.github.csihealth.compatibility;
 
+import static io.github.csihealth.compatibility.ControllerFixture.WARNING_RENEWAL;
+import static io.github.csihealth.compatibility.ShopObjects.DRIVER;
+import static io.github.csihealth.compatibility.ShopObjects.json;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.ClaimHealthController;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
  * The Events that commit e18fcb60 stored are continued; {@link StoredReplacementTest} has its
  * replacements. Clusters hold this fixture, so never change it: add another for a new format.
  */
-class StoredFormat6Test extends ControllerFixture {
+class StoredFormat6Test {
 
   private static final String RETURNED_FAULT =
       """
@@ -27,17 +32,22 @@ class StoredFormat6Test extends ControllerFixture {
          "namespace": "shop", "name": "orders", "uid": "uid-1"}}
       """;
 
+  @AutoClose private final ControllerFixture fixture = new ControllerFixture();
+  private final InMemoryApiServer server = fixture.server();
+
   @Test
   void aRenewedEventKeepsTheTimeAtWhichItsFaultReturned() {
     server.setVolumeHealthEnabled(false);
     server.create(RETURNED_FAULT);
-    var controller = start(ClaimHealthController.builder(DRIVER));
+    var controller = fixture.startWithPvc(ClaimHealthController.builder(DRIVER));
     controller.report(
-        "vol-1", VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "DiskSlow", "")), now);
-    sendAfter(Duration.ofMinutes(1), controller);
-    sendAfter(Duration.ofMinutes(25), controller);
+        "vol-1",
+        VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "DiskSlow", "")),
+        fixture.now());
+    fixture.sendAfter(Duration.ofMinutes(1), controller);
+    fixture.sendAfter(WARNING_RENEWAL, controller);
 
-    assertThat(events()).containsExactly("VolumeHealthAbnormal 3");
+    assertThat(fixture.eventCounts()).containsExactly("VolumeHealthAbnormal 3");
     assertThat(json(server.list("events").get(0)).at("/metadata/annotations"))
         .isEqualTo(json(RETURNED_FAULT).at("/metadata/annotations"));
   }

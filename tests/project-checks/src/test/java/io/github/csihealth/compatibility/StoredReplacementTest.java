@@ -1,5 +1,7 @@
 package io.github.csihealth.compatibility;
 
+import static io.github.csihealth.compatibility.ShopObjects.STORED_AT;
+import static io.github.csihealth.compatibility.ShopObjects.json;
 import static io.github.csihealth.reconcile.ReplacementStep.Kind.ABANDONED;
 import static io.github.csihealth.reconcile.ReplacementStep.Kind.CREATING_CLAIM;
 import static io.github.csihealth.reconcile.ReplacementStep.Kind.DELETING_CLAIM;
@@ -19,6 +21,7 @@ import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.apiserver.Fault;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.support.HttpSender;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Clusters hold these fixtures, which are the metadata of the old PV, so never change one: add
  * another for a new format.
  */
-class StoredReplacementTest extends ControllerFixture {
+class StoredReplacementTest {
 
   private static final String PENDING =
       """
@@ -111,7 +115,9 @@ class StoredReplacementTest extends ControllerFixture {
   private static final String CLAIMS = "persistentvolumeclaims";
   private static final String DATA = "data-db-0";
 
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
   private final FakeCluster cluster = FakeCluster.on(server).bindNewClaims().readyNewPods();
+  private Instant now = STORED_AT.plusSeconds(30);
   private Claim old;
 
   @BeforeEach
@@ -140,7 +146,7 @@ class StoredReplacementTest extends ControllerFixture {
     store(PENDING);
     server.delete(CLAIMS, "shop", DATA);
 
-    assertThat(stepsAfterTheUpgrade()).containsExactly(ABANDONED);
+    assertThat(reconcileForTwoMinutes()).containsExactly(ABANDONED);
     assertThat(oldVolume().at("/metadata/annotations").toString()).doesNotContain("csihealth");
   }
 
@@ -185,7 +191,7 @@ class StoredReplacementTest extends ControllerFixture {
     store(OVER);
     deleteClaimAndPod();
     server.create(NEW_CLAIM);
-    assertFinishedBy();
+    assertFinishedBy(/* no steps */ );
   }
 
   @ParameterizedTest
@@ -204,6 +210,7 @@ class StoredReplacementTest extends ControllerFixture {
     server.create(NEW_CLAIM);
     Instant since = Instant.parse("2026-01-02T03:04:15.123456789Z");
 
+    // A wait counts as blocked after ten minutes.
     now = since.plusSeconds(599);
     assertThat(reconcile().kind()).isEqualTo(Kind.IN_PROGRESS);
     now = since.plusSeconds(600);
@@ -221,7 +228,7 @@ class StoredReplacementTest extends ControllerFixture {
   @Test
   void evictionsThatAreUsedUpDoNotStartAgain() {
     storeEvictionsLeft(0);
-    assertThat(stepsAfterTheUpgrade()).containsOnly(Kind.BLOCKED);
+    assertThat(reconcileForTwoMinutes()).containsOnly(Kind.BLOCKED);
     assertThat(hasOldClaim()).isTrue();
   }
 
@@ -236,10 +243,13 @@ class StoredReplacementTest extends ControllerFixture {
   void aDeletionThatIsStillRejectedIsRetriedWithoutWritingThePv() {
     store(PENDING);
     store(REJECTED);
-    server.failNext(100, ApiRequest.matching("delete", CLAIMS, ""), Fault.status(403, "Forbidden"));
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("delete", CLAIMS, ""),
+        Fault.status(403, "Forbidden"));
     JsonNode before = oldVolume();
 
-    assertThat(stepsAfterTheUpgrade()).containsOnly(Kind.FAILED);
+    assertThat(reconcileForTwoMinutes()).containsOnly(Kind.FAILED);
     assertThat(oldVolume()).isEqualTo(before);
     assertThat(hasOldClaim()).isTrue();
   }
@@ -251,6 +261,7 @@ class StoredReplacementTest extends ControllerFixture {
     server.delete(CLAIMS, "shop", DATA);
   }
 
+  /** Merges this into the metadata of the old PV, and retains the PV, as the release did. */
   private void store(String metadata) {
     String patch = "{\"metadata\": %s, \"spec\": {\"persistentVolumeReclaimPolicy\": \"Retain\"}}";
     server.patch("persistentvolumes", "", old.volumeName(), patch.formatted(metadata));
@@ -262,8 +273,9 @@ class StoredReplacementTest extends ControllerFixture {
     cluster.sync().sync();
   }
 
+  /** Reconciles, and asserts these steps, the final record on the old PV, and a new PVC. */
   private void assertFinishedBy(Kind... steps) {
-    assertThat(stepsAfterTheUpgrade()).containsExactly(steps);
+    assertThat(reconcileForTwoMinutes()).containsExactly(steps);
 
     JsonNode metadata = oldVolume().path("metadata");
     assertThat(metadata.path("labels")).isEqualTo(json(OVER).path("labels"));
@@ -276,8 +288,11 @@ class StoredReplacementTest extends ControllerFixture {
     assertThat(successor.at("/metadata/labels")).isEqualTo(json(NEW_CLAIM).at("/metadata/labels"));
   }
 
-  /** Returns the steps other than waits. Like a StatefulSet, it recreates the pod when it can. */
-  private List<Kind> stepsAfterTheUpgrade() {
+  /**
+   * Reconciles every ten seconds for two minutes, and returns the steps other than waits. Like a
+   * StatefulSet, it recreates the pod when it can.
+   */
+  private List<Kind> reconcileForTwoMinutes() {
     var steps = new ArrayList<Kind>();
     for (int i = 0; i < 12; i++) {
       if (server.get("pods", "shop", "db-0").isEmpty()

@@ -1,9 +1,9 @@
 package io.github.csihealth.compatibility;
 
-import static io.github.csihealth.compatibility.ControllerFixture.CLAIM;
-import static io.github.csihealth.compatibility.ControllerFixture.STORED_AT;
-import static io.github.csihealth.compatibility.ControllerFixture.VOLUME;
-import static io.github.csihealth.compatibility.ControllerFixture.json;
+import static io.github.csihealth.compatibility.ShopObjects.STORED_AT;
+import static io.github.csihealth.compatibility.ShopObjects.claim;
+import static io.github.csihealth.compatibility.ShopObjects.json;
+import static io.github.csihealth.compatibility.ShopObjects.volume;
 import static io.github.csihealth.model.VolumeHealthStatus.ABSENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +42,7 @@ class UnsetFieldsTest {
 
   @Test
   void aVolumeIsNotBoundToAMissingPvc() {
-    PersistentVolume volume = PersistentVolume.parse(VOLUME.formatted("uid-1"));
+    PersistentVolume volume = PersistentVolume.parse(volume("uid-1"));
     assertThat(volume.isBoundTo(null)).isFalse();
     assertThat(ClaimHealthWriter.forDriver("a").plan(null, volume, Map.of(), STORED_AT).reason())
         .isEqualTo(Plan.Reason.NOT_BOUND);
@@ -63,8 +63,7 @@ class UnsetFieldsTest {
   @Test
   void aLookupByNullDoesNotFindAnObjectNamedNull() {
     var view = new ClusterView(Set.of(), Duration.ZERO);
-    view.observe(
-        Resource.CLAIMS, json(CLAIM.formatted("uid-1", "1").replace("orders", "null")), STORED_AT);
+    view.observe(Resource.CLAIMS, json(claim("uid-1", "1").replace("orders", "null")), STORED_AT);
     view.forget(Resource.CLAIMS, "shop", null, STORED_AT);
     assertThat(view.claim("shop", null)).isEmpty();
     assertThat(view.claim("shop", "null")).isPresent();

@@ -52,11 +52,11 @@ class KepStoriesTest {
 
     CopiedDriver start(Path folder) throws Exception {
       return switch (this) {
-        case JAVADOC -> CopiedDriver.ofJavadoc(folder);
-        case FIRST_OF_THE_GUIDE -> new CopiedDriver.FolderHealth(folder);
-        case FOUR_SOURCES_OF_THE_GUIDE -> CopiedDriver.ofGuide(folder);
-        case EXAMPLE_DRIVER -> new CopiedDriver.ExampleDriver(folder);
-        case TEMPLATE -> new CopiedDriver.Template(folder);
+        case JAVADOC -> SnippetDriver.ofJavadoc(folder);
+        case FIRST_OF_THE_GUIDE -> new DriverOnFolders.FolderHealth(folder);
+        case FOUR_SOURCES_OF_THE_GUIDE -> SnippetDriver.ofGuide(folder);
+        case EXAMPLE_DRIVER -> new DriverOnFolders.ExampleDriver(folder);
+        case TEMPLATE -> new TemplateDriver(folder);
       };
     }
   }
@@ -149,6 +149,9 @@ class KepStoriesTest {
 
   /** Counts the monitor's health RPCs. */
   private static final class HealthCalls implements ClientInterceptor {
+    /** A list, and one call for each of the two volumes. */
+    private static final int MAX_CALLS_PER_POLL = 3;
+
     private final AtomicInteger count = new AtomicInteger();
 
     @Override
@@ -160,9 +163,8 @@ class KepStoriesTest {
       return next.newCall(method, options);
     }
 
-    /** A poll makes at most three calls here: a list, and one for each volume. */
     void awaitSeveralPolls() {
-      int target = count.get() + 15;
+      int target = count.get() + 5 * MAX_CALLS_PER_POLL;
       eventually("the monitor polls several times", () -> count.get() >= target);
     }
   }

@@ -34,6 +34,7 @@ class ModelGuideTest {
   /** A whole class begins with its imports, and is built by {@code tests/consumers/run}. */
   private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\n(?!import )(.*?)```");
 
+  /** As in {@code health.state(); // => UNHEALTHY}. */
   private static final Pattern RESULT = Pattern.compile("(?m)^(.+); +// => (.+)$");
 
   private static final String CLAIM =
@@ -75,6 +76,7 @@ class ModelGuideTest {
     run(folder, "List<String> results", statements, results);
 
     assertThat(documented)
+        .as("the results that RESULT has recognized")
         .hasSameSizeAs(Pattern.compile("// =>").matcher(examples).results().toList());
     assertThat(results).isNotEmpty().containsExactlyElementsOf(documented);
   }
@@ -89,7 +91,7 @@ class ModelGuideTest {
             Instant.parse("2026-03-01T10:00:00Z"));
     assertThat(calls).hasSize(2);
     try (var server = new KubeApiServer()) {
-      Rest rest = server.start(true);
+      Rest rest = server.start(/* volumeHealth= */ true);
       rest.post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
       Claim claim = Claim.parse(rest.post(Rest.CLAIMS, CLAIM).text());
       var apiClient =
@@ -124,6 +126,7 @@ class ModelGuideTest {
         .map(example -> example.group(1));
   }
 
+  /** Compiles the statements into a method with these parameters, and calls it. */
   private void run(Path folder, String parameters, String statements, Object... arguments)
       throws Exception {
     Path source =

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The guide's table of missed faults agrees with what the kernel tests expect. */
 class MountGuideTest {
 
+  /** Captures the second column, "Found with", and the third, which names the scenarios. */
   private static final Pattern ROW = Pattern.compile("(?m)^\\| [^|]+ \\| ([^|]+) \\| (`.+`) \\|$");
 
   @Test
@@ -43,7 +44,10 @@ class MountGuideTest {
     return table;
   }
 
-  /** Empty if a default check finds the fault, or if there is none. */
+  /**
+   * Returns what the guide must say of a scenario, whose settings {@code tests/kernel/README.md}
+   * explains. Empty if a default check finds the fault, or if there is none.
+   */
   private static Optional<String> foundWith(String scenario) {
     if (setting(scenario, "limit").equals("MISSED")) {
       return Optional.of("nothing");
@@ -54,9 +58,11 @@ class MountGuideTest {
     if (setting(scenario, "since").equals("probe")) {
       return Optional.of("the write probe");
     }
-    return Optional.ofNullable(
-        Map.of("device", "privileges", "option", "reads of all devices")
-            .get(setting(scenario, "needs")));
+    return switch (setting(scenario, "needs")) {
+      case "device" -> Optional.of("privileges");
+      case "option" -> Optional.of("reads of all devices");
+      default -> Optional.empty();
+    };
   }
 
   private static String setting(String scenario, String name) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An example with imports is compiled as it stands. A {@link Quote} is compiled with its project
  * instead.
  */
-class JavadocExamplesTest {
+class DocumentationExamplesTest {
   private static final Path OVERVIEW = ROOT.resolve("docs/javadoc-overview.html");
 
   /** {@code ModelGuideTest} compiles and runs the examples of this guide. */
@@ -39,19 +39,23 @@ class JavadocExamplesTest {
     var sources = new ArrayList<Path>();
     for (Path page : pages()) {
       String name = name(page);
-      var members = new StringBuilder();
+      var members = new ArrayList<String>();
       for (String code : examples(page)) {
         if (code.startsWith("import ")) {
           sources.add(Files.writeString(folder.resolve("Whole" + sources.size() + ".java"), code));
         } else {
-          members.append(asMember(code, members.length()));
+          members.add(asMember(code, members.size()));
         }
       }
       if (!members.isEmpty()) {
         String type = "Of" + name.replaceAll("\\W", "");
         String source =
             "%s\nabstract class %s {\n%s\n%s}"
-                .formatted(contexts.get("imports"), type, contexts.getOrDefault(name, ""), members);
+                .formatted(
+                    contexts.get("imports"),
+                    type,
+                    contexts.getOrDefault(name, ""),
+                    String.join("", members));
         sources.add(Files.writeString(folder.resolve(type + ".java"), source));
       }
     }
@@ -70,6 +74,7 @@ class JavadocExamplesTest {
         .toList();
   }
 
+  /** Returns a declaration as it is, and wraps statements in a method with this number. */
   private static String asMember(String code, int id) {
     if (code.matches("(?s)(@|class |private ).*")) {
       return code;
@@ -108,6 +113,7 @@ class JavadocExamplesTest {
     var contexts = new HashMap<String, String>();
     String text = Resources.toString(Resources.getResource("example-contexts.txt"), UTF_8);
     for (String section : text.split("(?m)^== ")) {
+      // The split also yields the empty text before the first section, which has only one part.
       String[] parts = section.split("\n", 2);
       for (String name : parts[0].split(" ")) {
         contexts.merge(name, parts[parts.length - 1], String::concat);

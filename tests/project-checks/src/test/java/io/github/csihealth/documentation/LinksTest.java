@@ -1,12 +1,10 @@
 package io.github.csihealth.documentation;
 
 import static io.github.csihealth.ProjectFiles.ROOT;
-import static java.util.Comparator.reverseOrder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Ascii;
 import io.github.csihealth.ProjectFiles;
-import io.github.csihealth.reconcile.Plan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the documentation refers to exists. */
-class DocumentationTest {
-
+/** The links in the Markdown pages, and those from alerts to runbooks, lead somewhere. */
+class LinksTest {
   /** The address of a page in the browser, where the alerts link to. */
   private static final String PUBLISHED = "https://github.com/csihealth/csi-health-sdk/blob/main/";
 
@@ -54,29 +51,14 @@ class DocumentationTest {
     assertThat(broken).isEmpty();
   }
 
-  @Test
-  void guidesQuoteTheRealCodeOfExamples() throws IOException {
-    var quotes = new ArrayList<Quote>();
-    for (Path page : pages()) {
-      quotes.addAll(Quote.in(page));
-    }
-    assertThat(quotes)
-        .hasSizeGreaterThanOrEqualTo(8)
-        .allSatisfy(
-            quote ->
-                assertThat(quote.source()).content().containsIgnoringWhitespaces(quote.code()));
-  }
-
-  /** Our own POM sets this property, so no test of ours would be slow without it. */
-  @Test
-  void theTutorialAndEachTemplateKeepTheFakeApiServerFast() throws IOException {
-    var poms = new ArrayList<>(List.of(ROOT.resolve("docs/tutorial.md")));
-    try (var templates = Files.list(ROOT.resolve("examples/standalone"))) {
-      templates.map(folder -> folder.resolve("pom.xml")).filter(Files::exists).forEach(poms::add);
-    }
-    assertThat(poms)
-        .hasSizeGreaterThan(1)
-        .allSatisfy(pom -> assertThat(pom).content().contains("-Dsun.net.httpserver.nodelay=true"));
+  @ParameterizedTest
+  @ValueSource(strings = {"deploy/alerts.yaml", "chart/alerts.yaml", "chart/volume-alerts.yaml"})
+  void eachAlertHasARunbookWhoseLinkIsChecked(String file) throws IOException {
+    Path alerts = ROOT.resolve("examples/health-monitor/" + file);
+    assertThat(pages()).contains(alerts);
+    assertThat(Stream.of(Files.readString(alerts).split("- alert: ")).skip(1))
+        .isNotEmpty()
+        .allSatisfy(alert -> assertThat(alert).contains("runbook_url: " + PUBLISHED));
   }
 
   private static Path target(Path page, String address) {
@@ -101,45 +83,6 @@ class DocumentationTest {
   private static List<Path> pages() throws IOException {
     return ProjectFiles.under(ROOT).stream()
         .filter(file -> file.toString().endsWith(".md") || file.toString().endsWith("alerts.yaml"))
-        .toList();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"deploy/alerts.yaml", "chart/alerts.yaml", "chart/volume-alerts.yaml"})
-  void eachAlertHasARunbookWhoseLinkIsChecked(String file) throws IOException {
-    Path alerts = ROOT.resolve("examples/health-monitor/" + file);
-    assertThat(pages()).contains(alerts);
-    assertThat(Stream.of(Files.readString(alerts).split("- alert: ")).skip(1))
-        .isNotEmpty()
-        .allSatisfy(alert -> assertThat(alert).contains("runbook_url: " + PUBLISHED));
-  }
-
-  @Test
-  void theGuideForControllersHasEachReasonOfAPlan() throws IOException {
-    String guide = Files.readString(ROOT.resolve("docs/controllers.md"));
-    String table = guide.substring(guide.indexOf("## Why was nothing written?"));
-    assertThat(Plan.Reason.values())
-        .filteredOn(reason -> reason != Plan.Reason.WRITE) // Until it is sent.
-        .allMatch(reason -> table.contains("`" + reason + "`"));
-  }
-
-  /** Readers stop after the section of their release, so they would miss one that comes later. */
-  @Test
-  void upgradeStepsAreGroupedByReleaseNewestFirst() throws IOException {
-    String guide = Files.readString(ROOT.resolve("docs/upgrading.md"));
-    List<Integer> sections = numbers("(?m)^## Release (\\d+) or older$", guide);
-    assertThat(sections).isNotEmpty().doesNotHaveDuplicates().isSortedAccordingTo(reverseOrder());
-    assertThat(numbers("\\[(\\d+)]\\(#release-\\1-or-older\\)", guide))
-        .as("the links at the top of the page")
-        .isEqualTo(sections);
-    assertThat(guide)
-        .as("see \"Add an upgrade step\" in CONTRIBUTING.md")
-        .doesNotContain("Applies up to");
-  }
-
-  private static List<Integer> numbers(String regex, String text) {
-    return matches(Pattern.compile(regex), text).stream()
-        .map(match -> Integer.valueOf(match.group(1)))
         .toList();
   }
 

@@ -28,11 +28,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The monitor continues what released versions stored. Clusters hold these fixtures, so never
- * change one: add another for a new format.
+ * The monitor continues what the first releases stored: a status and a Lease, and then annotations.
+ * Clusters hold these fixtures, so never change one: add another for a new format.
  */
 @Timeout(600)
-class StoredFormatsTest {
+class StoredFormats1And2Test {
 
   private static final String DRIVER = "disk.csi.example.com";
 
@@ -114,32 +114,32 @@ class StoredFormatsTest {
 
   @Test
   void theStatusIsContinued() {
-    Claim stored = startWith(FORMAT_1_STATUS);
+    Claim stored = startMonitorOn(FORMAT_1_STATUS);
     assertThat(claim()).isEqualTo(stored);
     assertThat(server.requestCount("patch", CLAIMS, "status")).isZero();
-    recover();
+    assertRecoveryIsStored();
   }
 
   @Test
   void annotationsAreContinued() {
     options.annotations(true);
     server.setVolumeHealthEnabled(false);
-    Claim stored = startWith(FORMAT_2_ANNOTATIONS);
+    Claim stored = startMonitorOn(FORMAT_2_ANNOTATIONS);
     assertThat(claim().annotations()).isEqualTo(stored.annotations());
     assertThat(server.requestCount("patch", CLAIMS, "status"))
         .as("probes of the feature gate")
         .isLessThanOrEqualTo(1);
     assertThat(server.requestCount("patch", CLAIMS, "")).isZero();
-    recover();
+    assertRecoveryIsStored();
   }
 
   @Test
   void annotationsMoveToTheStatusIfTheFeatureGateIsEnabled() {
     options.annotations(true);
-    Claim stored = startWith(FORMAT_2_ANNOTATIONS);
+    Claim stored = startMonitorOn(FORMAT_2_ANNOTATIONS);
     eventually("health has moved", () -> claim().place() == HealthPlace.STATUS);
     assertThat(claim().health()).isEqualTo(stored.health());
-    recover();
+    assertRecoveryIsStored();
   }
 
   @Test
@@ -156,7 +156,8 @@ class StoredFormatsTest {
         .doesNotContain("released_");
   }
 
-  private Claim startWith(String fixture) {
+  /** Stores the PVC, asserts that it is read, and lets a monitor poll. Returns the stored PVC. */
+  private Claim startMonitorOn(String fixture) {
     Claim stored = Claim.parse(server.create(fixture));
     assertThat(stored.problems()).isEmpty();
     assertThat(stored.health().lastTransitionTime()).isEqualTo("2026-01-02T03:04:05Z");
@@ -165,11 +166,11 @@ class StoredFormatsTest {
         .containsExactlyInAnyOrder(
             "DATA_LOSS/BlocksLost/3 blocks", "INACCESSIBLE/PathLost/no path", "DEGRADED/DiskSlow/");
     monitor = options.heartbeat("storage").start();
-    eventually("it has polled", () -> driver.calls(LIST_VOLUME_HEALTH) > 5);
+    eventually("it has polled several times", () -> driver.calls(LIST_VOLUME_HEALTH) > 5);
     return stored;
   }
 
-  private void recover() {
+  private void assertRecoveryIsStored() {
     driver.healthy("vol-1");
     eventually("the PVC recovers", () -> claim().health().conditions().isEmpty());
     eventually("the annotations are removed", () -> claim().annotations().isEmpty());
