@@ -8,7 +8,7 @@ import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHA
 import static io.github.csihealth.model.VolumeHealthStatus.ABSENT;
 import static io.github.csihealth.reconcile.HealthReconciler.reconcile;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -74,12 +74,12 @@ class HealthReconcilerTest {
   @Test
   void aReportOfOnlyUnknownConditionsIsNoRecovery() {
     VolumeHealthStatus stored = stored(degraded("A"), T0);
-    assertThat(reconcile(stored, UNKNOWN, T1)).isSameAs(stored);
+    assertThat(reconcile(stored, UNRECOGNIZED, T1)).isSameAs(stored);
   }
 
   @Test
   void anUnknownReportRemovesHealthyAsATransition() {
-    assertThat(reconcile(VolumeHealthStatus.reportedHealthy(T0), UNKNOWN, T1, V1_37))
+    assertThat(reconcile(VolumeHealthStatus.reportedHealthy(T0), UNRECOGNIZED, T1, V1_37))
         .isEqualTo(ABSENT.since(T1));
   }
 
@@ -87,13 +87,14 @@ class HealthReconcilerTest {
   void anUnknownReportReplacesAStoredUnknownOnlyForVersion138() {
     var earlier = new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "Earlier", "");
     var stored = new VolumeHealthStatus(List.of(earlier), T0);
-    assertThat(reconcile(stored, UNKNOWN, T1, V1_37)).isSameAs(stored);
-    assertThat(reconcile(stored, UNKNOWN, T1, V1_38))
-        .isEqualTo(new VolumeHealthStatus(UNKNOWN.unknownConditions(), T1));
+    assertThat(reconcile(stored, UNRECOGNIZED, T1, V1_37)).isSameAs(stored);
+    assertThat(reconcile(stored, UNRECOGNIZED, T1, V1_38))
+        .isEqualTo(new VolumeHealthStatus(UNRECOGNIZED.unknownConditions(), T1));
   }
 
   @ParameterizedTest
   @CsvSource({
+    // before, version, after
     "Fault,         V1_37, Fault",
     "Fault,         V1_38, Fault",
     "Fault Earlier, V1_37, Fault Earlier",
@@ -118,7 +119,7 @@ class HealthReconcilerTest {
   @CsvSource({"Healthy, V1_37", "Healthy, V1_38", "Earlier, V1_37", "Earlier, V1_38", "'', V1_38"})
   void aPartlyUnknownReportStoresItsFaultWhereThereWasNone(
       String before, KubernetesVersion version) {
-    var volume = VolumeHealthReport.combine(List.of(degraded("Fault:m"), UNKNOWN));
+    var volume = VolumeHealthReport.combine(List.of(degraded("Fault:m"), UNRECOGNIZED));
     var storage =
         StorageHealthReport.combine(
             List.of(
@@ -169,7 +170,7 @@ class HealthReconcilerTest {
 
   @Test
   void aPartlyUnknownReportUpdatesTheMessagesThatItHas() {
-    var report = VolumeHealthReport.combine(List.of(degraded("A:reported"), UNKNOWN));
+    var report = VolumeHealthReport.combine(List.of(degraded("A:reported"), UNRECOGNIZED));
     for (String message : List.of("earlier", "stored")) { // They sort before and after the new one.
       assertThat(reconcile(stored(degraded("A:" + message, "B:kept"), T0), report, T1))
           .isEqualTo(stored(degraded("A:reported", "B:kept"), T0));
@@ -202,8 +203,8 @@ class HealthReconcilerTest {
                 reconcile(stored(degraded("A"), ahead), degraded("B"), T0),
                 reconcile(stored(degraded("A"), ahead), HEALTHY, T0, V1_37),
                 reconcile(stored(degraded("A"), ahead), HEALTHY, T0, V1_38),
-                reconcile(VolumeHealthStatus.reportedHealthy(ahead), UNKNOWN, T0, V1_37),
-                reconcile(VolumeHealthStatus.reportedHealthy(ahead), UNKNOWN, T0, V1_38)))
+                reconcile(VolumeHealthStatus.reportedHealthy(ahead), UNRECOGNIZED, T0, V1_37),
+                reconcile(VolumeHealthStatus.reportedHealthy(ahead), UNRECOGNIZED, T0, V1_38)))
         .map(VolumeHealthStatus::lastTransitionTime)
         .containsOnly(T0.plusSeconds(expectedSeconds));
   }
@@ -309,26 +310,26 @@ class HealthReconcilerTest {
 
   @Test
   void aReportWithAFailedCheckAddsConditionsAndRemovesNone() {
-    var partial = VolumeHealthReport.combine(List.of(degraded("B"), UNKNOWN));
+    var partial = VolumeHealthReport.combine(List.of(degraded("B"), UNRECOGNIZED));
     assertThat(reconcile(stored(degraded("A"), T0), partial, T1))
         .isEqualTo(stored(degraded("A", "B"), T1));
   }
 
   @Test
   void healthyAndUnknownAreStoredOnlyForVersion138() {
-    assertThat(reconcile(ABSENT, UNKNOWN, T0, V1_37)).isSameAs(ABSENT);
+    assertThat(reconcile(ABSENT, UNRECOGNIZED, T0, V1_37)).isSameAs(ABSENT);
     assertThat(reconcile(ABSENT, HEALTHY, T0, V1_37)).isSameAs(ABSENT);
     VolumeHealthStatus healthy = reconcile(ABSENT, HEALTHY, T0, V1_38);
     assertThat(healthy).isEqualTo(VolumeHealthStatus.reportedHealthy(T0));
-    assertThat(reconcile(healthy, UNKNOWN, T1, V1_38))
-        .isEqualTo(new VolumeHealthStatus(UNKNOWN.unknownConditions(), T1));
+    assertThat(reconcile(healthy, UNRECOGNIZED, T1, V1_38))
+        .isEqualTo(new VolumeHealthStatus(UNRECOGNIZED.unknownConditions(), T1));
   }
 
   @Test
   void aStoredHealthyStaysUntilAReportIsUnknown() {
     var healthy = VolumeHealthStatus.reportedHealthy(T0);
     assertThat(reconcile(healthy, HEALTHY, T1)).isSameAs(healthy);
-    assertThat(reconcile(healthy, UNKNOWN, T1).state()).isEqualTo(NOT_REPORTED);
+    assertThat(reconcile(healthy, UNRECOGNIZED, T1).state()).isEqualTo(NOT_REPORTED);
   }
 
   @Test
@@ -340,6 +341,7 @@ class HealthReconcilerTest {
 
   @ParameterizedTest
   @CsvSource({
+    // access, mode, storedAccess, storedMode
     "READ_WRITE_ONCE, BLOCK, READ_WRITE_ONCE, BLOCK",
     "UNKNOWN, BLOCK, , BLOCK",
     "READ_WRITE_ONCE, UNKNOWN, READ_WRITE_ONCE, "
@@ -372,10 +374,10 @@ class HealthReconcilerTest {
       @ForAll KubernetesVersion version) {
     var report = degraded(reasons.stream().map(i -> "R" + i).toArray(String[]::new));
     VolumeHealthStatus stored = reconcile(ABSENT, report, T0, V1_38);
-    VolumeHealthStatus next = reconcile(stored, UNKNOWN, T1, version);
+    VolumeHealthStatus next = reconcile(stored, UNRECOGNIZED, T1, version);
     assertThat(next.isReportedHealthy()).isFalse();
     assertThat(next.conditions().stream().filter(VolumeHealthCondition::isKnown).toList())
         .isEqualTo(report.conditions());
-    assertThat(reconcile(next, UNKNOWN, T1.plusSeconds(1), version)).isSameAs(next);
+    assertThat(reconcile(next, UNRECOGNIZED, T1.plusSeconds(1), version)).isSameAs(next);
   }
 }

@@ -1,7 +1,7 @@
 package io.github.csihealth.reconcile;
 
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -42,7 +42,7 @@ class TwoThreadsTest {
   void nothingIsWrittenWhileAWriteOfHealthyIsInFlight() {
     ClaimHealthWriter explicit = writer.withExplicitHealth();
     assertThat(pvc.plan(explicit, HEALTHY, T0).write()).isPresent();
-    assertThat(pvc.plan(explicit, UNKNOWN, T0)).isEqualTo(BUSY);
+    assertThat(pvc.plan(explicit, UNRECOGNIZED, T0)).isEqualTo(BUSY);
     assertThat(pvc.plan(explicit, degraded("Slow"), T0)).isEqualTo(BUSY);
   }
 

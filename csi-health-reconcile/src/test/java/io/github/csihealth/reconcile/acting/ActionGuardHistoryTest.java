@@ -3,13 +3,13 @@ package io.github.csihealth.reconcile.acting;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.at;
-import static io.github.csihealth.reconcile.fixtures.Pvcs.failed;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.failedSince;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.healthy;
-import static io.github.csihealth.reconcile.fixtures.Pvcs.node;
-import static io.github.csihealth.reconcile.fixtures.Pvcs.onNodes;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.restored;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.unhealthyBetween;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.volumeOf;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.vsphere;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.withNodeReports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.Claim;
@@ -51,27 +51,39 @@ class ActionGuardHistoryTest {
       @ForAll @Size(min = 1, max = 12) List<Episode> episodes,
       @ForAll @IntRange(min = 2, max = 15) int volumes,
       @ForAll Random random) {
-    var world = new World(volumes, random);
-    episodes.forEach(world::play);
-    world.play(Episode.DEAD_DISK);
+    var cluster = new ClusterSimulation(volumes, random);
+    episodes.forEach(cluster::play);
+    cluster.play(Episode.DEAD_DISK);
   }
 
-  private static final class World {
+  private static final class ClusterSimulation {
+    private static final int MIN_AGE = 5;
+    private static final int SETTLE_TIME = 10;
+
     private final Random random;
     private final Map<String, Claim> claims = new TreeMap<>();
     private final Map<String, Claim> cache = new TreeMap<>();
     private final Set<String> dead = new HashSet<>();
     private ActionGuard guard = new ActionGuard();
     private final Set<String> undelivered = new HashSet<>();
-    private int now;
-    private int uids;
-    private int downUntil = -1;
 
-    World(int volumes, Random random) {
+    /** In minutes, like all times here. */
+    private int now;
+
+    private int uids;
+
+    /** The end of the latest gap in the watch, which a restart or a broken connection causes. */
+    private int watchResumesAt = -1;
+
+    ClusterSimulation(int volumes, Random random) {
       this.random = random;
       IntStream.range(0, volumes).forEach(i -> store(healthy(newUid())));
-      store(failed("b-other-driver-0", 0));
-      store(failed("b-other-driver-1", 0));
+      store(failedSince("b-other-driver-0", 0));
+      store(failedSince("b-other-driver-1", 0));
+    }
+
+    private boolean isWatching() {
+      return now >= watchResumesAt;
     }
 
     private String newUid() {
@@ -87,34 +99,35 @@ class ActionGuardHistoryTest {
       switch (episode) {
         case OUTAGE -> outage(some);
         case BLIP -> {
-          store(failed(one, now));
-          pass(random.nextInt(5));
+          store(failedSince(one, now));
+          passMinutes(random.nextInt(5));
           store(healthy(one));
         }
-        case RESTORE -> replace(one, copy());
+        case RESTORE -> replace(one, restoredCopy());
         case DEAD_DISK -> {
           dead.add(one);
-          store(failed(one, now));
+          store(failedSince(one, now));
         }
         case OUTAGE_WITH_DEAD_DISK -> {
           dead.add(one);
           outage(some);
         }
       }
-      pass(random.nextInt(30));
+      passMinutes(random.nextInt(30));
       // With the controller up, the minimum age and the settle time are enough.
-      int deadline = Math.max(now, downUntil) + 15;
+      int deadline = Math.max(now, watchResumesAt) + MIN_AGE + SETTLE_TIME;
       while (!dead.isEmpty() && now < deadline) {
-        tick();
+        runOneMinute();
       }
       assertThat(dead).as("dead disks that were not replaced").isEmpty();
     }
 
-    private Claim copy() {
+    private Claim restoredCopy() {
       return switch (random.nextInt(3)) {
-        case 0 -> vsphere(newUid(), now, "inaccessible", now - 60);
-        case 1 -> restored(newUid(), now, now - 60);
-        default -> onNodes(newUid(), now, node("unhealthy", now - 60, now - 1));
+        case 0 -> vsphere(newUid(), /* created= */ now, "inaccessible", /* since= */ now - 60);
+        case 1 -> restored(newUid(), /* created= */ now, /* since= */ now - 60);
+        default ->
+            withNodeReports(newUid(), /* created= */ now, unhealthyBetween(now - 60, now - 1));
       };
     }
 
@@ -123,40 +136,43 @@ class ActionGuardHistoryTest {
      */
     private void outage(List<String> volumes) {
       for (String uid : volumes) {
-        store(failed(uid, now));
-        pass(random.nextInt(5));
+        store(failedSince(uid, now));
+        passMinutes(random.nextInt(5));
       }
-      pass(random.nextInt(120));
+      passMinutes(random.nextInt(120));
       Collections.shuffle(volumes, random);
       for (String uid : volumes.stream().filter(uid -> !dead.contains(uid)).toList()) {
         store(healthy(uid));
-        pass(random.nextInt(10));
+        passMinutes(random.nextInt(10));
       }
     }
 
-    private void pass(int minutes) {
+    /** Lets the controller run. In about one minute of 25, a gap of up to an hour begins. */
+    private void passMinutes(int minutes) {
       for (int i = 0; i < minutes; i++) {
-        if (now >= downUntil && random.nextInt(25) == 0) {
-          downUntil = now + 1 + random.nextInt(60);
+        if (isWatching() && random.nextInt(25) == 0) {
+          watchResumesAt = now + 1 + random.nextInt(60);
           if (random.nextBoolean()) { // A restart; otherwise only the watch breaks.
             guard = new ActionGuard();
             undelivered.addAll(claims.keySet());
           }
         }
-        tick();
+        runOneMinute();
       }
     }
 
-    private void tick() {
-      if (++now < downUntil) {
+    private void runOneMinute() {
+      now++;
+      if (!isWatching()) {
         return;
       }
-      if (now == downUntil) {
+      if (now == watchResumesAt) {
         relist();
       }
       for (Claim claim : List.copyOf(claims.values())) {
         if (guard
-            .checkLoneFailure(claim, Set.of(INACCESSIBLE, DEGRADED), Duration.ofMinutes(5), at(now))
+            .checkLoneFailure(
+                claim, Set.of(INACCESSIBLE, DEGRADED), Duration.ofMinutes(MIN_AGE), at(now))
             .isSafe()) {
           assertThat(dead.remove(claim.uid()))
               .as("%s, deleted in minute %s, was dead", claim, now)
@@ -182,7 +198,7 @@ class ActionGuardHistoryTest {
 
     private void replace(String uid, Claim next) {
       claims.remove(uid);
-      if (now >= downUntil) {
+      if (isWatching()) {
         guard.forget(cache.remove(uid), at(now));
       }
       store(next);
@@ -190,7 +206,7 @@ class ActionGuardHistoryTest {
 
     private void store(Claim claim) {
       claims.put(claim.uid(), claim);
-      if (now >= downUntil) {
+      if (isWatching()) {
         cache.put(claim.uid(), claim);
         guard.observe(volumeOf(claim));
         guard.observe(claim, at(now));

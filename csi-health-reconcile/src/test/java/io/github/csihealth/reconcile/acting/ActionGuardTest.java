@@ -2,14 +2,17 @@ package io.github.csihealth.reconcile.acting;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.reconcile.fixtures.Conditions.reportOf;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.at;
-import static io.github.csihealth.reconcile.fixtures.Pvcs.failed;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.failedAndDegradedSince;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.failedSince;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.healthy;
-import static io.github.csihealth.reconcile.fixtures.Pvcs.node;
-import static io.github.csihealth.reconcile.fixtures.Pvcs.onNodes;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.healthyBetween;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.restored;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.unhealthyBetween;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.volumeOf;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.vsphere;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.withNodeReports;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,11 +25,8 @@ import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.reconcile.ConditionAges;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
-import io.github.csihealth.reconcile.Disruption;
-import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.reconcile.fixtures.Pvcs;
 import io.github.csihealth.reconcile.fixtures.Reachable;
-import io.github.csihealth.reconcile.fixtures.Shop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -37,23 +37,44 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Times are minutes. A failure is safe to act on after 5 minutes, and the guard has its default
+ * settle time of 10. The first letter of a PVC's UID is its driver.
+ */
 @SuppressWarnings("deprecation") // Released API must keep working.
 class ActionGuardTest {
+  private static final int OVER_A_DAY = 2000;
+  private static final int FAR_FUTURE = 9999;
+  private static final int SETTLE_TIME = 10;
+
   private final ActionGuard guard = new ActionGuard();
 
-  private Claim watch(Claim claim, int minute) {
+  private Claim watchAt(int minute, Claim claim) {
     guard.observe(volumeOf(claim));
     guard.observe(claim, at(minute));
     return claim;
   }
 
-  private Decision check(Claim claim, int minute) {
+  private Decision checkAt(int minute, Claim claim) {
     return guard.checkLoneFailure(
         claim, Set.of(INACCESSIBLE, DEGRADED), Duration.ofMinutes(5), at(minute));
   }
 
-  private void expect(Claim claim, int minute, Reason reason) {
-    assertThat(check(claim, minute).reason()).isEqualTo(reason);
+  private void assertReasonAt(int minute, Claim claim, Reason reason) {
+    assertThat(checkAt(minute, claim).reason()).isEqualTo(reason);
+  }
+
+  private void watchAndAssertAt(int minute, Claim claim, Reason reason) {
+    assertReasonAt(minute, watchAt(minute, claim), reason);
+  }
+
+  private static Claim boundClaim(String uid, VolumeHealthStatus health) {
+    return new Claim("", "", uid, "", "", /* isBound= */ true, health, List.of());
+  }
+
+  private void assertSettlesFrom(int minute, Claim claim) {
+    assertReasonAt(minute + SETTLE_TIME - 1, claim, Reason.SETTLING);
+    assertReasonAt(minute + SETTLE_TIME, claim, Reason.SAFE);
   }
 
   /** Checks for an outage or a settle time, whatever the age of the failure. */
@@ -61,606 +82,140 @@ class ActionGuardTest {
     return guard.checkLoneFailure(claim, Set.of(INACCESSIBLE), Duration.ZERO, now).reason();
   }
 
-  private static Claim withStatuses(String uid, int since, VolumeHealthStatusType... statuses) {
-    var health = new VolumeHealthStatus(Shop.report(statuses).conditions(), at(since));
-    return new Claim("", "", uid, "", "", true, health, List.of());
+  private static Claim withStatusesSince(
+      String uid, int since, VolumeHealthStatusType... statuses) {
+    var health = new VolumeHealthStatus(reportOf(statuses).conditions(), at(since));
+    return boundClaim(uid, health);
   }
 
-  private void addHealthy(int count) {
-    IntStream.range(0, count).forEach(i -> watch(healthy("a-healthy" + i), 0));
+  private void addHealthyPvcs(int count) {
+    IntStream.range(0, count).forEach(i -> watchAt(0, healthy("a-healthy" + i)));
   }
+
+  private void endFailure(String uid, String cause, int minute) {
+    switch (cause) {
+      case "deletion" -> guard.forget(failedSince(uid, 0), at(minute));
+      case "list" -> guard.observeListed(healthy(uid), at(minute));
+      case "recovery" -> watchAt(minute, healthy(uid));
+      default -> throw new AssertionError(cause);
+    }
+  }
+
+  // The age of a failure
 
   @Test
   void aLoneFailureIsSafeAtItsMinimumAge() {
-    expect(watch(healthy("a1"), 0), 0, Reason.NOT_FAILED);
-    watch(failed("b0", 0), 0);
-    watch(healthy("a0"), 0);
-    Claim claim = watch(failed("a0", 0), 0);
-    assertThat(check(claim, 2).message()).isEqualTo(check(claim, 3).message());
-    assertThat(check(claim, 2).checkAgain()).contains(Duration.ofMinutes(3));
-    expect(claim, 5, Reason.SAFE);
-  }
-
-  @Test
-  void twoFailuresAreAnOutageUntilTheSettleTimeAfterARecovery() {
-    addHealthy(50);
-    Claim claim = watch(failed("a0", 0), 0);
-    watch(failed("a1", 1), 1);
-    expect(claim, 5000, Reason.OUTAGE);
-    watch(healthy("a1"), 5000);
-    assertThat(check(claim, 5001).checkAgain()).contains(Duration.ofMinutes(9));
-    expect(claim, 5010, Reason.SAFE);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"2, 3, SAFE", "2, 2, OUTAGE", "10, 30, SAFE", "11, 30, OUTAGE"})
-  void stragglersAreASmallMinorityOfTheirOutage(int left, int recovered, Reason reason) {
-    addHealthy(50);
-    IntStream.range(0, left + recovered).forEach(i -> watch(failed("a" + i, 0), 0));
-    IntStream.range(left, left + recovered).forEach(i -> watch(healthy("a" + i), 60));
-    assertThat(check(failed("a0", 0), 69).isSafe()).isFalse();
-    expect(failed("a0", 0), 70, reason);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"9, SAFE", "10, OUTAGE"})
-  void moreThanTenFailuresAreAnOutageEvenIfTheyAreUnrelated(int others, Reason reason) {
-    addHealthy(50);
-    IntStream.rangeClosed(1, others).forEach(i -> watch(failed("a" + i, 0), 0));
-    expect(watch(failed("a0", 2000), 2000), 2005, reason);
-  }
-
-  @Test
-  void failuresOfMostVolumesAreAnOutageEvenIfOthersHaveRecovered() {
-    IntStream.range(1, 5).forEach(i -> watch(failed("a" + i, 0), 0));
-    Claim claim = watch(failed("a0", 2000), 2000);
-    watch(failed("a5", 2000), 2000);
-    watch(healthy("a5"), 2001);
-    expect(claim, 2020, Reason.OUTAGE);
-  }
-
-  @Test
-  void anAbandonedPvcBlocksNothingUnlessMostVolumesHaveFailed() {
-    watch(failed("a1", 0), 0);
-    Claim claim = watch(failed("a0", 2000), 2000);
-    expect(claim, 2005, Reason.OUTAGE);
-    addHealthy(2);
-    expect(claim, 2005, Reason.SAFE);
-  }
-
-  @Test
-  void aPvcOfAnUnknownDriverMayBePartOfTheOutage() {
-    guard.observe(failed("b0", 0), at(0));
-    expect(watch(failed("a0", 0), 0), 60, Reason.OUTAGE);
-  }
-
-  @Test
-  void deletingTheOtherPvcsOfAnOutageStartsTheSettleTime() {
-    Claim claim = watch(failed("a0", 0), 0);
-    guard.forget(watch(failed("a1", 0), 0), at(60));
-    expect(claim, 69, Reason.SETTLING);
-    expect(claim, 70, Reason.SAFE);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"69, SETTLING", "70, SAFE"})
-  void deletingAPvcThatRecoveredWithinTheSettleTimeStartsItAgain(int minute, Reason reason) {
-    Claim claim = watch(failed("a0", 0), 0);
-    watch(failed("a1", 0), 0);
-    guard.forget(watch(healthy("a1"), 60), at(minute));
-    expect(claim, 71, reason);
-  }
-
-  @Test
-  void aFailureFoundByAListMayBeTheEndOfAnOutage() {
-    addHealthy(1);
-    watch(failed("a0", 0), 0);
-    for (int poll = 0; poll < 18; poll++) {
-      guard.observeListed(failed("a0", 0), at(60).plusSeconds(30L * poll));
-    }
-    expect(failed("a0", 0), 69, Reason.SETTLING);
-    expect(failed("a0", 0), 70, Reason.SAFE);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"60, 0", "60, 60", "65, 0"})
-  void aFailureThatANewGuardGetsAsAWatchEventMayBeTheEndOfAnOutage(int minute, int since) {
-    watch(healthy("a1"), 60);
-    Claim claim = watch(failed("a0", since), minute);
-    expect(claim, minute + 9, Reason.SETTLING);
-    expect(claim, minute + 10, Reason.SAFE);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"59, SETTLING", "60, SAFE"})
-  void aFailedPvcThatArrivesInTheFirstMinuteCountsAsListed(int seconds, Reason reason) {
-    watch(healthy("a1"), 0);
-    Instant now = at(0).plusSeconds(seconds);
-    guard.observe(failed("a0", 0), now);
-    assertThat(reasonWithoutMinAge(failed("a0", 0), now)).isEqualTo(reason);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"60, SAFE", "61, SETTLING"})
-  void aNewPvcWhoseFailureIsOlderThanAMinuteCountsAsListed(int seconds, Reason reason) {
-    watch(healthy("a1"), 0);
-    Instant now = at(30).plusSeconds(seconds);
-    guard.observe(failed("a0", 30), now);
-    assertThat(reasonWithoutMinAge(failed("a0", 30), now)).isEqualTo(reason);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"59, SAFE", "60, SETTLING"})
-  void aListAMinuteAfterTheLastObservationStartsTheSettleTime(int seconds, Reason reason) {
-    watch(healthy("a1"), 0);
-    Claim claim = watch(failed("a0", 30), 30);
-    Instant now = at(30).plusSeconds(seconds);
-    guard.observeListed(claim, now);
-    assertThat(reasonWithoutMinAge(claim, now)).isEqualTo(reason);
-  }
-
-  @Test
-  void aReplicaHasNoWorkingVolumeWithoutAPvcOrIfItsNodeReportsAFault() {
-    for (List<Claim> claims :
-        List.of(List.<Claim>of(), List.of(onNodes("a1", 0, node("unhealthy", 0, 1))))) {
-      var replica = new Disruption.Replica("db-1", true, claims);
-      assertThat(new Disruption(List.of(replica), List.of()).check().isSafe()).isFalse();
-    }
+    watchAndAssertAt(0, healthy("a1"), Reason.NOT_FAILED);
+    watchAt(0, failedSince("b0", 0));
+    watchAt(0, healthy("a0"));
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    assertThat(checkAt(2, claim).message()).isEqualTo(checkAt(3, claim).message());
+    assertThat(checkAt(2, claim).checkAgain()).contains(Duration.ofMinutes(3));
+    assertReasonAt(5, claim, Reason.SAFE);
   }
 
   @Test
   void aNewerVersionDoesNotInheritTheObservedOutage() {
-    assertThat(guard.hasObserved(watch(failed("a0", 0), 0))).isTrue();
-    assertThat(guard.hasObserved(failed("a0", 59))).isFalse();
-    expect(failed("a0", 59), 60, Reason.TOO_EARLY);
-  }
-
-  @Test
-  void copiedHealthProvesNothing() {
-    for (Claim copy : List.of(vsphere("a0", 60, "inaccessible", 0), restored("b0", 60, 0))) {
-      var ages = new ConditionAges();
-      ages.observe(copy, at(61));
-      assertThat(ages.since(copy, INACCESSIBLE)).contains(at(60));
-      expect(watch(copy, 61), 600, Reason.UNPROVEN);
-    }
-    expect(watch(vsphere("a0", 60, "inaccessible", 600), 600), 605, Reason.SAFE);
-  }
-
-  @Test
-  void aBackupAppliedOverTheLivePvcProvesNothing() {
-    watch(vsphere("a0", 0, "accessible", 30), 30);
-    expect(watch(vsphere("a0", 0, "inaccessible", 10), 60), 600, Reason.UNPROVEN);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"DEGRADED, SAFE", "INACCESSIBLE, NOT_FAILED", "DATA_LOSS, NOT_FAILED"})
-  void aNodeReportCountsOnlyAsDegraded(VolumeHealthStatusType status, Reason reason) {
-    Claim claim = watch(onNodes("a0", 0, node("unhealthy", 0, 20)), 20);
-    assertThat(guard.checkAge(claim, Set.of(status), Duration.ofMinutes(5), at(20)).reason())
-        .isEqualTo(reason);
-  }
-
-  @Test
-  void aNodeReportCountsOnlyUntilItWasLastChecked() {
-    expect(watch(onNodes("a0", 0, node("unhealthy", 0, 3)), 3), 7, Reason.TOO_EARLY);
-    Claim renewed = watch(onNodes("a0", 0, node("unhealthy", 0, 7)), 7);
-    expect(renewed, 7, Reason.SAFE);
-    expect(renewed, 13, Reason.UNPROVEN);
-    expect(watch(onNodes("a0", 0, node("unhealthy", 0, 60)), 60), 60, Reason.TOO_EARLY);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"300, SAFE", "301, UNPROVEN"})
-  void aNodeReportCountsForFiveMinutesAfterItsLastCheck(int seconds, Reason reason) {
-    Claim claim = watch(onNodes("a0", 0, node("unhealthy", 0, 20)), 20);
-    Instant now = at(20).plusSeconds(seconds);
-    assertThat(guard.checkAge(claim, Set.of(DEGRADED), Duration.ofMinutes(10), now).reason())
-        .isEqualTo(reason);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"25, SAFE", "26, TOO_EARLY"})
-  void aGapOfMoreThanFiveMinutesBetweenChecksRestartsTheAge(int minute, Reason reason) {
-    watch(onNodes("a0", 0, node("unhealthy", 0, 20)), 20);
-    expect(watch(onNodes("a0", 0, node("unhealthy", 0, minute)), minute), minute, reason);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"25, UNPROVEN", "26, SAFE"})
-  void aNodeDisputesAFailureForFiveMinutesAfterItsLastCheck(int minute, Reason reason) {
-    Claim claim = onNodes("a0", 0, node("unhealthy", 0, minute), node("healthy", 0, 20));
-    expect(watch(claim, minute), minute, reason);
-  }
-
-  @Test
-  void aCopiedNodeReportCountsFromTheCreationOfThePvc() {
-    expect(watch(onNodes("a0", 60, node("unhealthy", 0, 59)), 60), 60, Reason.UNPROVEN);
-    expect(watch(onNodes("a0", 60, node("unhealthy", 0, 62)), 62), 62, Reason.TOO_EARLY);
-    expect(watch(onNodes("a0", 60, node("unhealthy", 0, 65)), 65), 65, Reason.SAFE);
-  }
-
-  @Test
-  void allNodesThatStillCheckMustAgree() {
-    expect(
-        watch(onNodes("a0", 0, node("unhealthy", 0, 60), node("healthy", 0, 60)), 60),
-        60,
-        Reason.UNPROVEN);
-    expect(
-        watch(onNodes("b0", 0, node("unhealthy", 0, 60), node("healthy", 0, 20)), 60),
-        60,
-        Reason.SAFE);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "3,2,1,1,true",
-    "3,2,1,2,false",
-    "3,2,0,1,false",
-    "2,2,0,0,true",
-    "2,2,0,1,false",
-    "1,2,0,0,false"
-  })
-  void aBudgetMustCoverAllPodsOfThePvc(
-      int healthy, int desired, int allowed, int evicted, boolean isSafe) {
-    var budget = new Disruption.Budget("db", healthy, desired, allowed, evicted);
-    assertThat(new Disruption(List.of(), List.of(budget)).check().isSafe()).isEqualTo(isSafe);
-  }
-
-  @Test
-  void otherReplicasMustBeReadyAndOneMustHaveItsData() {
-    var good = new Disruption.Replica("db-0", true, List.of(healthy("a0")));
-    var syncing = new Disruption.Replica("db-1", false, List.of(healthy("a1")));
-    var broken = new Disruption.Replica("db-2", true, List.of(failed("a2", 0)));
-    assertThat(new Disruption(List.of(good, broken), List.of()).check().isSafe()).isTrue();
-    assertThat(new Disruption(List.of(good, syncing), List.of()).check().isSafe()).isFalse();
-    assertThat(new Disruption(List.of(broken), List.of()).check().isSafe()).isFalse();
-  }
-
-  @Test
-  void aNewFailureDoesNotInheritTheAgeOfCopiedHealth() {
-    watch(vsphere("a0", 60, "inaccessible", 0), 60);
-    expect(watch(failed("a0", 90), 90), 90, Reason.TOO_EARLY);
-  }
-
-  @Test
-  void aRelistThatDeliversOnlyTheRecoveredPvcsStartsTheSettleTime() {
-    Claim claim = watch(failed("a0", 0), 0);
-    watch(failed("a1", 0), 0);
-    guard.observeListed(healthy("a1"), at(60));
-    expect(claim, 69, Reason.SETTLING);
-    expect(claim, 70, Reason.SAFE);
+    assertThat(guard.hasObserved(watchAt(0, failedSince("a0", 0)))).isTrue();
+    assertThat(guard.hasObserved(failedSince("a0", 59))).isFalse();
+    assertReasonAt(60, failedSince("a0", 59), Reason.TOO_EARLY);
   }
 
   @Test
   void anUnobservedPvcIsNeverSafe() {
-    assertThat(guard.hasObserved(failed("a0", 0))).isFalse();
-    expect(failed("a0", 0), 60, Reason.TOO_EARLY);
-    watch(onNodes("a0", 0, node("unhealthy", 0, 1)), 1);
-    assertThat(guard.hasObserved(onNodes("a0", 0, node("healthy", 2, 2)))).isFalse();
+    assertThat(guard.hasObserved(failedSince("a0", 0))).isFalse();
+    assertReasonAt(60, failedSince("a0", 0), Reason.TOO_EARLY);
+    watchAt(1, withNodeReports("a0", unhealthyBetween(0, 1)));
+    assertThat(guard.hasObserved(withNodeReports("a0", healthyBetween(2, 2)))).isFalse();
   }
 
   @Test
   void aPvcThatComesBackWithItsUidHasNoAge() {
-    Claim withoutTime = failed("a0", 9999);
-    guard.forget(watch(withoutTime, 0), at(1));
-    expect(watch(withoutTime, 60), 60, Reason.TOO_EARLY);
+    Claim withFutureTime = failedSince("a0", FAR_FUTURE);
+    guard.forget(watchAt(0, withFutureTime), at(1));
+    watchAndAssertAt(60, withFutureTime, Reason.TOO_EARLY);
   }
 
   @Test
   void aVersionWithoutATimeDoesNotInheritAnAge() {
-    watch(failed("a0", 0), 0);
-    expect(Pvcs.failedWithoutTime("a0"), 60, Reason.TOO_EARLY);
-  }
-
-  @Test
-  void aNewFailureDoesNotInheritTheAgeOfRestoredHealth() {
-    watch(restored("a0", 60, 0), 60);
-    guard.observe(Pvcs.failedAndDegraded("a0", 90), at(90));
-    expect(Pvcs.failedAndDegraded("a0", 90), 90, Reason.TOO_EARLY);
-  }
-
-  @Test
-  void aNewFailureDoesNotInheritTheAgeOfDifferentVsphereHealth() {
-    watch(vsphere("a0", 0, "inaccessible", 10), 10);
-    expect(watch(Pvcs.failedAndDegraded("a0", 90), 90), 90, Reason.TOO_EARLY);
-  }
-
-  @Test
-  void theDeletionOfAPvcCountsOnlyForItsOwnDriver() {
-    watch(healthy("a1"), 0);
-    Claim claim = watch(failed("a0", 0), 0);
-    watch(failed("b0", 0), 0);
-    guard.forget(watch(failed("b1", 0), 0), at(60));
-    expect(claim, 60, Reason.SAFE);
-  }
-
-  @Test
-  void aReleasedVolumeDoesNotNameTheDriverOfAnUnknownPvc() {
-    var bound = volumeOf(failed("b0", 0));
-    guard.observe(new PersistentVolume("pv", "b", "", "b0", false, Set.of(), bound.volumeMode()));
-    guard.observe(failed("b0", 0), at(0));
-    expect(watch(failed("a0", 0), 0), 60, Reason.OUTAGE);
-  }
-
-  @Test
-  void neitherThePvcItselfNorAnUnboundOneCountsAsWorking() {
-    watch(failed("a1", 0), 0);
-    addHealthy(1);
-    guard.observe(Claim.parse("{\"metadata\": {\"uid\": \"pending\"}}"), at(0));
-    expect(watch(failed("a0", 2000), 2000), 2005, Reason.OUTAGE);
-  }
-
-  @Test
-  void aNegativeSettleTimeIsRejected() {
-    assertThatThrownBy(() -> new ActionGuard(Duration.ofSeconds(-1)))
-        .hasMessageContaining("settleTime");
-  }
-
-  @Test
-  void criteriaThatProveNothingAreRejected() {
-    var unknown = Set.of(VolumeHealthStatusType.UNKNOWN);
-    var negative = Duration.ofSeconds(-1);
-    Claim claim = failed("a0", 0);
-    assertThatThrownBy(() -> guard.checkAge(claim, unknown, Duration.ZERO, at(0)))
-        .hasMessageContaining("UNKNOWN");
-    assertThatThrownBy(() -> guard.checkAge(claim, Set.of(INACCESSIBLE), negative, at(0)))
-        .hasMessageContaining("minAge");
-    assertThatThrownBy(() -> ReplacementPolicy.after(negative, Set.of(INACCESSIBLE)))
-        .hasMessageContaining("minAge");
-    assertThatThrownBy(() -> ReplacementPolicy.after(Duration.ZERO, Set.of()))
-        .hasMessageContaining("at least one status");
-  }
-
-  @Test
-  void aHealthyPvcIsNotPartOfAnOutage() {
-    watch(failed("a1", 0), 0);
-    watch(failed("a2", 0), 0);
-    expect(watch(healthy("a0"), 0), 1, Reason.NOT_FAILED);
-  }
-
-  @Test
-  void aNodesHealthyReportLimitsTheAgeAfterTheNodeHasStoppedChecking() {
-    Claim disputed = onNodes("a0", 0, node("unhealthy", 0, 24), node("healthy", 0, 20));
-    expect(watch(disputed, 26), 26, Reason.TOO_EARLY);
-    Claim agreed = onNodes("b0", 0, node("unhealthy", 0, 24), node("unhealthy", 0, 20));
-    expect(watch(agreed, 26), 26, Reason.SAFE);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"since", "lastChecked"})
-  void aNodeReportWithoutATimeProvesNothing(String field) {
-    String report = node("unhealthy", 0, 60).replace(field, "other");
-    expect(watch(onNodes("a0", 0, report), 60), 60, Reason.UNPROVEN);
-  }
-
-  @Test
-  void aHealthyNodeDoesNotRenewTheFaultOfAnother() {
-    addHealthy(5);
-    Claim claim = watch(failed("a0", 0), 0);
-    watch(onNodes("a1", 0, node("unhealthy", 0, 1), node("healthy", 0, 1)), 1);
-    watch(onNodes("a1", 0, node("unhealthy", 0, 1), node("healthy", 0, 5)), 5);
-    expect(claim, 6, Reason.OUTAGE);
-    expect(claim, 7, Reason.SETTLING);
-  }
-
-  @Test
-  void aReplicaWorksIfItsPvcIsBoundAndAtWorstDegraded() {
-    Claim slow =
-        Claim.parse(
-            """
-            {"metadata": {"uid": "a1"}, "status": {"phase": "Bound",
-              "healthStatus": {"healthConditions": [{"status": "Degraded", "reason": "Slow"}]}}}
-            """);
-    Claim pending = Claim.parse("{\"metadata\": {\"uid\": \"a1\"}}");
-    for (Claim claim : List.of(slow, pending)) {
-      var replica = new Disruption.Replica("db-1", true, List.of(claim));
-      assertThat(new Disruption(List.of(replica), List.of()).check().isSafe())
-          .isEqualTo(claim.isBound());
-    }
+    watchAt(0, failedSince("a0", 0));
+    assertReasonAt(60, Pvcs.failedWithoutTime("a0"), Reason.TOO_EARLY);
   }
 
   @Test
   void aListedChangeDoesNotInheritAnAge() {
-    watch(failed("a0", 0), 0);
-    guard.observeListed(Pvcs.failedAndDegraded("a0", 90), at(90));
-    expect(Pvcs.failedAndDegraded("a0", 90), 90, Reason.TOO_EARLY);
-  }
-
-  @Test
-  void aNodeReportBelongsToTheOutageInWhichItWasFirstSeen() {
-    addHealthy(5);
-    watch(onNodes("a1", 0, node("unhealthy", 0, 0)), 0);
-    watch(onNodes("a1", 0, node("healthy", 1, 1)), 1);
-    Claim claim = watch(failed("a0", 2000), 2000);
-    for (int minute = 2000; minute <= 4000; minute += 4) {
-      watch(onNodes("a1", 0, node("unhealthy", 2000, minute)), minute);
-    }
-    expect(claim, 4000, Reason.OUTAGE);
-  }
-
-  @Test
-  void aRecoveryCountsFromWhenItWasFirstSeen() {
-    Claim claim = watch(failed("a0", 0), 0);
-    watch(failed("a1", 0), 0);
-    watch(healthy("a1"), 20);
-    watch(healthy("a1"), 29);
-    expect(claim, 30, Reason.SAFE);
-  }
-
-  @Test
-  void aVolumeThatMayHaveRecoveredBeforeTheFailureMakesNoStraggler() {
-    addHealthy(50);
-    IntStream.range(2, 5).forEach(i -> watch(failed("a" + i, 0), 0));
-    Claim claim = watch(failed("a0", 5), 5);
-    watch(failed("a1", 5), 5);
-    IntStream.range(2, 5).forEach(i -> guard.observeListed(healthy("a" + i), at(60)));
-    expect(claim, 90, Reason.OUTAGE);
-  }
-
-  @Test
-  void aPvcThatWasRecreatedTwiceLeavesNoWorkingVolumeBehind() {
-    for (String uid : List.of("a2", "a3", "a4")) {
-      String json = "{'metadata': {'name': 'same', 'uid': '%s'}, 'status': {'phase': 'Bound'}}";
-      watch(Claim.parse(json.formatted(uid).replace('\'', '"')), 0);
-    }
-    watch(failed("a1", 0), 0);
-    expect(watch(failed("a0", 2000), 2000), 2005, Reason.OUTAGE);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"1439, OUTAGE", "1440, SAFE"})
-  void failuresThatBeganAtLeastADayApartAreUnrelated(int minute, Reason reason) {
-    addHealthy(2);
-    watch(failed("a1", 0), 0);
-    expect(watch(failed("a0", minute), minute), minute + 20, reason);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"1439, OUTAGE, OUTAGE", "1440, SETTLING, SAFE"})
-  void aFailureAtLeastADayLaterOnlyStartsTheSettleTime(
-      int minute, Reason afterNineMinutes, Reason afterTenMinutes) {
-    addHealthy(2);
-    Claim claim = watch(failed("a0", 0), 0);
-    watch(failed("a1", minute), minute);
-    expect(claim, minute + 9, afterNineMinutes);
-    expect(claim, minute + 10, afterTenMinutes);
-  }
-
-  @Test
-  void deletingTheOnlyFailedPvcDelaysNothing() {
-    addHealthy(2);
-    watch(healthy("a0"), 0);
-    guard.forget(watch(failed("a1", 0), 0), at(60));
-    expect(watch(failed("a0", 61), 61), 66, Reason.SAFE);
-  }
-
-  @Test
-  void aReleasedVolumeStillNamesTheDriverOfAKnownPvc() {
-    guard.observe(failed("b0", 0), at(0));
-    guard.observe(new PersistentVolume("pv", "b", "", "b0", false, Set.of(), VolumeMode.BLOCK));
-    expect(watch(failed("a0", 0), 0), 60, Reason.SAFE);
-  }
-
-  @Test
-  void pvcsWithoutANameDoNotReplaceEachOther() {
-    String json = "{\"metadata\": {\"uid\": \"%s\"}}";
-    Claim first = watch(Claim.parse(json.formatted("a0")), 0);
-    watch(Claim.parse(json.formatted("a1")), 0);
-    assertThat(guard.hasObserved(first)).isTrue();
-  }
-
-  @Test
-  void aVolumeIsNotItsOwnPeer() {
-    expect(watch(failed("a0", 0), 60), 60, Reason.SAFE);
-  }
-
-  @Test
-  void theGuardRemembersABoundedNumberOfDeletionsAndNoDriverForThem() {
-    var volume = volumeOf(healthy("b0"));
-    for (int i = 0; i < 1100; i++) {
-      guard.forget(
-          new Claim("", "", "a" + i, "", "", true, VolumeHealthStatus.ABSENT, List.of()), at(0));
-    }
-    guard.forget(healthy("b0"), at(0));
-    guard.observe(volume);
-    assertThat(Reachable.strings(guard)).hasSizeLessThan(1010).doesNotContain("b");
-  }
-
-  @Test
-  void vsphereHealthWithoutATimeKeepsItsAgeWhileItStaysTheSame() {
-    var ages = new ConditionAges();
-    Claim claim = vsphere("a0", 0, "inaccessible", 9999);
-    ages.observe(claim, at(1));
-    ages.observe(claim, at(5));
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(1));
-  }
-
-  @Test
-  void theAgesHoldNothingAboutAPvcThatIsHealthyOrDeleted() {
-    var ages = new ConditionAges();
-    List.of("a0", "a1").forEach(uid -> ages.observe(failed(uid, 0), at(0)));
-    ages.observe(healthy("a0"), at(1));
-    ages.forget(failed("a1", 0));
-    assertThat(Reachable.strings(ages)).doesNotContain("a0", "a1");
-  }
-
-  @Test
-  void theFirstNodeReportOnAWatchedPvcCountsFromItsOwnTime() {
-    watch(healthy("a0"), 0);
-    expect(watch(onNodes("a0", 0, node("unhealthy", 55, 60)), 60), 60, Reason.SAFE);
-  }
-
-  @Test
-  void aPvcThatItsNodesReportAsHealthyHasNotFailed() {
-    expect(watch(onNodes("a0", 0, node("healthy", 0, 60)), 60), 60, Reason.NOT_FAILED);
-  }
-
-  @Test
-  void aListedNodeReportThatWentStaleLongAgoDelaysNothing() {
-    Claim claim = watch(failed("a0", 0), 0);
-    guard.observeListed(onNodes("a1", 0, node("unhealthy", 0, 1)), at(60));
-    expect(claim, 60, Reason.SAFE);
-  }
-
-  @Test
-  void aStatusIsTrustedEvenIfItIsOlderThanAnAnnotationOfVsphere() {
-    watch(vsphere("a0", 0, "accessible", 30), 30);
-    expect(watch(failed("a0", 10), 60), 60, Reason.SAFE);
-  }
-
-  @Test
-  void anOutageEndsTheMomentThatTheOtherVolumeRecovers() {
-    Claim claim = watch(failed("a0", 0), 0);
-    watch(failed("a1", 0), 0);
-    watch(healthy("a1"), 20);
-    expect(claim, 20, Reason.SETTLING);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "0, 1, 10, 20, SAFE", // The first report has expired.
-    "14, 18, 14, 19, TOO_EARLY",
-    "14, 19, 14, 20, SAFE",
-    "16, 20, 0, 20, TOO_EARLY",
-    "15, 20, 0, 20, SAFE"
-  })
-  void theAgeIsTheTimeInWhichAllNodesThatStillCheckReportedTheFailure(
-      int since, int checked, int otherSince, int otherChecked, Reason reason) {
-    String one = node("unhealthy", since, checked);
-    String other = node("unhealthy", otherSince, otherChecked);
-    expect(watch(onNodes("a0", 0, one, other), 20), 20, reason);
-    expect(watch(onNodes("b0", 0, other, one), 20), 20, reason);
-  }
-
-  @Test
-  void aGapBetweenChecksRestartsTheAgeBesideAnExpiredReportToo() {
-    String expired = node("unhealthy", 0, 1);
-    watch(onNodes("a0", 0, expired, node("unhealthy", 0, 20)), 20);
-    watch(onNodes("b0", 0, node("unhealthy", 0, 20), expired), 20);
-    expect(watch(onNodes("a0", 0, expired, node("unhealthy", 0, 26)), 26), 26, Reason.TOO_EARLY);
-    expect(watch(onNodes("b0", 0, node("unhealthy", 0, 26), expired), 26), 26, Reason.TOO_EARLY);
-  }
-
-  @Test
-  void aNodeReportFromAnUnsetClockProvesNothing() {
-    watch(healthy("a0"), 0);
-    String report = node("unhealthy", 0, 60).replace(at(0).toString(), "1970-01-02T00:00:00Z");
-    expect(watch(onNodes("a0", 0, report), 60), 60, Reason.UNPROVEN);
+    watchAt(0, failedSince("a0", 0));
+    guard.observeListed(failedAndDegradedSince("a0", 90), at(90));
+    assertReasonAt(90, failedAndDegradedSince("a0", 90), Reason.TOO_EARLY);
   }
 
   @ParameterizedTest
   @CsvSource({"INACCESSIBLE, DEGRADED", "DEGRADED, INACCESSIBLE"})
   void theOldestStatusThatIsActedOnGivesTheAge(
       VolumeHealthStatusType first, VolumeHealthStatusType second) {
-    watch(withStatuses("a0", 0, first), 0);
-    expect(watch(withStatuses("a0", 5, first, second), 5), 5, Reason.SAFE);
+    watchAt(0, withStatusesSince("a0", 0, first));
+    watchAndAssertAt(5, withStatusesSince("a0", 5, first, second), Reason.SAFE);
+  }
+
+  // Health that may be copied from a backup
+
+  @Test
+  void copiedHealthProvesNothing() {
+    for (Claim copy :
+        List.of(
+            vsphere("a0", /* created= */ 60, "inaccessible", /* since= */ 0),
+            restored("b0", /* created= */ 60, /* since= */ 0))) {
+      var ages = new ConditionAges();
+      ages.observe(copy, at(61));
+      assertThat(ages.since(copy, INACCESSIBLE)).contains(at(60));
+      assertReasonAt(600, watchAt(61, copy), Reason.UNPROVEN);
+    }
+    assertReasonAt(
+        605,
+        watchAt(600, vsphere("a0", /* created= */ 60, "inaccessible", /* since= */ 600)),
+        Reason.SAFE);
+  }
+
+  @Test
+  void aBackupAppliedOverTheLivePvcProvesNothing() {
+    watchAt(30, vsphere("a0", "accessible", /* since= */ 30));
+    assertReasonAt(
+        600, watchAt(60, vsphere("a0", "inaccessible", /* since= */ 10)), Reason.UNPROVEN);
+  }
+
+  @Test
+  void aNewFailureDoesNotInheritTheAgeOfCopiedHealth() {
+    watchAt(60, vsphere("a0", /* created= */ 60, "inaccessible", /* since= */ 0));
+    watchAndAssertAt(90, failedSince("a0", 90), Reason.TOO_EARLY);
+  }
+
+  @Test
+  void aNewFailureDoesNotInheritTheAgeOfRestoredHealth() {
+    watchAt(60, restored("a0", /* created= */ 60, /* since= */ 0));
+    guard.observe(failedAndDegradedSince("a0", 90), at(90));
+    assertReasonAt(90, failedAndDegradedSince("a0", 90), Reason.TOO_EARLY);
+  }
+
+  @Test
+  void aNewFailureDoesNotInheritTheAgeOfDifferentVsphereHealth() {
+    watchAt(10, vsphere("a0", "inaccessible", /* since= */ 10));
+    watchAndAssertAt(90, failedAndDegradedSince("a0", 90), Reason.TOO_EARLY);
+  }
+
+  @Test
+  void aStatusIsTrustedEvenIfItIsOlderThanAnAnnotationOfVsphere() {
+    watchAt(30, vsphere("a0", "accessible", /* since= */ 30));
+    watchAndAssertAt(60, failedSince("a0", 10), Reason.SAFE);
   }
 
   @ParameterizedTest
   @CsvSource({"59, UNPROVEN", "60, SAFE"})
   void healthCountsAsCopiedOnlyIfItIsOlderThanItsPvc(int since, Reason reason) {
-    expect(watch(restored("a0", 60, since), 60), 65, reason);
-    expect(watch(vsphere("b0", 60, "inaccessible", since), 60), 65, reason);
+    assertReasonAt(65, watchAt(60, restored("a0", /* created= */ 60, since)), reason);
+    assertReasonAt(
+        65,
+        watchAt(60, vsphere("b0", /* created= */ 60, "inaccessible", /* since= */ since)),
+        reason);
   }
 
   @Test
@@ -673,75 +228,475 @@ class ActionGuardTest {
              "status": {"phase": "Bound",
                "healthStatus": {"healthConditions": [{"status": "Inaccessible", "reason": "X"}]}}}
             """);
-    expect(watch(claim, 0), 60, Reason.UNPROVEN);
+    assertReasonAt(60, watchAt(0, claim), Reason.UNPROVEN);
   }
 
   @Test
   void theAgeOfARestoredStatusCountsFromItsConfirmation() {
-    watch(restored("a0", 60, 0), 60);
-    Claim confirmed = watch(restored("a0", 60, 90), 90);
-    expect(confirmed, 94, Reason.TOO_EARLY);
-    expect(confirmed, 95, Reason.SAFE);
+    watchAt(60, restored("a0", /* created= */ 60, /* since= */ 0));
+    Claim confirmed = watchAt(90, restored("a0", /* created= */ 60, /* since= */ 90));
+    assertReasonAt(94, confirmed, Reason.TOO_EARLY);
+    assertReasonAt(95, confirmed, Reason.SAFE);
   }
 
   @Test
   void aVsphereTimeInTheFutureDoesNotDiscreditLaterFailures() {
-    watch(vsphere("a0", 0, "accessible", 9999), 30);
-    expect(watch(vsphere("a0", 0, "inaccessible", 60), 60), 65, Reason.SAFE);
+    watchAt(30, vsphere("a0", "accessible", /* since= */ FAR_FUTURE));
+    assertReasonAt(65, watchAt(60, vsphere("a0", "inaccessible", /* since= */ 60)), Reason.SAFE);
+  }
+
+  // Reports of nodes, from csi-addons
+
+  @ParameterizedTest
+  @CsvSource({"DEGRADED, SAFE", "INACCESSIBLE, NOT_FAILED", "DATA_LOSS, NOT_FAILED"})
+  void aNodeReportCountsOnlyAsDegraded(VolumeHealthStatusType status, Reason reason) {
+    Claim claim = watchAt(20, withNodeReports("a0", unhealthyBetween(0, 20)));
+    assertThat(guard.checkAge(claim, Set.of(status), Duration.ofMinutes(5), at(20)).reason())
+        .isEqualTo(reason);
+  }
+
+  @Test
+  void aNodeReportCountsOnlyUntilItWasLastChecked() {
+    assertReasonAt(7, watchAt(3, withNodeReports("a0", unhealthyBetween(0, 3))), Reason.TOO_EARLY);
+    Claim renewed = watchAt(7, withNodeReports("a0", unhealthyBetween(0, 7)));
+    assertReasonAt(7, renewed, Reason.SAFE);
+    assertReasonAt(13, renewed, Reason.UNPROVEN);
+    watchAndAssertAt(60, withNodeReports("a0", unhealthyBetween(0, 60)), Reason.TOO_EARLY);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"300, SAFE", "301, UNPROVEN"})
+  void aNodeReportCountsForFiveMinutesAfterItsLastCheck(int seconds, Reason reason) {
+    Claim claim = watchAt(20, withNodeReports("a0", unhealthyBetween(0, 20)));
+    Instant now = at(20).plusSeconds(seconds);
+    assertThat(guard.checkAge(claim, Set.of(DEGRADED), Duration.ofMinutes(10), now).reason())
+        .isEqualTo(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25, SAFE", "26, TOO_EARLY"})
+  void aGapOfMoreThanFiveMinutesBetweenChecksRestartsTheAge(int minute, Reason reason) {
+    watchAt(20, withNodeReports("a0", unhealthyBetween(0, 20)));
+    watchAndAssertAt(minute, withNodeReports("a0", unhealthyBetween(0, minute)), reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"25, UNPROVEN", "26, SAFE"})
+  void aNodeDisputesAFailureForFiveMinutesAfterItsLastCheck(int minute, Reason reason) {
+    Claim claim = withNodeReports("a0", unhealthyBetween(0, minute), healthyBetween(0, 20));
+    watchAndAssertAt(minute, claim, reason);
+  }
+
+  @Test
+  void aCopiedNodeReportCountsFromTheCreationOfThePvc() {
+    watchAndAssertAt(
+        60, withNodeReports("a0", /* created= */ 60, unhealthyBetween(0, 59)), Reason.UNPROVEN);
+    watchAndAssertAt(
+        62, withNodeReports("a0", /* created= */ 60, unhealthyBetween(0, 62)), Reason.TOO_EARLY);
+    watchAndAssertAt(
+        65, withNodeReports("a0", /* created= */ 60, unhealthyBetween(0, 65)), Reason.SAFE);
+  }
+
+  @Test
+  void allNodesThatStillCheckMustAgree() {
+    watchAndAssertAt(
+        60, withNodeReports("a0", unhealthyBetween(0, 60), healthyBetween(0, 60)), Reason.UNPROVEN);
+    watchAndAssertAt(
+        60, withNodeReports("b0", unhealthyBetween(0, 60), healthyBetween(0, 20)), Reason.SAFE);
+  }
+
+  @Test
+  void aNodesHealthyReportLimitsTheAgeAfterTheNodeHasStoppedChecking() {
+    Claim disputed = withNodeReports("a0", unhealthyBetween(0, 24), healthyBetween(0, 20));
+    watchAndAssertAt(26, disputed, Reason.TOO_EARLY);
+    Claim agreed = withNodeReports("b0", unhealthyBetween(0, 24), unhealthyBetween(0, 20));
+    watchAndAssertAt(26, agreed, Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"since", "lastChecked"})
+  void aNodeReportWithoutATimeProvesNothing(String field) {
+    String report = unhealthyBetween(0, 60).replace(field, "other");
+    watchAndAssertAt(60, withNodeReports("a0", report), Reason.UNPROVEN);
+  }
+
+  @Test
+  void theFirstNodeReportOnAWatchedPvcCountsFromItsOwnTime() {
+    watchAt(0, healthy("a0"));
+    watchAndAssertAt(60, withNodeReports("a0", unhealthyBetween(55, 60)), Reason.SAFE);
+  }
+
+  @Test
+  void aPvcThatItsNodesReportAsHealthyHasNotFailed() {
+    watchAndAssertAt(60, withNodeReports("a0", healthyBetween(0, 60)), Reason.NOT_FAILED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // One node's report (since, checked), another node's, and the reason in minute 20.
+    "0, 1, 10, 20, SAFE", // The first report has expired.
+    "14, 18, 14, 19, TOO_EARLY",
+    "14, 19, 14, 20, SAFE",
+    "16, 20, 0, 20, TOO_EARLY",
+    "15, 20, 0, 20, SAFE"
+  })
+  void theAgeIsTheTimeInWhichAllNodesThatStillCheckReportedTheFailure(
+      int since, int checked, int otherSince, int otherChecked, Reason reason) {
+    String one = unhealthyBetween(since, checked);
+    String other = unhealthyBetween(otherSince, otherChecked);
+    watchAndAssertAt(20, withNodeReports("a0", one, other), reason);
+    watchAndAssertAt(20, withNodeReports("b0", other, one), reason);
+  }
+
+  @Test
+  void aGapBetweenChecksRestartsTheAgeBesideAnExpiredReportToo() {
+    String expired = unhealthyBetween(0, 1);
+    watchAt(20, withNodeReports("a0", expired, unhealthyBetween(0, 20)));
+    watchAt(20, withNodeReports("b0", unhealthyBetween(0, 20), expired));
+    watchAndAssertAt(26, withNodeReports("a0", expired, unhealthyBetween(0, 26)), Reason.TOO_EARLY);
+    watchAndAssertAt(26, withNodeReports("b0", unhealthyBetween(0, 26), expired), Reason.TOO_EARLY);
+  }
+
+  @Test
+  void aNodeReportFromAnUnsetClockProvesNothing() {
+    watchAt(0, healthy("a0"));
+    String report = unhealthyBetween(0, 60).replace(at(0).toString(), "1970-01-02T00:00:00Z");
+    watchAndAssertAt(60, withNodeReports("a0", report), Reason.UNPROVEN);
+  }
+
+  // Outages
+
+  @Test
+  void twoFailuresAreAnOutageUntilTheSettleTimeAfterARecovery() {
+    addHealthyPvcs(50);
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    watchAt(1, failedSince("a1", 1));
+    assertReasonAt(5000, claim, Reason.OUTAGE);
+    watchAt(5000, healthy("a1"));
+    assertThat(checkAt(5001, claim).checkAgain()).contains(Duration.ofMinutes(9));
+    assertReasonAt(5010, claim, Reason.SAFE);
+  }
+
+  /** Up to 10 failures that are left of an outage are safe if more volumes have recovered. */
+  @ParameterizedTest
+  @CsvSource({"2, 3, SAFE", "2, 2, OUTAGE", "10, 30, SAFE", "11, 30, OUTAGE"})
+  void stragglersAreASmallMinorityOfTheirOutage(int left, int recovered, Reason reason) {
+    addHealthyPvcs(50);
+    IntStream.range(0, left + recovered).forEach(i -> watchAt(0, failedSince("a" + i, 0)));
+    IntStream.range(left, left + recovered).forEach(i -> watchAt(60, healthy("a" + i)));
+    assertThat(checkAt(60 + SETTLE_TIME - 1, failedSince("a0", 0)).isSafe()).isFalse();
+    assertReasonAt(60 + SETTLE_TIME, failedSince("a0", 0), reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"9, SAFE", "10, OUTAGE"})
+  void moreThanTenFailuresAreAnOutageEvenIfTheyAreUnrelated(int others, Reason reason) {
+    addHealthyPvcs(50);
+    IntStream.rangeClosed(1, others).forEach(i -> watchAt(0, failedSince("a" + i, 0)));
+    assertReasonAt(OVER_A_DAY + 5, watchAt(OVER_A_DAY, failedSince("a0", OVER_A_DAY)), reason);
+  }
+
+  @Test
+  void failuresOfMostVolumesAreAnOutageEvenIfOthersHaveRecovered() {
+    IntStream.range(1, 5).forEach(i -> watchAt(0, failedSince("a" + i, 0)));
+    Claim claim = watchAt(OVER_A_DAY, failedSince("a0", OVER_A_DAY));
+    watchAt(OVER_A_DAY, failedSince("a5", OVER_A_DAY));
+    watchAt(OVER_A_DAY + 1, healthy("a5"));
+    assertReasonAt(OVER_A_DAY + 20, claim, Reason.OUTAGE);
+  }
+
+  @Test
+  void anAbandonedPvcBlocksNothingUnlessMostVolumesHaveFailed() {
+    watchAt(0, failedSince("a1", 0));
+    Claim claim = watchAt(OVER_A_DAY, failedSince("a0", OVER_A_DAY));
+    assertReasonAt(OVER_A_DAY + 5, claim, Reason.OUTAGE);
+    addHealthyPvcs(2);
+    assertReasonAt(OVER_A_DAY + 5, claim, Reason.SAFE);
+  }
+
+  @Test
+  void aPvcOfAnUnknownDriverMayBePartOfTheOutage() {
+    guard.observe(failedSince("b0", 0), at(0));
+    assertReasonAt(60, watchAt(0, failedSince("a0", 0)), Reason.OUTAGE);
+  }
+
+  @Test
+  void aReleasedVolumeDoesNotNameTheDriverOfAnUnknownPvc() {
+    var bound = volumeOf(failedSince("b0", 0));
+    guard.observe(
+        new PersistentVolume(
+            "pv", "b", "", "b0", /* isBound= */ false, Set.of(), bound.volumeMode()));
+    guard.observe(failedSince("b0", 0), at(0));
+    assertReasonAt(60, watchAt(0, failedSince("a0", 0)), Reason.OUTAGE);
+  }
+
+  @Test
+  void neitherThePvcItselfNorAnUnboundOneCountsAsWorking() {
+    watchAt(0, failedSince("a1", 0));
+    addHealthyPvcs(1);
+    guard.observe(Claim.parse("{\"metadata\": {\"uid\": \"pending\"}}"), at(0));
+    assertReasonAt(
+        OVER_A_DAY + 5, watchAt(OVER_A_DAY, failedSince("a0", OVER_A_DAY)), Reason.OUTAGE);
+  }
+
+  @Test
+  void aHealthyPvcIsNotPartOfAnOutage() {
+    watchAt(0, failedSince("a1", 0));
+    watchAt(0, failedSince("a2", 0));
+    assertReasonAt(1, watchAt(0, healthy("a0")), Reason.NOT_FAILED);
+  }
+
+  @Test
+  void aHealthyNodeDoesNotRenewTheFaultOfAnother() {
+    addHealthyPvcs(5);
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    watchAt(1, withNodeReports("a1", unhealthyBetween(0, 1), healthyBetween(0, 1)));
+    watchAt(5, withNodeReports("a1", unhealthyBetween(0, 1), healthyBetween(0, 5)));
+    assertReasonAt(6, claim, Reason.OUTAGE);
+    assertReasonAt(7, claim, Reason.SETTLING);
+  }
+
+  @Test
+  void aNodeReportBelongsToTheOutageInWhichItWasFirstSeen() {
+    addHealthyPvcs(5);
+    watchAt(0, withNodeReports("a1", unhealthyBetween(0, 0)));
+    watchAt(1, withNodeReports("a1", healthyBetween(1, 1)));
+    Claim claim = watchAt(OVER_A_DAY, failedSince("a0", OVER_A_DAY));
+    for (int minute = OVER_A_DAY; minute <= 2 * OVER_A_DAY; minute += 4) {
+      watchAt(minute, withNodeReports("a1", unhealthyBetween(OVER_A_DAY, minute)));
+    }
+    assertReasonAt(2 * OVER_A_DAY, claim, Reason.OUTAGE);
+  }
+
+  @Test
+  void aVolumeThatMayHaveRecoveredBeforeTheFailureMakesNoStraggler() {
+    addHealthyPvcs(50);
+    IntStream.range(2, 5).forEach(i -> watchAt(0, failedSince("a" + i, 0)));
+    Claim claim = watchAt(5, failedSince("a0", 5));
+    watchAt(5, failedSince("a1", 5));
+    IntStream.range(2, 5).forEach(i -> guard.observeListed(healthy("a" + i), at(60)));
+    assertReasonAt(90, claim, Reason.OUTAGE);
+  }
+
+  @Test
+  void aPvcThatWasRecreatedTwiceLeavesNoWorkingVolumeBehind() {
+    for (String uid : List.of("a2", "a3", "a4")) {
+      String json = "{'metadata': {'name': 'same', 'uid': '%s'}, 'status': {'phase': 'Bound'}}";
+      watchAt(0, Claim.parse(json.formatted(uid).replace('\'', '"')));
+    }
+    watchAt(0, failedSince("a1", 0));
+    assertReasonAt(
+        OVER_A_DAY + 5, watchAt(OVER_A_DAY, failedSince("a0", OVER_A_DAY)), Reason.OUTAGE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1439, OUTAGE", "1440, SAFE"})
+  void failuresThatBeganAtLeastADayApartAreUnrelated(int minute, Reason reason) {
+    addHealthyPvcs(2);
+    watchAt(0, failedSince("a1", 0));
+    assertReasonAt(minute + 20, watchAt(minute, failedSince("a0", minute)), reason);
+  }
+
+  @Test
+  void aReleasedVolumeStillNamesTheDriverOfAKnownPvc() {
+    guard.observe(failedSince("b0", 0), at(0));
+    guard.observe(
+        new PersistentVolume(
+            "pv", "b", "", "b0", /* isBound= */ false, Set.of(), VolumeMode.BLOCK));
+    assertReasonAt(60, watchAt(0, failedSince("a0", 0)), Reason.SAFE);
+  }
+
+  @Test
+  void aVolumeIsNotItsOwnPeer() {
+    watchAndAssertAt(60, failedSince("a0", 0), Reason.SAFE);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"DEGRADED", "DATA_LOSS", "UNKNOWN"})
   void anOldStatusThatIsNotActedOnDoesNotMakeTheFailureUnrelated(VolumeHealthStatusType old) {
-    addHealthy(5);
-    watch(withStatuses("a0", 0, old), 0);
-    Claim claim = watch(withStatuses("a0", 2000, old, INACCESSIBLE), 2000);
-    watch(failed("a1", 2000), 2000);
-    assertThat(reasonWithoutMinAge(claim, at(2020))).isEqualTo(Reason.OUTAGE);
+    addHealthyPvcs(5);
+    watchAt(0, withStatusesSince("a0", 0, old));
+    Claim claim = watchAt(OVER_A_DAY, withStatusesSince("a0", OVER_A_DAY, old, INACCESSIBLE));
+    watchAt(OVER_A_DAY, failedSince("a1", OVER_A_DAY));
+    assertThat(reasonWithoutMinAge(claim, at(OVER_A_DAY + 20))).isEqualTo(Reason.OUTAGE);
   }
 
   @ParameterizedTest
   @CsvSource({"INACCESSIBLE, DATA_LOSS", "DATA_LOSS, INACCESSIBLE"})
   void aVolumeThatChangesToAnotherFailureHasNotRecovered(
       VolumeHealthStatusType first, VolumeHealthStatusType second) {
-    addHealthy(5);
-    Claim claim = watch(failed("a0", 0), 0);
-    watch(withStatuses("a1", 0, first), 0);
-    watch(withStatuses("a1", 5, second), 5);
-    expect(claim, 60, Reason.OUTAGE);
+    addHealthyPvcs(5);
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    watchAt(0, withStatusesSince("a1", 0, first));
+    watchAt(5, withStatusesSince("a1", 5, second));
+    assertReasonAt(60, claim, Reason.OUTAGE);
   }
 
   @Test
   void nodeReportsThatExpireAreNoRecoveries() {
-    addHealthy(50);
-    Claim claim = watch(failed("a0", 0), 0);
-    watch(failed("a1", 0), 0);
-    IntStream.range(2, 5).forEach(i -> watch(onNodes("a" + i, 0, node("unhealthy", 0, 1)), 1));
-    expect(claim, 60, Reason.OUTAGE);
+    addHealthyPvcs(50);
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    watchAt(0, failedSince("a1", 0));
+    IntStream.range(2, 5)
+        .forEach(i -> watchAt(1, withNodeReports("a" + i, unhealthyBetween(0, 1))));
+    assertReasonAt(60, claim, Reason.OUTAGE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 20", "20, 1"})
+  void anotherVolumeCountsAsFailedWhileAnyOfItsNodesRenewsItsReport(int checked, int otherChecked) {
+    addHealthyPvcs(5);
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    watchAt(
+        20, withNodeReports("a1", unhealthyBetween(0, checked), unhealthyBetween(0, otherChecked)));
+    assertReasonAt(20, claim, Reason.OUTAGE);
+  }
+
+  // The settle time
+
+  @Test
+  void deletingTheOtherPvcsOfAnOutageStartsTheSettleTime() {
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    guard.forget(watchAt(0, failedSince("a1", 0)), at(60));
+    assertSettlesFrom(60, claim);
+  }
+
+  /** The other PVC recovers in minute 60, so its first settle time ends in minute 70. */
+  @ParameterizedTest
+  @CsvSource({"69, SETTLING", "70, SAFE"})
+  void deletingAPvcThatRecoveredWithinTheSettleTimeStartsItAgain(int minute, Reason reason) {
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    watchAt(0, failedSince("a1", 0));
+    guard.forget(watchAt(60, healthy("a1")), at(minute));
+    assertReasonAt(71, claim, reason);
+  }
+
+  @Test
+  void aFailureFoundByAListMayBeTheEndOfAnOutage() {
+    addHealthyPvcs(1);
+    watchAt(0, failedSince("a0", 0));
+    for (int poll = 0; poll < 18; poll++) { // Twice a minute, until the settle time is nearly over.
+      guard.observeListed(failedSince("a0", 0), at(60).plusSeconds(30L * poll));
+    }
+    assertSettlesFrom(60, failedSince("a0", 0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, 0", "60, 60", "65, 0"})
+  void aFailureThatANewGuardGetsAsAWatchEventMayBeTheEndOfAnOutage(int minute, int since) {
+    watchAt(60, healthy("a1"));
+    Claim claim = watchAt(minute, failedSince("a0", since));
+    assertSettlesFrom(minute, claim);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"59, SETTLING", "60, SAFE"})
+  void aFailedPvcThatArrivesInTheFirstMinuteCountsAsListed(int seconds, Reason reason) {
+    watchAt(0, healthy("a1"));
+    Instant now = at(0).plusSeconds(seconds);
+    guard.observe(failedSince("a0", 0), now);
+    assertThat(reasonWithoutMinAge(failedSince("a0", 0), now)).isEqualTo(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, SAFE", "61, SETTLING"})
+  void aNewPvcWhoseFailureIsOlderThanAMinuteCountsAsListed(int seconds, Reason reason) {
+    watchAt(0, healthy("a1"));
+    Instant now = at(30).plusSeconds(seconds);
+    guard.observe(failedSince("a0", 30), now);
+    assertThat(reasonWithoutMinAge(failedSince("a0", 30), now)).isEqualTo(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"59, SAFE", "60, SETTLING"})
+  void aListAMinuteAfterTheLastObservationStartsTheSettleTime(int seconds, Reason reason) {
+    watchAt(0, healthy("a1"));
+    Claim claim = watchAt(30, failedSince("a0", 30));
+    Instant now = at(30).plusSeconds(seconds);
+    guard.observeListed(claim, now);
+    assertThat(reasonWithoutMinAge(claim, now)).isEqualTo(reason);
+  }
+
+  @Test
+  void aRelistThatDeliversOnlyTheRecoveredPvcsStartsTheSettleTime() {
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    watchAt(0, failedSince("a1", 0));
+    guard.observeListed(healthy("a1"), at(60));
+    assertSettlesFrom(60, claim);
+  }
+
+  @Test
+  void theDeletionOfAPvcCountsOnlyForItsOwnDriver() {
+    watchAt(0, healthy("a1"));
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    watchAt(0, failedSince("b0", 0));
+    guard.forget(watchAt(0, failedSince("b1", 0)), at(60));
+    assertReasonAt(60, claim, Reason.SAFE);
+  }
+
+  @Test
+  void aRecoveryCountsFromWhenItWasFirstSeen() {
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    watchAt(0, failedSince("a1", 0));
+    watchAt(20, healthy("a1"));
+    watchAt(29, healthy("a1"));
+    assertReasonAt(30, claim, Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1439, OUTAGE, OUTAGE", "1440, SETTLING, SAFE"})
+  void aFailureAtLeastADayLaterOnlyStartsTheSettleTime(
+      int minute, Reason afterNineMinutes, Reason afterTenMinutes) {
+    addHealthyPvcs(2);
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    watchAt(minute, failedSince("a1", minute));
+    assertReasonAt(minute + 9, claim, afterNineMinutes);
+    assertReasonAt(minute + 10, claim, afterTenMinutes);
+  }
+
+  @Test
+  void deletingTheOnlyFailedPvcDelaysNothing() {
+    addHealthyPvcs(2);
+    watchAt(0, healthy("a0"));
+    guard.forget(watchAt(0, failedSince("a1", 0)), at(60));
+    assertReasonAt(66, watchAt(61, failedSince("a0", 61)), Reason.SAFE);
+  }
+
+  @Test
+  void aListedNodeReportThatWentStaleLongAgoDelaysNothing() {
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    guard.observeListed(withNodeReports("a1", unhealthyBetween(0, 1)), at(60));
+    assertReasonAt(60, claim, Reason.SAFE);
+  }
+
+  @Test
+  void anOutageEndsTheMomentThatTheOtherVolumeRecovers() {
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    watchAt(0, failedSince("a1", 0));
+    watchAt(20, healthy("a1"));
+    assertReasonAt(20, claim, Reason.SETTLING);
   }
 
   @ParameterizedTest
   @CsvSource({"a1, a2", "a2, a1"})
   void theSettleTimeCountsFromTheLastRecovery(String first, String second) {
-    Claim claim = watch(failed("a0", 0), 0);
-    watch(failed("a1", 0), 0);
-    watch(failed("a2", 0), 0);
-    watch(healthy(first), 20);
-    watch(healthy(second), 25);
-    expect(claim, 34, Reason.SETTLING);
-    expect(claim, 35, Reason.SAFE);
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    watchAt(0, failedSince("a1", 0));
+    watchAt(0, failedSince("a2", 0));
+    watchAt(20, healthy(first));
+    watchAt(25, healthy(second));
+    assertSettlesFrom(25, claim);
   }
 
   @ParameterizedTest
   @CsvSource({"a1, a2", "a2, a1"})
   void anOldFailureDoesNotHideARecentRecovery(String old, String recent) {
-    addHealthy(5);
-    watch(failed(old, 0), 0);
-    Claim claim = watch(failed("a0", 2000), 2000);
-    watch(failed(recent, 2000), 2000);
-    watch(healthy(recent), 2020);
-    expect(claim, 2029, Reason.SETTLING);
-    expect(claim, 2030, Reason.SAFE);
+    addHealthyPvcs(5);
+    watchAt(0, failedSince(old, 0));
+    Claim claim = watchAt(OVER_A_DAY, failedSince("a0", OVER_A_DAY));
+    watchAt(OVER_A_DAY, failedSince(recent, OVER_A_DAY));
+    watchAt(OVER_A_DAY + 20, healthy(recent));
+    assertSettlesFrom(OVER_A_DAY + 20, claim);
   }
 
   @ParameterizedTest
@@ -755,30 +710,50 @@ class ActionGuardTest {
     "recovery, list"
   })
   void eachCauseStartsTheSettleTimeAgainAfterAnother(String first, String second) {
-    addHealthy(1);
-    Claim claim = watch(failed("a0", 0), 0);
-    watch(failed("a1", 0), 0);
-    watch(failed("a2", 0), 0);
+    addHealthyPvcs(1);
+    Claim claim = watchAt(0, failedSince("a0", 0));
+    watchAt(0, failedSince("a1", 0));
+    watchAt(0, failedSince("a2", 0));
     endFailure("a1", first, 20);
     endFailure("a2", second, 25);
-    expect(claim, 34, Reason.SETTLING);
-    expect(claim, 35, Reason.SAFE);
+    assertSettlesFrom(25, claim);
   }
 
-  private void endFailure(String uid, String cause, int minute) {
-    switch (cause) {
-      case "deletion" -> guard.forget(failed(uid, 0), at(minute));
-      case "list" -> guard.observeListed(healthy(uid), at(minute));
-      default -> watch(healthy(uid), minute);
+  // Memory and invalid input
+
+  @Test
+  void pvcsWithoutANameDoNotReplaceEachOther() {
+    String json = "{\"metadata\": {\"uid\": \"%s\"}}";
+    Claim first = watchAt(0, Claim.parse(json.formatted("a0")));
+    watchAt(0, Claim.parse(json.formatted("a1")));
+    assertThat(guard.hasObserved(first)).isTrue();
+  }
+
+  @Test
+  void theGuardRemembersABoundedNumberOfDeletionsAndNoDriverForThem() {
+    var volume = volumeOf(healthy("b0"));
+    for (int i = 0; i < 1100; i++) { // The guard remembers 1000 deletions.
+      guard.forget(boundClaim("a" + i, VolumeHealthStatus.ABSENT), at(0));
     }
+    guard.forget(healthy("b0"), at(0));
+    guard.observe(volume);
+    assertThat(Reachable.strings(guard)).hasSizeLessThan(1010).doesNotContain("b");
   }
 
-  @ParameterizedTest
-  @CsvSource({"1, 20", "20, 1"})
-  void anotherVolumeCountsAsFailedWhileAnyOfItsNodesRenewsItsReport(int checked, int otherChecked) {
-    addHealthy(5);
-    Claim claim = watch(failed("a0", 0), 0);
-    watch(onNodes("a1", 0, node("unhealthy", 0, checked), node("unhealthy", 0, otherChecked)), 20);
-    expect(claim, 20, Reason.OUTAGE);
+  @Test
+  void aNegativeSettleTimeIsRejected() {
+    assertThatThrownBy(() -> new ActionGuard(Duration.ofSeconds(-1)))
+        .hasMessageContaining("settleTime");
+  }
+
+  @Test
+  void criteriaThatProveNothingAreRejected() {
+    var unknown = Set.of(VolumeHealthStatusType.UNKNOWN);
+    var negative = Duration.ofSeconds(-1);
+    Claim claim = failedSince("a0", 0);
+    assertThatThrownBy(() -> guard.checkAge(claim, unknown, Duration.ZERO, at(0)))
+        .hasMessageContaining("UNKNOWN");
+    assertThatThrownBy(() -> guard.checkAge(claim, Set.of(INACCESSIBLE), negative, at(0)))
+        .hasMessageContaining("minAge");
   }
 }

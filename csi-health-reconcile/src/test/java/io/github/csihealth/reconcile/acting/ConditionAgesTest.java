@@ -3,6 +3,9 @@ package io.github.csihealth.reconcile.acting;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.failedSince;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.healthy;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.vsphere;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -10,8 +13,11 @@ import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthAnnotation;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.reconcile.ConditionAges;
+import io.github.csihealth.reconcile.fixtures.Pvcs;
+import io.github.csihealth.reconcile.fixtures.Reachable;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -19,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Times are minutes after 10:00. Conditions are written as "Status/Reason/message". */
 class ConditionAgesTest {
 
   private static final Instant T0 = Instant.parse("2026-12-01T10:00:00Z");
@@ -27,52 +34,52 @@ class ConditionAgesTest {
 
   @Test
   void aConditionKeepsItsAgeWhileOthersComeAndGo() {
-    Claim last = observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
+    Claim last = watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
     for (int i = 1; i < 54; i += 2) {
-      observe(claim(minute(i), "Inaccessible/DiskFailure", "Degraded/Slow"), i);
-      last = observe(claim(minute(i + 1), "Inaccessible/DiskFailure"), i + 1);
+      watchAt(i, claim(since(i), "Inaccessible/DiskFailure", "Degraded/Slow"));
+      last = watchAt(i + 1, claim(since(i + 1), "Inaccessible/DiskFailure"));
     }
-    assertThat(ages.since(last, INACCESSIBLE)).contains(T0);
+    assertThat(ages.since(last, INACCESSIBLE)).contains(at(0));
     assertThat(ages.since(last, DEGRADED)).isEmpty();
   }
 
   @Test
   void aNewConditionIsAsOldAsTheTransitionThatBroughtIt() {
-    observe(claim(minute(0), "Degraded/Slow"), 0);
-    Claim claim = observe(claim(minute(3), "Degraded/Slow", "Inaccessible/DiskFailure"), 4);
-    assertThat(ages.since(claim, DEGRADED)).contains(T0);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(180));
+    watchAt(0, claim(since(0), "Degraded/Slow"));
+    Claim claim = watchAt(4, claim(since(3), "Degraded/Slow", "Inaccessible/DiskFailure"));
+    assertThat(ages.since(claim, DEGRADED)).contains(at(0));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(3));
   }
 
   @Test
   void aNewReasonKeepsTheAge() {
-    observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
-    Claim claim = observe(claim(minute(3), "Inaccessible/PathDown"), 3);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0);
+    watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
+    Claim claim = watchAt(3, claim(since(3), "Inaccessible/PathDown"));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(0));
   }
 
   @Test
   void aRecoveryResetsTheAge() {
-    observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
-    Claim healthy = observe(claim(minute(1)), 1);
+    watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
+    Claim healthy = watchAt(1, claim(since(1)));
     assertThat(ages.since(healthy, INACCESSIBLE)).isEmpty();
-    Claim claim = observe(claim(minute(2), "Inaccessible/DiskFailure"), 2);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(120));
+    Claim claim = watchAt(2, claim(since(2), "Inaccessible/DiskFailure"));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(2));
   }
 
   @Test
   void anUnobservedRecoveryResetsTheAge() {
-    observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
-    Claim claim = observe(claim(minute(7), "Inaccessible/DiskFailure"), 8);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(420));
+    watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
+    Claim claim = watchAt(8, claim(since(7), "Inaccessible/DiskFailure"));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(7));
   }
 
   @Test
   void afterARestartTheAgeCountsFromTheStoredTime() {
-    Claim claim = claim(minute(3), "Inaccessible/DiskFailure", "Degraded/Slow");
-    observe(claim, 60);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(180));
-    assertThat(ages.since(claim, DEGRADED)).contains(T0.plusSeconds(180));
+    Claim claim = claim(since(3), "Inaccessible/DiskFailure", "Degraded/Slow");
+    watchAt(60, claim);
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(3));
+    assertThat(ages.since(claim, DEGRADED)).contains(at(3));
   }
 
   @ParameterizedTest
@@ -87,92 +94,92 @@ class ConditionAgesTest {
         "\"yesterday\""
       })
   void anAbsurdStoredTimeCountsAsNow(String time) {
-    Claim claim = observe(claim(time, "Inaccessible/DiskFailure"), 10);
-    observe(claim, 30);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(600));
+    Claim claim = watchAt(10, claim(time, "Inaccessible/DiskFailure"));
+    watchAt(30, claim);
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(10));
   }
 
   /** Some writers do not move the time when another condition comes. */
   @Test
   void aNewConditionWithAnUnchangedTimeCountsFromWhenItWasObserved() {
-    observe(claim(minute(0), "Degraded/Slow"), 0);
-    Claim claim = observe(claim(minute(0), "Degraded/Slow", "Inaccessible/DiskFailure"), 30);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(1800));
-    assertThat(ages.since(claim, DEGRADED)).contains(T0);
+    watchAt(0, claim(since(0), "Degraded/Slow"));
+    Claim claim = watchAt(30, claim(since(0), "Degraded/Slow", "Inaccessible/DiskFailure"));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(30));
+    assertThat(ages.since(claim, DEGRADED)).contains(at(0));
   }
 
-  /** It recovered in between, or another condition came or went: the stored time cannot tell. */
+  /** The stored time does not show whether the PVC recovered, or another condition changed. */
   @Test
   void aRelistThatShowsATransitionRestartsTheAgeFromTheStoredTime() {
-    observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
-    Claim claim = list(claim(minute(7), "Inaccessible/PathDown", "Degraded/Slow"), 7);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(420));
-    assertThat(ages.since(claim, DEGRADED)).contains(T0.plusSeconds(420));
+    watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
+    Claim claim = listAt(7, claim(since(7), "Inaccessible/PathDown", "Degraded/Slow"));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(7));
+    assertThat(ages.since(claim, DEGRADED)).contains(at(7));
   }
 
   @Test
   void aRelistThatShowsNoTransitionKeepsTheAge() {
-    observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
-    observe(claim(minute(3), "Inaccessible/DiskFailure", "Degraded/Slow"), 3);
-    Claim claim = list(claim(minute(3), "Inaccessible/DiskFailure", "Degraded/Slow"), 9);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0);
-    observe(claim(minute(10), "Inaccessible/DiskFailure"), 10);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0);
+    watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
+    watchAt(3, claim(since(3), "Inaccessible/DiskFailure", "Degraded/Slow"));
+    Claim claim = listAt(9, claim(since(3), "Inaccessible/DiskFailure", "Degraded/Slow"));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(0));
+    watchAt(10, claim(since(10), "Inaccessible/DiskFailure"));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(0));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"null", "\"1970-01-01T00:00:00Z\""})
   void aRelistWithoutAUsableTimeResetsTheAge(String time) {
-    observe(claim(time, "Inaccessible/DiskFailure"), 0);
-    Claim claim = observe(claim(time, "Inaccessible/DiskFailure"), 5);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0);
-    list(claim, 9);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(540));
+    watchAt(0, claim(time, "Inaccessible/DiskFailure"));
+    Claim claim = watchAt(5, claim(time, "Inaccessible/DiskFailure"));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(0));
+    listAt(9, claim);
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(9));
   }
 
-  /** Not every client tells when its watch begins anew. */
+  /** Not every client reports that it has restarted its watch. */
   @Test
   void aTransitionThatIsSeenLateMayHideARecovery() {
-    observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
-    Claim claim = observe(claim(minute(7), "Inaccessible/PathDown"), 9);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0.plusSeconds(420));
+    watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
+    Claim claim = watchAt(9, claim(since(7), "Inaccessible/PathDown"));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(7));
   }
 
   @ParameterizedTest
   @CsvSource({"60, 2026-12-01T10:00:00Z", "61, 2026-12-01T10:07:00Z"})
   void aWatchEventMayArriveAMinuteAfterItsTransition(int seconds, Instant since) {
-    observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
-    Claim claim = claim(minute(7), "Inaccessible/PathDown");
-    ages.observe(claim, T0.plusSeconds(420 + seconds));
+    watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
+    Claim claim = claim(since(7), "Inaccessible/PathDown");
+    ages.observe(claim, at(7).plusSeconds(seconds));
     assertThat(ages.since(claim, INACCESSIBLE)).contains(since);
   }
 
   @Test
   void aNewMessageKeepsTheAge() {
-    observe(claim(minute(0), "Inaccessible/DiskFailure/1 try"), 0);
-    Claim claim = list(claim(minute(0), "Inaccessible/DiskFailure/2 tries"), 30);
-    assertThat(ages.since(claim, INACCESSIBLE)).contains(T0);
+    watchAt(0, claim(since(0), "Inaccessible/DiskFailure/1 try"));
+    Claim claim = listAt(30, claim(since(0), "Inaccessible/DiskFailure/2 tries"));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(at(0));
   }
 
-  /** As when the status is well again, and an old annotation comes to light. */
+  /** This happens when the status recovers, and an old annotation counts again. */
   @Test
   void aTimeThatGoesBackMakesNothingOlder() {
-    observe(claim(minute(8), "Inaccessible/DiskFailure"), 8);
-    Claim old = list(claim(minute(0), "Inaccessible/DiskFailure"), 9);
-    assertThat(ages.since(old, INACCESSIBLE)).contains(T0.plusSeconds(540));
+    watchAt(8, claim(since(8), "Inaccessible/DiskFailure"));
+    Claim old = listAt(9, claim(since(0), "Inaccessible/DiskFailure"));
+    assertThat(ages.since(old, INACCESSIBLE)).contains(at(9));
   }
 
   @Test
   void healthKeepsItsAgeWhenItMovesBetweenStatusAndAnnotation() {
-    Claim stored = observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
-    observe(claim(minute(2), "Inaccessible/DiskFailure", "Degraded/Slow"), 2);
-    Claim both = observe(claim(minute(3), "Inaccessible/DiskFailure"), 3);
+    Claim stored = watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
+    watchAt(2, claim(since(2), "Inaccessible/DiskFailure", "Degraded/Slow"));
+    Claim both = watchAt(3, claim(since(3), "Inaccessible/DiskFailure"));
     Claim moved = annotated(HealthAnnotation.of(both.health(), "u1"));
     assertThat(moved.place()).isEqualTo(HealthPlace.ANNOTATION);
-    observe(moved, 10);
-    assertThat(ages.since(moved, INACCESSIBLE)).contains(T0);
-    list(both, 20);
-    assertThat(ages.since(stored, INACCESSIBLE)).contains(T0);
+    watchAt(10, moved);
+    assertThat(ages.since(moved, INACCESSIBLE)).contains(at(0));
+    listAt(20, both);
+    assertThat(ages.since(stored, INACCESSIBLE)).contains(at(0));
   }
 
   @Test
@@ -180,48 +187,68 @@ class ConditionAgesTest {
     String health = "volumehealth.storage.kubernetes.io/health";
     String time = health + "-timestamp";
     Claim first = annotated(Map.of(health, "inaccessible", time, "Tue Dec  1 10:00:00 UTC 2026"));
-    list(first, 2);
-    assertThat(ages.since(first, INACCESSIBLE)).contains(T0);
-    list(annotated(Map.of(health, "inaccessible", time, "Tue Dec  1 10:05:00 UTC 2026")), 6);
-    assertThat(ages.since(first, INACCESSIBLE)).contains(T0.plusSeconds(300));
+    listAt(2, first);
+    assertThat(ages.since(first, INACCESSIBLE)).contains(at(0));
+    listAt(6, annotated(Map.of(health, "inaccessible", time, "Tue Dec  1 10:05:00 UTC 2026")));
+    assertThat(ages.since(first, INACCESSIBLE)).contains(at(5));
   }
 
-  /** They would all share one age. */
+  /** All PVCs without a UID would share one age. */
   @Test
   void aPvcWithoutAUidHasNoAge() {
-    Claim claim = observe(claimOf("", minute(0), "Inaccessible/DiskFailure"), 0);
+    Claim claim = watchAt(0, claimOf("", since(0), "Inaccessible/DiskFailure"));
     assertThat(ages.since(claim, INACCESSIBLE)).isEmpty();
   }
 
   @Test
   void aRecreatedPvcInheritsNoAge() {
-    Claim old = observe(claimOf("u1", minute(0), "Inaccessible/DiskFailure"), 0);
-    Claim anew = claimOf("u2", minute(5), "Inaccessible/DiskFailure");
+    Claim old = watchAt(0, claimOf("u1", since(0), "Inaccessible/DiskFailure"));
+    Claim anew = claimOf("u2", since(5), "Inaccessible/DiskFailure");
     assertThat(ages.since(anew, INACCESSIBLE)).isEmpty();
-    observe(anew, 5);
-    assertThat(ages.since(anew, INACCESSIBLE)).contains(T0.plusSeconds(300));
+    watchAt(5, anew);
+    assertThat(ages.since(anew, INACCESSIBLE)).contains(at(5));
     ages.forget(old);
     assertThat(ages.since(old, INACCESSIBLE)).isEmpty();
     assertThat(ages.since(anew, INACCESSIBLE)).isPresent();
   }
 
-  /** The caller may have read the claim after the last version that the watch has shown. */
+  /** The caller may have read the PVC after the last version that the watch has shown. */
   @Test
   void aPvcWithoutTheConditionHasNoAge() {
-    observe(claim(minute(0), "Inaccessible/DiskFailure"), 0);
-    assertThat(ages.since(claim(minute(1), "DataLoss/DiskFailure"), INACCESSIBLE)).isEmpty();
-    assertThat(ages.since(claim(minute(1), "DataLoss/DiskFailure"), DATA_LOSS)).isEmpty();
+    watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
+    assertThat(ages.since(claim(since(1), "DataLoss/DiskFailure"), INACCESSIBLE)).isEmpty();
+    assertThat(ages.since(claim(since(1), "DataLoss/DiskFailure"), DATA_LOSS)).isEmpty();
   }
 
-  private Claim observe(Claim claim, int minute) {
-    ages.observe(claim, T0.plusSeconds(60L * minute));
+  @Test
+  void vsphereHealthWithoutATimeKeepsItsAgeWhileItStaysTheSame() {
+    Claim claim = vsphere("a0", "inaccessible", /* since= */ 9999); // In the future, so unusable.
+    ages.observe(claim, Pvcs.at(1));
+    ages.observe(claim, Pvcs.at(5));
+    assertThat(ages.since(claim, INACCESSIBLE)).contains(Pvcs.at(1));
+  }
+
+  @Test
+  void theAgesHoldNothingAboutAPvcThatIsHealthyOrDeleted() {
+    List.of("a0", "a1").forEach(uid -> ages.observe(failedSince(uid, 0), Pvcs.at(0)));
+    ages.observe(healthy("a0"), Pvcs.at(1));
+    ages.forget(failedSince("a1", 0));
+    assertThat(Reachable.strings(ages)).doesNotContain("a0", "a1");
+  }
+
+  private Claim watchAt(int minute, Claim claim) {
+    ages.observe(claim, at(minute));
     return claim;
   }
 
-  /** As observe, but the claim comes from a new list. */
-  private Claim list(Claim claim, int minute) {
-    ages.observeListed(claim, T0.plusSeconds(60L * minute));
+  /** Observes the PVC as part of a new list. */
+  private Claim listAt(int minute, Claim claim) {
+    ages.observeListed(claim, at(minute));
     return claim;
+  }
+
+  private static Instant at(int minute) {
+    return T0.plusSeconds(60L * minute);
   }
 
   private static Claim annotated(Map<String, String> annotations) {
@@ -230,8 +257,9 @@ class ConditionAgesTest {
             .formatted(new JsonMapper().valueToTree(annotations)));
   }
 
-  private static String minute(int minute) {
-    return "\"" + T0.plusSeconds(60L * minute) + "\"";
+  /** The JSON of a stored transition time. */
+  private static String since(int minute) {
+    return "\"" + at(minute) + "\"";
   }
 
   private static Claim claim(String time, String... conditions) {

@@ -4,11 +4,13 @@ import static io.github.csihealth.reconcile.Freshness.FRESH;
 import static io.github.csihealth.reconcile.Freshness.NO_HEARTBEAT;
 import static io.github.csihealth.reconcile.Freshness.STALE;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
+import static io.github.csihealth.reconcile.fixtures.Conditions.reportOf;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.LEASES;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.vsphere;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,8 +24,6 @@ import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
-import io.github.csihealth.reconcile.fixtures.Pvcs;
-import io.github.csihealth.reconcile.fixtures.Shop;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
 import java.time.Duration;
 import java.util.List;
@@ -40,29 +40,39 @@ class FreshnessTest {
   private final ControllerRig rig = new ControllerRig("data", "other");
 
   @BeforeEach
-  void start() {
-    assertThat(rig.freshness("data")).isEqualTo(NO_HEARTBEAT);
-    rig.options.heartbeat("storage", Duration.ofMinutes(5));
+  void makeBothPvcsFresh() {
+    startWithHeartbeat(rig);
+    confirmAFault(rig);
+  }
+
+  private static void startWithHeartbeat(ControllerRig rig) {
+    rig.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
     rig.restart();
-    assertThat(rig.freshness("data")).isEqualTo(STALE);
+  }
+
+  private static void confirmAFault(ControllerRig rig) {
     rig.report("data", OFFLINE);
     rig.controller.confirm(volume -> true, rig.now);
     rig.run(10);
-    assertThat(rig.freshness("data")).isEqualTo(FRESH);
   }
 
-  private void assertOnlyDataIsStale() {
+  private void assertOnlyDataIsStaleASecondLater() {
     rig.run(1);
     assertThat(rig.freshness("data")).isEqualTo(STALE);
     assertThat(rig.freshness("other")).isEqualTo(FRESH);
   }
 
   @Test
-  void healthIsStaleAMinuteAfterTheControllerDies() {
-    rig.now = rig.now.plusSeconds(60);
-    assertThat(rig.freshness("data")).isEqualTo(STALE);
+  void aPvcIsFreshOnlyAfterAHeartbeatAndAPoll() {
+    var unstarted = new ControllerRig("data", "other");
+    assertThat(unstarted.freshness("data")).isEqualTo(NO_HEARTBEAT);
+    startWithHeartbeat(unstarted);
+    assertThat(unstarted.freshness("data")).isEqualTo(STALE);
+    confirmAFault(unstarted);
+    assertThat(unstarted.freshness("data")).isEqualTo(FRESH);
   }
 
+  /** A poll may take two intervals and a minute, which is 660 seconds. */
   @Test
   void aHungPollMakesHealthStale() {
     rig.run(600);
@@ -74,13 +84,13 @@ class FreshnessTest {
   @Test
   void aVolumeThatAPollDidNotConfirmIsStale() {
     rig.controller.confirm("other"::equals, rig.now);
-    assertOnlyDataIsStale();
+    assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aFailedCallMakesItsPvcStaleBeforeThePollEnds() {
     rig.controller.reportFailure("data", rig.now);
-    assertOnlyDataIsStale();
+    assertOnlyDataIsStaleASecondLater();
     rig.controller.confirm(volume -> true, rig.now);
     rig.run(10);
     assertThat(rig.freshness("data")).isEqualTo(FRESH);
@@ -88,21 +98,21 @@ class FreshnessTest {
 
   @Test
   void anUnknownReportMakesItsPvcStale() {
-    rig.report("data", UNKNOWN);
-    assertOnlyDataIsStale();
+    rig.report("data", UNRECOGNIZED);
+    assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aRejectedRecoveryMakesItsPvcStale() {
     rig.fail(PATCHES, SimulatedApi.status(422));
     rig.report("data", HEALTHY);
-    assertOnlyDataIsStale();
+    assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aDeselectedPvcIsStale() {
     rig.controller.forgetClaim(rig.api.claim("data").uid());
-    assertOnlyDataIsStale();
+    assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
@@ -110,7 +120,7 @@ class FreshnessTest {
     rig.isWatching = false;
     rig.api.stripHealth("data");
     rig.run(60);
-    assertOnlyDataIsStale();
+    assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
@@ -119,14 +129,14 @@ class FreshnessTest {
     ObjectNode forged = rig.api.lease.deepCopy();
     forged.withObject("/metadata").put("namespace", "shop");
     forged.withObject("/spec").put("renewTime", rig.now.toString());
-    assertThat(check(Set.of("shop"), forged)).isEqualTo(FRESH);
+    assertThat(freshnessTrusting(Set.of("shop"), forged)).isEqualTo(FRESH);
     for (Set<String> trusted : List.of(Set.of("storage"), Set.<String>of())) {
-      assertThat(check(trusted, forged)).isEqualTo(NO_HEARTBEAT);
-      assertThat(check(trusted, forged, rig.api.lease)).isEqualTo(STALE);
+      assertThat(freshnessTrusting(trusted, forged)).isEqualTo(NO_HEARTBEAT);
+      assertThat(freshnessTrusting(trusted, forged, rig.api.lease)).isEqualTo(STALE);
     }
   }
 
-  private Freshness check(Set<String> trusted, JsonNode... leases) {
+  private Freshness freshnessTrusting(Set<String> trusted, JsonNode... leases) {
     return Freshness.of(
         rig.api.claim("data"),
         rig.api.volume("data"),
@@ -142,7 +152,10 @@ class FreshnessTest {
     rig.run(10);
     rig.sent.clear();
     rig.run(60);
-    assertThat(rig.sent).hasSize(3).allMatch(sent -> sent.request().body().length() < 12_000);
+    assertThat(rig.sent)
+        .as("one renewal in 20 seconds")
+        .hasSize(3)
+        .allMatch(sent -> sent.request().body().length() < 12_000);
     assertThat(rig.freshness("data")).isEqualTo(FRESH);
     assertThat(rig.freshness("many-7")).isEqualTo(STALE);
   }
@@ -179,7 +192,7 @@ class FreshnessTest {
   void absenceFromAListDoesNotConfirmAFault() {
     rig.controller.report(Map.of(), rig.now);
     rig.controller.confirm(volume -> true, rig.now);
-    assertOnlyDataIsStale();
+    assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
@@ -190,27 +203,33 @@ class FreshnessTest {
         "data",
         "{'status': {'healthStatus': {'healthConditions': [{'status': 'Unknown', 'reason': 'New'}]}}}");
     rig.run(30);
-    assertOnlyDataIsStale();
+    assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aPvcIsFreshOnlyWithTheHeartbeatOfItsDriverAndItsOwnPv() {
     ObjectNode foreign = rig.api.lease.deepCopy();
     foreign.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
-    assertThat(check(Set.of("storage"), foreign)).isEqualTo(NO_HEARTBEAT);
-    assertThat(check(rig.api.claim("data"), rig.api.volume("other"))).isEqualTo(STALE);
+    assertThat(freshnessTrusting(Set.of("storage"), foreign)).isEqualTo(NO_HEARTBEAT);
+    assertThat(freshnessOf(rig.api.claim("data"), rig.api.volume("other"))).isEqualTo(STALE);
   }
 
   @Test
   void aPvcWithoutAVersionOrWithVsphereHealthIsNotCovered() {
     ObjectNode json = rig.api.claims.get("data").deepCopy();
     json.withObject("/metadata").remove("resourceVersion");
-    Claim ofVsphere = Pvcs.vsphere("a0", 0, "inaccessible", 0);
+    Claim ofVsphere = vsphere("a0", "inaccessible", /* since= */ 0);
     var volume =
         new PersistentVolume(
-            "pv", SimulatedApi.DRIVER, "", "a0", true, Set.of(), VolumeMode.FILESYSTEM);
-    assertThat(check(Claim.fromTree(json), rig.api.volume("data"))).isEqualTo(STALE);
-    assertThat(check(ofVsphere, volume)).isEqualTo(NO_HEARTBEAT);
+            "pv",
+            SimulatedApi.DRIVER,
+            "",
+            "a0",
+            /* isBound= */ true,
+            Set.of(),
+            VolumeMode.FILESYSTEM);
+    assertThat(freshnessOf(Claim.fromTree(json), rig.api.volume("data"))).isEqualTo(STALE);
+    assertThat(freshnessOf(ofVsphere, volume)).isEqualTo(NO_HEARTBEAT);
   }
 
   @Test
@@ -222,7 +241,7 @@ class FreshnessTest {
     assertThat(rig.freshness("data")).isEqualTo(STALE);
   }
 
-  private Freshness check(Claim claim, PersistentVolume volume) {
+  private Freshness freshnessOf(Claim claim, PersistentVolume volume) {
     return Freshness.of(
         claim, volume, Heartbeat.parseList(rig.api.lease.toString()), Set.of("storage"), rig.now);
   }
@@ -232,12 +251,15 @@ class FreshnessTest {
     ObjectNode expired = rig.api.lease.deepCopy();
     expired.withObject("/metadata").put("namespace", "former");
     rig.run(60);
-    assertThat(check(Set.of("storage", "former"), expired, rig.api.lease)).isEqualTo(FRESH);
-    assertThat(check(Set.of("storage", "former"), rig.api.lease, expired)).isEqualTo(FRESH);
+    assertThat(freshnessTrusting(Set.of("storage", "former"), expired, rig.api.lease))
+        .isEqualTo(FRESH);
+    assertThat(freshnessTrusting(Set.of("storage", "former"), rig.api.lease, expired))
+        .isEqualTo(FRESH);
   }
 
   @ParameterizedTest
   @CsvSource({
+    // stored, found, expected
     "DEGRADED, DEGRADED, FRESH",
     "INACCESSIBLE, DEGRADED, STALE",
     "DATA_LOSS, DEGRADED, STALE",
@@ -246,9 +268,9 @@ class FreshnessTest {
   })
   void withAFailedCheckAPvcIsFreshUnlessItIsUnusableAndOnlyDegradedIsFound(
       VolumeHealthStatusType stored, VolumeHealthStatusType found, Freshness expected) {
-    rig.report("data", Shop.report(stored));
+    rig.report("data", reportOf(stored));
     rig.run(10);
-    rig.report("data", VolumeHealthReport.combine(List.of(Shop.report(found), UNKNOWN)));
+    rig.report("data", VolumeHealthReport.combine(List.of(reportOf(found), UNRECOGNIZED)));
     rig.controller.confirm(volume -> true, rig.now);
     rig.run(10);
     assertThat(rig.freshness("data")).isEqualTo(expected);
@@ -270,7 +292,7 @@ class FreshnessTest {
     rig.report("data", OFFLINE);
     rig.controller.confirm(volume -> true, rig.now);
     rig.run(10);
-    assertOnlyDataIsStale();
+    assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
@@ -280,6 +302,6 @@ class FreshnessTest {
     rig.report("data", SLOW);
     rig.controller.confirm(volume -> true, rig.now);
     rig.run(10);
-    assertThat(check(old, rig.api.volume("data"))).isEqualTo(STALE);
+    assertThat(freshnessOf(old, rig.api.volume("data"))).isEqualTo(STALE);
   }
 }

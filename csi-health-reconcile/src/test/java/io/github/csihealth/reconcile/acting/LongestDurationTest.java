@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile.acting;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.at;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.failedSince;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.Claim;
@@ -17,37 +18,16 @@ import io.github.csihealth.reconcile.fixtures.Shop;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.Test;
 
 /** Each public method that takes a duration works with the longest one. */
 @SuppressWarnings("deprecation") // Deprecated methods must work too.
 class LongestDurationTest {
   private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
-  private static final String DATA = ReplacementFixture.DATA;
-  private static final Claim FAILED = Pvcs.failed("a1", 0);
-
-  private static final Map<String, Executable> USES =
-      Map.of(
-          "new ActionGuard", LongestDurationTest::aGuardSettlesForever,
-          "ActionGuard.checkAge", LongestDurationTest::anAgeIsNeverReached,
-          "ActionGuard.checkLoneFailure", LongestDurationTest::aLoneFailureIsNeverOldEnough,
-          "ClaimHealthController.Builder.heartbeat", LongestDurationTest::aPollLastsForever,
-          "new ClusterView", LongestDurationTest::aViewSettlesForever,
-          "ReplacementPolicy.after", LongestDurationTest::aPolicyWaitsForever,
-          "new Decision, new ReplacementStep", LongestDurationTest::aDeciderWaitsForever,
-          "new Plan", LongestDurationTest::aPlanWaitsForever);
-
-  @TestFactory
-  Stream<DynamicTest> nothingOverflows() {
-    return USES.entrySet().stream()
-        .map(use -> DynamicTest.dynamicTest(use.getKey(), use.getValue()));
-  }
+  private static final String DATA = ReplacementDecisionFixture.DATA;
+  private static final Claim FAILED = failedSince("a1", 0);
 
   /** Callers pass the delay to a scheduler, in milliseconds. */
   private static void assertWaitsForAges(Decision decision, Reason reason) {
@@ -58,75 +38,85 @@ class LongestDurationTest {
 
   private static ActionGuard guardOfAFailure() {
     var guard = new ActionGuard(FOREVER);
-    for (Claim claim : List.of(FAILED, Pvcs.failed("a2", 0), Pvcs.failed("a3", 0))) {
+    for (Claim claim : List.of(FAILED, failedSince("a2", 0), failedSince("a3", 0))) {
       guard.observe(claim, at(1));
       guard.observe(Pvcs.volumeOf(claim));
     }
     return guard;
   }
 
-  private static void aGuardSettlesForever() {
+  @Test
+  void aGuardSettlesForever() {
     ActionGuard guard = guardOfAFailure();
     guard.observe(Pvcs.healthy("a2"), at(2));
-    guard.forget(Pvcs.failed("a3", 0), at(2));
+    guard.forget(failedSince("a3", 0), at(2));
     assertWaitsForAges(
         guard.checkLoneFailure(FAILED, Set.of(INACCESSIBLE), Duration.ZERO, at(60)),
         Reason.SETTLING);
   }
 
-  private static void anAgeIsNeverReached() {
+  @Test
+  void anAgeIsNeverReached() {
     assertWaitsForAges(
         guardOfAFailure().checkAge(FAILED, Set.of(INACCESSIBLE), FOREVER, at(60)),
         Reason.TOO_EARLY);
   }
 
-  private static void aLoneFailureIsNeverOldEnough() {
+  @Test
+  void aLoneFailureIsNeverOldEnough() {
     assertWaitsForAges(
         guardOfAFailure().checkLoneFailure(FAILED, Set.of(INACCESSIBLE), FOREVER, at(60)),
         Reason.TOO_EARLY);
   }
 
-  private static void aPollLastsForever() {
-    var shop = new Shop().database(Shop.STATEFUL_SET, 2, "data");
-    shop.pollInterval = FOREVER;
-    shop.poll();
+  @Test
+  void aPollLastsForever() {
+    var shop = new Shop().withDatabase(Shop.STATEFUL_SET, /* replicas= */ 2, "data");
+    shop.monitor.setPollInterval(FOREVER);
+    shop.monitor.poll();
     assertThat(shop.heartbeat().toString()).containsPattern("claims-up-to\":\"\\d");
   }
 
-  private static void aViewSettlesForever() {
-    var shop = new Shop().database(Shop.STATEFUL_SET, 3, "data");
-    shop.settleTime = FOREVER;
-    shop.restart();
-    shop.health(DATA, INACCESSIBLE);
-    shop.pass(10);
-    assertWaitsForAges(shop.decide(DATA, ReplacementFixture.POLICY), Reason.SETTLING);
-    shop.remove(CLAIMS, "data-db-2");
+  @Test
+  void aViewSettlesForever() {
+    var shop = new Shop().withDatabase(Shop.STATEFUL_SET, /* replicas= */ 3, "data");
+    shop.restartWithSettleTime(FOREVER);
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.pollAndPassMinutes(10);
+    assertWaitsForAges(
+        new ReplacementDecisionFixture(shop).pollAndDecide(DATA, ReplacementDecisionFixture.POLICY),
+        Reason.SETTLING);
+    shop.remove(CLAIMS, "data-db-2"); // Recording a deletion must not overflow either.
   }
 
-  private static void aPolicyWaitsForever() {
-    var shop = new Shop().database(Shop.STATEFUL_SET, 2, "data");
-    shop.health(DATA, INACCESSIBLE);
-    shop.pass(10);
+  @Test
+  void aPolicyWaitsForever() {
+    var shop = new Shop().withDatabase(Shop.STATEFUL_SET, /* replicas= */ 2, "data");
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.pollAndPassMinutes(10);
     assertWaitsForAges(
-        shop.decide(DATA, ReplacementPolicy.after(FOREVER, Set.of(INACCESSIBLE))),
+        new ReplacementDecisionFixture(shop)
+            .pollAndDecide(DATA, ReplacementPolicy.after(FOREVER, Set.of(INACCESSIBLE))),
         Reason.TOO_EARLY);
   }
 
-  private static void aDeciderWaitsForever() {
-    var replacement = new ReplacementEngineFixture() {};
+  @Test
+  void aDeciderWaitsForever() {
+    var replacement = new ReplacementEngineFixture();
     var never = new Decision(Reason.INCOMPLETE_VIEW, "", Optional.of(FOREVER));
-    replacement.decision = never;
-    assertThat(replacement.expect(DATA, Kind.WAITING).needsAttention()).isTrue();
+    replacement.setDecision(never);
+    assertThat(replacement.step(DATA, Kind.WAITING).needsAttention()).isTrue();
 
-    replacement.decision = ReplacementEngineFixture.SAFE;
-    replacement.expect(Kind.RETAINING_VOLUME);
-    replacement.decision = never;
-    assertThat(replacement.expect(DATA, Kind.WAITING).checkAgain())
-        .contains(Duration.ofMinutes(10));
+    replacement.setDecision(Reason.SAFE);
+    replacement.step(Kind.RETAINING_VOLUME);
+    replacement.setDecision(never);
+    assertThat(replacement.step(DATA, Kind.WAITING).checkAgain()).contains(Duration.ofMinutes(10));
   }
 
-  private static void aPlanWaitsForever() {
+  @Test
+  void aPlanWaitsForever() {
     var plan = new Plan(Optional.empty(), Optional.of(FOREVER), Optional.empty());
-    assertThat(plan.sendInline(write -> ShopApi.status(500)).lookAgain()).contains(FOREVER);
+    assertThat(plan.sendInline(write -> FakeShopApiServer.status(500)).lookAgain())
+        .contains(FOREVER);
   }
 }

@@ -17,9 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Times are minutes. */
 class PodStorageAgesTest {
   private final PodStorageAges ages = new PodStorageAges();
 
+  /** A pod whose volume "data" has a finding from this source for each status. */
   private static PodStorageHealth pod(
       String uid, Source source, Instant since, VolumeHealthStatusType... statuses) {
     return new PodStorageHealth(
@@ -28,16 +30,16 @@ class PodStorageAgesTest {
             .map(
                 status ->
                     new Finding(
-                        "data",
-                        "data",
+                        /* volume= */ "data",
+                        /* claimName= */ "data",
                         source,
                         status,
                         new VolumeHealthCondition(status, "R", ""),
                         since,
-                        null))
+                        /* lastChecked= */ null))
             .toList(),
-        false,
-        null);
+        /* isReportedHealthy= */ false,
+        /* healthySince= */ null);
   }
 
   @ParameterizedTest
@@ -53,12 +55,14 @@ class PodStorageAgesTest {
 
   @Test
   void storageWithoutATimeCountsFromWhenItWasFirstSeen() {
-    var unreachable = pod("p", Source.NODE_STORAGE, null, INACCESSIBLE);
+    var unreachable = pod("p", Source.NODE_STORAGE, /* since= */ null, INACCESSIBLE);
     ages.observe(unreachable, at(1));
     assertThat(ages.observe(unreachable, at(5)).since()).contains(at(1));
-    assertThat(ages.observe(pod("new", Source.NODE_STORAGE, null, INACCESSIBLE), at(5)).since())
+    assertThat(
+            ages.observe(pod("new", Source.NODE_STORAGE, /* since= */ null, INACCESSIBLE), at(5))
+                .since())
         .contains(at(5));
-    ages.observe(pod("p", Source.NODE_STORAGE, null), at(6));
+    ages.observe(pod("p", Source.NODE_STORAGE, /* since= */ null), at(6));
     assertThat(ages.observe(unreachable, at(7)).since()).contains(at(7));
   }
 }

@@ -1,7 +1,7 @@
 package io.github.csihealth.reconcile.acting;
 
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,60 +13,67 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Each call is one poll. {@code completed} takes the entries of the list, the responses to Get
+ * calls, and the volumes that the list omits if the driver has no Get. {@code failed} takes the
+ * entries received before the list failed, and last the volumes that have stored conditions.
+ */
 class ProvenHealthTest {
 
-  private static final Map<String, VolumeHealthReport> NOTHING = Map.of();
-  private static final List<String> NOBODY = List.of();
+  private static final Map<String, VolumeHealthReport> NO_REPORTS = Map.of();
+  private static final List<String> NO_VOLUMES = List.of();
 
   private final ProvenHealth health = new ProvenHealth();
 
   @Test
   void aCompleteListAndGetResponsesAreProven() {
-    assertThat(health.completed(Map.of("v1", degraded("A")), Map.of("v2", HEALTHY), NOBODY))
+    assertThat(health.completed(Map.of("v1", degraded("A")), Map.of("v2", HEALTHY), NO_VOLUMES))
         .isEqualTo(Map.of("v1", degraded("A"), "v2", HEALTHY));
   }
 
   @Test
   void theSameMapIsReturnedIfNothingChanged() {
-    var first = health.completed(Map.of("v1", degraded("A")), Map.of("v2", HEALTHY), NOBODY);
-    assertThat(health.completed(Map.of("v1", degraded("A")), Map.of("v2", HEALTHY), NOBODY))
+    var first = health.completed(Map.of("v1", degraded("A")), Map.of("v2", HEALTHY), NO_VOLUMES);
+    assertThat(health.completed(Map.of("v1", degraded("A")), Map.of("v2", HEALTHY), NO_VOLUMES))
         .isSameAs(first);
-    assertThat(health.failed(Map.of("v1", degraded("A")), NOBODY)).isSameAs(first);
-    assertThat(health.failed(NOTHING, NOBODY)).isSameAs(first);
+    assertThat(health.failed(Map.of("v1", degraded("A")), NO_VOLUMES)).isSameAs(first);
+    assertThat(health.failed(NO_REPORTS, NO_VOLUMES)).isSameAs(first);
   }
 
   @Test
   void anOutageThatEmptiesTheListClearsNothingHoweverLong() {
-    health.completed(Map.of("v1", degraded("A")), NOTHING, NOBODY);
+    health.completed(Map.of("v1", degraded("A")), NO_REPORTS, NO_VOLUMES);
     for (int i = 0; i < 100; i++) {
       // Each Get fails, so there is no answer.
-      assertThat(health.completed(NOTHING, NOTHING, NOBODY)).doesNotContainKey("v1");
+      assertThat(health.completed(NO_REPORTS, NO_REPORTS, NO_VOLUMES)).doesNotContainKey("v1");
     }
   }
 
   @Test
   void withoutGetTwoCompleteListsInARowProveARecovery() {
-    assertThat(health.completed(NOTHING, NOTHING, List.of("v1"))).isEmpty();
-    assertThat(health.completed(NOTHING, NOTHING, List.of("v1"))).isEqualTo(Map.of("v1", HEALTHY));
-    assertThat(health.completed(NOTHING, NOTHING, List.of("v1"))).isEqualTo(Map.of("v1", HEALTHY));
+    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"))).isEmpty();
+    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1")))
+        .isEqualTo(Map.of("v1", HEALTHY));
+    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1")))
+        .isEqualTo(Map.of("v1", HEALTHY));
   }
 
   @Test
   void aFailedListOrAListWithTheVolumeStartsTheCountAgain() {
-    health.completed(NOTHING, NOTHING, List.of("v1"));
-    health.failed(NOTHING, List.of("v1"));
-    assertThat(health.completed(NOTHING, NOTHING, List.of("v1"))).isEmpty();
-    health.completed(Map.of("v1", degraded("A")), NOTHING, NOBODY);
-    assertThat(health.completed(NOTHING, NOTHING, List.of("v1"))).isEmpty();
+    health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"));
+    health.failed(NO_REPORTS, List.of("v1"));
+    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"))).isEmpty();
+    health.completed(Map.of("v1", degraded("A")), NO_REPORTS, NO_VOLUMES);
+    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"))).isEmpty();
   }
 
   @Test
   void aFailedListAddsConditionsAndRemovesNone() {
-    health.completed(Map.of("v1", degraded("A"), "v2", degraded("A")), NOTHING, NOBODY);
+    health.completed(Map.of("v1", degraded("A"), "v2", degraded("A")), NO_REPORTS, NO_VOLUMES);
     var part = Map.of("v1", degraded("B"), "v2", HEALTHY, "v3", degraded("C"), "v4", HEALTHY);
     assertThat(health.failed(part, List.of("v1", "v2")))
         .isEqualTo(Map.of("v1", degraded("A", "B"), "v2", degraded("A"), "v3", degraded("C")));
-    assertThat(health.completed(Map.of("v1", degraded("B")), NOTHING, NOBODY))
+    assertThat(health.completed(Map.of("v1", degraded("B")), NO_REPORTS, NO_VOLUMES))
         .isEqualTo(Map.of("v1", degraded("B")));
   }
 
@@ -77,45 +84,50 @@ class ProvenHealthTest {
 
   @Test
   void repeatingAFailedListChangesNothing() {
-    health.completed(Map.of("v1", degraded("A:1")), NOTHING, NOBODY);
-    var first = health.failed(Map.of("v1", degraded("A:2", "B")), NOBODY);
+    health.completed(Map.of("v1", degraded("A:1")), NO_REPORTS, NO_VOLUMES);
+    var first = health.failed(Map.of("v1", degraded("A:2", "B")), NO_VOLUMES);
     assertThat(first.get("v1").problems()).isEmpty();
-    assertThat(health.failed(Map.of("v1", degraded("A:2", "B")), NOBODY)).isSameAs(first);
+    assertThat(health.failed(Map.of("v1", degraded("A:2", "B")), NO_VOLUMES)).isSameAs(first);
   }
 
   @Test
   void anUnknownReportIsKeptAsUnknown() {
-    assertThat(health.completed(Map.of("v1", UNKNOWN), NOTHING, NOBODY).get("v1").isUnknown())
+    assertThat(
+            health
+                .completed(Map.of("v1", UNRECOGNIZED), NO_REPORTS, NO_VOLUMES)
+                .get("v1")
+                .isUnknown())
         .isTrue();
   }
 
   @Test
   void laterChangesOfTheCallersMapDoNotCount() {
     var list = new HashMap<>(Map.of("v1", degraded("A")));
-    var reports = health.completed(list, NOTHING, NOBODY);
+    var reports = health.completed(list, NO_REPORTS, NO_VOLUMES);
     list.clear();
     assertThat(reports).containsKey("v1");
   }
 
   @Test
   void aResponseAfterAFailedListReplacesWhatWasKnown() {
-    health.completed(Map.of("v1", degraded("A")), NOTHING, NOBODY);
-    assertThat(health.failed(NOTHING, Map.of("v1", HEALTHY), Set.of("v1"), NOBODY))
+    health.completed(Map.of("v1", degraded("A")), NO_REPORTS, NO_VOLUMES);
+    assertThat(health.failed(NO_REPORTS, Map.of("v1", HEALTHY), Set.of("v1"), NO_VOLUMES))
         .isEqualTo(Map.of("v1", HEALTHY));
   }
 
   @Test
   void aReportFromOnlyFailedListsIsForgottenOnceItsVolumeIsGone() {
     var slow = degraded("A");
-    health.completed(Map.of("completed", slow), NOTHING, NOBODY);
-    health.failed(Map.of("bound", slow, "stored", slow, "gone", slow), NOBODY);
-    assertThat(health.failed(Map.of("listed", slow), NOTHING, Set.of("bound"), List.of("stored")))
+    health.completed(Map.of("completed", slow), NO_REPORTS, NO_VOLUMES);
+    health.failed(Map.of("bound", slow, "stored", slow, "gone", slow), NO_VOLUMES);
+    assertThat(
+            health.failed(Map.of("listed", slow), NO_REPORTS, Set.of("bound"), List.of("stored")))
         .containsOnlyKeys("completed", "bound", "stored", "listed");
   }
 
   @Test
   void aRepeatedHandleIsOneAbsence() {
-    assertThat(health.completed(NOTHING, NOTHING, List.of("v1", "v1"))).isEmpty();
+    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1", "v1"))).isEmpty();
   }
 
   @Test
@@ -126,35 +138,36 @@ class ProvenHealthTest {
                   Map.of("v1", degraded("A")), Map.of("v2", degraded("B")), List.of("v1", "v2")))
           .isEqualTo(Map.of("v1", degraded("A"), "v2", degraded("B")));
     }
-    assertThat(health.completed(NOTHING, NOTHING, List.of("v1", "v2"))).isEmpty();
+    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1", "v2"))).isEmpty();
   }
 
   @Test
   void aListAfterWhichTheCallFailsOrFindsAFaultStartsTheCountAgain() {
-    for (var responses : List.of(NOTHING, Map.of("v1", degraded("A")))) {
-      assertThat(health.completed(NOTHING, NOTHING, List.of("v1"))).isEmpty();
-      health.completed(NOTHING, responses, NOBODY);
+    for (var responses : List.of(NO_REPORTS, Map.of("v1", degraded("A")))) {
+      assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"))).isEmpty();
+      health.completed(NO_REPORTS, responses, NO_VOLUMES);
     }
-    assertThat(health.completed(NOTHING, NOTHING, List.of("v1"))).isEmpty();
+    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"))).isEmpty();
   }
 
   @Test
   void aFailedPollWithReportsOfOtherVolumesStartsTheCountAgain() {
-    health.completed(NOTHING, NOTHING, List.of("v1"));
-    health.failed(Map.of("v2", degraded("A")), Map.of("v3", HEALTHY), Set.of(), NOBODY);
-    assertThat(health.completed(NOTHING, NOTHING, List.of("v1"))).isEmpty();
+    health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"));
+    health.failed(Map.of("v2", degraded("A")), Map.of("v3", HEALTHY), Set.of(), NO_VOLUMES);
+    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"))).isEmpty();
   }
 
   @Test
   void eachVolumeHasItsOwnCountOfAbsences() {
-    health.completed(NOTHING, NOTHING, List.of("v1"));
-    assertThat(health.completed(Map.of("v3", degraded("A")), NOTHING, List.of("v1", "v2")))
+    health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"));
+    assertThat(health.completed(Map.of("v3", degraded("A")), NO_REPORTS, List.of("v1", "v2")))
         .isEqualTo(Map.of("v1", HEALTHY, "v3", degraded("A")));
   }
 
   @Test
   void anUnknownEntryOfAFailedListChangesNothing() {
-    var before = health.completed(Map.of("v1", degraded("A")), NOTHING, NOBODY);
-    assertThat(health.failed(Map.of("v1", UNKNOWN, "v2", UNKNOWN), NOBODY)).isSameAs(before);
+    var before = health.completed(Map.of("v1", degraded("A")), NO_REPORTS, NO_VOLUMES);
+    assertThat(health.failed(Map.of("v1", UNRECOGNIZED, "v2", UNRECOGNIZED), NO_VOLUMES))
+        .isSameAs(before);
   }
 }

@@ -1,6 +1,7 @@
 package io.github.csihealth.reconcile.acting;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.DATA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -14,15 +15,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Which steps need a person. */
-class ReplacementAttentionTest extends ReplacementEngineFixture {
+/** Which steps need a user's attention. A replacement has a deadline of ten minutes. */
+class ReplacementAttentionTest {
+
+  @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
+  private final Shop shop = fixture.shop;
+  private final FakeShopApiServer api = fixture.api;
+
+  private final ReplacementDecisionFixture decider = new ReplacementDecisionFixture(shop);
+
+  private void useDecision(Decision decision, Reason expected) {
+    assertThat(decision.reason()).isEqualTo(expected);
+    fixture.setDecision(decision);
+  }
 
   @Test
-  void noStepOfAnOrdinaryReplacementDoes() {
+  void noStepOfAnOrdinaryReplacementNeedsAttention() {
     for (Kind kind :
         List.of(
             Kind.RETAINING_VOLUME,
@@ -31,7 +44,7 @@ class ReplacementAttentionTest extends ReplacementEngineFixture {
             Kind.CREATING_CLAIM,
             Kind.REPLACED,
             Kind.IN_PROGRESS)) {
-      assertThat(expect(DATA, kind).needsAttention()).as("%s", kind).isFalse();
+      assertThat(fixture.step(DATA, kind).needsAttention()).as("%s", kind).isFalse();
     }
   }
 
@@ -51,93 +64,85 @@ class ReplacementAttentionTest extends ReplacementEngineFixture {
         "CANNOT_FINISH",
         "NOT_REVERSIBLE"
       })
-  void aWaitThatTimeDoesNotEndDoes(Reason reason) {
-    decision = decision(reason);
-    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isTrue();
+  void aWaitThatTimeDoesNotEndNeedsAttention(Reason reason) {
+    fixture.setDecision(reason);
+    assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isTrue();
   }
 
   @ParameterizedTest
   @EnumSource(names = {"NOT_FAILED", "TOO_EARLY", "SETTLING", "NO_CLAIM"})
-  void anOrdinaryWaitDoesNot(Reason reason) {
-    decision = decision(reason);
-    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isFalse();
+  void anOrdinaryWaitNeedsNoAttention(Reason reason) {
+    fixture.setDecision(reason);
+    assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isFalse();
   }
 
   @Test
-  void aListThatIsForbiddenDoes() {
-    var evidence = new ReplacementFixture() {};
-    evidence.shop.database(Shop.STATEFUL_SET, 2, "data");
-    evidence.fail();
-    evidence.shop.forbidden.add(Resource.STATEFUL_SETS);
-    decision = evidence.shop.decide(DATA, evidence.policy);
-    assertThat(decision.reason()).isEqualTo(Reason.INCOMPLETE_VIEW);
-    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isTrue();
+  void aForbiddenListNeedsAttention() {
+    decider.failVolumeForTenMinutes();
+    shop.forbidden.add(Resource.STATEFUL_SETS);
+    useDecision(decider.pollAndDecide(DATA, decider.policy), Reason.INCOMPLETE_VIEW);
+    assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isTrue();
   }
 
   @ParameterizedTest
   @CsvSource({"data-db-0, 1, false", "data-db-0, 10, true", "not-listed-yet, 10, false"})
-  void aListInProgressDoesOnlyIfAReplacementIsDue(
+  void aListInProgressNeedsAttentionOnlyIfAReplacementIsDue(
       String claim, int minutesFailed, boolean needsAttention) {
-    shop.health(DATA, INACCESSIBLE);
-    shop.pass(minutesFailed);
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.pollAndPassMinutes(minutesFailed);
     shop.view.listStarted(Resource.CLAIMS);
-    decision = shop.check(claim, ReplacementFixture.POLICY);
-    assertThat(decision.reason()).isEqualTo(Reason.INCOMPLETE_VIEW);
-    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isEqualTo(needsAttention);
+    useDecision(shop.check(claim, ReplacementDecisionFixture.POLICY), Reason.INCOMPLETE_VIEW);
+    assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isEqualTo(needsAttention);
   }
 
   @Test
-  void aStoppedMonitorDoesButItsNextHeartbeatDoesNot() {
-    var evidence = new ReplacementFixture() {};
-    evidence.shop.database(Shop.STATEFUL_SET, 2, "data");
-    evidence.fail();
-    evidence.shop.poll();
-    decision = evidence.shop.check(DATA, evidence.policy);
-    assertThat(decision.reason()).isEqualTo(Reason.STALE);
-    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isFalse();
+  void aStoppedMonitorNeedsAttentionButTheWaitForAHeartbeatDoesNot() {
+    decider.failVolumeForTenMinutes();
+    shop.monitor.poll();
+    useDecision(decider.check(), Reason.STALE);
+    assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isFalse();
 
-    evidence.shop.isMonitoring = false;
-    evidence.shop.pass(5);
-    decision = evidence.shop.check(DATA, evidence.policy);
-    assertThat(decision.reason()).isEqualTo(Reason.STALE);
-    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isTrue();
+    shop.monitor.stop();
+    shop.pollAndPassMinutes(5);
+    useDecision(decider.check(), Reason.STALE);
+    assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isTrue();
   }
 
   @ParameterizedTest
   @CsvSource({"403, true", "500, true", "409, false"})
-  void aFailedRequestDoesUnlessItIsAConflict(int code, boolean needsAttention) {
-    assertThat(reconcile(DATA, request -> new ApiAnswer(code, Map.of(), "")).needsAttention())
+  void aFailedRequestNeedsAttentionUnlessItIsAConflict(int code, boolean needsAttention) {
+    assertThat(fixture.reconcile(request -> new ApiAnswer(code, Map.of(), "")).needsAttention())
         .isEqualTo(needsAttention);
   }
 
   @Test
-  void aReplacementThatHasBegunDoesOnlyAfterItsDeadline() {
-    expect(Kind.RETAINING_VOLUME);
+  void aReplacementThatHasBegunNeedsAttentionOnlyAfterItsDeadline() {
+    fixture.step(Kind.RETAINING_VOLUME);
     RequestSender failing = request -> new ApiAnswer(500, Map.of(), "");
-    assertThat(reconcile(DATA, failing).needsAttention()).isFalse();
-    pass(600);
-    assertThat(reconcile(DATA, failing).needsAttention()).isTrue();
+    assertThat(fixture.reconcile(failing).needsAttention()).isFalse();
+    shop.passSeconds(600);
+    assertThat(fixture.reconcile(failing).needsAttention()).isTrue();
   }
 
   @Test
-  void aBlockedStepDoesBeforeTheDeadline() {
-    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+  void aBlockedStepNeedsAttentionBeforeTheDeadline() {
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     api.evictionStatus = 429;
-    assertThat(expect(DATA, Kind.BLOCKED).needsAttention()).isTrue();
+    assertThat(fixture.step(DATA, Kind.BLOCKED).needsAttention()).isTrue();
   }
 
   @Test
-  void anotherReplacementDoesOnceItMakesNoProgress() {
-    replace();
-    shop.pod("db-0", Shop.STATEFUL_SET, DATA, "log-db-0");
-    shop.podStatus("db-0", "Running");
-    assertThat(expect("data-db-1", Kind.WAITING).needsAttention()).isFalse();
+  void anotherReplacementNeedsAttentionOnceItMakesNoProgress() {
+    fixture.runUntilReplaced();
+    shop.putPod("db-0", Shop.STATEFUL_SET, DATA, "log-db-0");
+    shop.setPodStatus("db-0", "Running");
+    assertThat(fixture.step("data-db-1", Kind.WAITING).needsAttention()).isFalse();
 
-    pass(599);
-    assertThat(expect("data-db-1", Kind.WAITING).needsAttention()).isFalse();
-    pass(1);
-    assertThat(expect("data-db-1", Kind.WAITING).needsAttention()).isTrue();
-    assertThat(expect(DATA, Kind.BLOCKED).needsAttention()).isTrue();
+    shop.passSeconds(599);
+    assertThat(fixture.step("data-db-1", Kind.WAITING).needsAttention()).isFalse();
+    shop.passSeconds(1);
+    assertThat(fixture.step("data-db-1", Kind.WAITING).needsAttention()).isTrue();
+    assertThat(fixture.step(DATA, Kind.BLOCKED).needsAttention()).isTrue();
   }
 
   @ParameterizedTest
@@ -145,8 +150,8 @@ class ReplacementAttentionTest extends ReplacementEngineFixture {
     "STALE, Waiting for the next maintenance window",
     "INCOMPLETE_VIEW, Waiting for the watch of PVCs to be repaired"
   })
-  void aMessageThatOnlyBeginsLikeAnOrdinaryWaitDoes(Reason reason, String message) {
-    decision = new Decision(reason, message, Optional.empty());
-    assertThat(expect(DATA, Kind.WAITING).needsAttention()).isTrue();
+  void aMessageThatOnlyBeginsLikeAnOrdinaryWaitNeedsAttention(Reason reason, String message) {
+    fixture.setDecision(new Decision(reason, message, Optional.empty()));
+    assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isTrue();
   }
 }

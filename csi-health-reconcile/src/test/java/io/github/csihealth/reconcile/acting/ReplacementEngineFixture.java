@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.acting;
 
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
 import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
@@ -14,34 +15,109 @@ import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Shop;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Runs the steps of a replacement, with a decision that is safe for each old PVC. */
-abstract class ReplacementEngineFixture {
+/**
+ * Drives a {@link ReplacementEngine} through the replacement of the PVC data-db-0 of a {@link
+ * Shop}. The database has two pods, each with the volumes data and log. The decision is safe for
+ * each original PVC unless a test sets another, and the engine recreates PVCs itself.
+ *
+ * <p>{@code reconcile} lets Kubernetes finish its deletions, and then takes one step. {@code step}
+ * does the same, and asserts the kind of the step. Both act on data-db-0 unless they get another
+ * PVC. The clock stands still unless a test moves it, and then no step waits for Retain to last. As
+ * an extension, the fixture asserts after each test that no volume was destroyed.
+ */
+final class ReplacementEngineFixture implements AfterEachCallback {
   static final String DATA = "data-db-0";
+  static final String LOG = "log-db-0";
   static final Decision SAFE = decision(Reason.SAFE);
 
-  final Shop shop = new Shop().database(STATEFUL_SET, 2, "data", "log");
-  final ShopApi api = new ShopApi(shop);
-  final List<JsonNode> oldClaims = shop.all(CLAIMS);
+  /** How far a replacement has come. Each stage takes one more step. */
+  enum Stage {
+    NOT_BEGUN,
+    VOLUME_RETAINED,
+    CLAIM_DELETED,
+    POD_EVICTED,
+    CLAIM_CREATED,
+    REPLACED
+  }
+
+  final Shop shop = new Shop().withDatabase(STATEFUL_SET, /* replicas= */ 2, "data", "log");
+  final FakeShopApiServer api = new FakeShopApiServer(shop);
+
+  /** The name of the old PV of data-db-0. */
   final String volume = shop.volumeOf(DATA);
+
   ReplacementEngine engine = ReplacementEngine.on(shop.view).recreatingClaims();
-  Decision decision = SAFE;
+
+  private final List<JsonNode> failedClaims = shop.all(CLAIMS);
+  private Decision decision = SAFE;
 
   static Decision decision(Reason reason) {
     return new Decision(reason, "Because", Optional.empty());
   }
 
-  Decision decide(String claim) {
+  /** Sets the decision for failed PVCs. Its message is "Because". */
+  void setDecision(Reason reason) {
+    setDecision(decision(reason));
+  }
+
+  void setDecision(Decision decision) {
+    this.decision = decision;
+  }
+
+  void failNewClaim() {
+    failedClaims.add(shop.get(CLAIMS, DATA));
+  }
+
+  void declineEachStep() {
+    engine = engine.beforeEachStep(step -> false);
+  }
+
+  void letTheOwnerRecreateClaims() {
+    engine = ReplacementEngine.on(shop.view);
+  }
+
+  /** Starts a new view, and a new engine with the default options. */
+  void restart() {
+    shop.restart();
+    engine = ReplacementEngine.on(shop.view);
+  }
+
+  /** Removes the annotations that show who has created the volume, and who has chosen it. */
+  void forgetOriginOfVolume() {
+    shop.set(CLAIMS, DATA, "/metadata", "{'annotations': {'c': 'd'}}");
+    shop.set(VOLUMES, volume, "/metadata", "{'annotations': {'c': 'd'}}");
+  }
+
+  void markVolumeAsProvisioned() {
+    shop.set(
+        VOLUMES, volume, "/metadata/annotations", "{'pv.kubernetes.io/provisioned-by': 'disk'}");
+  }
+
+  void failLocalVolumes(String... claims) {
+    for (String claim : claims) {
+      shop.pinToNode(claim);
+      shop.storeHealthAndPoll(claim, INACCESSIBLE);
+    }
+  }
+
+  private Decision decide(String claim) {
     JsonNode current = shop.get(CLAIMS, claim);
-    boolean isOld =
+    boolean hasFailed =
         current != null
-            && oldClaims.stream()
-                .anyMatch(old -> old.at("/metadata/uid").equals(current.at("/metadata/uid")));
-    return isOld ? decision : decision(Reason.NOT_FAILED);
+            && failedClaims.stream()
+                .anyMatch(failed -> failed.at("/metadata/uid").equals(current.at("/metadata/uid")));
+    return hasFailed ? decision : decision(Reason.NOT_FAILED);
+  }
+
+  ReplacementStep reconcile(RequestSender sender) {
+    return reconcile(DATA, sender);
   }
 
   ReplacementStep reconcile(String claim, RequestSender sender) {
@@ -49,32 +125,59 @@ abstract class ReplacementEngineFixture {
     return engine.reconcile("shop", claim, () -> decide(claim), sender, shop.now);
   }
 
-  void expect(Kind... kinds) {
-    for (Kind kind : kinds) {
-      expect(DATA, kind);
-    }
-  }
-
-  ReplacementStep expect(String claim, Kind kind) {
-    ReplacementStep step = reconcile(claim, api);
-    assertThat(step.kind()).as(step.message()).isEqualTo(kind);
-    return step;
-  }
-
-  void expect(String claim, Kind kind, Reason reason, String message) {
-    ReplacementStep step = expect(claim, kind);
-    assertThat(step.reason()).as(step.message()).isEqualTo(reason);
-    assertThat(step.message()).contains(message);
-  }
-
-  void run(String claim, RequestSender sender, int steps) {
-    for (int i = 0; i < steps; i++) {
+  void reconcileTimes(int times, String claim, RequestSender sender) {
+    for (int i = 0; i < times; i++) {
       reconcile(claim, sender);
     }
   }
 
+  void step(Kind... expected) {
+    for (Kind kind : expected) {
+      step(DATA, kind);
+    }
+  }
+
+  ReplacementStep step(String claim, Kind expected) {
+    return assertKind(reconcile(claim, api), expected);
+  }
+
+  void step(String claim, Kind expected, Reason reason, String messagePart) {
+    ReplacementStep step = step(claim, expected);
+    assertThat(step.reason()).as(step.message()).isEqualTo(reason);
+    assertThat(step.message()).contains(messagePart);
+  }
+
+  ReplacementStep stepThrough(RequestSender sender, Kind expected) {
+    return assertKind(reconcile(sender), expected);
+  }
+
+  private static ReplacementStep assertKind(ReplacementStep step, Kind expected) {
+    assertThat(step.kind()).as(step.message()).isEqualTo(expected);
+    return step;
+  }
+
+  void runUntil(Stage stage) {
+    Kind[] all = {
+      Kind.RETAINING_VOLUME,
+      Kind.DELETING_CLAIM,
+      Kind.EVICTING_POD,
+      Kind.CREATING_CLAIM,
+      Kind.REPLACED
+    };
+    step(Arrays.copyOf(all, stage.ordinal()));
+  }
+
+  /** Replaces the PVC with a moving clock. Its pod is gone afterwards. */
+  void runUntilReplaced() {
+    step(Kind.RETAINING_VOLUME);
+    shop.passSeconds(1);
+    step(DATA, Kind.IN_PROGRESS, Reason.SAFE, "stays Retain");
+    shop.passSeconds(30);
+    step(Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
+  }
+
   /** Runs the action before the request with this number. */
-  RequestSender before(int number, Runnable action) {
+  RequestSender runningBeforeRequest(int number, Runnable action) {
     var count = new AtomicInteger();
     return request -> {
       if (count.getAndIncrement() == number) {
@@ -84,7 +187,7 @@ abstract class ReplacementEngineFixture {
     };
   }
 
-  RequestSender before(String method, Runnable action) {
+  RequestSender runningBefore(String method, Runnable action) {
     return request -> {
       if (request.method().equals(method)) {
         action.run();
@@ -98,19 +201,18 @@ abstract class ReplacementEngineFixture {
     return request -> request.method().equals(method) ? response : api.send(request);
   }
 
-  void replace() {
-    expect(Kind.RETAINING_VOLUME);
-    pass(1);
-    expect(DATA, Kind.IN_PROGRESS, Reason.SAFE, "stays Retain");
-    pass(30);
-    expect(Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
+  RequestSender rejectingPostTo(String pathSuffix, ApiAnswer response) {
+    return request ->
+        request.method().equals("POST") && request.path().endsWith(pathSuffix)
+            ? response
+            : api.send(request);
   }
 
-  void setPolicy(String policy) {
+  void setReclaimPolicy(String policy) {
     shop.set(VOLUMES, volume, "/spec", "{'persistentVolumeReclaimPolicy': '%s'}", policy);
   }
 
-  JsonNode metadata() {
+  JsonNode volumeMetadata() {
     return shop.get(VOLUMES, volume).path("metadata");
   }
 
@@ -119,16 +221,21 @@ abstract class ReplacementEngineFixture {
         .filteredOn(write -> !write.startsWith("PUT"))
         .containsExactly("DELETE " + DATA, "EVICT db-0", "POST " + DATA);
     assertThat(api.destroyed).isEmpty();
-    assertThat(metadata().at("/labels/csihealth.github.io~1replaced").asText()).isEqualTo("true");
+    assertThat(volumeMetadata().at("/labels/csihealth.github.io~1replaced").asText())
+        .isEqualTo("true");
   }
 
-  @AfterEach
-  void nothingIsDestroyed() {
+  String reclaimPolicy() {
+    return shop.get(VOLUMES, volume).at("/spec/persistentVolumeReclaimPolicy").asText();
+  }
+
+  void assertNothingIsDestroyed() {
     api.settle();
     assertThat(api.destroyed).isEmpty();
   }
 
-  void pass(int seconds) {
-    shop.now = shop.now.plusSeconds(seconds);
+  @Override
+  public void afterEach(ExtensionContext context) {
+    assertNothingIsDestroyed();
   }
 }

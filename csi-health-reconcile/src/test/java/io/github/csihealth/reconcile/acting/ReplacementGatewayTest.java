@@ -3,6 +3,8 @@ package io.github.csihealth.reconcile.acting;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.STATEFUL_SETS;
+import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.DATA;
+import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.LOG;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.ApiAnswer;
@@ -18,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,16 +28,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replacement acts only on responses that are the API server's own. */
-class ReplacementGatewayTest extends ReplacementEngineFixture {
-  private static final String OTHER = "log-db-0";
+class ReplacementGatewayTest {
 
-  static Stream<ApiAnswer> responses() {
-    return Stream.concat(Gateways.successes(), Gateways.notFounds());
-  }
+  @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
+  private final Shop shop = fixture.shop;
+  private final FakeShopApiServer api = fixture.api;
 
   /** Each response, for one to four requests in a row. */
   static Stream<Arguments> outages() {
-    return responses()
+    return Gateways.successesAndNotFounds()
         .flatMap(
             response ->
                 IntStream.rangeClosed(1, 4).mapToObj(count -> Arguments.of(response, count)));
@@ -49,7 +51,7 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
     };
   }
 
-  private RequestSender always(String path, ApiAnswer response) {
+  private RequestSender respondingAlways(String path, ApiAnswer response) {
     return request -> request.path().matches(path) ? response : api.send(request);
   }
 
@@ -57,58 +59,57 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
     api.others.put("volumesnapshots/nightly", Shop.json("{'metadata': {'name': 'nightly'}}"));
     shop.set(
         CLAIMS, DATA, "/spec", "{'dataSource': {'kind': 'VolumeSnapshot', 'name': 'nightly'}}");
-    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
   }
 
   @ParameterizedTest
   @MethodSource("outages")
   void aPodThatKeepsAnotherDeletedPvcIsNotEvicted(ApiAnswer response, int count) {
-    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    shop.terminate(CLAIMS, OTHER);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.terminate(CLAIMS, LOG);
 
-    assertThat(reconcile(DATA, outageFrom(".*/" + OTHER, response, count)).kind())
-        .isEqualTo(Kind.FAILED);
+    fixture.stepThrough(outageFrom(".*/" + LOG, response, count), Kind.FAILED);
     assertThat(api.writes).doesNotContain("EVICT db-0");
   }
 
+  /** If the engine believed the read, the other PVC would be gone, and it would evict the pod. */
   @ParameterizedTest
-  @MethodSource("responses")
-  void aListShowsAPvcThatEachReadMisses(ApiAnswer response) {
-    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    shop.terminate(CLAIMS, OTHER);
+  @MethodSource("io.github.csihealth.reconcile.fixtures.Gateways#successesAndNotFounds")
+  void theStepFailsIfAListShowsAPvcThatEachReadMisses(ApiAnswer response) {
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.terminate(CLAIMS, LOG);
 
-    assertThat(reconcile(DATA, always(".*/" + OTHER, response)).kind()).isEqualTo(Kind.FAILED);
+    fixture.stepThrough(respondingAlways(".*/" + LOG, response), Kind.FAILED);
   }
 
   @Test
   void anotherPvcThatTheViewHasIsNotGoneIfItsReadsAndItsListFail() {
-    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    shop.terminate(CLAIMS, OTHER);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.terminate(CLAIMS, LOG);
     RequestSender broken =
-        always(".*/(log-db-0|persistentvolumeclaims\\?.*)", Gateways.of(404, ""));
+        respondingAlways(".*/(log-db-0|persistentvolumeclaims\\?.*)", Gateways.of(404, ""));
 
-    assertThat(reconcile(DATA, broken).kind()).isEqualTo(Kind.FAILED);
+    fixture.stepThrough(broken, Kind.FAILED);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"persistentvolumeclaims", "persistentvolumes"})
   void aResourceWithoutARouteFailsEachStep(String resource) {
-    RequestSender broken = always(".*/" + resource + "[/?].*", Gateways.of(404, ""));
+    RequestSender broken = respondingAlways(".*/" + resource + "[/?].*", Gateways.of(404, ""));
     for (Kind next : List.of(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD)) {
-      ReplacementStep step = reconcile(DATA, broken);
+      ReplacementStep step = fixture.reconcile(broken);
       assertThat(step.kind()).isEqualTo(Kind.FAILED);
       assertThat(step.message()).contains("may be from a gateway");
-      expect(next);
+      fixture.step(next);
     }
   }
 
   @ParameterizedTest
   @MethodSource("outages")
   void theOldVolumeIsNotReportedAsLost(ApiAnswer response, int count) {
-    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
 
-    assertThat(reconcile(DATA, outageFrom(".*/persistentvolumes/.*", response, count)).kind())
-        .isEqualTo(Kind.FAILED);
+    fixture.stepThrough(outageFrom(".*/persistentvolumes/.*", response, count), Kind.FAILED);
   }
 
   @ParameterizedTest
@@ -116,9 +117,8 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
   void theNewPvcKeepsItsSnapshot(ApiAnswer response, int count) {
     beginWithASnapshot();
 
-    assertThat(reconcile(DATA, outageFrom(".*/nightly", response, count)).kind())
-        .isEqualTo(Kind.FAILED);
-    expect(Kind.CREATING_CLAIM);
+    fixture.stepThrough(outageFrom(".*/nightly", response, count), Kind.FAILED);
+    fixture.step(Kind.CREATING_CLAIM);
     assertThat(shop.get(CLAIMS, DATA).path("spec").has("dataSource")).isTrue();
   }
 
@@ -126,7 +126,8 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
   void aWebPageNeverShowsThatASnapshotIsGone() {
     beginWithASnapshot();
 
-    ReplacementStep step = reconcile(DATA, always(".*/volumesnapshots.*", Gateways.page(404)));
+    ReplacementStep step =
+        fixture.reconcile(respondingAlways(".*/volumesnapshots.*", Gateways.page(404)));
 
     assertThat(step.kind()).isEqualTo(Kind.FAILED);
     assertThat(step.message()).contains("from a gateway or proxy");
@@ -144,14 +145,15 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
           return reads.getAndIncrement() == 0 ? Gateways.of(404, "") : Gateways.page(404);
         };
 
-    assertThat(reconcile(DATA, gateway).kind()).isEqualTo(Kind.FAILED);
+    fixture.stepThrough(gateway, Kind.FAILED);
   }
 
   @Test
   void aListShowsThatAPvcIsGoneEvenIfAnotherHasALongerName() {
-    shop.claim("shop", DATA + "-copy");
+    shop.addClaim("shop", DATA + "-copy");
 
-    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM);
+    fixture.step(
+        Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM);
   }
 
   @ParameterizedTest
@@ -160,38 +162,39 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
     var response =
         Gateways.of(404, "{'details': {'kind': '%s', 'name': '%s'}}".formatted(kind, name));
 
-    assertThat(reconcile(DATA, always(".*/" + OTHER, response)).kind()).isEqualTo(Kind.FAILED);
+    fixture.stepThrough(respondingAlways(".*/" + LOG, response), Kind.FAILED);
   }
 
   @ParameterizedTest
-  @MethodSource("responses")
+  @MethodSource("io.github.csihealth.reconcile.fixtures.Gateways#successesAndNotFounds")
   void aListFailsIfALaterPageDoes(ApiAnswer response) {
-    assertThat(reconcile(DATA, always(".*continue=.*", response)).kind()).isEqualTo(Kind.FAILED);
+    fixture.stepThrough(respondingAlways(".*continue=.*", response), Kind.FAILED);
   }
 
   @Test
   void aClusterWithoutTheCrdHasNoSnapshot() {
     beginWithASnapshot();
 
-    reconcile(DATA, always(".*/volumesnapshots.*", Gateways.of(404, "404 page not found")));
+    fixture.reconcile(
+        respondingAlways(".*/volumesnapshots.*", Gateways.of(404, "404 page not found")));
 
     assertThat(shop.get(CLAIMS, DATA).path("spec").has("dataSource")).isFalse();
   }
 
   @Test
   void theApiServersOwn404NeedsNoConfirmation() {
-    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
     var gone =
         Gateways.of(404, "{'details': {'kind': 'persistentvolumeclaims', 'name': 'data-db-0'}}");
     RequestSender withoutLists =
         request -> {
           if (request.path().matches(".*/(pods|persistentvolumeclaims)\\?.*")) {
-            return ShopApi.status(500);
+            return FakeShopApiServer.status(500);
           }
           return request.path().endsWith(DATA) ? gone : api.send(request);
         };
 
-    assertThat(reconcile(DATA, withoutLists).kind()).isEqualTo(Kind.CREATING_CLAIM);
+    fixture.stepThrough(withoutLists, Kind.CREATING_CLAIM);
   }
 
   @Test
@@ -203,19 +206,19 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
           return isList || response.status() == 404 ? Gateways.of(404, "") : response;
         };
 
-    run(DATA, mock, 5);
+    fixture.reconcileTimes(5, DATA, mock);
 
-    assertReplacedOnce();
+    fixture.assertReplacedOnce();
   }
 
   @ParameterizedTest
   @MethodSource("io.github.csihealth.reconcile.fixtures.Gateways#successes")
   void noListOrUpdateIsTakenFromAGateway(ApiAnswer response) {
     for (String path : List.of(".*/pods\\?.*", ".*/persistentvolumes\\?.*")) {
-      assertThat(reconcile(DATA, always(path, response)).kind()).isEqualTo(Kind.FAILED);
+      fixture.stepThrough(respondingAlways(path, response), Kind.FAILED);
     }
-    RequestSender sender = responding("PUT", response);
-    assertThat(reconcile(DATA, sender).kind()).isEqualTo(Kind.FAILED);
+    RequestSender sender = fixture.responding("PUT", response);
+    fixture.stepThrough(sender, Kind.FAILED);
   }
 
   @ParameterizedTest
@@ -228,24 +231,23 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
               ? Gateways.of(200, body)
               : api.send(request);
         };
-    expect(Kind.RETAINING_VOLUME);
+    fixture.step(Kind.RETAINING_VOLUME);
     for (Kind next : List.of(Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM)) {
-      assertThat(reconcile(DATA, gateway).kind()).isEqualTo(Kind.FAILED);
-      expect(next);
+      fixture.stepThrough(gateway, Kind.FAILED);
+      fixture.step(next);
     }
   }
 
   @ParameterizedTest
   @ValueSource(ints = {400, 401, 409, 429})
   void onlyA403SkipsACheck(int status) {
-    assertThat(reconcile(DATA, always(".*/statefulsets.*", ShopApi.status(status))).kind())
-        .isEqualTo(Kind.FAILED);
+    fixture.stepThrough(
+        respondingAlways(".*/statefulsets.*", FakeShopApiServer.status(status)), Kind.FAILED);
   }
 
   @Test
   void aWebPageDoesNotSkipACheckThatRbacMayForbid() {
-    assertThat(reconcile(DATA, always(".*/statefulsets.*", Gateways.page(403))).kind())
-        .isEqualTo(Kind.FAILED);
+    fixture.stepThrough(respondingAlways(".*/statefulsets.*", Gateways.page(403)), Kind.FAILED);
   }
 
   @Test
@@ -253,13 +255,13 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
     var anonymous =
         new ApiAnswer(403, Map.of(), "{\"message\": \"\\\"system:anonymous\\\" cannot\"}");
 
-    assertThat(reconcile(DATA, always(".*/statefulsets.*", anonymous)).kind())
-        .isEqualTo(Kind.FAILED);
+    fixture.stepThrough(respondingAlways(".*/statefulsets.*", anonymous), Kind.FAILED);
   }
 
   @Test
   void aMockMayForbidACheckWithABare403() {
-    ReplacementStep step = reconcile(DATA, always(".*/statefulsets.*", Gateways.of(403, "")));
+    ReplacementStep step =
+        fixture.reconcile(respondingAlways(".*/statefulsets.*", Gateways.of(403, "")));
 
     assertThat(step.kind()).isEqualTo(Kind.RETAINING_VOLUME);
   }
@@ -273,25 +275,27 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
         "{'volumeClaimTemplates': [{'metadata': {'name': 'data'}, 'spec': {'volumeMode': 'Block'}}]}");
 
     ReplacementStep step =
-        reconcile(DATA, outageFrom(".*/statefulsets.*", Gateways.of(403, ""), 1));
+        fixture.reconcile(outageFrom(".*/statefulsets.*", Gateways.of(403, ""), /* count= */ 1));
 
     assertThat(step.reason()).isEqualTo(Reason.CANNOT_FINISH);
   }
 
   @Test
   void aSingleBare403ForADryRunAbandonsNoReplacement() {
-    expect(Kind.RETAINING_VOLUME);
+    fixture.step(Kind.RETAINING_VOLUME);
 
-    ReplacementStep step = reconcile(DATA, outageFrom(".*/eviction.*", Gateways.of(403, ""), 1));
+    ReplacementStep step =
+        fixture.reconcile(outageFrom(".*/eviction.*", Gateways.of(403, ""), /* count= */ 1));
 
     assertThat(step.kind()).isEqualTo(Kind.DELETING_CLAIM);
   }
 
   @Test
   void aSingleBare429ForADryRunAbandonsNoReplacement() {
-    expect(Kind.RETAINING_VOLUME);
+    fixture.step(Kind.RETAINING_VOLUME);
 
-    ReplacementStep step = reconcile(DATA, outageFrom(".*/eviction.*", Gateways.of(429, ""), 1));
+    ReplacementStep step =
+        fixture.reconcile(outageFrom(".*/eviction.*", Gateways.of(429, ""), /* count= */ 1));
 
     assertThat(step.kind()).isEqualTo(Kind.DELETING_CLAIM);
   }
@@ -299,9 +303,10 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
   @ParameterizedTest
   @ValueSource(ints = {403, 429})
   void anEvictionIsSentOnceEvenIfItsRejectionHasNoBody(int status) {
-    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
 
-    ReplacementStep step = reconcile(DATA, outageFrom(".*/eviction", Gateways.of(status, ""), 1));
+    ReplacementStep step =
+        fixture.reconcile(outageFrom(".*/eviction", Gateways.of(status, ""), /* count= */ 1));
 
     assertThat(step.reason()).isEqualTo(Reason.DISRUPTION_BUDGET);
   }
@@ -309,7 +314,8 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
   @ParameterizedTest
   @ValueSource(ints = {403, 429})
   void aMockMayRejectAnEvictionWithoutABody(int status) {
-    assertThat(reconcile(DATA, always(".*/eviction.*", Gateways.of(status, ""))).reason())
+    assertThat(
+            fixture.reconcile(respondingAlways(".*/eviction.*", Gateways.of(status, ""))).reason())
         .isEqualTo(Reason.DISRUPTION_BUDGET);
   }
 
@@ -322,7 +328,7 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
   @ParameterizedTest
   @MethodSource("clientErrorsOfGateways")
   void aDeletionThatAGatewayHasBlockedIsSentOnceAndCountsAsNotMade(ApiAnswer error) {
-    expect(Kind.RETAINING_VOLUME);
+    fixture.step(Kind.RETAINING_VOLUME);
     var deletions = new AtomicInteger();
     RequestSender blocking =
         request -> {
@@ -333,24 +339,24 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
           return error;
         };
 
-    assertThat(reconcile(DATA, blocking).kind()).isEqualTo(Kind.FAILED);
+    fixture.stepThrough(blocking, Kind.FAILED);
     assertThat(deletions).hasValue(1);
     shop.terminate(CLAIMS, DATA);
-    expect(DATA, Kind.ABANDONED, Reason.NO_CLAIM, "Someone else has deleted the PVC");
+    fixture.step(DATA, Kind.ABANDONED, Reason.NO_CLAIM, "Someone else has deleted the PVC");
   }
 
   @ParameterizedTest
   @MethodSource("clientErrorsOfGateways")
   void aDeletionWhoseResponseAGatewayHasReplacedIsFinished(ApiAnswer error) {
-    expect(Kind.RETAINING_VOLUME);
+    fixture.step(Kind.RETAINING_VOLUME);
     RequestSender replacing =
         request -> {
           ApiAnswer response = api.send(request);
           return request.method().equals("DELETE") ? error : response;
         };
 
-    assertThat(reconcile(DATA, replacing).kind()).isEqualTo(Kind.FAILED);
-    expect(Kind.EVICTING_POD);
+    fixture.stepThrough(replacing, Kind.FAILED);
+    fixture.step(Kind.EVICTING_POD);
   }
 
   @ParameterizedTest
@@ -358,7 +364,7 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
   void aDeletionWhoseResponseAGatewayHasReplacedIsFinishedIfThePvcIsGoneAtOnce(
       boolean hasNewClaim, Kind next) {
     shop.remove(PODS, "db-0");
-    expect(Kind.RETAINING_VOLUME);
+    fixture.step(Kind.RETAINING_VOLUME);
     RequestSender replacing =
         request -> {
           ApiAnswer response = api.send(request);
@@ -367,18 +373,18 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
           }
           shop.remove(CLAIMS, DATA);
           if (hasNewClaim) {
-            shop.claim("shop", DATA);
+            shop.addClaim("shop", DATA);
           }
           return Gateways.page(403);
         };
 
-    assertThat(reconcile(DATA, replacing).kind()).isEqualTo(Kind.FAILED);
-    expect(next);
+    fixture.stepThrough(replacing, Kind.FAILED);
+    fixture.step(next);
   }
 
   @Test
   void aDeletionIsFinishedIfAGatewayAlsoBlocksTheReadThatWouldShowIt() {
-    expect(Kind.RETAINING_VOLUME);
+    fixture.step(Kind.RETAINING_VOLUME);
     RequestSender replacing =
         request -> {
           ApiAnswer response = api.send(request);
@@ -386,24 +392,24 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
           return isDeleted && request.path().endsWith(DATA) ? Gateways.page(403) : response;
         };
 
-    assertThat(reconcile(DATA, replacing).kind()).isEqualTo(Kind.FAILED);
-    expect(Kind.EVICTING_POD);
+    fixture.stepThrough(replacing, Kind.FAILED);
+    fixture.step(Kind.EVICTING_POD);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {500, 502, 504})
   void aDeletionThatTakesEffectAfterAGatewayHasGivenUpIsFinished(int status) {
-    expect(Kind.RETAINING_VOLUME);
-    reconcile(DATA, responding("DELETE", Gateways.page(status)));
+    fixture.step(Kind.RETAINING_VOLUME);
+    fixture.reconcile(fixture.responding("DELETE", Gateways.page(status)));
     shop.terminate(CLAIMS, DATA);
 
-    expect(Kind.EVICTING_POD);
+    fixture.step(Kind.EVICTING_POD);
   }
 
   static Stream<ApiAnswer> notAboutThePod() {
     var throttled = new ApiAnswer(429, Map.of("Retry-After", List.of("1")), "Too many requests");
     return Stream.concat(
-        IntStream.of(401, 408, 502, 503, 504).mapToObj(ShopApi::status),
+        IntStream.of(401, 408, 502, 503, 504).mapToObj(FakeShopApiServer::status),
         Stream.of(
             throttled,
             Gateways.page(403),
@@ -420,8 +426,8 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
   @MethodSource("notAboutThePod")
   void anEvictionThatMeetsAnOutageIsRetried(ApiAnswer response) {
     for (Kind next : List.of(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD)) {
-      assertThat(reconcile(DATA, always(".*/eviction.*", response)).kind()).isEqualTo(Kind.FAILED);
-      expect(next);
+      fixture.stepThrough(respondingAlways(".*/eviction.*", response), Kind.FAILED);
+      fixture.step(next);
     }
   }
 
@@ -429,12 +435,13 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
   @ValueSource(ints = {400, 403, 422, 429, 500})
   void theApiServersOwnRejectionOfAnEvictionCounts(int status) {
     var rejection =
-        new ApiAnswer(status, Map.of("Retry-After", List.of("10")), ShopApi.status(status).body());
+        new ApiAnswer(
+            status, Map.of("Retry-After", List.of("10")), FakeShopApiServer.status(status).body());
 
-    assertThat(reconcile(DATA, always(".*/eviction.*", rejection)).reason())
+    assertThat(fixture.reconcile(respondingAlways(".*/eviction.*", rejection)).reason())
         .isEqualTo(Reason.DISRUPTION_BUDGET);
-    expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    ReplacementStep step = reconcile(DATA, always(".*/eviction", rejection));
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    ReplacementStep step = fixture.reconcile(respondingAlways(".*/eviction", rejection));
     assertThat(step.kind()).isEqualTo(Kind.BLOCKED);
     assertThat(step.reason()).isEqualTo(Reason.DISRUPTION_BUDGET);
   }
@@ -442,7 +449,8 @@ class ReplacementGatewayTest extends ReplacementEngineFixture {
   @ParameterizedTest
   @ValueSource(strings = {"{'message': 'no'}", "{'reason': 'No'}", "{'details': {}}"})
   void oneFieldOfAStatusIsEnoughToRejectAnEviction(String body) {
-    assertThat(reconcile(DATA, always(".*/eviction.*", Gateways.of(500, body))).reason())
+    assertThat(
+            fixture.reconcile(respondingAlways(".*/eviction.*", Gateways.of(500, body))).reason())
         .isEqualTo(Reason.DISRUPTION_BUDGET);
   }
 }

@@ -1,9 +1,11 @@
 package io.github.csihealth.reconcile.acting;
 
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
-import static io.github.csihealth.reconcile.fixtures.FailedResponse.Duration.LASTING;
-import static io.github.csihealth.reconcile.fixtures.FailedResponse.Duration.ONCE;
-import static io.github.csihealth.reconcile.fixtures.FailedResponse.Duration.ONCE_ALTHOUGH_APPLIED;
+import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.DATA;
+import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.LOG;
+import static io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence.LASTING;
+import static io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence.ONCE;
+import static io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence.ONCE_ALTHOUGH_APPLIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,7 +16,7 @@ import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.fixtures.FailedResponse;
-import io.github.csihealth.reconcile.fixtures.FailedResponse.Duration;
+import io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -28,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** One failed request of a replacement costs only itself, for each request and each response. */
 @Tag("exhaustive")
 class ReplacementResponseTableTest {
-  private static final String OTHER_PVC = "log-db-0";
   private static final String IN_DEPLOYMENT = "in a Deployment: ";
 
   /** Enough for a replacement that has to repeat each of its steps. */
@@ -42,8 +43,8 @@ class ReplacementResponseTableTest {
    * PVC of a Deployment needs begin with {@link #IN_DEPLOYMENT}.
    */
   static List<String> requests() {
-    Set<String> inStatefulSet = new Run(/* isInDeployment= */ false).recordRequests();
-    Set<String> inDeployment = new Run(/* isInDeployment= */ true).recordRequests();
+    Set<String> inStatefulSet = new FaultyReplacement(/* isInDeployment= */ false).recordRequests();
+    Set<String> inDeployment = new FaultyReplacement(/* isInDeployment= */ true).recordRequests();
     var all = new ArrayList<>(inStatefulSet);
     Sets.difference(inDeployment, inStatefulSet)
         .forEach(request -> all.add(IN_DEPLOYMENT + request));
@@ -66,13 +67,13 @@ class ReplacementResponseTableTest {
   @ParameterizedTest
   @MethodSource("requests")
   void theReplacementFinishesAfterASingleFailureUnlessThatIsAVerdict(String request) {
-    for (Duration duration : List.of(ONCE, ONCE_ALTHOUGH_APPLIED)) {
+    for (Recurrence recurrence : List.of(ONCE, ONCE_ALTHOUGH_APPLIED)) {
       FailedResponse.checkEach(
-          duration,
+          recurrence,
           response -> {
-            var replacement = Run.failing(request, response, duration);
+            var replacement = FaultyReplacement.failing(request, response, recurrence);
             replacement.runToEnd();
-            replacement.nothingIsDestroyed();
+            replacement.fixture.assertNothingIsDestroyed();
             if (!isVerdictOn(request, response)) {
               replacement.assertReplacedAsPlanned();
             }
@@ -91,9 +92,9 @@ class ReplacementResponseTableTest {
     FailedResponse.checkEach(
         LASTING,
         response -> {
-          var replacement = Run.failing(request, response, LASTING);
+          var replacement = FaultyReplacement.failing(request, response, LASTING);
           replacement.runToEnd();
-          replacement.nothingIsDestroyed();
+          replacement.fixture.assertNothingIsDestroyed();
           ReplacementStep last = replacement.lastStep;
           if (last.reason() == Reason.SAFE) {
             return; // It can do without the request.
@@ -110,34 +111,39 @@ class ReplacementResponseTableTest {
 
   @Test
   void noResponseAboutAnotherDeletedPvcLetsItsPodBeEvicted() {
-    for (Duration duration : List.of(ONCE, LASTING)) {
+    for (Recurrence recurrence : List.of(ONCE, LASTING)) {
       FailedResponse.checkEach(
-          duration,
+          recurrence,
           response -> {
+            // The read comes before the eviction, after the first three writes.
             var replacement =
-                Run.failing("3 GET persistentvolumeclaims/" + OTHER_PVC, response, duration);
-            replacement.expect(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-            replacement.shop.terminate(CLAIMS, OTHER_PVC);
+                FaultyReplacement.failing(
+                    "3 GET persistentvolumeclaims/" + LOG, response, recurrence);
+            replacement.fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+            replacement.fixture.shop.terminate(CLAIMS, LOG);
             replacement.runToEnd();
-            assertThat(replacement.api.writes).doesNotContain("EVICT db-0");
-            replacement.nothingIsDestroyed();
+            assertThat(replacement.fixture.api.writes).doesNotContain("EVICT db-0");
+            replacement.fixture.assertNothingIsDestroyed();
           });
     }
   }
 
   /** The replacement of a PVC from a snapshot, whose next PVC gets the default StorageClass. */
-  private static final class Run extends ReplacementEngineFixture {
+  private static final class FaultyReplacement {
+    final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
+    private final Shop shop = fixture.shop;
+    private final FakeShopApiServer api = fixture.api;
     final Set<String> requests = new LinkedHashSet<>();
     ReplacementStep lastStep;
 
     private String failingRequest;
     private FailedResponse response;
-    private Duration duration;
+    private Recurrence recurrence;
     private int failures;
 
-    Run(boolean isInDeployment) {
+    FaultyReplacement(boolean isInDeployment) {
       if (isInDeployment) {
-        shop.pod("db-0", Shop.owner("apps/v1", "ReplicaSet"), DATA);
+        shop.putPod("db-0", Shop.owner("apps/v1", "ReplicaSet"), DATA);
         api.others.put("replicasets/db", Shop.json("{'metadata': {'name': 'db'}}"));
       }
       api.others.put(
@@ -154,11 +160,12 @@ class ReplacementResponseTableTest {
               "{'metadata': {'name': 'new', 'annotations': {'storageclass.kubernetes.io/is-default-class': 'true'}}, 'provisioner': 'disk'}"));
     }
 
-    static Run failing(String request, FailedResponse response, Duration duration) {
-      var run = new Run(request.startsWith(IN_DEPLOYMENT));
+    static FaultyReplacement failing(
+        String request, FailedResponse response, Recurrence recurrence) {
+      var run = new FaultyReplacement(request.startsWith(IN_DEPLOYMENT));
       run.failingRequest = request.replace(IN_DEPLOYMENT, "");
       run.response = response;
-      run.duration = duration;
+      run.recurrence = recurrence;
       return run;
     }
 
@@ -171,7 +178,7 @@ class ReplacementResponseTableTest {
     /** Takes each step when the last one asks for it, until the volume is replaced. */
     void runToEnd() {
       for (int i = 0; i < MAX_STEPS && failures < FAILURES_THAT_LAST; i++) {
-        lastStep = reconcile(DATA, this::send);
+        lastStep = fixture.reconcile(this::send);
         if (lastStep.kind() == Kind.REPLACED || lastStep.checkAgain().isEmpty()) {
           break;
         }
@@ -186,19 +193,19 @@ class ReplacementResponseTableTest {
       requests.add(numbered);
       boolean isFirstFailure = failures == 0 && numbered.equals(failingRequest);
       boolean failsAgain =
-          failures > 0 && duration == LASTING && failingRequest.endsWith(" " + call);
+          failures > 0 && recurrence == LASTING && failingRequest.endsWith(" " + call);
       if (!isFirstFailure && !failsAgain) {
         return api.send(request);
       }
       failures++;
-      if (duration == ONCE_ALTHOUGH_APPLIED) {
+      if (recurrence == ONCE_ALTHOUGH_APPLIED) {
         api.send(request);
       }
       return response.answer();
     }
 
     void assertReplacedAsPlanned() {
-      assertReplacedOnce();
+      fixture.assertReplacedOnce();
       JsonNode spec = api.created.path("spec");
       assertThat(spec.at("/dataSource/name").asText()).isEqualTo("nightly");
       assertThat(spec.path("storageClassName").asText()).isEqualTo("new");

@@ -40,84 +40,77 @@ class WorkloadHealthViewTest {
   private static final String DATA = "data-db-0";
   private static final String PROVISIONER = "volume.kubernetes.io/storage-provisioner";
 
-  private final Shop shop = new Shop().database(STATEFUL_SET, 2, "data");
-  private final ClusterView view = shop.view;
+  private final Shop shop = new Shop().withDatabase(STATEFUL_SET, /* replicas= */ 2, "data");
 
   @BeforeEach
   void start() {
-    shop.poll();
-    view.refresh(shop.now);
-    assertThat(changed()).containsExactly("db-0", "db-1");
+    shop.monitor.poll();
+    shop.view.refresh(shop.now);
+    assertThat(takeChangedPods()).containsExactly("db-0", "db-1");
   }
 
   private WorkloadHealth ofPods(String selector) {
-    return view.ofPods("shop", LabelSelector.parse(selector), shop.now);
+    return shop.view.ofPods("shop", LabelSelector.parse(selector), shop.now);
   }
 
   private WorkloadHealth ofClaims(String selector) {
-    return view.ofClaims("shop", LabelSelector.parse(selector), shop.now);
+    return shop.view.ofClaims("shop", LabelSelector.parse(selector), shop.now);
   }
 
   private static String reason(WorkloadHealth health) {
-    return health.toCondition("StorageHealthy", 1, null).reason();
+    return health.toCondition("StorageHealthy", /* generation= */ 1, /* previous= */ null).reason();
   }
 
-  private String reason() {
+  private String reasonOfDatabase() {
     return reason(ofPods("app=db"));
   }
 
-  private List<String> changed() {
-    return view.takeChangedPods().stream().map(Pod::name).toList();
+  private List<String> takeChangedPods() {
+    return shop.view.takeChangedPods().stream().map(Pod::name).toList();
   }
 
-  private void label(String claim, String app) {
+  private void setAppLabel(String claim, String app) {
     shop.set(CLAIMS, claim, "/metadata", "{'labels': {'app': '%s'}}", app);
   }
 
   private void stopMonitor() {
-    shop.isMonitoring = false;
+    shop.monitor.stop();
     shop.remove(HEARTBEATS, Heartbeat.leaseName(Shop.DRIVER, ""));
-    shop.pass(1);
-  }
-
-  private void failNode() {
-    shop.put(
-        CSI_NODES,
-        Shop.json(
-            "{'metadata': {'name': 'node-of-db-0'}, 'spec': {'drivers': [{'name': 'disk'}]}, 'status': {'storageHealth': [{'name': 'disk', 'healthConditions': [{'status': 'StorageUnreachable', 'reason': 'NoPath'}]}]}}"));
+    shop.pollAndPassMinutes(1);
   }
 
   @Test
   void theMatchingPodsAreHealthyUntilAFaultIsReported() {
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-0", "db-1");
     assertThat(ofPods("app=web").pods()).isEmpty();
-    assertThat(reason()).isEqualTo("Healthy");
-    assertThat(changed()).isEmpty();
-    shop.health(DATA, DEGRADED);
-    assertThat(changed()).containsExactly("db-0");
+    assertThat(reasonOfDatabase()).isEqualTo("Healthy");
+    assertThat(takeChangedPods()).isEmpty();
+    shop.storeHealthAndPoll(DATA, DEGRADED);
+    assertThat(takeChangedPods()).containsExactly("db-0");
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-0", "db-1");
-    assertThat(reason()).isEqualTo("Fault");
-    assertThat(view.claim("shop", DATA).orElseThrow().health().has(DEGRADED)).isTrue();
+    assertThat(reasonOfDatabase()).isEqualTo("Fault");
+    assertThat(shop.view.claim("shop", DATA).orElseThrow().health().has(DEGRADED)).isTrue();
   }
 
+  /** Any change of a PVC, such as a label, makes it stale until the next heartbeat. */
   @Test
   void aPvcMayBeStaleForThirtySeconds() {
-    label(DATA, "db");
-    shop.now = shop.now.plusSeconds(29);
-    assertThat(reason()).isEqualTo("Healthy");
-    shop.now = shop.now.plusSeconds(1);
-    view.refresh(shop.now);
-    assertThat(changed()).containsExactly("db-0");
-    assertThat(reason()).isEqualTo("HealthStale");
+    setAppLabel(DATA, "db");
+    shop.passSeconds(29);
+    assertThat(reasonOfDatabase()).isEqualTo("Healthy");
+    shop.passSeconds(1);
+    shop.view.refresh(shop.now);
+    assertThat(takeChangedPods()).containsExactly("db-0");
+    assertThat(reasonOfDatabase()).isEqualTo("HealthStale");
   }
 
   @Test
   void theGracePeriodOfAnUnusedPvcBeginsWithTheLastRefresh() {
     shop.remove(PODS, "db-0");
-    shop.now = shop.now.plusSeconds(25);
-    view.refresh(shop.now);
-    label(DATA, "db");
-    shop.now = shop.now.plusSeconds(25);
+    shop.passSeconds(25);
+    shop.view.refresh(shop.now);
+    setAppLabel(DATA, "db");
+    shop.passSeconds(25);
     assertThat(reason(ofClaims("app=db"))).isEqualTo("Healthy");
   }
 
@@ -127,59 +120,64 @@ class WorkloadHealthViewTest {
     if (isDeletionSeen) {
       shop.remove(CLAIMS, DATA);
     }
-    shop.claim("shop", DATA);
-    assertThat(reason()).isEqualTo("HealthStale");
+    shop.addClaim("shop", DATA);
+    assertThat(reasonOfDatabase()).isEqualTo("HealthStale");
   }
 
   @Test
   void withoutAHeartbeatOnlyATrustedDriverIsHealthy() {
     stopMonitor();
-    assertThat(reason()).isEqualTo("NoHeartbeat");
-    view.setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
-    assertThat(reason()).isEqualTo("Healthy");
+    assertThat(reasonOfDatabase()).isEqualTo("NoHeartbeat");
+    shop.view.setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
+    assertThat(reasonOfDatabase()).isEqualTo("Healthy");
   }
 
   @Test
   void aMissingHeartbeatNamesItsCure() {
     stopMonitor();
-    assertThat(ofPods("app=db").toCondition("StorageHealthy", 1, null).message())
+    assertThat(
+            ofPods("app=db")
+                .toCondition("StorageHealthy", /* generation= */ 1, /* previous= */ null)
+                .message())
         .contains("Check that its driver's health monitor", "trustWithoutHeartbeat");
   }
 
   @Test
   void aViewThatTrustsNoNamespaceSaysSo() {
-    shop.trusted = Set.of();
-    shop.restart();
+    shop.restartTrustingNoHeartbeat();
     var health = shop.view.ofClaims("shop", LabelSelector.parse(""), shop.now);
     assertThat(reason(health)).isEqualTo("NoHeartbeat");
-    assertThat(health.toCondition("StorageHealthy", 1, null).message())
+    assertThat(
+            health
+                .toCondition("StorageHealthy", /* generation= */ 1, /* previous= */ null)
+                .message())
         .contains("no namespace is trusted", "trustHeartbeatsIn");
   }
 
   @Test
   void aStaleHeartbeatCountsForATrustedDriverToo() {
-    view.setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
-    shop.pass(2);
-    assertThat(reason()).isEqualTo("HealthStale");
+    shop.view.setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
+    shop.pollAndPassMinutes(2);
+    assertThat(reasonOfDatabase()).isEqualTo("HealthStale");
   }
 
   @Test
   void nothingIsHealthyWhileAWatchIsDownAndNoGracePeriodSurvivesThat() {
-    view.setWatched(false);
-    assertThat(reason()).isEqualTo("WatchDown");
-    label(DATA, "db");
-    view.setWatched(true);
-    assertThat(reason()).isEqualTo("HealthStale");
+    shop.view.setWatched(false);
+    assertThat(reasonOfDatabase()).isEqualTo("WatchDown");
+    setAppLabel(DATA, "db");
+    shop.view.setWatched(true);
+    assertThat(reasonOfDatabase()).isEqualTo("HealthStale");
   }
 
   @Test
   void anUnmonitoredVolumeCountsOnlyIfSomethingIsReportedAboutIt() {
-    shop.claim("shop", DATA, "nfs");
-    assertThat(reason()).isEqualTo("NoHeartbeat");
-    view.setUnmonitoredDrivers(Set.of("nfs"));
+    shop.addClaim("shop", DATA, "nfs");
+    assertThat(reasonOfDatabase()).isEqualTo("NoHeartbeat");
+    shop.view.setUnmonitoredDrivers(Set.of("nfs"));
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-1");
-    shop.health(DATA, DEGRADED);
-    assertThat(reason()).isEqualTo("Fault");
+    shop.storeHealthAndPoll(DATA, DEGRADED);
+    assertThat(reasonOfDatabase()).isEqualTo("Fault");
   }
 
   @ParameterizedTest
@@ -190,15 +188,15 @@ class WorkloadHealthViewTest {
     ", DriverUnknown"
   })
   void withoutAccessToPvsTheProvisionerNamesTheDriver(String provisioner, String reason) {
-    label(DATA, "db");
+    setAppLabel(DATA, "db");
     shop.set(CLAIMS, DATA, "/metadata", "{'annotations': {}}");
     if (provisioner != null) {
       shop.set(CLAIMS, DATA, "/metadata/annotations", "{'%s': '%s'}", PROVISIONER, provisioner);
     }
-    shop.pass(1);
-    shop.poll();
-    view.setVolumesForbidden();
-    view.setUnmonitoredDrivers(Set.of(""));
+    shop.pollAndPassMinutes(1);
+    shop.monitor.poll();
+    shop.view.setVolumesForbidden();
+    shop.view.setUnmonitoredDrivers(Set.of(""));
     assertThat(reason(ofClaims("app=db"))).isEqualTo(reason);
   }
 
@@ -213,38 +211,38 @@ class WorkloadHealthViewTest {
   @Test
   void aDeletedPvcChangesItsPod() {
     shop.remove(CLAIMS, DATA);
-    assertThat(changed()).containsExactly("db-0");
+    assertThat(takeChangedPods()).containsExactly("db-0");
     assertThat(ofPods("app=db").state()).isEqualTo(HealthState.UNKNOWN);
   }
 
   @Test
   void aFaultOfANodeCountsForItsPodsUntilItsCsiNodeIsDeleted() {
-    failNode();
-    assertThat(changed()).containsExactly("db-0");
-    assertThat(reason()).isEqualTo("NoPath");
+    shop.failNode("node-of-db-0", Shop.DRIVER);
+    assertThat(takeChangedPods()).containsExactly("db-0");
+    assertThat(reasonOfDatabase()).isEqualTo("NoPath");
     shop.remove(CSI_NODES, "node-of-db-0");
-    assertThat(reason()).isEqualTo("Healthy");
+    assertThat(reasonOfDatabase()).isEqualTo("Healthy");
   }
 
   @Test
   void aFaultOfANodeCountsOnceThePvNamesItsDriver() {
     ObjectNode volume = shop.get(VOLUMES, shop.volumeOf(DATA));
     shop.remove(VOLUMES, shop.volumeOf(DATA));
-    failNode();
+    shop.failNode("node-of-db-0", Shop.DRIVER);
     shop.put(VOLUMES, volume);
-    assertThat(reason()).isEqualTo("NoPath");
+    assertThat(reasonOfDatabase()).isEqualTo("NoPath");
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void anAgeSurvivesAnotherConditionUnlessAListShowsIt(boolean isListed) {
     Instant start = shop.now;
-    shop.health(DATA, INACCESSIBLE);
-    shop.pass(5);
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.pollAndPassMinutes(5);
     if (isListed) {
-      view.listStarted(CLAIMS);
+      shop.view.listStarted(CLAIMS);
     }
-    shop.health(DATA, INACCESSIBLE, DEGRADED);
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE, DEGRADED);
     assertThat(ofPods("app=db").since()).hasValue(isListed ? shop.now : start);
     shop.remove(PODS, "db-0");
     assertThat(ofPods("app=db").since()).hasValue(isListed ? shop.now : start);
@@ -254,63 +252,63 @@ class WorkloadHealthViewTest {
   @ValueSource(booleans = {true, false})
   void theFaultOfAPvcCountsWhileItsPodIsEvictedOrMissing(boolean isEvicted) {
     if (isEvicted) {
-      shop.podStatus("db-0", "Failed");
+      shop.setPodStatus("db-0", "Failed");
     } else {
       shop.remove(PODS, "db-0");
     }
-    assertThat(changed()).containsExactly("db-0");
+    assertThat(takeChangedPods()).containsExactly("db-0");
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-1");
-    label(DATA, "other");
-    assertThat(changed()).isEmpty();
-    shop.health(DATA, INACCESSIBLE);
-    assertThat(changed()).containsExactly("db-0");
+    setAppLabel(DATA, "other");
+    assertThat(takeChangedPods()).isEmpty();
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    assertThat(takeChangedPods()).containsExactly("db-0");
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-1", "pvc/" + DATA);
     assertThat(ofPods("app=web").pods()).isEmpty();
     shop.remove(CLAIMS, DATA);
-    assertThat(changed()).containsExactly("db-0");
-    assertThat(Reachable.strings(view)).doesNotContain("shop/" + DATA, "shop/db-0");
+    assertThat(takeChangedPods()).containsExactly("db-0");
+    assertThat(Reachable.strings(shop.view)).doesNotContain("shop/" + DATA, "shop/db-0");
   }
 
   @Test
   void thePvcOfAPodThatWasFirstSeenEvictedCountsForItsWorkload() {
     shop.isWatching = false;
-    shop.pod("old", STATEFUL_SET, DATA);
+    shop.putPod("old", STATEFUL_SET, DATA);
     shop.set(PODS, "old", "/metadata", "{'labels': {'app': 'old'}}");
     shop.isWatching = true;
-    shop.podStatus("old", "Failed");
-    shop.health(DATA, INACCESSIBLE);
+    shop.setPodStatus("old", "Failed");
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     assertThat(ofPods("app=old").pods()).containsOnlyKeys("pvc/" + DATA);
   }
 
   @Test
   void aFormerPodsPvcNoLongerCountsOnceAPodOfTheSameNameUsesAnother() {
-    shop.health(DATA, INACCESSIBLE);
-    shop.claim("shop", "data-new");
-    shop.pod("db-0", STATEFUL_SET, "data-new");
-    shop.poll();
-    assertThat(reason()).isEqualTo("Healthy");
-    label(DATA, "db");
-    assertThat(reason()).as("with the labels of the pod").isEqualTo("Fault");
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.addClaim("shop", "data-new");
+    shop.putPod("db-0", STATEFUL_SET, "data-new");
+    shop.monitor.poll();
+    assertThat(reasonOfDatabase()).isEqualTo("Healthy");
+    setAppLabel(DATA, "db");
+    assertThat(reasonOfDatabase()).as("with the labels of the pod").isEqualTo("Fault");
   }
 
   @Test
   void aNegativeSelectorDoesNotMatchThePvcsOfThePodsThatItExcludes() {
     shop.set(PODS, "db-0", "/metadata", "{'labels': {'canary': 'true'}}");
-    assertThat(changed()).containsExactly("db-0");
-    shop.health(DATA, INACCESSIBLE);
+    assertThat(takeChangedPods()).containsExactly("db-0");
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     assertThat(reason(ofPods("!canary"))).isEqualTo("Healthy");
-    shop.claim("shop", "unused");
-    shop.health("unused", INACCESSIBLE);
+    shop.addClaim("shop", "unused");
+    shop.storeHealthAndPoll("unused", INACCESSIBLE);
     assertThat(ofPods("!canary").pods()).containsOnlyKeys("db-1", "pvc/unused");
   }
 
   @Test
   void aGenericEphemeralVolumeNoLongerCountsOnceItsPodIsDeleted() {
     shop.set(PODS, "db-0", "/spec", "{'volumes': [{'name': 'tmp', 'ephemeral': {}}]}");
-    shop.claim("shop", "db-0-tmp");
-    label("db-0-tmp", "db");
-    shop.set(CLAIMS, "db-0-tmp", "/metadata", "{'ownerReferences': [%s]}", Shop.owner("v1", "Pod"));
-    shop.health("db-0-tmp", INACCESSIBLE);
+    shop.addClaim("shop", "db-0-tmp");
+    setAppLabel("db-0-tmp", "db");
+    shop.makeEphemeral("db-0-tmp");
+    shop.storeHealthAndPoll("db-0-tmp", INACCESSIBLE);
     shop.remove(PODS, "db-0");
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-1");
   }
@@ -319,63 +317,64 @@ class WorkloadHealthViewTest {
   void manyPodsOfJobsDisplaceTheirOldestButNoReplica() {
     shop.remove(PODS, "db-0");
     for (int i = 0; i < 20; i++) {
-      shop.pod("job-" + i, Shop.owner("batch/v1", "Job"), DATA);
+      shop.putPod("job-" + i, Shop.owner("batch/v1", "Job"), DATA);
       shop.remove(PODS, "job-" + i);
     }
-    assertThat(changed()).hasSize(21);
-    shop.health(DATA, INACCESSIBLE);
-    assertThat(changed()).hasSize(9).contains("db-0", "job-19").doesNotContain("job-0");
+    assertThat(takeChangedPods()).as("db-0 and the 20 Jobs").hasSize(21);
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    // The view remembers 8 former pods of a PVC for each kind of owner.
+    assertThat(takeChangedPods()).hasSize(1 + 8).contains("db-0", "job-19").doesNotContain("job-0");
   }
 
   @Test
   void selectedPvcsCountWithOrWithoutAPodAndOthersOfThePodDoNot() {
-    shop.claim("shop", "log-db-0");
-    shop.pod("db-0", STATEFUL_SET, DATA, "log-db-0");
-    shop.claim("shop", "unused");
-    List.of(DATA, "unused").forEach(claim -> label(claim, "db"));
-    shop.health("log-db-0", INACCESSIBLE);
+    shop.addClaim("shop", "log-db-0");
+    shop.putPod("db-0", STATEFUL_SET, DATA, "log-db-0");
+    shop.addClaim("shop", "unused");
+    List.of(DATA, "unused").forEach(claim -> setAppLabel(claim, "db"));
+    shop.storeHealthAndPoll("log-db-0", INACCESSIBLE);
     assertThat(ofClaims("app=db").pods()).containsOnlyKeys("db-0", "pvc/unused");
     assertThat(reason(ofClaims("app=db"))).isEqualTo("Healthy");
-    failNode();
+    shop.failNode("node-of-db-0", Shop.DRIVER);
     assertThat(reason(ofClaims("app=db"))).isEqualTo("NoPath");
   }
 
   @Test
   void aChangedPodComesWithItsOwnerIfItHasOne() {
     shop.set(PODS, "db-0", "/metadata", "{'ownerReferences': [%s]}", DATABASE);
-    shop.pod("bare", "", DATA);
-    shop.pod("stateless", "");
-    assertThat(view.takeChangedPodsWithOwners().values())
+    shop.putPod("bare", Shop.NO_OWNER, DATA);
+    shop.putPod("stateless", "");
+    assertThat(shop.view.takeChangedPodsWithOwners().values())
         .containsExactly(
             Optional.of(new PodOwner("Database", "shop", "db", "Database")), Optional.empty());
   }
 
   @Test
   void anUpdateThatChangesNoHealthIsNoChange() {
-    shop.podStatus("db-0", "Running");
-    assertThat(changed()).isEmpty();
+    shop.setPodStatus("db-0", "Running");
+    assertThat(takeChangedPods()).isEmpty();
   }
 
   @Test
   void aDeletedPodLeavesNothingBehindOnceItsPvcIsGone() {
     String uid = shop.get(PODS, "db-0").at("/metadata/uid").asText();
-    shop.health(DATA, INACCESSIBLE);
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.remove(VOLUMES, shop.volumeOf(DATA));
     shop.remove(CLAIMS, DATA);
     shop.remove(PODS, "db-0");
-    assertThat(changed()).containsExactly("db-0");
-    assertThat(Reachable.strings(view)).doesNotContain(uid, "db-0", DATA, "shop/" + DATA);
+    assertThat(takeChangedPods()).containsExactly("db-0");
+    assertThat(Reachable.strings(shop.view)).doesNotContain(uid, "db-0", DATA, "shop/" + DATA);
   }
 
   @Test
   void aQueryAboutANamespaceThatIsNotWatchedIsRejected() {
-    view.setNamespaces(Set.of("bank"));
-    var policy = ReplacementFixture.POLICY;
+    shop.view.setNamespaces(Set.of("bank"));
+    var policy = ReplacementDecisionFixture.POLICY;
     assertThatThrownBy(() -> ofPods("app=db")).hasMessageContaining("\"shop\" is not watched");
     assertThatThrownBy(() -> shop.check(DATA, policy)).hasMessageContaining("is not watched");
     assertThatThrownBy(
             () ->
-                ReplacementEngine.on(view)
+                ReplacementEngine.on(shop.view)
                     .reconcile("shop", DATA, () -> null, request -> null, shop.now))
         .hasMessageContaining("is not watched");
   }
@@ -397,16 +396,16 @@ class WorkloadHealthViewTest {
 
   @Test
   void thePodsOfAPvcOrANodeChangeInTheOrderInWhichTheyWereObserved() {
-    shop.claim("shop", "shared");
+    shop.addClaim("shop", "shared");
     List<String> readers = IntStream.range(0, 20).mapToObj(i -> "reader-" + i).toList();
     for (String reader : readers) {
-      shop.pod(reader, DATABASE, "shared");
+      shop.putPod(reader, DATABASE, "shared");
       shop.set(PODS, reader, "/spec", "{'nodeName': 'node'}");
     }
-    assertThat(changed()).isEqualTo(readers);
+    assertThat(takeChangedPods()).isEqualTo(readers);
 
-    shop.health("shared", DEGRADED);
-    assertThat(changed()).isEqualTo(readers);
+    shop.storeHealthAndPoll("shared", DEGRADED);
+    assertThat(takeChangedPods()).isEqualTo(readers);
 
     shop.put(
         CSI_NODES,
@@ -416,6 +415,6 @@ class WorkloadHealthViewTest {
               'healthConditions': [{'status': 'StorageUnreachable', 'reason': 'Down'}]}]}}
             """,
             Shop.DRIVER));
-    assertThat(changed()).isEqualTo(readers);
+    assertThat(takeChangedPods()).isEqualTo(readers);
   }
 }

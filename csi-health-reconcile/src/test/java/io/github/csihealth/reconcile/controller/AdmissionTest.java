@@ -29,6 +29,7 @@ class AdmissionTest {
 
   @ParameterizedTest
   @CsvSource({
+    // selected, pvcsPerNamespace, annotates
     "legacy, 20, false",
     "legacy, 20, true",
     "legacy old, 20, false",
@@ -153,6 +154,7 @@ class AdmissionTest {
       delimiter = '|',
       textBlock =
           """
+          # status | message | advice
           403 | pvc "a" is forbidden: User "b" cannot patch resource "c" | ; allow patch on persistentvolumeclaims/status
           403 | pvc "a" is forbidden: User "system:anonymous" cannot patch resource "c" | ; check the credentials
           403 | admission webhook "a" denied the request: no | to let the request pass

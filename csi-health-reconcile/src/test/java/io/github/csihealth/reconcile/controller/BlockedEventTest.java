@@ -60,6 +60,7 @@ class BlockedEventTest {
   /** The blocked Event fails three times, is overtaken, and then gets three more attempts. */
   @ParameterizedTest
   @CsvSource({
+    // failures, stored, attempts
     "2, 2, Lost Lost Lost Slow",
     "3, 2, Lost Lost Lost Slow Lost Slow",
     "5, 2, Lost Lost Lost Slow Lost Lost Lost Slow",

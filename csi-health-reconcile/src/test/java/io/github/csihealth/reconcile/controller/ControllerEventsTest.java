@@ -1,7 +1,7 @@
 package io.github.csihealth.reconcile.controller;
 
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
@@ -130,7 +130,7 @@ class ControllerEventsTest {
     if (isMissing) {
       rig.controller.reportMissing(List.of("data"), rig.now);
     } else {
-      rig.report("data", UNKNOWN);
+      rig.report("data", UNRECOGNIZED);
     }
 
     rig.run(1499);
@@ -172,7 +172,7 @@ class ControllerEventsTest {
 
   @Test
   void unknownHealthIsCountedOnce() {
-    announce(UNKNOWN);
+    announce(UNRECOGNIZED);
     rig.controller.report(Map.of(), rig.now);
     announce(VolumeHealthReport.UNKNOWN);
     assertThat(rig.controller.snapshot().unknownReportsTotal()).isOne();
@@ -269,7 +269,7 @@ class ControllerEventsTest {
 
   @Test
   void aReportThatIsUnknownInPartAnnouncesItsFault() {
-    announce(LOST.plus(UNKNOWN));
+    announce(LOST.plus(UNRECOGNIZED));
     assertThat(messages()).containsExactly("The driver reports DataLoss/Lost");
   }
 
@@ -322,7 +322,7 @@ class ControllerEventsTest {
 
   @Test
   void anUnknownReportNamesTheLastKnownConditions() {
-    List.of(UNKNOWN, SLOW, UNKNOWN).forEach(this::announce);
+    List.of(UNRECOGNIZED, SLOW, UNRECOGNIZED).forEach(this::announce);
     assertThat(messages().get(0)).doesNotContain("Last known");
     assertThat(messages().get(2)).endsWith("Last known: Degraded/Slow");
   }
@@ -396,7 +396,7 @@ class ControllerEventsTest {
       if (isMissing) {
         rig.controller.reportMissing(List.of("data"), rig.now);
       } else {
-        rig.report("data", UNKNOWN);
+        rig.report("data", UNRECOGNIZED);
       }
       rig.run(10);
     }
@@ -460,7 +460,7 @@ class ControllerEventsTest {
     announce(LOST);
     rig.api.stripHealth("data");
     rig.restart();
-    announce(UNKNOWN);
+    announce(UNRECOGNIZED);
     assertThat(rig.stored("data").conditions()).isEmpty();
     assertThat(rig.controller.snapshot().unhealthyClaims()).isEmpty();
   }
@@ -641,9 +641,9 @@ class ControllerEventsTest {
     rig.options.explicitHealth(true);
     rig.api.mayListEvents = false;
     rig.restart();
-    announce(UNKNOWN);
+    announce(UNRECOGNIZED);
     rig.restart();
-    announce(UNKNOWN);
+    announce(UNRECOGNIZED);
     assertThat(rig.events("data")).containsExactly("UnknownCondition 1");
   }
 }

@@ -24,12 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ControllerGatewayTest {
   private final ControllerRig rig = new ControllerRig("data");
 
-  static Stream<ApiAnswer> responses() {
-    return Stream.concat(Gateways.successes(), Gateways.notFounds());
-  }
-
   @ParameterizedTest
-  @MethodSource("responses")
+  @MethodSource("io.github.csihealth.reconcile.fixtures.Gateways#successesAndNotFounds")
   void theHealthTheEventAndTheHeartbeatAreWrittenAfterwards(ApiAnswer response) {
     rig.options.heartbeat("storage", Duration.ofMinutes(5));
     rig.restart();
@@ -298,6 +294,7 @@ class ControllerGatewayTest {
       delimiter = '|',
       textBlock =
           """
+          # status | body | attempts
           200 | {"metadata": {}}  | 2
           403 | <html>            | 2
           403 | {}                | 2

@@ -1,7 +1,7 @@
 package io.github.csihealth.reconcile.controller;
 
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
@@ -114,7 +114,7 @@ class ControllerLimitsTest {
   @Test
   void aMissingVolumeIsAnnouncedLikeAnInaccessibleOneAndUnknownHealthLast() {
     storeFirstHealth();
-    report("unknown", UNKNOWN);
+    report("unknown", UNRECOGNIZED);
     report("degraded", SLOW);
     rig.report("data", HEALTHY);
     rig.create("missing");

@@ -1,7 +1,7 @@
 package io.github.csihealth.reconcile.controller;
 
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
@@ -191,7 +191,7 @@ class ControllerLogTest {
     store(degraded("path-lost"));
     store(degraded("path-lost"));
     assertThat(rig.warnings).singleElement().asString().contains("shop/data is not valid");
-    store(VolumeHealthReport.combine(List.of(SLOW, UNKNOWN)));
+    store(VolumeHealthReport.combine(List.of(SLOW, UNRECOGNIZED)));
     assertThat(rig.warnings).last().asString().contains("shop/data is incomplete");
     assertThat(rig.controller.snapshot().unknownReportsTotal()).isOne();
   }
@@ -289,7 +289,7 @@ class ControllerLogTest {
 
   @Test
   void removedHealthIsRestoredWhileChecksFail() {
-    List.of(LOST, UNKNOWN).forEach(this::store);
+    List.of(LOST, UNRECOGNIZED).forEach(this::store);
     rig.api.stripHealth("data");
     rig.run(1);
     assertThat(rig.stored("data")).isEqualTo(new VolumeHealthStatus(LOST.conditions(), T0));
@@ -329,7 +329,7 @@ class ControllerLogTest {
 
   @Test
   void anUnknownReportDoesNotUndoWhatAnotherWriterFound() {
-    store(UNKNOWN);
+    store(UNRECOGNIZED);
     storeByAnotherWriter(LOST);
     assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
     assertThat(rig.controller.snapshot().conflictsTotal()).isZero();
@@ -370,7 +370,7 @@ class ControllerLogTest {
     List.of("marked", "slow", "unknown").forEach(rig::create);
     rig.report("marked", HEALTHY);
     rig.run(1);
-    rig.controller.report(Map.of("slow", SLOW, "unknown", UNKNOWN), rig.now);
+    rig.controller.report(Map.of("slow", SLOW, "unknown", UNRECOGNIZED), rig.now);
     assertThat(rig.controller.unhealthyVolumes()).containsExactly("slow", "unknown", "data");
   }
 

@@ -4,14 +4,14 @@ import static io.github.csihealth.reconcile.controller.ControllerRequestKind.CSI
 import static io.github.csihealth.reconcile.controller.ControllerRequestKind.POD_READ;
 import static io.github.csihealth.reconcile.controller.ControllerRequestKind.PVC_EVENT_UPDATE;
 import static io.github.csihealth.reconcile.controller.ControllerRequestKind.PVC_READ;
-import static io.github.csihealth.reconcile.fixtures.FailedResponse.Duration.LASTING;
-import static io.github.csihealth.reconcile.fixtures.FailedResponse.Duration.ONCE;
-import static io.github.csihealth.reconcile.fixtures.FailedResponse.Duration.ONCE_ALTHOUGH_APPLIED;
+import static io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence.LASTING;
+import static io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence.ONCE;
+import static io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence.ONCE_ALTHOUGH_APPLIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.controller.ControllerRequestKind.Situation;
 import io.github.csihealth.reconcile.fixtures.FailedResponse;
-import io.github.csihealth.reconcile.fixtures.FailedResponse.Duration;
+import io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence;
 import io.github.csihealth.reconcile.fixtures.Rig;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,11 +35,11 @@ class ControllerResponseTableTest {
   @ParameterizedTest
   @EnumSource
   void theRightStateFollowsASingleFailureUnlessThatIsAVerdict(ControllerRequestKind kind) {
-    for (Duration duration : List.of(ONCE, ONCE_ALTHOUGH_APPLIED)) {
+    for (Recurrence recurrence : List.of(ONCE, ONCE_ALTHOUGH_APPLIED)) {
       FailedResponse.checkEach(
-          duration,
+          recurrence,
           response -> {
-            var cell = new Cell(kind, response, duration);
+            var cell = new Cell(kind, response, recurrence);
             cell.run(SOON_SECONDS);
             assertThat(cell.isDone() || response.isVerdict()).as("done").isTrue();
           });
@@ -95,18 +95,18 @@ class ControllerResponseTableTest {
     final Rig rig;
     int failures;
 
-    Cell(ControllerRequestKind kind, FailedResponse response, Duration duration) {
+    Cell(ControllerRequestKind kind, FailedResponse response, Recurrence recurrence) {
       this.kind = kind;
       this.response = response;
       situation = kind.setUp(log);
       rig = situation.rig();
       rig.network =
           request -> {
-            if (!kind.matches(request) || (failures > 0 && duration != LASTING)) {
+            if (!kind.matches(request) || (failures > 0 && recurrence != LASTING)) {
               return rig.api.handle(request);
             }
             failures++;
-            if (duration == ONCE_ALTHOUGH_APPLIED) {
+            if (recurrence == ONCE_ALTHOUGH_APPLIED) {
               rig.api.handle(request);
             }
             return response.answer();

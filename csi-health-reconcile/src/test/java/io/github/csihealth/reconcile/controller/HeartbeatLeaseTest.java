@@ -1,5 +1,7 @@
 package io.github.csihealth.reconcile.controller;
 
+import static io.github.csihealth.reconcile.fixtures.Conditions.reportOf;
+import static io.github.csihealth.reconcile.fixtures.Conditions.withFailedCheck;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.LEASES;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
@@ -17,7 +19,6 @@ import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.fixtures.ControllerRig;
 import io.github.csihealth.reconcile.fixtures.Gateways;
-import io.github.csihealth.reconcile.fixtures.Shop;
 import io.github.csihealth.reconcile.fixtures.SimulatedApi;
 import java.time.Duration;
 import java.time.Instant;
@@ -317,7 +318,7 @@ class HeartbeatLeaseTest {
 
   @Test
   void aPvcWithOneFailedCheckTurnsStaleWithinASecondWhenItsCallFails() {
-    rig.report("data", VolumeHealthReport.combine(List.of(SLOW, VolumeHealthReport.UNKNOWN)));
+    rig.report("data", withFailedCheck(SLOW));
     poll("data", "other");
     assertThat(rig.freshness("data")).isEqualTo(Freshness.FRESH);
     rig.now = rig.controller.nextWakeUp().orElseThrow();
@@ -349,6 +350,7 @@ class HeartbeatLeaseTest {
 
   @ParameterizedTest
   @CsvSource({
+    // status, hasFailedCheck, works
     "DEGRADED, false, true",
     "DEGRADED, true, false",
     "INACCESSIBLE, false, false",
@@ -357,12 +359,8 @@ class HeartbeatLeaseTest {
   void aVolumeWorksIfAllItsChecksFindItAtWorstDegraded(
       VolumeHealthStatusType status, boolean hasFailedCheck, boolean works) {
     rig.run(60);
-    VolumeHealthReport found = Shop.report(status);
-    rig.report(
-        "data",
-        hasFailedCheck
-            ? VolumeHealthReport.combine(List.of(found, VolumeHealthReport.UNKNOWN))
-            : found);
+    VolumeHealthReport found = reportOf(status);
+    rig.report("data", hasFailedCheck ? withFailedCheck(found) : found);
     poll("data");
     assertThat(annotation("last-contact")).isEqualTo(T0.plusSeconds(works ? 60 : 0).toString());
   }

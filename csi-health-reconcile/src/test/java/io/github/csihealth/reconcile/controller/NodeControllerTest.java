@@ -7,7 +7,7 @@ import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_UNREACHABLE;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
@@ -368,11 +368,11 @@ class NodeControllerTest {
   @Test
   void aCheckThatFailsOrIsOmittedKeepsOnlyItsOwnConditions() {
     report(Map.of("mount", SLOW, "driver", OFFLINE));
-    report(Map.of("mount", HEALTHY, "driver", UNKNOWN));
+    report(Map.of("mount", HEALTHY, "driver", UNRECOGNIZED));
     assertThat(rig.health("web", "data")).isEqualTo(OFFLINE.conditions());
     report(HEALTHY);
     assertThat(rig.health("web", "data")).isEqualTo(OFFLINE.conditions());
-    report(Map.of("mount", UNKNOWN, "driver", HEALTHY));
+    report(Map.of("mount", UNRECOGNIZED, "driver", HEALTHY));
     assertThat(rig.health("web", "data")).isEmpty();
   }
 
@@ -386,7 +386,7 @@ class NodeControllerTest {
     }
 
     for (int minute = 0; minute < 180; minute += 5) {
-      report(Map.of("mount", HEALTHY, "driver", UNKNOWN));
+      report(Map.of("mount", HEALTHY, "driver", UNRECOGNIZED));
       rig.run(300);
     }
 
@@ -401,9 +401,9 @@ class NodeControllerTest {
     storeIn(HealthPlace.ANNOTATION);
     report(Map.of("mount", SLOW, "driver", OFFLINE));
     rig.restart();
-    report(Map.of("driver", UNKNOWN));
+    report(Map.of("driver", UNRECOGNIZED));
     assertThat(rig.health("web", "data")).isEqualTo(OFFLINE.plus(SLOW).conditions());
-    report(Map.of("mount", HEALTHY, "driver", UNKNOWN));
+    report(Map.of("mount", HEALTHY, "driver", UNRECOGNIZED));
     assertThat(rig.health("web", "data")).isEqualTo(OFFLINE.conditions());
     report(Map.of("mount", HEALTHY, "driver", HEALTHY));
     assertThat(rig.health("web", "data")).isEmpty();
@@ -414,8 +414,8 @@ class NodeControllerTest {
     storeIn(HealthPlace.ANNOTATION);
     report(SLOW);
     rig.restart();
-    report(Map.of("mount", SLOW, "driver", UNKNOWN));
-    report(Map.of("mount", HEALTHY, "driver", UNKNOWN));
+    report(Map.of("mount", SLOW, "driver", UNRECOGNIZED));
+    report(Map.of("mount", HEALTHY, "driver", UNRECOGNIZED));
     assertThat(rig.health("web", "data")).isEmpty();
   }
 
@@ -427,7 +427,7 @@ class NodeControllerTest {
     reportStorage(StorageHealthReport.HEALTHY);
     assertThat(stored(HealthPlace.STATUS).state()).isEqualTo(REPORTED_HEALTHY);
     assertThat(storedBackend().state()).isEqualTo(REPORTED_HEALTHY);
-    report(UNKNOWN);
+    report(UNRECOGNIZED);
     reportStorage(StorageHealthReport.UNKNOWN);
     assertThat(stored(HealthPlace.STATUS).state()).isEqualTo(HealthState.UNKNOWN);
     assertThat(storedBackend().state()).isEqualTo(HealthState.UNKNOWN);
@@ -621,7 +621,7 @@ class NodeControllerTest {
     assertThat(rig.controller.earlierWarning(uid(), "data"))
         .isEqualTo(new VolumeHealthStatus(SLOW.conditions(), T0));
     assertThat(rig.controller.earlierWarning(uid(), "logs")).isEqualTo(VolumeHealthStatus.ABSENT);
-    report(UNKNOWN);
+    report(UNRECOGNIZED);
     assertThat(events()).containsExactly("VolumeHealthAbnormal 1");
     report(HEALTHY);
     assertThat(events()).containsExactly("VolumeHealthAbnormal 1", "VolumeHealthRecovered 1");
@@ -682,7 +682,7 @@ class NodeControllerTest {
     rig.options.annotations();
     restartWithEventHistory();
     assertThat(rig.health("web", "data")).isEmpty();
-    report(UNKNOWN);
+    report(UNRECOGNIZED);
     assertThat(rig.health("web", "data")).isEmpty();
     assertThat(rig.sent(POD)).isEmpty();
   }

@@ -1,9 +1,10 @@
 package io.github.csihealth.reconcile.controller;
 
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.fixtures.Pvcs.failedSince;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -111,7 +112,7 @@ class ObjectLifetimeTest {
     node.api.patchNodeObject("web", truncated);
     node.options.annotations();
     node.restart();
-    node.report("web", "data", Map.of("mount", UNKNOWN));
+    node.report("web", "data", Map.of("mount", UNRECOGNIZED));
     node.run(60);
     assertThat(node.sent).isEmpty();
     node.report("web", "data", Map.of("mount", HEALTHY));
@@ -125,7 +126,7 @@ class ObjectLifetimeTest {
   void theGuardForgetsDeletedPvcsWhosePvsAreObservedLater(boolean isReleased) {
     var guard = new ActionGuard();
     for (int i = 0; i < 3000; i++) {
-      Claim claim = Pvcs.failed("a" + i, 0);
+      Claim claim = failedSince("a" + i, 0);
       PersistentVolume bound = Pvcs.volumeOf(claim);
       guard.observe(claim, Pvcs.at(1));
       guard.observe(bound);

@@ -133,7 +133,13 @@ class SetupCheckTest {
     observeBoth();
     rig.controller.observe(
         new PersistentVolume(
-            "pv", "other.example.com", "foreign", "", false, Set.of(), VolumeMode.BLOCK));
+            "pv",
+            "other.example.com",
+            "foreign",
+            "",
+            /* isBound= */ false,
+            Set.of(),
+            VolumeMode.BLOCK));
     assertThat(warningsWith(Map.of("foreign", SLOW)))
         .singleElement()
         .asString()
@@ -214,7 +220,13 @@ class SetupCheckTest {
   void aReleasedPvWithAReportCausesNoWarning() {
     rig.controller.observe(
         new PersistentVolume(
-            "pv", SimulatedApi.DRIVER, "old", "", false, Set.of(), VolumeMode.BLOCK));
+            "pv",
+            SimulatedApi.DRIVER,
+            "old",
+            "",
+            /* isBound= */ false,
+            Set.of(),
+            VolumeMode.BLOCK));
     assertThat(warningsWith(Map.of("old", SLOW))).isEmpty();
   }
 }

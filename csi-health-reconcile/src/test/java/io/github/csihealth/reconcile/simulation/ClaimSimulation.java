@@ -1,7 +1,7 @@
 package io.github.csihealth.reconcile.simulation;
 
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -107,7 +107,7 @@ final class ClaimSimulation extends Simulation<ControllerRig> {
       case 5 -> run("delete Events", rig.api.events::clear);
       case 6 -> run("late responses", () -> lateResponses.forEach(Runnable::run));
       case 7 -> run("failed poll", () -> poll(volume -> random.nextInt(4) == 0));
-      case 8 -> run("unknown " + name, () -> rig.report(name, UNKNOWN));
+      case 8 -> run("unknown " + name, () -> rig.report(name, UNRECOGNIZED));
       case 9 -> run("toggle the gate", () -> rig.api.gateEnabled = !rig.api.gateEnabled);
       case 10 -> run("toggle stripping of " + scope, () -> toggle(rig.api.stripped, scope));
       case 11 -> run("toggle rejection of " + scope, () -> toggle(rig.api.rejected, scope));
@@ -144,7 +144,7 @@ final class ClaimSimulation extends Simulation<ControllerRig> {
   void failOneCheck(String name) {
     List<VolumeHealthCondition> before = reported(name);
     boolean isMonitored = rig.controller.volumes().contains(name);
-    rig.report(name, VolumeHealthReport.combine(List.of(SLOW, UNKNOWN)));
+    rig.report(name, VolumeHealthReport.combine(List.of(SLOW, UNRECOGNIZED)));
     reportedAt.put(name, rig.now);
     assertThat(reported(name))
         .as("after a failed check of " + name)

@@ -1,7 +1,7 @@
 package io.github.csihealth.reconcile.simulation;
 
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
-import static io.github.csihealth.reconcile.fixtures.Conditions.UNKNOWN;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
 import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
@@ -155,12 +155,14 @@ final class NodeSimulation extends Simulation<NodeRig> {
       return;
     }
     var ofDriver = faultsOfDriver(pod, volume);
-    rig.report(pod, volume, Map.of("mount", SLOW, "driver", UNKNOWN));
+    rig.report(pod, volume, Map.of("mount", SLOW, "driver", UNRECOGNIZED));
     VolumeHealthReport mount = pick(OF_MOUNTS);
     rig.report(
         pod,
         volume,
-        random.nextBoolean() ? Map.of("mount", mount) : Map.of("mount", mount, "driver", UNKNOWN));
+        random.nextBoolean()
+            ? Map.of("mount", mount)
+            : Map.of("mount", mount, "driver", UNRECOGNIZED));
     assertThat(rig.health(pod, volume)).isEqualTo(mount.addedTo(ofDriver));
   }
 

@@ -22,30 +22,40 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Serves the requests of a replacement from a {@link Shop}, and plays Kubernetes' controllers. */
-final class ShopApi implements RequestSender {
+/**
+ * Serves the requests of a replacement from a {@link Shop}, and plays Kubernetes' controllers. It
+ * records each write that had an effect, such as {@code DELETE data-db-0} or {@code EVICT db-0}. A
+ * PVC that it creates is bound at once.
+ */
+final class FakeShopApiServer implements RequestSender {
   private final Shop shop;
 
   /** Each write that had an effect, such as {@code DELETE data-db-0}. */
   final List<String> writes = new ArrayList<>();
 
+  /** The PVCs whose volumes were deleted with them. */
   final List<String> destroyed = new ArrayList<>();
 
   /** Objects of the kinds that a shop lacks, by a path such as {@code replicasets/db}. */
   final Map<String, JsonNode> others = new HashMap<>();
 
-  /** Those of the other resources, and of StatefulSets, that RBAC forbids. */
+  /** The resources that RBAC forbids: {@code statefulsets}, or those of {@link #others}. */
   final Set<String> forbidden = new HashSet<>();
 
   /** The last PVC that was created, before it was bound. */
   JsonNode created;
 
   int evictionStatus = 201;
+
+  /** Whether {@link #settle} removes Terminating pods. */
   boolean podsEnd = true;
+
+  /** Whether {@link #settle} removes Terminating PVCs that no pod uses. */
   boolean claimsEnd = true;
+
   Consumer<ObjectNode> volumeWebhook = volume -> {};
 
-  ShopApi(Shop shop) {
+  FakeShopApiServer(Shop shop) {
     this.shop = shop;
   }
 
@@ -79,6 +89,12 @@ final class ShopApi implements RequestSender {
         return status(409);
       }
     }
+    return apply(request, resource, name, body);
+  }
+
+  private ApiAnswer apply(
+      ControllerRequest request, Resource resource, String name, JsonNode body) {
+    ObjectNode stored = shop.get(resource, name);
     switch (request.method()) {
       case "PUT" -> {
         volumeWebhook.accept((ObjectNode) body);

@@ -1,0 +1,579 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CSI_NODES;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.HEARTBEATS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.STATEFUL_SETS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
+import static io.github.csihealth.reconcile.acting.ReplacementDecisionFixture.DATA;
+import static io.github.csihealth.reconcile.acting.ReplacementDecisionFixture.POLICY;
+import static io.github.csihealth.reconcile.acting.ReplacementDecisionFixture.assertDecision;
+import static io.github.csihealth.reconcile.fixtures.Conditions.reportOf;
+import static io.github.csihealth.reconcile.fixtures.Conditions.withFailedCheck;
+import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.ClusterSnapshot;
+import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.Heartbeat;
+import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The evidence that a replacement needs: a lasting failure, a recent poll, and a full view. */
+class ReplacementDecisionEvidenceTest {
+  private static final String POLL_START = "csihealth.github.io/poll-start";
+  private static final String LAST_CONTACT = "csihealth.github.io/last-contact";
+
+  private final Shop shop = new Shop();
+  private final ReplacementDecisionFixture fixture = new ReplacementDecisionFixture(shop);
+
+  @BeforeEach
+  void start() {
+    shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data");
+  }
+
+  /** Imitates older monitors. Format 4 of the Lease has no poll start, and 3 no last contact. */
+  private void storeHeartbeatsWithout(String... annotations) {
+    shop.monitor.editHeartbeats(
+        lease -> lease.withObject("/metadata/annotations").remove(List.of(annotations)));
+  }
+
+  private Decision renewWithoutPollAndCheck() {
+    shop.passSeconds(20);
+    shop.heartbeat().withObject("/spec").put("renewTime", shop.now.toString());
+    return fixture.check();
+  }
+
+  /** The lists that the view names, one after the other, until it needs no more. */
+  private List<Resource> neededLists() {
+    var lists = new ArrayList<Resource>();
+    while (true) {
+      Optional<Resource> next =
+          shop.view.neededList(
+              "shop", DATA, fixture.policy, shop.snapshot(Set.copyOf(lists)), shop.now);
+      if (next.isEmpty()) {
+        return lists;
+      }
+      assertThat(lists).doesNotContain(next.get());
+      lists.add(next.get());
+    }
+  }
+
+  /** Makes a replacement due, and then removes another PVC from the view, but not from lists. */
+  private void deleteDuringTheList(String claim) {
+    shop.addTenants(2);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.view.forget(CLAIMS, "bank", claim, shop.now);
+  }
+
+  // The failure
+
+  @Test
+  void aLoneFailureIsSafeOnceItIsDue() {
+    fixture.pollAndExpect(Reason.NOT_FAILED);
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.pollAndPassMinutes(4);
+    fixture.pollAndExpect(Reason.TOO_EARLY);
+    shop.pollAndPassMinutes(1);
+    Decision safe = fixture.pollAndDecide(DATA, fixture.policy);
+    assertDecision(safe, Reason.SAFE, "at least 300s");
+    assertThat(safe.claimVersion())
+        .isEqualTo(shop.get(CLAIMS, DATA).at("/metadata/resourceVersion").asText());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DEGRADED", "DATA_LOSS", "UNKNOWN"})
+  void aStatusThatThePolicyDoesNotNameIsNoFailure(VolumeHealthStatusType status) {
+    shop.storeHealthAndPoll(DATA, status);
+    shop.pollAndPassMinutes(10);
+    fixture.pollAndExpect(Reason.NOT_FAILED);
+  }
+
+  @Test
+  void aFaultThatOnlyThePodAndItsCsiNodeReportIsNoFailure() {
+    shop.set(
+        PODS,
+        "db-0",
+        "/status",
+        "{'volumeHealth': [{'name': 'data', 'lastTransitionTime': '%s', 'healthConditions': [{'status': 'Inaccessible', 'reason': 'X'}]}]}",
+        shop.now);
+    shop.failNode("node-of-db-0", Shop.DRIVER);
+    shop.pollAndPassMinutes(10);
+    fixture.pollAndExpect(Reason.NOT_FAILED);
+  }
+
+  @Test
+  void aPvcThatIsUnknownOrTerminatingIsNotCalledHealthy() {
+    fixture.failVolumeForTenMinutes();
+    assertDecision(shop.check("typo", fixture.policy), Reason.NO_CLAIM, "shop/typo");
+    shop.terminate(CLAIMS, DATA);
+    fixture.pollAndExpect(Reason.NO_CLAIM, "being deleted");
+    shop.remove(CLAIMS, DATA);
+    fixture.pollAndExpect(Reason.NO_CLAIM, "There is no PVC");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DEGRADED, SAFE", "INACCESSIBLE, NOT_FAILED"})
+  void onlyAPolicyForDegradedActsOnTheReportOfANode(VolumeHealthStatusType status, Reason reason) {
+    fixture.policy =
+        ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(status)).allowingMissingHeartbeat();
+    shop.monitor.stop();
+    shop.pollAndPassMinutes(20);
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/metadata/annotations",
+        "{'csiaddons.openshift.io/volumehealth.n': '{\\'state\\': \\'unhealthy\\', \\'since\\': \\'%s\\', \\'lastChecked\\': \\'%s\\'}'}",
+        shop.now.minusSeconds(300),
+        shop.now);
+    fixture.pollAndExpect(reason);
+  }
+
+  // The heartbeat and the poll
+
+  @Test
+  void aPollMustHaveBegunWhenThePvcWasDue() {
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    Instant due = shop.now.plusSeconds(300);
+    shop.now = due;
+    for (int i = 0; i < 10; i++) {
+      assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
+    }
+    shop.heartbeat()
+        .withObject("/metadata/annotations")
+        .put(POLL_START, due.minusMillis(1).toString());
+    assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
+    shop.heartbeat().withObject("/metadata/annotations").put(POLL_START, due.toString());
+    assertDecision(renewWithoutPollAndCheck(), Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aHeartbeatWithoutPollStartNeedsTwoContactsAfterThePvcWasDue(boolean isWaived) {
+    fixture.policy = isWaived ? POLICY.allowingMissingHeartbeat() : POLICY;
+    storeHeartbeatsWithout(POLL_START);
+    fixture.failVolumeForTenMinutes();
+    assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
+    shop.monitor.poll(); // It may have begun long ago.
+    fixture.check();
+    assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
+    assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
+    shop.passSeconds(1);
+    shop.monitor.poll();
+    assertDecision(fixture.check(), Reason.SAFE);
+  }
+
+  @Test
+  void aHeartbeatWithoutPollStartAndLastContactShowsNoPoll() {
+    storeHeartbeatsWithout(POLL_START, LAST_CONTACT);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(
+        Reason.NO_HEARTBEAT, "Upgrade the health monitor", "allowingMissingHeartbeat");
+    fixture.policy = POLICY.allowingMissingHeartbeat();
+    assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void aHeartbeatWithoutPollStartShowsNoPollIfNoVolumeWorks() {
+    storeHeartbeatsWithout(POLL_START);
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
+    shop.remove(CLAIMS, "data-db-1");
+    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.NO_HEARTBEAT, "Upgrade the health monitor");
+  }
+
+  @Test
+  void theHeartbeatMustBeRenewedAfterEachChangeOfHealth() {
+    fixture.failVolumeForTenMinutes();
+    shop.monitor.poll();
+    assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
+    assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
+    assertDecision(renewWithoutPollAndCheck(), Reason.SAFE);
+
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE, DEGRADED);
+    assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
+  }
+
+  @Test
+  void theHeartbeatMustBeRenewedAfterTheHealthWasStale() {
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.monitor.failCheckOf(DATA);
+    fixture.pollAndExpect(Reason.STALE, "health is stale");
+    shop.monitor.repairChecks();
+    shop.monitor.poll();
+    assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
+  }
+
+  @Test
+  void aStaleHeartbeatCannotBeWaivedButAMissingOneCan() {
+    fixture.failVolumeForTenMinutes();
+    shop.monitor.stop();
+    fixture.policy = POLICY.allowingMissingHeartbeat();
+    fixture.pollAndExpect(Reason.STALE, "health is stale");
+    shop.remove(HEARTBEATS, Heartbeat.leaseName(Shop.DRIVER, ""));
+    fixture.pollAndExpect(Reason.SAFE);
+    fixture.policy = POLICY.allowingOnlyCopy().allowingForbiddenCsiNodes();
+    fixture.pollAndExpect(
+        Reason.NO_HEARTBEAT, "none for it in storage", "allowingMissingHeartbeat");
+    shop.forbidden.add(HEARTBEATS);
+    fixture.pollAndExpect(Reason.NO_HEARTBEAT, "RBAC");
+  }
+
+  @Test
+  void withoutATrustedNamespaceAHeartbeatCanOnlyBlock() {
+    shop.restartTrustingNoHeartbeat();
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.NO_HEARTBEAT, "trustHeartbeatsIn");
+    fixture.policy = POLICY.allowingMissingHeartbeat();
+    fixture.pollAndExpect(Reason.SAFE);
+
+    ObjectNode forged = shop.heartbeat().deepCopy();
+    forged.withObject("/metadata").put("namespace", "shop").put("name", "forged");
+    shop.put(HEARTBEATS, forged);
+    shop.heartbeat().withObject("/metadata/annotations").put(POLL_START, Instant.EPOCH.toString());
+    assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
+  }
+
+  @Test
+  void anotherLeaseDoesNotProveThePoll() {
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.passSeconds(300);
+    renewWithoutPollAndCheck();
+    for (String field : List.of("driver", "claims-up-to")) {
+      ObjectNode other = shop.heartbeat().deepCopy();
+      other.withObject("/metadata").put("name", field);
+      other
+          .withObject("/metadata/annotations")
+          .put(POLL_START, shop.now.toString())
+          .put("csihealth.github.io/" + field, "1");
+      shop.put(HEARTBEATS, other);
+    }
+    assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"INACCESSIBLE, SAFE", "DEGRADED, STALE", "UNKNOWN, STALE"})
+  void withAFailedCheckOnlyAFailureThatWasFoundAgainIsFresh(
+      VolumeHealthStatusType found, Reason reason) {
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE, DEGRADED);
+    shop.monitor.setReport(DATA, withFailedCheck(reportOf(found)));
+    shop.pollAndPassMinutes(10);
+    fixture.pollAndExpect(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DATA_LOSS, SAFE", "DEGRADED, STALE"})
+  void withAFailedCheckOnlyADataLossThatWasFoundAgainIsFresh(
+      VolumeHealthStatusType found, Reason reason) {
+    fixture.policy = ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(DATA_LOSS));
+    shop.storeHealthAndPoll(DATA, DATA_LOSS, DEGRADED);
+    shop.monitor.setReport(DATA, withFailedCheck(reportOf(found)));
+    shop.pollAndPassMinutes(10);
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void aDegradedVolumeWithAFailedCheckIsFreshButNotKnownToWork() {
+    fixture.addWorkingMajority();
+    var partial = withFailedCheck(reportOf(DEGRADED));
+    shop.monitor.setReport("data-db-1", partial);
+    shop.storeHealthAndPoll("data-db-1", DEGRADED);
+    shop.pollAndPassMinutes(10);
+    var onDegraded = ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(DEGRADED));
+    assertDecision(fixture.pollAndDecide("data-db-1", onDegraded), Reason.SAFE);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "no current heartbeat covers PVC data-db-1");
+  }
+
+  @Test
+  void aWaiverDoesNotSkipThePollOfTheOnlyVolume() {
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
+    shop.remove(CLAIMS, "data-db-1");
+    shop.forbidden.add(CSI_NODES); // Only the check of a replica needs the CSINodes.
+    fixture.policy = POLICY.allowingOnlyCopy().allowingMissingHeartbeat();
+    shop.monitor.setPollInterval(Duration.ofMinutes(5));
+    fixture.failVolumeForTenMinutes();
+    renewWithoutPollAndCheck();
+    assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
+    shop.pollAndPassMinutes(60); // Without other volumes, a time without contact hides nothing.
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void aTenantsHeartbeatDoesNotShowThatAReplicaWorks() {
+    fixture.addWorkingMajority();
+    shop.storeHealthAndPoll("data-db-1", DEGRADED);
+    fixture.failVolumeForTenMinutes();
+    shop.monitor.poll();
+    ObjectNode forged = shop.heartbeat().deepCopy();
+    forged.withObject("/metadata").put("namespace", "shop").put("name", "forged");
+    shop.put(HEARTBEATS, forged);
+    shop.monitor.setReport("data-db-1", withFailedCheck(reportOf(DEGRADED)));
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE);
+  }
+
+  @Test
+  void theContactsOfTwoLeasesWithoutPollStartAreNotMixed() {
+    storeHeartbeatsWithout(POLL_START);
+    fixture.failVolumeForTenMinutes();
+    shop.monitor.poll();
+    ObjectNode other = shop.heartbeat().deepCopy();
+    other.withObject("/metadata").put("name", "zzz");
+    other.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
+    for (int i = 0; i < 4; i++) {
+      other.withObject("/metadata/annotations").put(LAST_CONTACT, shop.now.toString());
+      shop.put(HEARTBEATS, other.deepCopy());
+      assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
+    }
+  }
+
+  @Test
+  void aCheckThatReadNoHeartbeatDoesNotStartTheWaitForARenewal() {
+    fixture.failVolumeForTenMinutes();
+    shop.monitor.poll();
+    var unused = fixture.checkWithoutLists();
+    assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
+  }
+
+  @Test
+  void aDriverThatIsTrustedWithoutAHeartbeatNeedsNone() {
+    shop.monitor.stop();
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.NO_HEARTBEAT, "trustWithoutHeartbeat");
+    shop.view.setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void theRenewalOfAnotherDriversHeartbeatDoesNotShowThatTheMonitorRuns() {
+    fixture.failVolumeForTenMinutes();
+    shop.monitor.poll();
+    assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
+    shop.passSeconds(20);
+    ObjectNode other = shop.heartbeat().deepCopy();
+    other.withObject("/metadata").put("name", "other");
+    other.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
+    other.withObject("/spec").put("renewTime", shop.now.toString());
+    shop.put(HEARTBEATS, other);
+    assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
+  }
+
+  @Test
+  void theWaitOfOnePvcForARenewalDoesNotCountForAnother() {
+    shop.addClaim("shop", "elsewhere", "other-driver");
+    shop.storeHealthAndPoll("elsewhere", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    assertDecision(shop.check("elsewhere", fixture.policy), Reason.NO_HEARTBEAT);
+    shop.monitor.poll();
+    assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
+  }
+
+  @Test
+  void vsphereHealthNeedsTheWaiverEvenIfTheDriverHasAHeartbeat() {
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/metadata/annotations",
+        "{'%s': 'inaccessible', '%1$s-timestamp': 'Sun Mar  1 00:00:00 UTC 2026'}",
+        "volumehealth.storage.kubernetes.io/health");
+    shop.pollAndPassMinutes(20);
+    fixture.pollAndExpect(Reason.NO_HEARTBEAT);
+  }
+
+  // The view and the lists
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "VOLUMES")
+  void eachListIsNeeded(Resource resource) {
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+    ClusterSnapshot without = shop.snapshot(EnumSet.complementOf(EnumSet.of(resource)));
+    fixture.policy = POLICY.allowingMissingHeartbeat().allowingForbiddenCsiNodes();
+    assertDecision(
+        shop.view.checkReplacement("shop", DATA, fixture.policy, without, shop.now),
+        Reason.INCOMPLETE_VIEW,
+        "list of " + resource);
+
+    shop.forbidden.add(resource);
+    boolean isWaived = resource == HEARTBEATS || resource == CSI_NODES;
+    fixture.pollAndExpect(isWaived ? Reason.SAFE : Reason.INCOMPLETE_VIEW);
+    fixture.policy = POLICY;
+    fixture.pollAndExpect(
+        resource == HEARTBEATS ? Reason.NO_HEARTBEAT : Reason.INCOMPLETE_VIEW,
+        "RBAC does not allow listing the " + resource);
+  }
+
+  @Test
+  void theViewNamesOnlyListsThatCanChangeTheDecision() {
+    assertThat(neededLists()).isEmpty();
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+    assertThat(neededLists())
+        .containsExactly(
+            HEARTBEATS, PODS, STATEFUL_SETS, Resource.DISRUPTION_BUDGETS, CSI_NODES, CLAIMS);
+
+    shop.forbidden.add(CSI_NODES);
+    assertThat(neededLists()).endsWith(CSI_NODES);
+
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
+    fixture.policy = fixture.policy.allowingOnlyCopy();
+    assertThat(neededLists()).endsWith(Resource.DISRUPTION_BUDGETS, CLAIMS);
+
+    shop.view.listStarted(CLAIMS);
+    assertThat(neededLists()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"change", "creation", "deletion"})
+  void aStalledWatchBlocks(String missed) {
+    shop.addTenants(2);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.isWatching = false;
+    switch (missed) {
+      case "change" -> shop.storeHealthAndPoll("t0", INACCESSIBLE);
+      case "creation" -> shop.addClaim("bank", "new");
+      case "deletion" -> shop.remove(CLAIMS, "t0");
+      default -> throw new AssertionError(missed);
+    }
+    shop.monitor.stop();
+    fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "catch up");
+  }
+
+  @Test
+  void aWatchThatDeliveredADeletionDuringTheListDoesNotBlock() {
+    deleteDuringTheList("t0");
+    assertDecision(fixture.check(), Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, SAFE", "1001, INCOMPLETE_VIEW"})
+  void aThousandPvcsMayBeDeletedDuringTheList(int deletions, Reason reason) {
+    deleteDuringTheList("t0");
+    for (int i = 1; i < deletions; i++) {
+      shop.put(CLAIMS, Shop.json("{'metadata': {'namespace': 'bank', 'name': 'scratch'}}"));
+      shop.remove(CLAIMS, "scratch");
+    }
+    assertDecision(fixture.check(), reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"change", "creation", "deletion", "recreation", "no UID"})
+  void aDeliveredDeletionExcusesNothingElse(String missed) {
+    deleteDuringTheList("t0");
+    shop.isWatching = false;
+    switch (missed) {
+      case "change" -> shop.storeHealthAndPoll("t1", INACCESSIBLE);
+      case "creation" -> shop.addClaim("bank", "new");
+      case "deletion" -> shop.remove(CLAIMS, "t1");
+      case "recreation" -> {
+        // Only the UID changes, because a new version would reveal the stalled watch by itself.
+        shop.get(CLAIMS, "t0").withObject("/metadata").put("uid", "next");
+      }
+      default -> { // No UID.
+        ObjectNode withoutUid = shop.get(CLAIMS, "t0");
+        withoutUid.withObject("/metadata").remove("uid");
+        shop.view.observe(CLAIMS, withoutUid, shop.now);
+        shop.view.forget(CLAIMS, "bank", "t0", shop.now);
+      }
+    }
+    assertDecision(fixture.check(), Reason.INCOMPLETE_VIEW, "catch up");
+  }
+
+  @Test
+  void aListInProgressOrAMissingPvBlocks() {
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.view.listStarted(CLAIMS);
+    fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "being listed");
+    shop.view.listEnded(CLAIMS, shop.now);
+    fixture.pollAndExpect(Reason.SETTLING, "not watched");
+    shop.pollAndPassMinutes(10);
+    shop.remove(VOLUMES, shop.volumeOf(DATA));
+    fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "known PersistentVolume");
+    shop.restartWithoutListing(/* settleTime= */ Duration.ZERO);
+    fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "being listed");
+  }
+
+  @Test
+  void aPvThatIsBoundToAnotherPvcBlocksTheReplacement() {
+    fixture.failVolumeForTenMinutes();
+    shop.set(VOLUMES, shop.volumeOf(DATA), "/spec/claimRef", "{'uid': 'other'}");
+    fixture.policy = POLICY.allowingMissingHeartbeat();
+    fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "known PersistentVolume");
+  }
+
+  @Test
+  void aStalledWatchThatMissedTheDeletionOfANewerPvcBlocks() {
+    shop.addClaim("bank", "a");
+    fixture.failVolumeForTenMinutes();
+    shop.addClaim("bank", "m");
+    shop.set(CLAIMS, "a", "/metadata", "{'labels': {}}");
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.isWatching = false;
+    shop.remove(CLAIMS, "m");
+    fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "catch up");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"CSI_NODES, true", "PODS, false"})
+  void onlyTheListOfCsiNodesCanBeWaived(Resource resource, boolean namesTheOption) {
+    fixture.failVolumeForTenMinutes();
+    shop.forbidden.add(resource);
+    assertThat(
+            fixture
+                .pollAndDecide(DATA, fixture.policy)
+                .message()
+                .contains("allowingForbiddenCsiNodes"))
+        .isEqualTo(namesTheOption);
+  }
+
+  @Test
+  void duringAListAHealthyPvcIsStillReportedAsNotFailed() {
+    shop.view.listStarted(CLAIMS);
+    assertDecision(fixture.check(), Reason.NOT_FAILED);
+    shop.terminate(CLAIMS, DATA);
+    assertDecision(fixture.check(), Reason.INCOMPLETE_VIEW, "being listed");
+    shop.view.setVolumesForbidden();
+    assertDecision(fixture.check(), Reason.INCOMPLETE_VIEW, "RBAC");
+  }
+
+  @Test
+  void aMissingOrTerminatingPvcIsRecognizedWithoutPvs() {
+    shop.restartWithoutListing(/* settleTime= */ Duration.ZERO);
+    shop.view.setVolumesForbidden();
+    assertDecision(shop.check("new", fixture.policy), Reason.INCOMPLETE_VIEW);
+
+    shop.view.listEnded(CLAIMS, shop.now);
+    assertDecision(shop.check("new", fixture.policy), Reason.NO_CLAIM);
+    fixture.failVolumeForTenMinutes();
+    assertDecision(fixture.check(), Reason.INCOMPLETE_VIEW, "RBAC");
+    shop.terminate(CLAIMS, DATA);
+    assertDecision(fixture.check(), Reason.NO_CLAIM, "being deleted");
+  }
+}

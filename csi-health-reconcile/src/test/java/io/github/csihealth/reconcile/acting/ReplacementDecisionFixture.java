@@ -1,0 +1,71 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.reconcile.ClusterSnapshot;
+import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * Drives the decision whether the PVC data-db-0 of a {@link Shop} may be replaced. The default
+ * policy acts on a volume that has been inaccessible for five minutes.
+ */
+final class ReplacementDecisionFixture {
+  static final String DATA = "data-db-0";
+  static final ReplacementPolicy POLICY =
+      ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));
+
+  private final Shop shop;
+  ReplacementPolicy policy = POLICY;
+
+  ReplacementDecisionFixture(Shop shop) {
+    this.shop = shop;
+  }
+
+  /** Adds the tenants t0 to t4, so that a few failures are not most of the driver's volumes. */
+  void addWorkingMajority() {
+    shop.addTenants(5);
+  }
+
+  /** Makes the volume inaccessible a minute from now, and lets ten more minutes pass. */
+  void failVolumeForTenMinutes() {
+    shop.pollAndPassMinutes(1);
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.pollAndPassMinutes(10);
+  }
+
+  /** Checks twice, each time after a poll, because a decision needs a renewed heartbeat. */
+  Decision pollAndDecide(String claim, ReplacementPolicy policy) {
+    shop.monitor.poll();
+    shop.check(claim, policy);
+    shop.passSeconds(1);
+    shop.monitor.poll();
+    return shop.check(claim, policy);
+  }
+
+  void pollAndExpect(Reason reason, String... messageParts) {
+    assertDecision(pollAndDecide(DATA, policy), reason, messageParts);
+  }
+
+  /** Checks once, without a poll. */
+  Decision check() {
+    return shop.check(DATA, policy);
+  }
+
+  /** Checks with only what the view has watched, so without any request. */
+  Decision checkWithoutLists() {
+    return shop.view.checkReplacement("shop", DATA, policy, ClusterSnapshot.EMPTY, shop.now);
+  }
+
+  static void assertDecision(Decision decision, Reason reason, String... messageParts) {
+    assertThat(decision.reason()).as(decision.message()).isEqualTo(reason);
+    for (String part : messageParts) {
+      assertThat(decision.message()).contains(part);
+    }
+  }
+}

@@ -1,0 +1,910 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.HEARTBEATS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
+import static io.github.csihealth.reconcile.acting.ReplacementDecisionFixture.DATA;
+import static io.github.csihealth.reconcile.acting.ReplacementDecisionFixture.POLICY;
+import static io.github.csihealth.reconcile.acting.ReplacementDecisionFixture.assertDecision;
+import static io.github.csihealth.reconcile.fixtures.Conditions.reportOf;
+import static io.github.csihealth.reconcile.fixtures.Conditions.withFailedCheck;
+import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
+import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * How the decision tells one failure from an outage. The pod db-0 has the PVCs data-db-0, which is
+ * to be replaced, and log-db-0. The settle time is ten minutes.
+ */
+class ReplacementDecisionOutageTest {
+  /** Failures that begin at least a day apart are unrelated. */
+  private static final int MINUTES_OVER_A_DAY = 2000;
+
+  /** How many unchecked volumes a heartbeat can list. */
+  private static final int HEARTBEAT_LIMIT = 32;
+
+  private final Shop shop = new Shop();
+  private final ReplacementDecisionFixture fixture = new ReplacementDecisionFixture(shop);
+
+  @BeforeEach
+  void start() {
+    fixture.policy = POLICY.allowingOnlyCopy();
+    shop.withDatabase(STATEFUL_SET, /* replicas= */ 1, "data", "log");
+  }
+
+  private static String term(String key, String operator, String values) {
+    String field = key.equals("metadata.name") ? "matchFields" : "matchExpressions";
+    return "{'%s': [{'key': '%s', 'operator': '%s', 'values': [%s]}]}"
+        .formatted(field, key, operator, values);
+  }
+
+  /** The view has only the PVCs of the shop, and the driver has a volume in the bank. */
+  private void watchOnlyTheShop() {
+    shop.remove(CLAIMS, "log-db-0");
+    shop.addTenants(1);
+    shop.restartWatchingOnly("shop");
+  }
+
+  private void pinTenantsToOneNode(int tenants) {
+    IntStream.range(0, tenants).forEach(i -> shop.pin("t" + i, term("node", "In", "'a'")));
+  }
+
+  /** Stores a copy of the heartbeat, with the annotation set to the current time. */
+  private ObjectNode copyHeartbeat(String namespace, String driver, String annotation) {
+    ObjectNode copy = shop.heartbeat().deepCopy();
+    copy.withObject("/metadata")
+        .put("namespace", namespace)
+        .put("name", "copy")
+        .withObject("/annotations")
+        .put("csihealth.github.io/driver", driver)
+        .put("csihealth.github.io/" + annotation, shop.now.toString());
+    return shop.put(HEARTBEATS, copy);
+  }
+
+  /** Deselects t0, and returns the current heartbeat of the monitor that takes it over. */
+  private ObjectNode moveTenantToAnotherShard(String claimsUpTo) {
+    fixture.addWorkingMajority();
+    shop.monitor.poll();
+    ObjectNode shard = shop.heartbeat().deepCopy();
+    shard.withObject("/metadata").put("name", "shard");
+    shard.withObject("/metadata/annotations").put("csihealth.github.io/claims-up-to", claimsUpTo);
+    shop.monitor.deselect("t0");
+    return shard;
+  }
+
+  // Volumes that count as one failure
+
+  @Test
+  void theVolumesOfOnePodAreOneFailure() {
+    shop.storeHealthAndPoll("log-db-0", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.addTenants(3);
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.recoverAndPoll("log-db-0");
+    fixture.pollAndExpect(Reason.SETTLING, "recovered recently");
+  }
+
+  /** One of these pods is listed before db-0, and one after it. */
+  @ParameterizedTest
+  @ValueSource(strings = {"backup", "export"})
+  void aVolumeThatOtherPodsShareIsAFailureOfItsOwn(String pod) {
+    fixture.addWorkingMajority();
+    shop.putPod(pod, Shop.NO_OWNER, "log-db-0");
+    shop.storeHealthAndPoll("log-db-0", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.OUTAGE);
+    shop.setPodStatus(pod, "Succeeded");
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void aPvcOfTheSameNameInAnotherNamespaceIsASeparateFailure() {
+    fixture.addWorkingMajority();
+    shop.set(
+        PODS,
+        "db-0",
+        "/spec",
+        "{'volumes': [{'name': 'data', 'persistentVolumeClaim': {'claimName': 'data-db-0'}}, {'name': 'x', 'persistentVolumeClaim': {'claimName': 't0'}}]}");
+    shop.storeHealthAndPoll("t0", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.OUTAGE);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        // key | operator | own | other | reason
+        // key | operator | own | other | reason
+        "kubernetes.io/hostname | In | 'a' | 'a' | SAFE",
+        "topology.topolvm.io/node | In | 'a' | 'a' | SAFE",
+        "openebs.io/nodename | In | 'a' | 'a' | SAFE",
+        "example.com/nodeName | In | 'a' | 'a' | SAFE",
+        "example.com/host-id | In | 'a' | 'a' | SAFE",
+        "metadata.name | In | 'a' | 'a' | SAFE",
+        "kubernetes.io/hostname | In | 'a' | 'b' | OUTAGE",
+        "kubernetes.io/hostname | In | 'a', 'b' | 'a', 'b' | OUTAGE",
+        "kubernetes.io/hostname | NotIn | 'a' | 'a' | OUTAGE",
+        "topology.kubernetes.io/zone | In | 'a' | 'a' | OUTAGE",
+        "example.com/nodepool | In | 'a' | 'a' | OUTAGE"
+      })
+  void theVolumesOfOneNodeAreOneFailure(
+      String key, String operator, String own, String other, Reason reason) {
+    shop.addTenants(20);
+    shop.pin(DATA, term(key, operator, own));
+    for (int i = 0; i < 15; i++) {
+      shop.pin("t" + i, term(key, operator, other));
+      shop.storeHealthAndPoll("t" + i, INACCESSIBLE);
+    }
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void aVolumeWithAlternativeAffinitiesIsNotPinned() {
+    fixture.addWorkingMajority();
+    String node = term("kubernetes.io/hostname", "In", "'a'");
+    shop.pin(DATA, node);
+    shop.pin("t0", node);
+    shop.storeHealthAndPoll("t0", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.pin("t0", node + "," + term("kubernetes.io/hostname", "In", "'b'"));
+    fixture.pollAndExpect(Reason.OUTAGE);
+  }
+
+  @Test
+  void aFailedBackupPodDoesNotSplitAFailure() {
+    fixture.addWorkingMajority();
+    shop.putPod("backup", Shop.owner("example.com/v1", "Workflow"), DATA);
+    shop.setPodStatus("backup", "Failed");
+    shop.storeHealthAndPoll("log-db-0", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void volumesThatTheSameTwoPodsUseAreOneFailure() {
+    fixture.addWorkingMajority();
+    shop.putPod("backup", Shop.NO_OWNER, "log-db-0", DATA);
+    shop.storeHealthAndPoll("log-db-0", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(
+        Reason.UNKNOWN_WORKLOAD, "different owners"); // An outage would be named first.
+  }
+
+  @Test
+  void aVolumeIsPinnedByAnyRequirementOfItsTerm() {
+    fixture.addWorkingMajority();
+    String zoneAndNode =
+        "{'matchExpressions': [{'key': 'zone', 'operator': 'In', 'values': ['z']}, {'key': 'node', 'operator': 'In', 'values': ['a']}]}";
+    List.of(DATA, "t0").forEach(name -> shop.pin(name, zoneAndNode));
+    shop.storeHealthAndPoll("t0", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void theWorkingVolumesOfOneNodeCountAsOne() {
+    shop.addTenants(6);
+    pinTenantsToOneNode(5);
+    shop.storeHealthAndPoll("t5", INACCESSIBLE);
+    shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.OUTAGE);
+  }
+
+  @Test
+  void theFailedVolumesOfAnotherNodeCountAsOne() {
+    shop.addTenants(13);
+    pinTenantsToOneNode(11);
+    IntStream.range(0, 11).forEach(i -> shop.storeHealthAndPoll("t" + i, INACCESSIBLE));
+    shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void theRecoveredVolumesOfOneNodeCountAsOne() {
+    shop.addTenants(10);
+    pinTenantsToOneNode(3);
+    List.of("t0", "t1", "t2", "t3").forEach(name -> shop.storeHealthAndPoll(name, INACCESSIBLE));
+    fixture.failVolumeForTenMinutes();
+    List.of("t0", "t1", "t2").forEach(shop::recoverAndPoll);
+    shop.pollAndPassMinutes(20);
+    fixture.pollAndExpect(Reason.OUTAGE);
+  }
+
+  // Other failures
+
+  @ParameterizedTest
+  @CsvSource({
+    // status, actedOn, reason
+    "INACCESSIBLE, INACCESSIBLE, OUTAGE",
+    "DATA_LOSS, INACCESSIBLE, OUTAGE",
+    "UNKNOWN, INACCESSIBLE, OUTAGE",
+    "DEGRADED, INACCESSIBLE, SAFE",
+    "DEGRADED, DEGRADED, OUTAGE"
+  })
+  void anotherVolumeCountsAsFailedIfItIsUnusableOrThePolicyActsOnItsStatus(
+      VolumeHealthStatusType status, VolumeHealthStatusType actedOn, Reason reason) {
+    fixture.policy =
+        ReplacementPolicy.after(Duration.ofMinutes(5), EnumSet.of(INACCESSIBLE, actedOn))
+            .allowingOnlyCopy();
+    fixture.addWorkingMajority();
+    shop.monitor.deselect("t0"); // So that only its stored health counts.
+    shop.storeHealthAndPoll("t0", status);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"t0, t1", "t1, t0"})
+  void anOldFailureDoesNotHideOneThatBeganWithThisFailure(String old, String recent) {
+    shop.addTenants(20);
+    shop.storeHealthAndPoll(old, INACCESSIBLE);
+    shop.pollAndPassMinutes(2 * 24 * 60);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.storeHealthAndPoll(recent, INACCESSIBLE);
+    fixture.pollAndExpect(Reason.OUTAGE);
+  }
+
+  @Test
+  void anOutageInSeveralNamespacesCostsNoRequest() {
+    fixture.addWorkingMajority();
+    shop.storeHealthAndPoll("t0", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    assertDecision(fixture.checkWithoutLists(), Reason.OUTAGE);
+  }
+
+  /**
+   * Two volumes fail in minute 0, and stay failed. They are stragglers, and safe, if three others
+   * failed within ten minutes of them, and recovered after minute 0.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    // failureMinute, recoveryMinute, reason
+    "-5, 1, SAFE",
+    "-5, -1, OUTAGE",
+    "-5, 0, OUTAGE",
+    "-10, 1, SAFE",
+    "-11, 1, OUTAGE",
+    "10, 11, SAFE",
+    "11, 12, OUTAGE"
+  })
+  void recoveriesCountOnlyIfTheyBelongToTheSameOutage(
+      int failureMinute, int recoveryMinute, Reason reason) {
+    shop.addTenants(20);
+    for (int minute = -11; minute <= 12; minute++) {
+      for (String name : List.of("t1", "t2", "t3")) {
+        if (minute == failureMinute) {
+          shop.storeHealthAndPoll(name, INACCESSIBLE);
+        } else if (minute == recoveryMinute) {
+          shop.recoverAndPoll(name);
+        }
+      }
+      if (minute == 0) {
+        List.of(DATA, "t0").forEach(name -> shop.storeHealthAndPoll(name, INACCESSIBLE));
+      }
+      shop.pollAndPassMinutes(1);
+    }
+    shop.pollAndPassMinutes(10);
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void aFailureOfAnotherDriverIsNoOutageWhicheverIsSeenFirst() {
+    shop.addClaim("bank", "elsewhere", "other-driver");
+    shop.storeHealthAndPoll("elsewhere", INACCESSIBLE);
+    shop.restart();
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void aTerminatingPvcOfThePodDoesNotMakeAnOutageCostRequests() {
+    fixture.addWorkingMajority();
+    List.of("t0", "log-db-0").forEach(name -> shop.storeHealthAndPoll(name, INACCESSIBLE));
+    shop.terminate(CLAIMS, "log-db-0");
+    fixture.failVolumeForTenMinutes();
+    assertDecision(fixture.checkWithoutLists(), Reason.OUTAGE);
+  }
+
+  /** A pod has at most 64 volumes. Up to then, the decision needs the list of pods. */
+  @ParameterizedTest
+  @CsvSource({"64, INCOMPLETE_VIEW", "65, OUTAGE"})
+  void moreFailuresInANamespaceThanAPodHasVolumesCostNoRequest(int failures, Reason reason) {
+    String health = new VolumeHealthStatus(OFFLINE.conditions(), shop.now).toJson();
+    for (int i = 1; i < failures; i++) {
+      shop.put(
+          CLAIMS,
+          Shop.json(
+              "{'metadata': {'namespace': 'shop', 'name': 'v%s'}, 'status': {'phase': 'Bound', 'healthStatus': %s}}",
+              i, health));
+    }
+    shop.monitor.stop();
+    fixture.failVolumeForTenMinutes();
+    assertDecision(fixture.checkWithoutLists(), reason);
+  }
+
+  @Test
+  void theVolumesOfTheSamePodDoNotCountAsWorking() {
+    shop.addTenants(2);
+    shop.storeHealthAndPoll("t0", INACCESSIBLE);
+    shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.OUTAGE, "unhealthy too");
+  }
+
+  /** Two failures are left, so it would take three other recoveries to end the outage. */
+  @Test
+  void theVolumesOfTheSamePodDoNotCountAsRecovered() {
+    shop.addTenants(12);
+    shop.pollAndPassMinutes(20);
+    List.of("t0", "t1", "t2", "log-db-0", DATA)
+        .forEach(name -> shop.storeHealthAndPoll(name, INACCESSIBLE));
+    shop.pollAndPassMinutes(1);
+    List.of("t1", "t2", "log-db-0").forEach(shop::recoverAndPoll);
+    shop.pollAndPassMinutes(20);
+    fixture.pollAndExpect(Reason.OUTAGE);
+  }
+
+  // Volumes that the monitor cannot check
+
+  @Test
+  void aWorkingVolumeOnAnotherArrayHidesNoOutage() {
+    fixture.addWorkingMajority();
+    shop.monitor.failCheckOf("t0");
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
+    shop.pollAndPassMinutes(3000);
+    shop.restart();
+    shop.pollAndPassMinutes(10);
+    fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
+    shop.monitor.repairChecks();
+    fixture.pollAndExpect(Reason.SETTLING, "recovered recently");
+    shop.pollAndPassMinutes(9);
+    fixture.pollAndExpect(Reason.SETTLING);
+    shop.pollAndPassMinutes(1);
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  /** The failure begins a minute later, so the volumes turn stale 60 or 61 minutes before it. */
+  @ParameterizedTest
+  @CsvSource({"59, OUTAGE", "60, SAFE"})
+  void aVolumeThatTurnedStaleLongBeforeDoesNotCount(int minutes, Reason reason) {
+    fixture.addWorkingMajority();
+    List.of("t0", "t1", "t2", "t3")
+        .forEach(name -> shop.monitor.setReport(name, VolumeHealthReport.UNKNOWN));
+    shop.pollAndPassMinutes(minutes);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60, OUTAGE", "61, SAFE"})
+  void aVolumeThatTurnedStaleMoreThanAnHourLaterDoesNotCount(int minutes, Reason reason) {
+    fixture.addWorkingMajority();
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.pollAndPassMinutes(minutes);
+    shop.monitor.failCheckOf("t0");
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void aFailureThatCannotBeStoredCountsTowardAnOutage() {
+    fixture.addWorkingMajority();
+    shop.monitor.setReport("t0", reportOf(INACCESSIBLE));
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', SAFE",
+    "csihealth.github.io/poll-start, OUTAGE",
+    "csihealth.github.io/unchecked, OUTAGE"
+  })
+  void anUnselectedVolumeCountsTowardAnOutageOnlyIfTheHeartbeatIsDamaged(
+      String damaged, Reason reason) {
+    fixture.addWorkingMajority();
+    shop.monitor.deselect("t0");
+    if (!damaged.isEmpty()) {
+      shop.monitor.editHeartbeats(
+          lease -> lease.withObject("/metadata/annotations").put(damaged, "?"));
+    }
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(reason);
+  }
+
+  /** A heartbeat lists up to 32 stale volumes. Any other is stale since an unknown time. */
+  @ParameterizedTest
+  @CsvSource({"31, SAFE", "32, SAFE", "33, OUTAGE", "40, OUTAGE"})
+  void staleVolumesBeyondTheHeartbeatsLimitCountTowardAnOutage(int stale, Reason reason) {
+    shop.addTenants(100);
+    IntStream.range(0, stale).forEach(i -> shop.monitor.failCheckOf("t" + i));
+    shop.pollAndPassMinutes(120);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(reason);
+    assertThat(shop.heartbeat().toString()).hasSizeLessThan(13_000);
+  }
+
+  @Test
+  void aStaleVolumeStaysRelatedWhenItsMonitorStopsLater() {
+    fixture.addWorkingMajority();
+    shop.monitor.failCheckOf("t0");
+    fixture.failVolumeForTenMinutes();
+    shop.pollAndPassMinutes(120);
+    shop.monitor.poll();
+    ObjectNode shard = shop.heartbeat().deepCopy();
+    shard.withObject("/metadata").put("name", "shard");
+    shop.put(HEARTBEATS, shard);
+    shop.monitor.deselect("t0");
+    shop.pollAndPassMinutes(5);
+    shop.monitor.poll();
+    shop.pollAndPassMinutes(120);
+    fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
+  }
+
+  @Test
+  void aVolumeThatTurnsStaleASecondTimeCountsFromThen() {
+    fixture.addWorkingMajority();
+    shop.monitor.failCheckOf("t0");
+    shop.pollAndPassMinutes(70);
+    shop.monitor.repairChecks();
+    shop.pollAndPassMinutes(30);
+    shop.monitor.failCheckOf("t0");
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
+  }
+
+  @Test
+  void aStaleVolumeOfTheSamePodIsNoSecondFailure() {
+    fixture.addWorkingMajority();
+    shop.monitor.failCheckOf("log-db-0");
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aVolumeWithAnOldFailureCountsAgainWhenItTurnsStale(boolean hasRecovered) {
+    fixture.addWorkingMajority();
+    shop.storeHealthAndPoll("t0", INACCESSIBLE);
+    if (hasRecovered) {
+      shop.recoverAndPoll("t0");
+    }
+    shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
+    shop.monitor.failCheckOf("t0");
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.OUTAGE);
+  }
+
+  @Test
+  void aVolumeThatIsStaleSinceAnUnknownTimeCountsHoweverOldTheFailureIs() {
+    shop.addTenants(100);
+    IntStream.rangeClosed(0, HEARTBEAT_LIMIT).forEach(i -> shop.monitor.failCheckOf("t" + i));
+    shop.pollAndPassMinutes(120);
+    fixture.failVolumeForTenMinutes();
+    shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
+    fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
+  }
+
+  @Test
+  void aHeartbeatThatIsFullOfEndedGapsOmitsNoStaleVolume() {
+    shop.addTenants(40);
+    IntStream.range(0, HEARTBEAT_LIMIT).forEach(i -> shop.monitor.failCheckOf("t" + i));
+    shop.pollAndPassMinutes(1);
+    shop.monitor.repairChecks();
+    shop.monitor.deselect("t39");
+    shop.pollAndPassMinutes(20);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"storage, disk, OUTAGE", "storage, other-driver, SAFE", "shop, disk, SAFE"})
+  void onlyAStoppedMonitorOfTheDriverMakesItsVolumesCountAsFailed(
+      String namespace, String driver, Reason reason) {
+    fixture.addWorkingMajority();
+    shop.monitor.deselect("t0");
+    shop.monitor.poll();
+    copyHeartbeat(namespace, driver, "last-contact");
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void aLeftoverHeartbeatDoesNotHideThatAVolumeTurnedStale() {
+    fixture.addWorkingMajority();
+    shop.monitor.poll();
+    copyHeartbeat("storage", Shop.DRIVER, "last-contact");
+    shop.pollAndPassMinutes(120);
+    shop.monitor.failCheckOf("t0");
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, OUTAGE", "120, SAFE"})
+  void theVolumesOfAnotherMonitorTurnStaleWhenItStops(int minutesBeforeTheFailure, Reason reason) {
+    ObjectNode shard = moveTenantToAnotherShard("9999"); // Above each resourceVersion in the shop.
+    shop.pollAndPassMinutes(minutesBeforeTheFailure);
+    fixture.failVolumeForTenMinutes();
+    shop.put(HEARTBEATS, shard);
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void theVolumesOfARunningMonitorThatCoversNoPvcAreStale() {
+    ObjectNode shard = moveTenantToAnotherShard("");
+    shop.monitor.poll();
+    fixture.failVolumeForTenMinutes();
+    shard.withObject("/spec").put("renewTime", shop.now.toString());
+    shop.put(HEARTBEATS, shard);
+    fixture.pollAndExpect(Reason.OUTAGE);
+  }
+
+  // Evidence that the backend works
+
+  @ParameterizedTest
+  @CsvSource({"INACCESSIBLE, OUTAGE", "DATA_LOSS, OUTAGE", "DEGRADED, SAFE"})
+  void onlyAWorkingVolumeShowsThatTheBackendWorks(VolumeHealthStatusType status, Reason reason) {
+    fixture.addWorkingMajority();
+    shop.addClaim("bank", "elsewhere", "other-driver");
+    shop.addClaim("bank", "deleted");
+    shop.terminate(CLAIMS, "deleted");
+    shop.monitor.deselect("log-db-0", "t1", "t2", "t3", "t4");
+    shop.storeHealthAndPoll("t0", status);
+    shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(reason);
+    shop.monitor.deselect("t0");
+    fixture.pollAndExpect(Reason.STALE, "all other volumes");
+  }
+
+  @Test
+  void aVolumeThatItsNodesReportAsFailedDoesNotShowThatTheBackendWorks() {
+    fixture.policy =
+        ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE, DEGRADED))
+            .allowingOnlyCopy();
+    fixture.addWorkingMajority();
+    shop.monitor.deselect("log-db-0", "t1", "t2", "t3", "t4");
+    shop.set(
+        CLAIMS,
+        "t0",
+        "/metadata/annotations",
+        "{'csiaddons.openshift.io/volumehealth.n': '{\\'state\\': \\'unhealthy\\'}'}");
+    shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.OUTAGE);
+  }
+
+  @Test
+  void aVolumeWithACopiedFailureDoesNotShowThatTheBackendWorks() {
+    fixture.addWorkingMajority();
+    shop.monitor.deselect("log-db-0", "t1", "t2", "t3", "t4");
+    shop.set(
+        CLAIMS,
+        "t0",
+        "/metadata",
+        "{'labels': {'velero.io/restore-name': 'r'}, 'creationTimestamp': '%s'}",
+        shop.now.plusSeconds(60));
+    shop.storeHealthAndPoll("t0", INACCESSIBLE);
+    shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.OUTAGE);
+  }
+
+  @Test
+  void anUnboundPvcDoesNotShowThatTheBackendWorks() {
+    shop.addTenants(1);
+    shop.monitor.deselect("log-db-0", "t0");
+    shop.put(CLAIMS, Shop.json("{'metadata': {'namespace': 'bank', 'name': 'pending'}}"));
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.STALE, "all other volumes");
+  }
+
+  @Test
+  void anotherDriversVolumeDoesNotShowThatTheBackendWorksEvenIfHeartbeatsAreWaived() {
+    fixture.policy = fixture.policy.allowingMissingHeartbeat();
+    shop.addTenants(1);
+    shop.addClaim("bank", "elsewhere", "other-driver");
+    shop.monitor.deselect("log-db-0", "t0");
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.STALE, "all other volumes");
+  }
+
+  @Test
+  void aTerminatingPvcDoesNotShowThatTheBackendWorks() {
+    shop.addTenants(2);
+    shop.terminate(CLAIMS, "t0");
+    shop.monitor.deselect("t1", "log-db-0");
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.STALE, "all other volumes");
+  }
+
+  @Test
+  void theHeartbeatMustShowThatAVolumeInAnotherNamespaceWorks() {
+    watchOnlyTheShop();
+    shop.pollAndPassMinutes(1);
+    shop.monitor.failCheckOf("t0");
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.pollAndPassMinutes(10);
+    fixture.pollAndExpect(Reason.OUTAGE, "not watched");
+    shop.monitor.repairChecks();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void aReleasedVolumeInAnotherNamespaceNeedNotWork() {
+    watchOnlyTheShop();
+    shop.set(VOLUMES, shop.volumeOf("t0"), "/status", "{'phase': 'Released'}");
+    shop.addClaim("shop", "log-db-0");
+    shop.storeHealthAndPoll("log-db-0", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void aVolumeWithAFailedCheckDoesNotShowThatTheBackendWorks() {
+    shop.addTenants(1);
+    shop.monitor.deselect("log-db-0");
+    shop.monitor.setReport("t0", withFailedCheck(reportOf(DEGRADED)));
+    shop.storeHealthAndPoll("t0", DEGRADED);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.STALE, "all other volumes");
+  }
+
+  @Test
+  void vsphereHealthShowsThatTheBackendWorksOnlyIfHeartbeatsAreWaived() {
+    shop.addTenants(1);
+    shop.monitor.deselect("log-db-0", "t0");
+    shop.set(
+        CLAIMS,
+        "t0",
+        "/metadata/annotations",
+        "{'volumehealth.storage.kubernetes.io/health': 'accessible'}");
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.STALE, "all other volumes");
+    fixture.policy = fixture.policy.allowingMissingHeartbeat();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void aVolumeInAnotherNamespaceNeedNotWorkIfItIsDeletedOrHasAnotherDriver() {
+    shop.addClaim("bank", "elsewhere", "other-driver");
+    watchOnlyTheShop();
+    shop.remove(VOLUMES, shop.volumeOf("t0"));
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void aVolumeInAnotherNamespaceMustHaveWorkedSinceTheMinimumAge() {
+    watchOnlyTheShop();
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.pollAndPassMinutes(4);
+    shop.monitor.poll();
+    shop.monitor.failCheckOf("t0");
+    shop.pollAndPassMinutes(10);
+    fixture.pollAndExpect(Reason.OUTAGE, "not watched");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"storage, disk, SAFE", "storage, other-driver, OUTAGE", "shop, disk, OUTAGE"})
+  void onlyATrustedHeartbeatOfTheDriverShowsAWorkingVolume(
+      String namespace, String driver, Reason reason) {
+    watchOnlyTheShop();
+    shop.monitor.failCheckOf("t0");
+    fixture.failVolumeForTenMinutes();
+    shop.monitor.poll();
+    copyHeartbeat(namespace, driver, "last-contact");
+    shop.passSeconds(1);
+    fixture.pollAndExpect(reason);
+  }
+
+  // The settle time
+
+  @Test
+  void aRecoveryOnTheSameNodeStartsTheSettleTime() {
+    fixture.addWorkingMajority();
+    shop.pinToNode(DATA);
+    shop.pinToNode("t0");
+    shop.storeHealthAndPoll("t0", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+
+    shop.recoverAndPoll("t0");
+    shop.pollAndPassMinutes(9);
+    fixture.pollAndExpect(Reason.SETTLING);
+    shop.pollAndPassMinutes(1);
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"restart, 1, SETTLING", "restart, 0, SAFE", "relist, 1, SETTLING", "relist, 0, SAFE"})
+  void aGapInTheWatchStartsTheSettleTimeOnlyIfTheDriverHasOtherVolumes(
+      String gap, int otherVolumes, Reason reason) {
+    shop.remove(CLAIMS, "log-db-0");
+    shop.addTenants(otherVolumes);
+    fixture.failVolumeForTenMinutes();
+    if (gap.equals("restart")) {
+      shop.restart();
+    } else {
+      shop.view.listStarted(CLAIMS);
+      shop.view.listEnded(CLAIMS, shop.now);
+    }
+    shop.pollAndPassMinutes(9);
+    fixture.pollAndExpect(reason);
+    shop.pollAndPassMinutes(1);
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void aPeriodWithoutAWorkingVolumeStartsTheSettleTime() {
+    shop.monitor.setPollInterval(Duration.ofMinutes(1));
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SETTLING, "found no working volume");
+    for (int minute = 0; minute < 10; minute++) {
+      fixture.pollAndExpect(Reason.SETTLING);
+      shop.pollAndPassMinutes(1);
+    }
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"660, SAFE", "661, SETTLING"})
+  void theMonitorMayFindNoWorkingVolumeForTwoPollIntervalsPlusAMinute(int seconds, Reason reason) {
+    shop.monitor.setPollInterval(Duration.ofMinutes(5));
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.pollAndPassMinutes(10);
+    shop.pollAndPassMinutes(10);
+    shop.monitor.poll();
+    shop.passSeconds(seconds);
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void deletingTheOtherPvcOfAnOutageStartsTheSettleTime() {
+    fixture.addWorkingMajority();
+    shop.storeHealthAndPoll("t0", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    shop.terminate(CLAIMS, "t0");
+    fixture.pollAndExpect(Reason.SETTLING);
+    shop.pollAndPassMinutes(10);
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"claim, true, SAFE", "claim, false, SAFE", "awaiting-ready, true, SETTLING"})
+  void aDeletionByAReplacementDoesNotStartTheSettleTime(
+      String recordAnnotation, boolean isTerminating, Reason reason) {
+    fixture.addWorkingMajority();
+    shop.storeHealthAndPoll("t0", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("t0"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/%s': '{}'}",
+        recordAnnotation);
+    if (isTerminating) {
+      shop.terminate(CLAIMS, "t0");
+    } else {
+      shop.remove(CLAIMS, "t0");
+    }
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void aVolumeThatWasCheckedAgainStartsTheSettleTimeEvenIfItIsStaleNow() {
+    fixture.addWorkingMajority();
+    shop.monitor.failCheckOf("t0");
+    fixture.failVolumeForTenMinutes();
+    shop.monitor.deselect("t0");
+    fixture.pollAndExpect(Reason.SETTLING, "recovered recently");
+  }
+
+  @Test
+  void aPvcThatAListShowsAsRecreatedCountsAsDeleted() {
+    fixture.addWorkingMajority();
+    shop.storeHealthAndPoll("t0", INACCESSIBLE);
+    fixture.failVolumeForTenMinutes();
+    shop.addClaim("bank", "t0");
+    fixture.pollAndExpect(Reason.SETTLING);
+    shop.pollAndPassMinutes(10);
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void aPeriodWithoutAWorkingVolumeInAnotherNamespaceStartsTheSettleTime() {
+    shop.monitor.setPollInterval(Duration.ofMinutes(1));
+    watchOnlyTheShop();
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SETTLING, "found no working volume");
+  }
+
+  @Test
+  void theOnlyVolumeOfADriverNeedsNoSettleTime() {
+    shop.monitor.setPollInterval(Duration.ofMinutes(1));
+    shop.remove(CLAIMS, "log-db-0");
+    shop.monitor.poll();
+    shop.pollAndPassMinutes(5);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "shop"})
+  void eachRelistStartsTheSettleTimeEvenIfTheOtherVolumesShareTheNode(String namespace) {
+    List.of(DATA, "log-db-0").forEach(name -> shop.pin(name, term("node", "In", "'a'")));
+    shop.restartWithoutListing(/* settleTime= */ Duration.ofMinutes(10));
+    shop.view.setNamespaces(Set.of("shop"));
+    for (var resource : List.of(CLAIMS, VOLUMES)) {
+      shop.all(resource).forEach(object -> shop.view.observe(resource, object, shop.now));
+      shop.view.listEnded(resource, resource == CLAIMS ? namespace : "", shop.now);
+    }
+    fixture.failVolumeForTenMinutes();
+    for (int relist = 0; relist < 2; relist++) {
+      shop.view.listStarted(CLAIMS, namespace);
+      shop.view.listEnded(CLAIMS, namespace, shop.now);
+      shop.pollAndPassMinutes(9);
+      fixture.pollAndExpect(Reason.SETTLING, "not watched");
+      shop.pollAndPassMinutes(1);
+      fixture.pollAndExpect(Reason.SAFE);
+    }
+  }
+
+  @Test
+  void aRelistOfPvsDoesNotStartTheSettleTime() {
+    fixture.failVolumeForTenMinutes();
+    shop.view.listStarted(VOLUMES);
+    shop.view.listEnded(VOLUMES, shop.now);
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"storage, disk, SETTLING", "storage, other-driver, SAFE", "shop, disk, SAFE"})
+  void eachTrustedHeartbeatOfTheDriverCanStartTheSettleTime(
+      String namespace, String driver, Reason reason) {
+    fixture.failVolumeForTenMinutes();
+    shop.monitor.poll();
+    copyHeartbeat(namespace, driver, "contact-restored");
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void aRestoredContactCountsNoLaterThanFromTheRenewalOfItsLease() {
+    fixture.failVolumeForTenMinutes();
+    shop.monitor.poll();
+    copyHeartbeat("storage", Shop.DRIVER, "contact-restored")
+        .withObject("/spec")
+        .put("renewTime", shop.now.minusSeconds(600).toString());
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+}

@@ -1,0 +1,850 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CSI_NODES;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.DISRUPTION_BUDGETS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.STATEFUL_SETS;
+import static io.github.csihealth.reconcile.acting.ReplacementDecisionFixture.DATA;
+import static io.github.csihealth.reconcile.acting.ReplacementDecisionFixture.POLICY;
+import static io.github.csihealth.reconcile.acting.ReplacementDecisionFixture.assertDecision;
+import static io.github.csihealth.reconcile.fixtures.Shop.DATABASE;
+import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The pods, replicas and copies of the data that a replacement needs. */
+class ReplacementDecisionWorkloadTest {
+  private static final ReplacementPolicy OF_DATABASE = POLICY.withReplicaOwners("Database"::equals);
+
+  /** The API server evicts nothing if a budget has more unconfirmed evictions than this. */
+  private static final int MAX_DISRUPTED_PODS = 2000;
+
+  private final Shop shop = new Shop();
+  private final ReplacementDecisionFixture fixture = new ReplacementDecisionFixture(shop);
+
+  @BeforeEach
+  void start() {
+    fixture.addWorkingMajority();
+  }
+
+  private static String owner(String kind) {
+    return switch (kind) {
+      case "" -> "";
+      case "StatefulSet" -> STATEFUL_SET;
+      case "Database" -> DATABASE;
+      default ->
+          kind.startsWith("kruise/")
+              ? Shop.owner("apps.kruise.io/v1", kind.replace("kruise/", ""))
+              : Shop.owner("apps/v1", kind);
+    };
+  }
+
+  /** Creates the database, and fails its first volume. The empty kind means no owner. */
+  private void failDatabase(String ownerKind, int replicas) {
+    fixture.policy = OF_DATABASE;
+    shop.withDatabase(owner(ownerKind), replicas, "data");
+    fixture.failVolumeForTenMinutes();
+  }
+
+  private void annotatePodAsDegraded(String name) {
+    ObjectNode pod = shop.get(PODS, name).deepCopy();
+    ObjectNode health =
+        Shop.json(
+            "{'podUid': '%s', 'volumeHealth': [{'name': 'data', 'lastTransitionTime': '%s', 'healthConditions': [{'status': 'Degraded', 'reason': 'X'}]}]}",
+            pod.at("/metadata/uid").asText(), shop.now);
+    pod.withObject("/metadata/annotations")
+        .put("csihealth.github.io/volume-health", health.toString());
+    shop.put(PODS, pod);
+  }
+
+  /** The budget has generation 2, so its status is current if it has observed that one. */
+  private void putBudget(String name, String spec, String status) {
+    shop.put(
+        DISRUPTION_BUDGETS,
+        Shop.json(
+            "{'metadata': {'name': '%s', 'generation': 2}, 'spec': {%s}, 'status': {%s}}",
+            name, spec, status));
+  }
+
+  // The owner of the PVC's pods
+
+  @ParameterizedTest
+  @CsvSource({
+    // kind, byDefault, ifThePolicyNamesIt
+    "StatefulSet, SAFE, SAFE",
+    "ReplicaSet, ONLY_COPY, SAFE",
+    "ReplicationController, ONLY_COPY, SAFE",
+    "DaemonSet, ONLY_COPY, SAFE",
+    "Job, ONLY_COPY, UNKNOWN_WORKLOAD",
+    "'', ONLY_COPY, UNKNOWN_WORKLOAD",
+    "Database, UNKNOWN_WORKLOAD, SAFE",
+    "kruise/StatefulSet, UNKNOWN_WORKLOAD, SAFE",
+    "kruise/DaemonSet, UNKNOWN_WORKLOAD, SAFE",
+    "kruise/Job, UNKNOWN_WORKLOAD, SAFE"
+  })
+  void onlyKnownOwnersHaveReplicas(String kind, Reason byDefault, Reason ifThePolicyNamesIt) {
+    failDatabase(kind, /* replicas= */ 2);
+    fixture.policy = POLICY;
+    fixture.pollAndExpect(byDefault);
+    fixture.policy = POLICY.withReplicaOwners("Other"::equals);
+    assertThat(fixture.pollAndDecide(DATA, fixture.policy).isSafe())
+        .isEqualTo(byDefault == Reason.SAFE);
+    fixture.policy = POLICY.withReplicaOwners(any -> true);
+    fixture.pollAndExpect(ifThePolicyNamesIt);
+  }
+
+  @Test
+  void aStatefulSetMustWantThePodAndHaveAllOthers() {
+    failDatabase("StatefulSet", /* replicas= */ 2);
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 3}");
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "lacks the pod");
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
+    fixture.pollAndExpect(Reason.ONLY_COPY);
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 0}");
+    fixture.pollAndExpect(Reason.WORKLOAD_STOPPED);
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1, 'ordinals': {'start': 1}}");
+    fixture.pollAndExpect(Reason.WORKLOAD_STOPPED);
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 2, 'ordinals': null}");
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.putPod("db-1", DATABASE, "data-db-1");
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "lacks the pod");
+    shop.terminate(STATEFUL_SETS, "db");
+    fixture.pollAndExpect(Reason.WORKLOAD_STOPPED);
+    shop.remove(STATEFUL_SETS, "db");
+    fixture.policy = POLICY.withReplicaOwners(any -> true).allowingOnlyCopy();
+    fixture.pollAndExpect(Reason.WORKLOAD_STOPPED, "being deleted");
+  }
+
+  @Test
+  void aStatefulSetMustWantEachPodThatSharesThePvc() {
+    failDatabase("StatefulSet", /* replicas= */ 2);
+    fixture.policy = POLICY.allowingOnlyCopy();
+    shop.putPod("db-1", STATEFUL_SET, DATA);
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
+    fixture.pollAndExpect(Reason.WORKLOAD_STOPPED);
+  }
+
+  @Test
+  void aPodsStatefulSetIsFoundByItsUid() {
+    failDatabase("StatefulSet", /* replicas= */ 2);
+    shop.put(STATEFUL_SETS, Shop.json("{'metadata': {'name': 'cache'}}"));
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.set(STATEFUL_SETS, "db", "/metadata", "{'uid': 'recreated'}");
+    fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD);
+  }
+
+  @Test
+  void aWorkloadRunsUntilAllPodsOfThePvcAreBeingDeleted() {
+    failDatabase("ReplicaSet", /* replicas= */ 1);
+    fixture.policy = POLICY.allowingOnlyCopy();
+    shop.putPod("next", owner("ReplicaSet"), DATA);
+    shop.terminate(PODS, "db-0");
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.terminate(PODS, "next");
+    fixture.pollAndExpect(Reason.WORKLOAD_STOPPED);
+  }
+
+  @Test
+  void aPodThatHasLostItsStatefulSetBlocks() {
+    failDatabase("", /* replicas= */ 2);
+    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.set(PODS, "db-0", "/metadata/labels", "{'statefulset.kubernetes.io/pod-name': 'db-0'}");
+    fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "has lost its StatefulSet");
+    shop.set(PODS, "db-0", "/metadata", "{'ownerReferences': [%s]}", DATABASE);
+    fixture.policy = OF_DATABASE.allowingOnlyCopy();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ReplicaSet", "Job", ""})
+  void aStrayPodBlocks(String kind) {
+    failDatabase("StatefulSet", /* replicas= */ 2);
+    fixture.policy = POLICY.allowingOnlyCopy();
+    shop.putPod("rescue", owner(kind), DATA);
+    fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "different owners");
+    shop.remove(PODS, "db-0");
+    fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "belongs to StatefulSet db");
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 0}");
+    fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "belongs to StatefulSet db");
+    shop.remove(PODS, "rescue");
+    fixture.pollAndExpect(Reason.WORKLOAD_STOPPED, "No pod");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // phase, isTerminating, reason
+    "Pending, false, UNKNOWN_WORKLOAD",
+    "Running, true, UNKNOWN_WORKLOAD",
+    "Succeeded, false, SAFE",
+    "Failed, false, SAFE"
+  })
+  void aStrayPodBlocksUntilItHasEnded(String phase, boolean isTerminating, Reason reason) {
+    failDatabase("StatefulSet", /* replicas= */ 2);
+    shop.addClaim("shop", "target");
+    shop.putPod("rescue", Shop.NO_OWNER, "target", DATA);
+    shop.setPodStatus("rescue", phase);
+    if (isTerminating) {
+      shop.terminate(PODS, "rescue");
+    }
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void aPodOfAnotherOwnerOfTheSameKindIsAStrayPod() {
+    failDatabase("Database", /* replicas= */ 2);
+    shop.putPod("rescue", DATABASE.replace("'uid': '", "'uid': 'another-"), DATA);
+    fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "different owners");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, SAFE", "1, UNKNOWN_WORKLOAD"})
+  void aOneOffPodMayBeRescuingFromOneSecondAfterTheFailure(int seconds, Reason reason) {
+    fixture.policy = POLICY.allowingOnlyCopy();
+    shop.pollAndPassMinutes(1);
+    shop.addClaim("shop", DATA);
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.passSeconds(seconds);
+    shop.putPod("db-0", Shop.NO_OWNER, DATA);
+    shop.pollAndPassMinutes(10);
+    fixture.pollAndExpect(reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "Job"})
+  void aOneOffPodMayBeRescuingIfThePolicyNamesAnotherKindOfOwner(String kind) {
+    failDatabase(kind, /* replicas= */ 1);
+    fixture.policy = OF_DATABASE.allowingOnlyCopy();
+    fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "may be rescuing");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "Job"})
+  void aOneOffPodMayBeRescuingIfItCameAfterTheFailureOrDoesNotOwnThePvc(String kind) {
+    failDatabase(kind, /* replicas= */ 1);
+    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.putPod("rescue", owner(kind), DATA);
+    fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "may be rescuing");
+    shop.remove(PODS, "rescue");
+    shop.set(CLAIMS, DATA, "/metadata", "{'ownerReferences': [%s]}", DATABASE);
+    fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "may be rescuing");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Pod", "Job"})
+  void aOneOffPodIsTheWorkloadIfItOrItsJobOwnsThePvc(String kind) {
+    failDatabase("Job", /* replicas= */ 1);
+    fixture.policy = POLICY.allowingOnlyCopy();
+    String pointer = kind.equals("Pod") ? "/metadata/uid" : "/metadata/ownerReferences/0/uid";
+    shop.set(
+        CLAIMS,
+        DATA,
+        "/metadata",
+        "{'ownerReferences': [{'kind': '%s', 'uid': '%s'}]}",
+        kind,
+        shop.get(PODS, "db-0").at(pointer).asText());
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // kind, phase, isTerminating, condition, reason
+    "Database, Running, true, DisruptionTarget, SAFE",
+    "Database, Running, true, PodScheduled, WORKLOAD_STOPPED",
+    "Database, Failed, false, PodScheduled, SAFE",
+    "Database, Succeeded, false, PodScheduled, WORKLOAD_STOPPED",
+    "StatefulSet, Running, true, PodScheduled, SAFE",
+    "StatefulSet, Running, true, DisruptionTarget, SAFE",
+    "StatefulSet, Failed, false, PodScheduled, SAFE",
+    "ReplicaSet, Running, true, DisruptionTarget, WORKLOAD_STOPPED",
+    "ReplicaSet, Failed, false, DisruptionTarget, WORKLOAD_STOPPED"
+  })
+  void aDisruptedPodDoesNotCountAsAStoppedWorkload(
+      String kind, String phase, boolean isTerminating, String condition, Reason reason) {
+    failDatabase(kind, /* replicas= */ 2);
+    fixture.policy = fixture.policy.allowingOnlyCopy();
+    shop.setPodStatus("db-0", phase, condition);
+    if (isTerminating) {
+      shop.terminate(PODS, "db-0");
+    }
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void aFailedPodOfAnotherOwnerIsIgnored() {
+    shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data");
+    shop.putPod("backup", Shop.owner("example.com/v1", "Workflow"), DATA);
+    shop.set(
+        PODS,
+        "backup",
+        "/status",
+        "{'phase': 'Failed', 'conditions': [{'type': 'Ready', 'status': 'False', 'lastTransitionTime': '%s'}]}",
+        shop.now.minusSeconds(60));
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void backdatedHealthDoesNotMakeEveryPodARescuer() {
+    shop.withDatabase(Shop.NO_OWNER, /* replicas= */ 1, "data");
+    shop.now = shop.now.minusSeconds(3600);
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.pollAndPassMinutes(80);
+    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void theControllerOfAPodIsItsOwnerWhereverItIsListed() {
+    String other = owner("Job").replace("'controller': true", "'controller': false");
+    shop.withDatabase(other + ", " + DATABASE, 2, "data");
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "Database");
+    fixture.policy = OF_DATABASE;
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void aStatefulSetOfAnotherWorkloadDoesNotOwnThePvc() {
+    failDatabase("Database", /* replicas= */ 2);
+    shop.put(
+        STATEFUL_SETS,
+        Shop.json(
+            "{'metadata': {'name': 'web'}, 'spec': {'volumeClaimTemplates': [{'metadata': {'name': 'data'}}]}}"));
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  // Other replicas, and their copies of the data
+
+  @Test
+  void aReplicaHasTheSameOwnerAndItsOwnPvcInTheSameVolume() {
+    failDatabase("Database", /* replicas= */ 1);
+    shop.now = shop.now.minusSeconds(3600);
+    shop.addReplica("foreign", Shop.owner("example.com/v1", "Other"), "data");
+    shop.addReplica("namesake", DATABASE.replace("'uid': '", "'uid': 'another-"), "data");
+    shop.addReplica("cache", DATABASE, "scratch");
+    shop.putPod("twin", DATABASE, DATA);
+    shop.pollAndPassMinutes(60);
+    fixture.pollAndExpect(Reason.ONLY_COPY, "allowingOnlyCopy");
+    fixture.policy = fixture.policy.allowingOnlyCopy();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void newReplicasThatWaitForTheFailedPodAreNotWaitedFor() {
+    failDatabase("StatefulSet", /* replicas= */ 2);
+    shop.setPodStatus("db-0", "Running");
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 4}");
+    shop.addClaim("shop", "data-db-4"); // Left over from more replicas.
+    fixture.policy = fixture.policy.withCopies(pod -> true);
+    fixture.pollAndExpect(Reason.SAFE);
+
+    shop.set(STATEFUL_SETS, "db", "/spec", "{'podManagementPolicy': 'Parallel'}");
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "Waiting for all its pods");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 9})
+  void aScaleUpIsRecognizedWhereverTheOrdinalsStart(int start) {
+    shop.withDatabase(STATEFUL_SET, /* replicas= */ 0);
+    shop.set(
+        STATEFUL_SETS,
+        "db",
+        "/spec",
+        "{'replicas': 4, 'ordinals': {'start': %s}, 'podManagementPolicy': 'OrderedReady'}",
+        start);
+    shop.addReplica("db-" + start, STATEFUL_SET, "data");
+    shop.addReplica("db-" + (start + 1), STATEFUL_SET, "data");
+    String failed = "data-db-" + (start + 1);
+    shop.pollAndPassMinutes(1);
+    shop.storeHealthAndPoll(failed, INACCESSIBLE);
+    shop.setPodStatus("db-" + (start + 1), "Running");
+    shop.pollAndPassMinutes(10);
+    assertDecision(fixture.pollAndDecide(failed, fixture.policy), Reason.SAFE);
+
+    shop.addClaim("shop", "data-db-" + (start + 3));
+    assertDecision(
+        fixture.pollAndDecide(failed, fixture.policy),
+        Reason.REPLICA_UNAVAILABLE,
+        "keep 2 replicas");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // namespace, claim, reason
+    "shop, log-db-2, REPLICA_UNAVAILABLE",
+    "bank, log-db-2, SAFE",
+    "shop, log-web-2, SAFE",
+    "shop, log-db-2-backup, SAFE"
+  })
+  void aPvcOfAnyTemplateShowsThatAMissingReplicaHasRun(
+      String namespace, String claim, Reason reason) {
+    failDatabase("StatefulSet", /* replicas= */ 2);
+    shop.setPodStatus("db-0", "Running");
+    shop.set(
+        STATEFUL_SETS,
+        "db",
+        "/spec",
+        "{'replicas': 3, 'volumeClaimTemplates': [{'metadata': {'name': 'data'}}, {'metadata': {'name': 'log'}}]}");
+    shop.addClaim(namespace, claim);
+    fixture.pollAndExpect(reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"has a PVC", "is before another"})
+  void aMissingReplicaThatHasRunBeforeBlocksAnOrderedSet(String how) {
+    failDatabase("StatefulSet", /* replicas= */ 4);
+    shop.setPodStatus("db-0", "Running");
+    if (how.equals("has a PVC")) {
+      shop.remove(PODS, "db-3");
+    } else {
+      shop.remove(PODS, "db-2");
+      shop.remove(CLAIMS, "data-db-2");
+      shop.remove(CLAIMS, "data-db-3");
+    }
+    fixture.pollAndExpect(
+        Reason.REPLICA_UNAVAILABLE,
+        "OrderedReady",
+        "scale it down",
+        how.equals("has a PVC") ? "keep 3 replicas" : "keep 2 replicas");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void scalingDownIsNotAdvisedIfNoReadyReplicaWouldRemain(int replicas) {
+    failDatabase("StatefulSet", replicas);
+    shop.setPodStatus("db-0", "Running");
+    shop.remove(PODS, "db-1");
+    fixture.pollAndExpect(
+        Reason.REPLICA_UNAVAILABLE, "OrderedReady", "podManagementPolicy: Parallel");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Running, PodScheduled", "Failed, Ready", "Succeeded, DisruptionTarget"})
+  void aReplicaIsDownUntilANewPodHasItsPvc(String phase, String condition) {
+    failDatabase("Database", /* replicas= */ 3);
+    shop.setPodStatus("db-2", phase, condition);
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "db-2 is not Ready");
+    shop.putPod("stray", Shop.NO_OWNER, "data-db-2");
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "db-2 is not Ready");
+    shop.putPod("next", DATABASE, "data-db-2");
+    fixture.pollAndExpect(phase.equals("Running") ? Reason.REPLICA_UNAVAILABLE : Reason.SAFE);
+    shop.terminate(PODS, "db-1");
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "db-1 is not Ready");
+  }
+
+  @Test
+  void anEvictedReplicaIsDownUntilANewPodHasAllItsPvcs() {
+    shop.withDatabase(DATABASE, /* replicas= */ 3, "data", "log");
+    fixture.policy = OF_DATABASE;
+    fixture.failVolumeForTenMinutes();
+    shop.setPodStatus("db-2", "Failed");
+    shop.putPod("next", DATABASE, "log-db-2");
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "db-2 is not Ready");
+    shop.putPod("next", DATABASE, "data-db-2", "log-db-2");
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"True, SAFE", "False, REPLICA_UNAVAILABLE", "Unknown, REPLICA_UNAVAILABLE"})
+  void aReplicaIsReadyOnlyIfItsReadyConditionIsTrue(String status, Reason reason) {
+    failDatabase("StatefulSet", /* replicas= */ 3);
+    shop.set(
+        PODS,
+        "db-2",
+        "/status",
+        "{'conditions': [{'type': 'ContainersReady', 'status': 'True'}, {'type': 'Ready', 'status': '%s'}]}",
+        status);
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void oneCopyOnWorkingStorageIsEnough() {
+    failDatabase("Database", /* replicas= */ 3);
+    shop.terminate(CLAIMS, "data-db-1");
+    shop.addReplica("db-3", DATABASE, "data");
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "INACCESSIBLE, REPLICA_UNAVAILABLE",
+    "DATA_LOSS, REPLICA_UNAVAILABLE",
+    "UNKNOWN, REPLICA_UNAVAILABLE",
+    "DEGRADED, SAFE"
+  })
+  void noPvcOfAReplicaMayHaveFailedWhateverItsDriver(VolumeHealthStatusType status, Reason reason) {
+    shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data", "log");
+    shop.addClaim("shop", "log-db-1", "nfs");
+    shop.storeHealthAndPoll("data-db-1", DEGRADED);
+    shop.storeHealthAndPoll("log-db-1", status);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"pod", "node", "terminating", "missing", "stale", "unmonitored", "staleLog"})
+  void aReplicaNeedsWorkingStorage(String fault) {
+    shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data", "log");
+    fixture.policy = POLICY.allowingOnlyCopy();
+    shop.put(CSI_NODES, Shop.json("{'metadata': {'name': 'another'}}"));
+    switch (fault) {
+      case "pod" ->
+          shop.set(
+              PODS,
+              "db-1",
+              "/status",
+              "{'volumeHealth': [{'name': 'data', 'healthConditions': [{'status': 'Inaccessible', 'reason': 'X'}]}]}");
+      case "node" -> shop.failNode("node-of-db-1", Shop.DRIVER);
+      case "terminating" -> shop.terminate(CLAIMS, "log-db-1");
+      case "missing" -> shop.remove(CLAIMS, "data-db-1");
+      case "stale" -> shop.monitor.deselect("data-db-1");
+      case "unmonitored" -> shop.addClaim("shop", "data-db-1", "nfs");
+      case "staleLog" -> shop.monitor.deselect("log-db-1");
+      default -> throw new AssertionError(fault);
+    }
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "in pod db-1");
+    fixture.policy = fixture.policy.withCopies(pod -> true);
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "in pod db-1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Inaccessible, REPLICA_UNAVAILABLE",
+    "DataLoss, REPLICA_UNAVAILABLE",
+    "Degraded, SAFE"
+  })
+  void aReplicaNeedsItsOtherVolumesToWorkToo(String status, Reason reason) {
+    shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data", "log");
+    shop.set(
+        PODS,
+        "db-1",
+        "/status",
+        "{'volumeHealth': [{'name': 'log', 'healthConditions': [{'status': '%s', 'reason': 'X'}]}]}",
+        status);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void aReplicaWithAnUnboundPvcIsNoCopyEvenIfHeartbeatsAreWaived() {
+    shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data", "log");
+    shop.monitor.stop();
+    fixture.policy = POLICY.allowingMissingHeartbeat();
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.set(CLAIMS, "log-db-1", "/status", "{'phase': 'Pending'}");
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "in pod db-1");
+  }
+
+  @Test
+  void noOptionWaivesAnUnreadyReplicaOrABudget() {
+    failDatabase("StatefulSet", /* replicas= */ 3);
+    fixture.policy =
+        POLICY
+            .allowingOnlyCopy()
+            .allowingMissingHeartbeat()
+            .allowingForbiddenCsiNodes()
+            .withCopies(pod -> pod.name().equals("db-1"));
+    fixture.pollAndExpect(Reason.SAFE);
+    shop.setPodStatus("db-2", "Running");
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "db-2 is not Ready");
+    shop.setPodStatus("db-2", "Running", "Ready");
+    putBudget("db", "'selector': {}", "'observedGeneration': 2");
+    fixture.pollAndExpect(Reason.DISRUPTION_BUDGET);
+  }
+
+  @Test
+  void noOtherOptionAllowsTheOnlyCopyOrForbiddenCsiNodes() {
+    failDatabase("StatefulSet", /* replicas= */ 2);
+    fixture.policy =
+        POLICY.allowingMissingHeartbeat().allowingForbiddenCsiNodes().withCopies(pod -> false);
+    fixture.pollAndExpect(Reason.ONLY_COPY);
+    fixture.policy = POLICY.allowingMissingHeartbeat().allowingOnlyCopy().withCopies(pod -> true);
+    shop.forbidden.add(CSI_NODES);
+    fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "allowingForbiddenCsiNodes");
+  }
+
+  @Test
+  void aDegradedReplicaCountsAsWorkingUnlessThePolicyActsOnDegraded() {
+    shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data");
+    shop.set(
+        PODS,
+        "db-1",
+        "/status",
+        "{'volumeHealth': [{'name': 'data', 'healthConditions': [{'status': 'Degraded', 'reason': 'X'}]}]}");
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+    fixture.policy = ReplacementPolicy.after(Duration.ZERO, Set.of(INACCESSIBLE, DEGRADED));
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "Degraded");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "nothing, SAFE",
+    "degraded, ONLY_COPY",
+    "dataLoss, ONLY_COPY",
+    "briefRecovery, ONLY_COPY",
+    "longRecovery, SAFE",
+    "unready, ONLY_COPY",
+    "podHealth, ONLY_COPY",
+    "podAnnotation, ONLY_COPY"
+  })
+  void aReplicaMustBeOlderThanTheFirstSignOfTrouble(String sign, Reason reason) {
+    shop.withDatabase(DATABASE, /* replicas= */ 1, "data");
+    fixture.policy = OF_DATABASE.allowingOnlyCopy();
+    switch (sign) {
+      case "degraded" -> shop.storeHealthAndPoll(DATA, DEGRADED);
+      case "dataLoss" -> shop.storeHealthAndPoll(DATA, DATA_LOSS);
+      case "briefRecovery", "longRecovery" -> shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+      case "unready" ->
+          shop.set(
+              PODS,
+              "db-0",
+              "/status",
+              "{'conditions': [{'type': 'Ready', 'status': 'False', 'lastTransitionTime': '%s'}]}",
+              shop.now);
+      case "podHealth" ->
+          shop.set(
+              PODS,
+              "db-0",
+              "/status",
+              "{'volumeHealth': [{'name': 'data', 'lastTransitionTime': '%s', 'healthConditions': [{'status': 'Degraded', 'reason': 'X'}]}]}",
+              shop.now);
+      case "podAnnotation" -> annotatePodAsDegraded("db-0");
+      default -> {}
+    }
+    shop.pollAndPassMinutes(1);
+    shop.addReplica("db-1", DATABASE, "data");
+    if (sign.endsWith("Recovery")) {
+      shop.recoverAndPoll(DATA);
+      // The next failure begins a minute later. A recovery counts if it lasts ten minutes.
+      shop.pollAndPassMinutes(sign.equals("briefRecovery") ? 8 : 9);
+    }
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(reason);
+    fixture.policy = fixture.policy.withCopies(pod -> true);
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, SAFE", "1, ONLY_COPY"})
+  void aReplicaIsTooNewOneSecondAfterAnyPodOfThePvcTurnedUnready(int seconds, Reason reason) {
+    Instant unreadySince = shop.now.minusSeconds(seconds);
+    failDatabase("Database", /* replicas= */ 2);
+    shop.putPod("twin", DATABASE, DATA);
+    shop.set(
+        PODS,
+        "twin",
+        "/status",
+        "{'conditions': [{'type': 'Ready', 'status': 'False', 'lastTransitionTime': '%s'}]}",
+        unreadySince);
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void anOldReplicaThatIsBrokenDoesNotMakeANewOneCount() {
+    failDatabase("Database", /* replicas= */ 2);
+    shop.terminate(CLAIMS, "data-db-1");
+    shop.addReplica("db-2", DATABASE, "data");
+    fixture.pollAndExpect(Reason.ONLY_COPY, "withCopies");
+  }
+
+  @Test
+  void withCopiesDecidesWhichReplicasHaveTheData() {
+    failDatabase("Database", /* replicas= */ 3);
+    shop.terminate(CLAIMS, "data-db-2");
+    fixture.policy = OF_DATABASE.withCopies(pod -> pod.name().equals("db-1"));
+    fixture.pollAndExpect(Reason.SAFE);
+    fixture.policy = OF_DATABASE.withCopies(pod -> pod.name().equals("db-2")).allowingOnlyCopy();
+    fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "in pod db-2");
+    fixture.policy = POLICY.withCopies(pod -> false).withReplicaOwners("Database"::equals);
+    fixture.pollAndExpect(Reason.ONLY_COPY);
+    fixture.policy =
+        POLICY.withCopies(pod -> false).allowingOnlyCopy().withReplicaOwners("Database"::equals);
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void theCopiesPredicateIsCalledOnceAndWithoutTheLockOfTheView() {
+    failDatabase("Database", /* replicas= */ 2);
+    var heldLock = new ArrayList<Boolean>();
+    fixture.policy = OF_DATABASE.withCopies(pod -> heldLock.add(Thread.holdsLock(shop.view)));
+    fixture.pollAndExpect(Reason.SAFE);
+    assertThat(heldLock).containsExactly(false);
+  }
+
+  @Test
+  void onlyTheVolumeOfTheSameNameIsACopy() {
+    shop.withDatabase(DATABASE, /* replicas= */ 1, "data", "log");
+    shop.addReplica("db-1", DATABASE, "log");
+    fixture.policy = OF_DATABASE;
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.ONLY_COPY);
+  }
+
+  @Test
+  void theCopyMayBeAnyVolumeOfItsPodAndHaveAnyPvcName() {
+    shop.withDatabase(DATABASE, /* replicas= */ 1, "log", "data");
+    shop.addReplica("other", DATABASE, "log", "scratch", "data");
+    fixture.policy = OF_DATABASE;
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @Test
+  void theOtherVolumesOfAReplicaMayBeNewAndUnmonitored() {
+    shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data", "log");
+    fixture.failVolumeForTenMinutes();
+    shop.addClaim("shop", "log-db-1", "nfs");
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"disk, REPLICA_UNAVAILABLE", "nfs, SAFE"})
+  void aFaultOfAReplicasNodeCountsForTheDriverOfItsVolume(String driver, Reason reason) {
+    failDatabase("StatefulSet", /* replicas= */ 2);
+    shop.failNode("node-of-db-1", driver);
+    fixture.pollAndExpect(reason);
+  }
+
+  @Test
+  void anInlineVolumeOfTheSameNameIsNoCopy() {
+    failDatabase("Database", /* replicas= */ 2);
+    shop.set(PODS, "db-1", "/spec", "{'volumes': [{'name': 'data', 'csi': {'driver': 'disk'}}]}");
+    fixture.pollAndExpect(Reason.ONLY_COPY);
+  }
+
+  @Test
+  void aCompletedPodDoesNotCountAsAnUnavailableReplica() {
+    failDatabase("Database", /* replicas= */ 3);
+    shop.setPodStatus("db-2", "Succeeded");
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'conditions': [{'type': 'Ready', 'status': 'True', 'lastTransitionTime': '%s'}]}",
+        "{'volumeHealth': [{'name': 'data', 'lastTransitionTime': '%s'}]}",
+        "{'volumeHealth': [{'name': 'data', 'healthConditions': [{'status': 'Degraded', 'reason': 'X'}]}]}"
+      })
+  void aRecoveryOrAFaultWithoutATimeIsNoEarlierSignOfTrouble(String status) {
+    failDatabase("Database", /* replicas= */ 2);
+    shop.set(PODS, "db-0", "/status", status, shop.now.minusSeconds(3600));
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+
+  // PodDisruptionBudgets
+
+  /** {@code EvictionRuleRealTest} has a real API server confirm these rules. */
+  @ParameterizedTest
+  @CsvSource({
+    // phase, condition, unhealthyPolicy, observedGeneration, healthy, desired, allowed, isEvicted
+    "Running, Ready, '', 2, 3, 2, 1, true",
+    "Running, Ready, '', 1, 3, 2, 1, false",
+    "Running, Ready, AlwaysAllow, 2, 2, 2, 0, false",
+    "Running, Other, '', 1, 2, 2, 0, true",
+    "Running, Other, '', 2, 1, 2, 0, false",
+    "Running, Other, '', 2, 0, 0, 0, false",
+    "Running, Other, '', 2, 1, 0, 1, true",
+    "Running, Other, AlwaysAllow, 1, 0, 2, 0, true",
+    "Pending, Other, '', 1, 0, 2, 0, true",
+    "Failed, Other, '', 1, 0, 2, 0, true"
+  })
+  void aBudgetIsReadAsTheApiServerDoes(
+      String phase,
+      String condition,
+      String unhealthyPolicy,
+      int observedGeneration,
+      int healthy,
+      int desired,
+      int allowed,
+      boolean isEvicted) {
+    failDatabase("StatefulSet", /* replicas= */ 2);
+    shop.setPodStatus("db-0", phase, condition);
+    putBudget(
+        "db",
+        "'selector': {}, 'unhealthyPodEvictionPolicy': '%s'".formatted(unhealthyPolicy),
+        "'observedGeneration': %s, 'currentHealthy': %s, 'desiredHealthy': %s, 'disruptionsAllowed': %s"
+            .formatted(observedGeneration, healthy, desired, allowed));
+    fixture.pollAndExpect(isEvicted ? Reason.SAFE : Reason.DISRUPTION_BUDGET);
+  }
+
+  @Test
+  void evictionsNeedOneBudgetThatCoversThemAll() {
+    failDatabase("Database", /* replicas= */ 2);
+    String allowsOne = "'observedGeneration': 2, 'disruptionsAllowed': 1";
+    putBudget("db", "'selector': {}", allowsOne);
+    shop.putPod("twin", DATABASE, DATA);
+    fixture.pollAndExpect(Reason.DISRUPTION_BUDGET, "does not allow");
+    shop.terminate(PODS, "twin");
+    fixture.pollAndExpect(Reason.SAFE);
+    List<String> unconfirmed =
+        IntStream.rangeClosed(0, MAX_DISRUPTED_PODS).mapToObj("'p%s': ''"::formatted).toList();
+    putBudget(
+        "db",
+        "'selector': {}",
+        allowsOne + ", 'disruptedPods': {" + String.join(",", unconfirmed) + "}");
+    fixture.pollAndExpect(Reason.DISRUPTION_BUDGET, "no current status");
+    putBudget("all", "'selector': {}", allowsOne);
+    fixture.pollAndExpect(Reason.DISRUPTION_BUDGET, "[all, db]", "Keep only one");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "null | false",
+        "{'matchLabels': {'app': 'db'}} | true",
+        "{'matchLabels': {'app': 'web'}} | false",
+        "{'matchExpressions': [{'key': 'app', 'operator': 'In', 'values': ['x', 'db']}]} | true",
+        "{'matchExpressions': [{'key': 'app', 'operator': 'In', 'values': ['x']}]} | false",
+        "{'matchExpressions': [{'key': 'app', 'operator': 'NotIn', 'values': ['x']}]} | true",
+        "{'matchExpressions': [{'key': 'app', 'operator': 'NotIn', 'values': ['db']}]} | false",
+        "{'matchExpressions': [{'key': 'app', 'operator': 'Exists'}]} | true",
+        "{'matchExpressions': [{'key': 'x', 'operator': 'Exists'}]} | false",
+        "{'matchExpressions': [{'key': 'x', 'operator': 'DoesNotExist'}]} | true",
+        "{'matchExpressions': [{'key': 'app', 'operator': 'DoesNotExist'}]} | false",
+        "{'matchExpressions': [{'key': 'app', 'operator': 'Future'}]} | true"
+      })
+  void aBudgetAppliesIfItSelectsThePod(String selector, boolean applies) {
+    failDatabase("StatefulSet", /* replicas= */ 2);
+    putBudget("db", "'selector': " + selector, "'observedGeneration': 2");
+    fixture.pollAndExpect(applies ? Reason.DISRUPTION_BUDGET : Reason.SAFE);
+  }
+
+  @Test
+  void aBudgetMayHaveAsManyUnconfirmedEvictionsAsTheApiServerAllows() {
+    failDatabase("StatefulSet", /* replicas= */ 2);
+    putBudget("db", "'selector': {}", "'observedGeneration': 2, 'disruptionsAllowed': 1");
+    ObjectNode unconfirmed = shop.get(DISRUPTION_BUDGETS, "db").withObject("/status/disruptedPods");
+    IntStream.range(0, MAX_DISRUPTED_PODS).forEach(i -> unconfirmed.put("p" + i, ""));
+    fixture.pollAndExpect(Reason.SAFE);
+  }
+}

@@ -1,0 +1,323 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
+import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.DATA;
+import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.LOG;
+import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.model.VolumeHealthStatusType;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.RequestSender;
+import io.github.csihealth.reconcile.acting.ReplacementEngineFixture.Stage;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When the engine evicts the pods of a deleted PVC, and how often. */
+class ReplacementEvictionTest {
+
+  @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
+  private final Shop shop = fixture.shop;
+  private final FakeShopApiServer api = fixture.api;
+
+  @Test
+  void evictionsEndIfEachPodHasASuccessorWithANode() {
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    for (int i = 0; i < 3; i++) {
+      fixture.step(Kind.EVICTING_POD);
+      shop.putPod("next-" + i, STATEFUL_SET, DATA);
+    }
+    fixture.step(DATA, Kind.BLOCKED, Reason.STALLED, "nodeName");
+
+    shop.remove(PODS, "next-2");
+    fixture.step(Kind.CREATING_CLAIM);
+  }
+
+  @Test
+  void aSharedVolumeGetsOnlyTwoMoreEvictionsThanItHadPods() {
+    shop.putPod("reader", STATEFUL_SET, DATA);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    for (int i = 0; i < 4; i++) {
+      fixture.step(Kind.EVICTING_POD);
+      shop.putPod("next-" + i, STATEFUL_SET, DATA);
+    }
+    fixture.step(DATA, Kind.BLOCKED, Reason.STALLED, "nodeName");
+  }
+
+  @Test
+  void aRejectedEvictionIsRetriedWithoutALimit() {
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    api.evictionStatus = 429;
+    for (int i = 0; i < 5; i++) {
+      fixture.step(DATA, Kind.BLOCKED, Reason.DISRUPTION_BUDGET, "is retried");
+    }
+    api.evictionStatus = 201;
+    fixture.step(Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"db-0", "reader"})
+  void eachTerminatingPodIsCheckedForALostNode(String lost) {
+    api.podsEnd = false;
+    shop.putPod("reader", STATEFUL_SET, DATA);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.terminate(PODS, lost);
+    shop.passSeconds(
+        30 + 120 + 1); // The grace period, and the kubelet's time to clean up, are over.
+    fixture.step(Kind.EVICTING_POD);
+    fixture.step(DATA, Kind.BLOCKED, Reason.REPLICA_UNAVAILABLE, "node-of-" + lost);
+  }
+
+  @Test
+  void allPodsOfASharedVolumeAreEvicted() {
+    IntStream.range(0, 9).forEach(i -> shop.putPod("web-" + i, STATEFUL_SET, DATA));
+    fixture.runUntil(Stage.CLAIM_DELETED);
+    IntStream.range(0, 10).forEach(pod -> fixture.step(Kind.EVICTING_POD));
+    fixture.step(Kind.CREATING_CLAIM);
+  }
+
+  @Test
+  void theFailedVolumesOfAPodAreReplacedWithOneEviction() {
+    fixture.failLocalVolumes(DATA, LOG);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    fixture.step(DATA, Kind.IN_PROGRESS, Reason.SAFE, "replacement of PVC " + LOG);
+    fixture.step(LOG, Kind.RETAINING_VOLUME);
+    fixture.step(Kind.IN_PROGRESS);
+    fixture.step(LOG, Kind.DELETING_CLAIM);
+    fixture.step(Kind.EVICTING_POD, Kind.CREATING_CLAIM);
+    fixture.step(LOG, Kind.CREATING_CLAIM);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"INACCESSIBLE", "DATA_LOSS", "DEGRADED"})
+  void anEvictionWaitsForEachLocalVolumeWithTheSameStatus(VolumeHealthStatusType status) {
+    shop.addReplica("db-0", STATEFUL_SET, "cache");
+    shop.putPod("db-0", STATEFUL_SET, DATA, LOG, "cache-db-0");
+    fixture.failLocalVolumes(DATA, "cache-db-0");
+    shop.storeHealthAndPoll(DATA, status);
+    shop.storeHealthAndPoll("cache-db-0", status);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    fixture.step(DATA, Kind.IN_PROGRESS, Reason.SAFE, "replacement of PVC cache-db-0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {DATA, LOG})
+  void anEvictionWaitsForALocalVolumeEvenIfOnlyOneIsAlsoDegraded(String degraded) {
+    fixture.failLocalVolumes(DATA, LOG);
+    shop.storeHealthAndPoll(degraded, DEGRADED, INACCESSIBLE);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.IN_PROGRESS);
+  }
+
+  @Test
+  void onlyTheFirstEvictionWaitsForAnotherVolumeOfThePod() {
+    shop.putPod("reader", STATEFUL_SET, DATA, LOG);
+    fixture.failLocalVolumes(DATA, LOG);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.passSeconds(600);
+    fixture.step(Kind.EVICTING_POD, Kind.EVICTING_POD);
+  }
+
+  @Test
+  void anEvictionWaitsForAVolumeOfThePodWhoseReplacementHasBegun() {
+    fixture.step(LOG, Kind.RETAINING_VOLUME);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.IN_PROGRESS);
+  }
+
+  @Test
+  void anEvictionWaitsAtMostTenMinutesForAnotherVolumeOfThePod() {
+    fixture.failLocalVolumes(DATA, LOG);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.passSeconds(599);
+    fixture.step(Kind.IN_PROGRESS);
+    shop.passSeconds(1);
+    fixture.step(Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"healthy", "degraded", "not local", "ephemeral", "shared"})
+  void anEvictionDoesNotWaitForAVolumeThatIsNotReplacedWithIt(String what) {
+    fixture.failLocalVolumes(DATA, LOG);
+    switch (what) {
+      case "healthy" -> shop.recoverAndPoll(LOG);
+      case "degraded" -> shop.storeHealthAndPoll(LOG, DEGRADED);
+      case "not local" -> shop.unpin(LOG);
+      case "ephemeral" -> shop.makeEphemeral(LOG);
+      case "shared" -> shop.putPod("reader", STATEFUL_SET, LOG);
+      default -> throw new AssertionError(what);
+    }
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+  }
+
+  @Test
+  void anotherVolumeOfThePodMustStillBeRetainedAtTheEviction() {
+    fixture.step(LOG, Kind.RETAINING_VOLUME);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    fixture.step(LOG, Kind.DELETING_CLAIM);
+    shop.set(VOLUMES, shop.volumeOf(LOG), "/spec", "{'persistentVolumeReclaimPolicy': 'Delete'}");
+    fixture.step(DATA, Kind.BLOCKED, Reason.NOT_REVERSIBLE, LOG);
+  }
+
+  @Test
+  void deletionOfAnotherPvcByAUserBlocksTheEvictionEvenIfItsReplacementHadBegun() {
+    fixture.step(LOG, Kind.RETAINING_VOLUME);
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.terminate(CLAIMS, LOG);
+    fixture.step(DATA, Kind.BLOCKED, Reason.NOT_REVERSIBLE, LOG);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NOT_BEGUN, WAITING", "VOLUME_RETAINED, ABANDONED", "CLAIM_DELETED, BLOCKED"})
+  void deletionOfAnotherPvcOfThePodPreventsTheEviction(Stage stage, Kind kind) {
+    fixture.runUntil(stage);
+    shop.terminate(CLAIMS, "log-db-0");
+    fixture.step(DATA, kind, Reason.NOT_REVERSIBLE, "log-db-0");
+    fixture.reconcileTimes(5, DATA, api);
+    assertThat(api.writes).doesNotContain("EVICT db-0");
+  }
+
+  @Test
+  void eachOtherPvcOfThePodIsCheckedForADeletion() {
+    shop.addClaim("shop", "cache-db-0");
+    shop.putPod("db-0", STATEFUL_SET, DATA, "log-db-0", "cache-db-0");
+    shop.terminate(CLAIMS, "cache-db-0");
+    fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "cache-db-0");
+  }
+
+  @Test
+  void theOtherPvcsOfEachPodAreCheckedForADeletion() {
+    shop.addClaim("shop", "cache");
+    shop.putPod("reader", STATEFUL_SET, DATA, "cache");
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+    shop.putPod("db-0", STATEFUL_SET, DATA);
+    shop.terminate(CLAIMS, "cache");
+    fixture.step(DATA, Kind.BLOCKED, Reason.NOT_REVERSIBLE, "its PVC cache");
+  }
+
+  @Test
+  void aDeletedPvcOfThePodWhosePvIsGonePreventsTheEviction() {
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    shop.terminate(CLAIMS, "log-db-0");
+    shop.remove(VOLUMES, shop.volumeOf("log-db-0"));
+    fixture.step(DATA, Kind.BLOCKED, Reason.NOT_REVERSIBLE, "log-db-0");
+  }
+
+  @Test
+  void aPodThatHasEndedStillHoldsThePvcAndIsEvicted() {
+    shop.putPod("backup", Shop.NO_OWNER, DATA);
+    shop.setPodStatus("backup", "Succeeded");
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.EVICTING_POD);
+    assertThat(api.writes).contains("EVICT backup", "EVICT db-0");
+  }
+
+  @Test
+  void anEvictionThatCannotBeCountedIsNotReportedAsRejected() {
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    fixture.stepThrough(
+        fixture.responding("PUT", FakeShopApiServer.status(403)), Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NOT_BEGUN, WAITING", "VOLUME_RETAINED, ABANDONED", "CLAIM_DELETED, BLOCKED"})
+  void aRejectedEvictionStopsTheReplacement(Stage stage, Kind kind) {
+    fixture.runUntil(stage);
+    api.evictionStatus = 409;
+    fixture.step(Kind.FAILED);
+    api.evictionStatus = 0; // No response.
+    fixture.step(Kind.FAILED);
+    api.evictionStatus = 429;
+    fixture.step(DATA, kind, Reason.DISRUPTION_BUDGET, "429");
+  }
+
+  @Test
+  void eachPodOfThePvcMustPassTheDryRun() {
+    shop.putPod("reader", STATEFUL_SET, DATA);
+    for (String pod : List.of("db-0", "reader")) {
+      RequestSender budget =
+          request ->
+              request.path().contains(pod + "/eviction")
+                  ? FakeShopApiServer.status(429)
+                  : api.send(request);
+      assertThat(fixture.reconcile(budget).reason()).as(pod).isEqualTo(Reason.DISRUPTION_BUDGET);
+    }
+    assertThat(api.writes).isEmpty();
+  }
+
+  @Test
+  void anEvictionNamesThePodsUidAndKeepsItsGracePeriod() {
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    String uid = shop.get(PODS, "db-0").at("/metadata/uid").asText();
+    var options = new ArrayList<JsonNode>();
+    fixture.reconcile(
+        request -> {
+          if (request.path().endsWith("/eviction")) {
+            options.add(Shop.json(request.body()).path("deleteOptions"));
+          }
+          return api.send(request);
+        });
+    assertThat(options).containsExactly(Shop.json("{'preconditions': {'uid': '%s'}}", uid));
+  }
+
+  @Test
+  void aPodOnALostNodeIsWaitedForAndAnUnscheduledOneIsLeftAlone() {
+    api.podsEnd = false;
+    shop.putPod("next", STATEFUL_SET, DATA);
+    shop.get(PODS, "next").withObject("/spec").remove("nodeName");
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+    fixture.step(DATA, Kind.IN_PROGRESS, Reason.SAFE, "pod db-0 to terminate");
+    shop.passSeconds(30 + 120); // The grace period, and the kubelet's time to clean up.
+    fixture.step(Kind.IN_PROGRESS);
+    shop.passSeconds(1);
+    fixture.step(
+        DATA, Kind.BLOCKED, Reason.REPLICA_UNAVAILABLE, "node.kubernetes.io/out-of-service");
+    api.podsEnd = true;
+    fixture.step(Kind.CREATING_CLAIM, Kind.REPLACED);
+    fixture.assertReplacedOnce();
+  }
+
+  @Test
+  void aPodThatGotTheNewPvcDuringAStepIsNotEvicted() {
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    RequestSender overtaken =
+        request -> {
+          if (request.path().contains("/pods?")) {
+            shop.addClaim("shop", DATA);
+          }
+          return api.send(request);
+        };
+    fixture.stepThrough(overtaken, Kind.IN_PROGRESS);
+    assertThat(api.writes).doesNotContain("EVICT db-0");
+  }
+
+  @Test
+  void anInlineVolumeOfThePodIsNotReadAsAPvc() {
+    shop.set(
+        PODS,
+        "db-0",
+        "/spec",
+        "{'nodeName': 'n', 'volumes': [{'name': 'data', 'persistentVolumeClaim': {'claimName': '%s'}}, {'name': 'keys', 'csi': {'driver': 'vault'}}]}",
+        DATA);
+    RequestSender strict =
+        request -> request.path().endsWith("/") ? FakeShopApiServer.status(400) : api.send(request);
+    fixture.stepThrough(strict, Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void aPodThatIsAlreadyGoneDoesNotCountAsARejectedEviction() {
+    api.evictionStatus = 404;
+    fixture.step(Kind.FAILED);
+  }
+}

@@ -1,0 +1,238 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
+import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.DATA;
+import static io.github.csihealth.reconcile.fixtures.Shop.DATABASE;
+import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementEngine;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.RequestSender;
+import io.github.csihealth.reconcile.acting.ReplacementEngineFixture.Stage;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which replacements take turns, and which may run concurrently. */
+class ReplacementOrderTest {
+
+  @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
+  private final Shop shop = fixture.shop;
+  private final FakeShopApiServer api = fixture.api;
+
+  /** Records replacements of data-db-0 and data-db-1, so that neither sees the other first. */
+  private void beginBothReplacements() {
+    fixture.reconcile(
+        fixture.runningBefore("PUT", () -> fixture.step("data-db-1", Kind.RETAINING_VOLUME)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.github.csihealth.reconcile.acting.ReplacementEngineTest#requests")
+  @Tag("exhaustive")
+  void onlyOneOfTwoReplicasIsReplacedHoweverTheirRequestsInterleave(int requestNumber) {
+    for (List<String> claims : List.of(List.of(DATA, "data-db-1"), List.of("data-db-1", DATA))) {
+      for (int steps = 1; steps <= 3; steps++) {
+        var cluster = new ReplacementEngineFixture();
+        int overtaking = steps;
+        RequestSender first =
+            cluster.runningBeforeRequest(
+                requestNumber,
+                () -> cluster.reconcileTimes(overtaking, claims.get(1), cluster.api));
+        for (int i = 0; i < 10; i++) {
+          cluster.reconcile(claims.get(0), first);
+          if (i >= 5) { // The second replica goes on only after the first has had five steps.
+            cluster.reconcile(claims.get(1), cluster.api);
+          }
+        }
+        assertThat(cluster.api.writes).filteredOn(write -> write.startsWith("DELETE")).hasSize(1);
+        assertThat(cluster.api.writes).anyMatch(write -> write.startsWith("POST"));
+        cluster.assertNothingIsDestroyed();
+      }
+    }
+  }
+
+  @Test
+  void theLaterOfTwoConcurrentReplacementsIsAbandoned() {
+    beginBothReplacements();
+    fixture.step("data-db-1", Kind.ABANDONED, Reason.OTHER_REPLACEMENT, fixture.volume);
+    fixture.step(Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void theEarlierOfTwoConcurrentReplacementsProceedsWithoutWaitingForTheLater() {
+    beginBothReplacements();
+    fixture.step(Kind.DELETING_CLAIM);
+    fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, "is being replaced");
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      names = {"VOLUME_RETAINED", "CLAIM_DELETED", "POD_EVICTED", "CLAIM_CREATED", "REPLACED"})
+  void theNextReplicaWaitsAtEachStepOfAReplacementThatItsViewHasNotSeen(Stage stage) {
+    fixture.runUntil(stage);
+    fixture.engine = ReplacementEngine.on(new Shop().view);
+    fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, fixture.volume);
+  }
+
+  @Test
+  void aReplacementGivesWayToALaterOneThatAwaitsAReadyPod() {
+    fixture.step(Kind.RETAINING_VOLUME);
+    shop.setPodStatus("db-1", "Running");
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("data-db-1"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/awaiting-ready': 'true'}");
+    fixture.step(DATA, Kind.ABANDONED, Reason.OTHER_REPLACEMENT, "no Ready pod yet");
+  }
+
+  @Test
+  void theNextReplicaWaitsForAReadyPodButTheSamePodDoesNot() {
+    fixture.runUntilReplaced();
+    shop.putPod("db-0", STATEFUL_SET, DATA, "log-db-0");
+    shop.setPodStatus("db-0", "Running");
+    fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, "no Ready pod yet");
+    fixture.declineEachStep();
+    fixture.step("log-db-0", Kind.DECLINED);
+    shop.setPodStatus("db-0", "Running", "Ready");
+    fixture.step("data-db-1", Kind.DECLINED);
+  }
+
+  @Test
+  void aTerminatingPodDoesNotCountAsReady() {
+    fixture.runUntilReplaced();
+    api.podsEnd = false;
+    shop.putPod("db-0", STATEFUL_SET, DATA);
+    shop.terminate(PODS, "db-0");
+    fixture.step(Kind.IN_PROGRESS);
+    fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, "no Ready pod yet");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"same, RETAINING_VOLUME", "one more, WAITING", "one less, WAITING", "none, WAITING"})
+  void twoPvcsAreReplacedTogetherOnlyIfTheyHaveTheSamePods(String pods, Kind kind) {
+    switch (pods) {
+      case "one more" -> shop.putPod("reader", STATEFUL_SET, "log-db-0");
+      case "one less" -> shop.putPod("reader", STATEFUL_SET, DATA);
+      case "none" -> shop.remove(PODS, "db-0");
+      default -> {}
+    }
+    fixture.step(Kind.RETAINING_VOLUME);
+    fixture.step("log-db-0", kind);
+  }
+
+  @Test
+  void otherWorkloadsDoNotWaitUnlessTheirOwnerIsUnknown() {
+    shop.putPod("db-1", DATABASE, "data-db-1");
+    fixture.step(Kind.RETAINING_VOLUME);
+    fixture.step("log-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, fixture.volume);
+    fixture.step("data-db-1", Kind.RETAINING_VOLUME);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"VOLUME_RETAINED", "REPLACED"})
+  void anotherStatefulSetWaitsNeitherForTheDeletionNorForAReadyPod(Stage stage) {
+    shop.putPod("db-1", STATEFUL_SET.replace("'db'", "'cache'"), "data-db-1");
+    fixture.runUntil(stage);
+    fixture.step("data-db-1", Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void aPvcOfTwoWorkloadsTakesTurnsWithTheSecondToo() {
+    shop.putPod("reader", DATABASE, DATA);
+    shop.putPod("db-1", DATABASE, "data-db-1");
+    fixture.step(Kind.RETAINING_VOLUME);
+    fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, fixture.volume);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void oneAtATimeTakesTurnsWithOtherWorkloadsInBothDirections(boolean isForTheFirst) {
+    shop.putPod("db-1", DATABASE, "data-db-1");
+    ReplacementEngine plain = fixture.engine;
+    fixture.engine = isForTheFirst ? plain.oneAtATime() : plain;
+    fixture.step(Kind.RETAINING_VOLUME);
+    shop.passSeconds(3600);
+    fixture.engine = isForTheFirst ? plain : plain.oneAtATime();
+    fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, fixture.volume);
+  }
+
+  @Test
+  void oneAtATimeWaitsTenMinutesForAnotherNamespace() {
+    shop.addTenants(1);
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("t0"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/claim': '{}', 'csihealth.github.io/replaced-since': '%s'}",
+        shop.now);
+    fixture.declineEachStep();
+    fixture.step(Kind.DECLINED);
+    fixture.engine = fixture.engine.oneAtATime();
+    fixture.step(Kind.WAITING);
+    shop.passSeconds(599);
+    fixture.step(DATA, Kind.WAITING, Reason.OTHER_REPLACEMENT, shop.volumeOf("t0"));
+    shop.passSeconds(1);
+    fixture.step(Kind.DECLINED);
+  }
+
+  @Test
+  void aDeletionThatMayHaveBeenSentTakesPrecedenceOverAnEarlierRecord() {
+    beginBothReplacements();
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("data-db-1"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/deletion': 'requested-1'}");
+    fixture.step("data-db-1", Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void podsWithoutAnOwnerTakeTurnsWithEveryWorkload() {
+    shop.putPod("db-0", Shop.NO_OWNER, DATA);
+    fixture.step(Kind.RETAINING_VOLUME);
+    fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, fixture.volume);
+  }
+
+  @Test
+  void anEarlierReplacementIsAbandonedForADeletionThatMayHaveBeenSent() {
+    beginBothReplacements();
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("data-db-1"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/deletion': 'requested-1'}");
+    fixture.step(DATA, Kind.ABANDONED, Reason.OTHER_REPLACEMENT, "is being replaced");
+  }
+
+  @Test
+  void oneAtATimeDoesNotWaitForAReadyPodInAnotherNamespace() {
+    shop.addTenants(1);
+    shop.set(
+        VOLUMES,
+        shop.volumeOf("t0"),
+        "/metadata/annotations",
+        "{'csihealth.github.io/awaiting-ready': 'true', 'csihealth.github.io/replaced-since': '%s'}",
+        shop.now);
+    fixture.engine = fixture.engine.oneAtATime();
+    fixture.step(Kind.RETAINING_VOLUME);
+  }
+
+  @Test
+  void aReplacementThatTakesTurnsWithAllOthersRecordsNoWorkload() {
+    fixture.engine = fixture.engine.oneAtATime();
+    fixture.step(Kind.RETAINING_VOLUME);
+    assertThat(fixture.volumeMetadata().path("annotations").has("csihealth.github.io/workload"))
+        .isFalse();
+  }
+}

@@ -1,0 +1,23 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.csihealth.reconcile.ReplacementPolicy;
+import java.time.Duration;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ReplacementPolicyTest {
+  @Test
+  void aNegativeAgeIsRejected() {
+    assertThatThrownBy(() -> ReplacementPolicy.after(Duration.ofSeconds(-1), Set.of(INACCESSIBLE)))
+        .hasMessageContaining("minAge");
+  }
+
+  @Test
+  void aPolicyWithoutAStatusIsRejected() {
+    assertThatThrownBy(() -> ReplacementPolicy.after(Duration.ZERO, Set.of()))
+        .hasMessageContaining("at least one status");
+  }
+}

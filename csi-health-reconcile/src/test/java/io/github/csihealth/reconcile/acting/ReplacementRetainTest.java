@@ -1,0 +1,204 @@
+package io.github.csihealth.reconcile.acting;
+
+import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
+import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.DATA;
+import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.ReplacementEngine;
+import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.fixtures.Shop;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The old PV must stay Retain for a while before each step that could destroy it. */
+class ReplacementRetainTest {
+
+  @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
+  private final Shop shop = fixture.shop;
+  private final FakeShopApiServer api = fixture.api;
+
+  /** The hold is the shorter of the settle time and the failure's age, but 5 to 30 seconds. */
+  @ParameterizedTest
+  @CsvSource({
+    // settleSeconds, failureSeconds, holdSeconds
+    "600, 3600, 30",
+    "0, 3600, 5",
+    "12, 3600, 12",
+    "600, 0, 5",
+    "600, 20, 20",
+    "12, 20, 12",
+    "20, 12, 12"
+  })
+  void retainMustLastBeforeTheDeletion(int settleSeconds, int failureSeconds, int holdSeconds) {
+    shop.restartWithSettleTime(Duration.ofSeconds(settleSeconds));
+    fixture.engine = ReplacementEngine.on(shop.view);
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.passSeconds(failureSeconds);
+    assertThat(fixture.step(DATA, Kind.RETAINING_VOLUME).checkAgain())
+        .contains(Duration.ofSeconds(1));
+    shop.passSeconds(holdSeconds - 1);
+    assertThat(fixture.step(DATA, Kind.IN_PROGRESS).checkAgain()).contains(Duration.ofSeconds(1));
+    shop.passSeconds(1);
+    fixture.step(Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void retainMustLastAgainAfterItWasUndone(boolean isWatchCurrent) {
+    fixture.step(Kind.RETAINING_VOLUME);
+    shop.passSeconds(3);
+    fixture.setReclaimPolicy("Delete");
+    fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+    shop.passSeconds(60);
+    shop.isWatching = isWatchCurrent;
+    fixture.setReclaimPolicy("Retain");
+    fixture.step(DATA, Kind.IN_PROGRESS, Reason.SAFE, "stays Retain");
+    shop.view.observe(VOLUMES, shop.get(VOLUMES, fixture.volume), shop.now);
+    shop.passSeconds(29);
+    fixture.step(Kind.IN_PROGRESS);
+    shop.passSeconds(1);
+    fixture.step(Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void retainMustLastAgainInTheSecondReplacementOfAPvc() {
+    fixture.runUntilReplaced();
+    fixture.failNewClaim();
+    fixture.step(Kind.RETAINING_VOLUME);
+    shop.passSeconds(30);
+    for (String policy : List.of("Delete", "Retain")) {
+      shop.set(
+          VOLUMES, shop.volumeOf(DATA), "/spec", "{'persistentVolumeReclaimPolicy': '%s'}", policy);
+    }
+    fixture.step(DATA, Kind.IN_PROGRESS, Reason.SAFE, "stays Retain");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void retainMustLastEvenIfTheViewHasNotSeenItSet(boolean restarts) {
+    shop.isWatching = false;
+    fixture.step(Kind.RETAINING_VOLUME);
+    shop.passSeconds(29);
+    if (restarts) {
+      fixture.restart();
+    }
+    fixture.step(Kind.IN_PROGRESS);
+    shop.passSeconds(1);
+    fixture.step(Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void retainMustLastAgainBeforeEachEviction() {
+    shop.putPod("reader", STATEFUL_SET, DATA);
+    fixture.step(Kind.RETAINING_VOLUME);
+    shop.passSeconds(30);
+    fixture.step(Kind.DELETING_CLAIM);
+    for (int i = 0; i < 2; i++) {
+      fixture.setReclaimPolicy("Delete");
+      fixture.step(Kind.RETAINING_VOLUME, Kind.IN_PROGRESS);
+      shop.passSeconds(29);
+      fixture.step(Kind.IN_PROGRESS);
+      shop.passSeconds(1);
+      fixture.step(Kind.EVICTING_POD);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Delete", "Recycle"})
+  void retainIsSetAgainWhileTheEvictedPodIsTerminating(String policy) {
+    api.podsEnd = false;
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+    fixture.setReclaimPolicy(policy);
+    fixture.step(DATA, Kind.RETAINING_VOLUME, Reason.NOT_REVERSIBLE, "set to Retain again");
+    assertThat(fixture.reclaimPolicy()).isEqualTo("Retain");
+  }
+
+  @Test
+  void noPodIsEvictedWhileAnotherControllerKeepsUndoingRetain() {
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    for (int i = 0; i < 29; i++) { // Until 20 seconds before the deadline of ten minutes.
+      shop.passSeconds(10);
+      fixture.setReclaimPolicy("Delete");
+      fixture.step(Kind.RETAINING_VOLUME);
+      shop.passSeconds(10);
+      fixture.step(Kind.IN_PROGRESS);
+    }
+    shop.passSeconds(20);
+    fixture.setReclaimPolicy("Delete");
+    assertThat(fixture.step(DATA, Kind.BLOCKED).message())
+        .contains("changed back", "Stop whatever does that")
+        .doesNotContain("remove the annotation");
+    shop.passSeconds(30);
+    fixture.step(Kind.EVICTING_POD);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"30, IN_PROGRESS", "31, DELETING_CLAIM"})
+  void retainMustLastIfTheClockOfTheRecordIsAtMostThirtySecondsAhead(int seconds, Kind kind) {
+    fixture.step(Kind.RETAINING_VOLUME);
+    shop.passSeconds(-seconds);
+    fixture.step(kind);
+  }
+
+  @Test
+  void aRecordFromAClockThatIsFarAheadDoesNotHoldUpTheDeletion() {
+    fixture.step(Kind.RETAINING_VOLUME);
+    shop.passSeconds(-3600);
+    fixture.step(Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void aStoppedClockSkipsTheWaitForRetain() {
+    fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+  }
+
+  @Test
+  void theReclaimPolicyRecycleDoesNotKeepTheVolumeEither() {
+    fixture.step(Kind.RETAINING_VOLUME);
+    fixture.setReclaimPolicy("Recycle");
+    fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+  }
+
+  @Test
+  void retainMustBeSeenStoredBeforeEachFinalStep() {
+    Consumer<ObjectNode> undo =
+        json -> json.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
+    api.volumeWebhook = undo;
+    fixture.step(Kind.RETAINING_VOLUME);
+    api.volumeWebhook = json -> {};
+    fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+    assertThat(fixture.volumeMetadata().path("labels")).isEmpty();
+    api.volumeWebhook = undo;
+    fixture.setReclaimPolicy("Retain");
+    fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+
+    api.volumeWebhook = json -> {};
+    fixture.setReclaimPolicy("Retain");
+    fixture.step(Kind.DELETING_CLAIM);
+    fixture.setReclaimPolicy("Delete");
+    api.volumeWebhook = undo;
+    fixture.step(Kind.RETAINING_VOLUME, Kind.RETAINING_VOLUME);
+    api.volumeWebhook = json -> {};
+    fixture.step(Kind.RETAINING_VOLUME, Kind.EVICTING_POD);
+  }
+
+  @Test
+  void nothingIsWrittenOrApprovedWhileTheReclaimPolicyIsChangedBack() {
+    fixture.step(Kind.RETAINING_VOLUME);
+    fixture.setReclaimPolicy("Delete");
+    api.writes.clear();
+    fixture.declineEachStep();
+    fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+    assertThat(api.writes).isEmpty();
+  }
+}
