@@ -8,9 +8,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Plan.Reason;
+import io.github.csihealth.reconcile.fixtures.FakeApiServer;
 import io.github.csihealth.reconcile.fixtures.Plans;
-import io.github.csihealth.reconcile.fixtures.SimulatedApi;
-import io.github.csihealth.reconcile.fixtures.SimulatedApi.SinglePvc;
+import io.github.csihealth.reconcile.fixtures.SinglePvc;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +26,7 @@ class ClientThatDropsHealthTest {
   private static final VolumeHealthStatus SLOW =
       new VolumeHealthStatus(degraded("Slow").conditions(), T0);
 
-  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(SimulatedApi.DRIVER);
+  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(FakeApiServer.DRIVER);
   private final SinglePvc pvc = new SinglePvc("u1");
 
   private Plan plan(String claim, VolumeHealthReport report, long seconds) {

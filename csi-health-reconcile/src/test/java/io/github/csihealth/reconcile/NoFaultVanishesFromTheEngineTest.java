@@ -1,12 +1,12 @@
 package io.github.csihealth.reconcile;
 
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.T0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.KubernetesVersion;
-import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatus;
@@ -14,10 +14,11 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Faults.Two;
+import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
 import io.github.csihealth.reconcile.fixtures.Conditions;
-import io.github.csihealth.reconcile.fixtures.ControllerRig;
-import io.github.csihealth.reconcile.fixtures.NodeRig;
-import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import io.github.csihealth.reconcile.fixtures.FakeApiServer;
+import io.github.csihealth.reconcile.fixtures.NodeControllerFixture;
+import io.github.csihealth.reconcile.fixtures.SinglePvc;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,6 @@ import net.jqwik.api.Provide;
  */
 class NoFaultVanishesFromTheEngineTest {
   private static final String SEED = "1432";
-  private static final Instant T0 = ControllerRig.T0;
 
   @Provide
   Arbitrary<Two<VolumeHealthCondition>> volume() {
@@ -76,8 +76,8 @@ class NoFaultVanishesFromTheEngineTest {
       @ForAll("volume") Two<VolumeHealthCondition> faults,
       @ForAll("places") HealthPlace place,
       @ForAll boolean isExplicit) {
-    var pvc = new SimulatedApi.SinglePvc("u1");
-    var writer = ClaimHealthWriter.forDriver(SimulatedApi.DRIVER);
+    var pvc = new SinglePvc("u1");
+    var writer = ClaimHealthWriter.forDriver(FakeApiServer.DRIVER);
     if (place == HealthPlace.ANNOTATION) {
       pvc.api.gateEnabled = false;
       writer = writer.withAnnotations();
@@ -104,29 +104,29 @@ class NoFaultVanishesFromTheEngineTest {
       @ForAll("volume") Two<VolumeHealthCondition> faults,
       @ForAll("places") HealthPlace place,
       @ForAll boolean restarts) {
-    var rig = new ControllerRig("data");
-    rig.api.gateEnabled = place != HealthPlace.ANNOTATION;
-    rig.options.annotations(true);
-    rig.restart();
+    var fixture = new ClaimControllerFixture("data");
+    fixture.api.gateEnabled = place != HealthPlace.ANNOTATION;
+    fixture.options.annotations(true);
+    fixture.restart();
     for (VolumeHealthReport report : volumeReports(faults)) {
-      rig.report("data", report);
-      rig.run(60);
+      fixture.report("data", report);
+      fixture.runSeconds(60);
       if (restarts) {
-        rig.restart();
+        fixture.restart();
       }
     }
-    Faults.assertWorstStay(faults.all(), rig.api.claim("data").healthIn(place).conditions());
+    Faults.assertWorstStay(faults.all(), fixture.api.claim("data").healthIn(place).conditions());
   }
 
   @Property(seed = SEED)
   void thePvcControllerLogsWhatAReportHasDropped(
       @ForAll("volume") Two<VolumeHealthCondition> faults) {
-    var rig = new ControllerRig("data");
-    rig.report("data", VolumeHealthReport.of(faults.all()));
-    rig.run(60);
+    var fixture = new ClaimControllerFixture("data");
+    fixture.report("data", VolumeHealthReport.of(faults.all()));
+    fixture.runSeconds(60);
 
-    Faults.assertWorstStay(faults.all(), rig.stored("data").conditions());
-    assertThat(rig.warnings.toString().contains("only the worst 16"))
+    Faults.assertWorstStay(faults.all(), fixture.stored("data").conditions());
+    assertThat(fixture.warnings.toString().contains("only the worst 16"))
         .isEqualTo(faults.all().size() > 16);
   }
 
@@ -136,15 +136,15 @@ class NoFaultVanishesFromTheEngineTest {
       @ForAll("places") HealthPlace place,
       @ForAll KubernetesVersion version,
       @ForAll boolean restarts) {
-    NodeRig rig = nodeRig(place, version);
+    NodeControllerFixture fixture = nodeFixture(place, version);
     for (VolumeHealthReport report : volumeReports(faults)) {
-      rig.report("web", "data", Map.of("driver", report));
-      rig.run(60);
+      fixture.report("web", "data", Map.of("driver", report));
+      fixture.runSeconds(60);
       if (restarts) {
-        rig.restart();
+        fixture.restart();
       }
     }
-    Faults.assertWorstStay(faults.all(), storedOnPod(rig, place));
+    Faults.assertWorstStay(faults.all(), fixture.stored("web", "data", place).conditions());
   }
 
   @Property(seed = SEED)
@@ -152,8 +152,8 @@ class NoFaultVanishesFromTheEngineTest {
       @ForAll("volume") Two<VolumeHealthCondition> faults,
       @ForAll("places") HealthPlace place,
       @ForAll KubernetesVersion version) {
-    NodeRig rig = nodeRig(place, version);
-    rig.report(
+    NodeControllerFixture fixture = nodeFixture(place, version);
+    fixture.report(
         "web",
         "data",
         Map.of(
@@ -161,28 +161,31 @@ class NoFaultVanishesFromTheEngineTest {
             VolumeHealthReport.of(faults.first()),
             "mount",
             VolumeHealthReport.of(faults.second())));
-    rig.run(60);
+    fixture.runSeconds(60);
 
-    List<VolumeHealthCondition> stored = storedOnPod(rig, place);
+    List<VolumeHealthCondition> stored = fixture.stored("web", "data", place).conditions();
     Faults.assertWorstStay(faults.all(), stored);
     List<VolumeHealthCondition> logged =
         faults.all().stream()
-            .filter(fault -> rig.warnings.toString().contains(Faults.label(fault)))
+            .filter(fault -> fixture.warnings.toString().contains(Faults.label(fault)))
             .toList();
     assertThat(logged).isEqualTo(Faults.lost(faults.all(), stored));
   }
 
   @Example
   void theNodeControllerLogsAStoredFaultThatItDrops() {
-    NodeRig rig = nodeRig(HealthPlace.STATUS, KubernetesVersion.V1_37);
-    rig.report("web", "data", Map.of("driver", Conditions.degraded("Stored")));
-    rig.run(60);
-    rig.restart();
+    NodeControllerFixture fixture = nodeFixture(HealthPlace.STATUS, KubernetesVersion.V1_37);
+    fixture.report("web", "data", Map.of("driver", Conditions.degraded("Stored")));
+    fixture.runSeconds(60);
+    fixture.restart();
 
     var sixteen = Conditions.degraded("ABCDEFGHIJKLMNOP".split(""));
-    rig.report("web", "data", Map.of("driver", VolumeHealthReport.UNKNOWN, "mount", sixteen));
+    fixture.report("web", "data", Map.of("driver", VolumeHealthReport.UNKNOWN, "mount", sixteen));
 
-    assertThat(rig.warnings).singleElement().asString().endsWith("not written: [Degraded/Stored]");
+    assertThat(fixture.warnings)
+        .singleElement()
+        .asString()
+        .endsWith("not written: [Degraded/Stored]");
   }
 
   @Property(seed = SEED)
@@ -190,15 +193,15 @@ class NoFaultVanishesFromTheEngineTest {
       @ForAll("storage") Two<StorageHealthCondition> faults,
       @ForAll KubernetesVersion version,
       @ForAll boolean restarts) {
-    NodeRig rig = nodeRig(HealthPlace.STATUS, version);
+    NodeControllerFixture fixture = nodeFixture(HealthPlace.STATUS, version);
     for (StorageHealthReport report : storageReports(faults)) {
-      rig.controller.reportStorage("disk", report, rig.now);
-      rig.run(60);
+      fixture.controller.reportStorage("disk", report, fixture.now);
+      fixture.runSeconds(60);
       if (restarts) {
-        rig.restart();
+        fixture.restart();
       }
     }
-    var node = CsiNode.parse(rig.api.nodeObjects.get(NodeRig.NODE).toString());
+    var node = CsiNode.parse(fixture.api.nodeObjects.get(NodeControllerFixture.NODE).toString());
     Faults.assertWorstStay(faults.all(), node.storageHealthOf("disk").conditions());
   }
 
@@ -218,23 +221,16 @@ class NoFaultVanishesFromTheEngineTest {
     return List.of(StorageHealthReport.of(faults.first()), partial, unknown);
   }
 
-  private static NodeRig nodeRig(HealthPlace place, KubernetesVersion version) {
-    var rig = new NodeRig();
+  private static NodeControllerFixture nodeFixture(HealthPlace place, KubernetesVersion version) {
+    var fixture = new NodeControllerFixture();
     if (place == HealthPlace.STATUS) {
-      rig.options.status(version);
+      fixture.options.status(version);
     } else {
-      rig.options.annotations();
+      fixture.options.annotations();
     }
-    rig.createPod("web");
-    rig.api.createNodeObject(
-        NodeRig.NODE, "{'kind': 'CSINode', 'spec': {'drivers': [{'name': 'disk'}]}}");
-    rig.restart();
-    return rig;
-  }
-
-  private static List<VolumeHealthCondition> storedOnPod(NodeRig rig, HealthPlace place) {
-    Pod pod = rig.pod("web");
-    var health = place == HealthPlace.STATUS ? pod.volumeHealth() : pod.annotatedHealth();
-    return health.getOrDefault("data", VolumeHealthStatus.ABSENT).conditions();
+    fixture.createPod("web");
+    fixture.createCsiNode(NodeControllerFixture.NODE);
+    fixture.restart();
+    return fixture;
   }
 }

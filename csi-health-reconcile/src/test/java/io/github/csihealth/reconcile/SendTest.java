@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.Plan.Reason;
-import io.github.csihealth.reconcile.fixtures.SimulatedApi;
-import io.github.csihealth.reconcile.fixtures.SimulatedApi.SinglePvc;
+import io.github.csihealth.reconcile.fixtures.FakeApiServer;
+import io.github.csihealth.reconcile.fixtures.SinglePvc;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,7 +26,7 @@ class SendTest {
 
   private static final Instant T0 = Instant.parse("2026-01-01T00:00:00Z");
 
-  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(SimulatedApi.DRIVER);
+  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(FakeApiServer.DRIVER);
   private final SinglePvc pvc = new SinglePvc("u1");
 
   private Plan plan(VolumeHealthReport report, long seconds) {

@@ -25,6 +25,7 @@ import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.reconcile.ConditionAges;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
+import io.github.csihealth.reconcile.fixtures.FakeApiServer;
 import io.github.csihealth.reconcile.fixtures.Pvcs;
 import io.github.csihealth.reconcile.fixtures.Reachable;
 import java.time.Duration;
@@ -32,6 +33,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +48,7 @@ class ActionGuardTest {
   private static final int OVER_A_DAY = 2000;
   private static final int FAR_FUTURE = 9999;
   private static final int SETTLE_TIME = 10;
+  private static final int REMEMBERED_DELETIONS = 1000;
 
   private final ActionGuard guard = new ActionGuard();
 
@@ -730,14 +733,44 @@ class ActionGuardTest {
   }
 
   @Test
+  void theGuardForgetsAPvcThatIsReplacedUnderItsName() {
+    var api = new FakeApiServer();
+    api.create("data");
+    Claim old = api.claim("data");
+    guard.observe(old, at(0));
+    api.create("data");
+    guard.observeListed(api.claim("data"), at(0));
+    assertThat(guard.hasObserved(old)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("exhaustive")
+  void theGuardForgetsDeletedPvcsWhosePvsAreObservedLater(boolean isReleased) {
+    for (int i = 0; i < 3000; i++) {
+      Claim claim = failedSince("a" + i, 0);
+      PersistentVolume bound = volumeOf(claim);
+      guard.observe(claim, at(1));
+      guard.observe(bound);
+      guard.forget(claim, at(1));
+      guard.observe(
+          new PersistentVolume(
+              "pv", "a", "", claim.uid(), !isReleased, Set.of(), VolumeMode.FILESYSTEM));
+    }
+    assertThat(Reachable.strings(guard)).hasSizeLessThan(REMEMBERED_DELETIONS + 10);
+  }
+
+  @Test
   void theGuardRemembersABoundedNumberOfDeletionsAndNoDriverForThem() {
     var volume = volumeOf(healthy("b0"));
-    for (int i = 0; i < 1100; i++) { // The guard remembers 1000 deletions.
+    for (int i = 0; i < REMEMBERED_DELETIONS + 100; i++) {
       guard.forget(boundClaim("a" + i, VolumeHealthStatus.ABSENT), at(0));
     }
     guard.forget(healthy("b0"), at(0));
     guard.observe(volume);
-    assertThat(Reachable.strings(guard)).hasSizeLessThan(1010).doesNotContain("b");
+    assertThat(Reachable.strings(guard))
+        .hasSizeLessThan(REMEMBERED_DELETIONS + 10)
+        .doesNotContain("b");
   }
 
   @Test

@@ -4,12 +4,12 @@ import static io.github.csihealth.reconcile.Freshness.FRESH;
 import static io.github.csihealth.reconcile.Freshness.NO_HEARTBEAT;
 import static io.github.csihealth.reconcile.Freshness.STALE;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.Conditions.OFFLINE;
+import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
 import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.Conditions.reportOf;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.LEASES;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.LEASES;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.PATCHES;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.vsphere;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,8 +23,8 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
-import io.github.csihealth.reconcile.fixtures.ControllerRig;
-import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
+import io.github.csihealth.reconcile.fixtures.FakeApiServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,34 +37,34 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FreshnessTest {
-  private final ControllerRig rig = new ControllerRig("data", "other");
+  private final ClaimControllerFixture fixture = new ClaimControllerFixture("data", "other");
 
   @BeforeEach
   void makeBothPvcsFresh() {
-    startWithHeartbeat(rig);
-    confirmAFault(rig);
+    startWithHeartbeat(fixture);
+    confirmAFault(fixture);
   }
 
-  private static void startWithHeartbeat(ControllerRig rig) {
-    rig.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
-    rig.restart();
+  private static void startWithHeartbeat(ClaimControllerFixture fixture) {
+    fixture.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
+    fixture.restart();
   }
 
-  private static void confirmAFault(ControllerRig rig) {
-    rig.report("data", OFFLINE);
-    rig.controller.confirm(volume -> true, rig.now);
-    rig.run(10);
+  private static void confirmAFault(ClaimControllerFixture fixture) {
+    fixture.report("data", OFFLINE);
+    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.runSeconds(10);
   }
 
   private void assertOnlyDataIsStaleASecondLater() {
-    rig.run(1);
-    assertThat(rig.freshness("data")).isEqualTo(STALE);
-    assertThat(rig.freshness("other")).isEqualTo(FRESH);
+    fixture.runSeconds(1);
+    assertThat(fixture.freshness("data")).isEqualTo(STALE);
+    assertThat(fixture.freshness("other")).isEqualTo(FRESH);
   }
 
   @Test
   void aPvcIsFreshOnlyAfterAHeartbeatAndAPoll() {
-    var unstarted = new ControllerRig("data", "other");
+    var unstarted = new ClaimControllerFixture("data", "other");
     assertThat(unstarted.freshness("data")).isEqualTo(NO_HEARTBEAT);
     startWithHeartbeat(unstarted);
     assertThat(unstarted.freshness("data")).isEqualTo(STALE);
@@ -75,98 +75,98 @@ class FreshnessTest {
   /** A poll may take two intervals and a minute, which is 660 seconds. */
   @Test
   void aHungPollMakesHealthStale() {
-    rig.run(600);
-    assertThat(rig.freshness("data")).isEqualTo(FRESH);
-    rig.run(80);
-    assertThat(rig.freshness("data")).isEqualTo(STALE);
+    fixture.runSeconds(600);
+    assertThat(fixture.freshness("data")).isEqualTo(FRESH);
+    fixture.runSeconds(80);
+    assertThat(fixture.freshness("data")).isEqualTo(STALE);
   }
 
   @Test
   void aVolumeThatAPollDidNotConfirmIsStale() {
-    rig.controller.confirm("other"::equals, rig.now);
+    fixture.controller.confirm("other"::equals, fixture.now);
     assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aFailedCallMakesItsPvcStaleBeforeThePollEnds() {
-    rig.controller.reportFailure("data", rig.now);
+    fixture.controller.reportFailure("data", fixture.now);
     assertOnlyDataIsStaleASecondLater();
-    rig.controller.confirm(volume -> true, rig.now);
-    rig.run(10);
-    assertThat(rig.freshness("data")).isEqualTo(FRESH);
+    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.runSeconds(10);
+    assertThat(fixture.freshness("data")).isEqualTo(FRESH);
   }
 
   @Test
   void anUnknownReportMakesItsPvcStale() {
-    rig.report("data", UNRECOGNIZED);
+    fixture.report("data", UNRECOGNIZED);
     assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aRejectedRecoveryMakesItsPvcStale() {
-    rig.fail(PATCHES, SimulatedApi.status(422));
-    rig.report("data", HEALTHY);
+    fixture.respondTo(PATCHES, FakeApiServer.status(422));
+    fixture.report("data", HEALTHY);
     assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aDeselectedPvcIsStale() {
-    rig.controller.forgetClaim(rig.api.claim("data").uid());
+    fixture.controller.forgetClaim(fixture.api.claim("data").uid());
     assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aChangeThatTheControllerHasNotSeenMakesThePvcStale() {
-    rig.isWatching = false;
-    rig.api.stripHealth("data");
-    rig.run(60);
+    fixture.isWatching = false;
+    fixture.api.stripHealth("data");
+    fixture.runSeconds(60);
     assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aTenantCannotForgeAHeartbeat() {
-    rig.now = rig.now.plusSeconds(600);
-    ObjectNode forged = rig.api.lease.deepCopy();
+    fixture.now = fixture.now.plusSeconds(600);
+    ObjectNode forged = fixture.api.lease.deepCopy();
     forged.withObject("/metadata").put("namespace", "shop");
-    forged.withObject("/spec").put("renewTime", rig.now.toString());
+    forged.withObject("/spec").put("renewTime", fixture.now.toString());
     assertThat(freshnessTrusting(Set.of("shop"), forged)).isEqualTo(FRESH);
     for (Set<String> trusted : List.of(Set.of("storage"), Set.<String>of())) {
       assertThat(freshnessTrusting(trusted, forged)).isEqualTo(NO_HEARTBEAT);
-      assertThat(freshnessTrusting(trusted, forged, rig.api.lease)).isEqualTo(STALE);
+      assertThat(freshnessTrusting(trusted, forged, fixture.api.lease)).isEqualTo(STALE);
     }
   }
 
   private Freshness freshnessTrusting(Set<String> trusted, JsonNode... leases) {
     return Freshness.of(
-        rig.api.claim("data"),
-        rig.api.volume("data"),
+        fixture.api.claim("data"),
+        fixture.api.volume("data"),
         Heartbeat.parseList("{\"items\": " + List.of(leases) + "}"),
         trusted,
-        rig.now);
+        fixture.now);
   }
 
   @Test
   @Tag("exhaustive")
   void theSizeAndRateOfHeartbeatsAreBoundedForThousandsOfPvcs() {
-    rig.reportMany(3000, HEALTHY);
-    rig.run(10);
-    rig.sent.clear();
-    rig.run(60);
-    assertThat(rig.sent)
+    fixture.createAndReportMany(3000, HEALTHY);
+    fixture.runSeconds(10);
+    fixture.sent.clear();
+    fixture.runSeconds(60);
+    assertThat(fixture.sent)
         .as("one renewal in 20 seconds")
         .hasSize(3)
         .allMatch(sent -> sent.request().body().length() < 12_000);
-    assertThat(rig.freshness("data")).isEqualTo(FRESH);
-    assertThat(rig.freshness("many-7")).isEqualTo(STALE);
+    assertThat(fixture.freshness("data")).isEqualTo(FRESH);
+    assertThat(fixture.freshness("many-7")).isEqualTo(STALE);
   }
 
   @Test
   void missingRbacIsOnlyAWarning() {
-    rig.fail(LEASES, SimulatedApi.status(403));
-    rig.report("other", SLOW);
-    rig.run(300);
-    assertThat(rig.stored("other").conditions()).isEqualTo(SLOW.conditions());
-    assertThat(rig.warnings)
+    fixture.respondTo(LEASES, FakeApiServer.status(403));
+    fixture.report("other", SLOW);
+    fixture.runSeconds(300);
+    assertThat(fixture.stored("other").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.warnings)
         .singleElement()
         .asString()
         .contains("get, create and update on leases");
@@ -175,11 +175,12 @@ class FreshnessTest {
   @ParameterizedTest
   @ValueSource(strings = {"?", "A", "=", "====", "AA==AA", "AAAA===", "AA A", "AAA\u20ac", "AA-_"})
   void aDamagedHeartbeatMakesHealthStale(String filter) {
-    rig.api
+    fixture
+        .api
         .lease
         .withObject("/metadata/annotations")
         .put("csihealth.github.io/claims-except", filter);
-    assertThat(rig.freshness("data")).isEqualTo(STALE);
+    assertThat(fixture.freshness("data")).isEqualTo(STALE);
   }
 
   @Test
@@ -190,70 +191,75 @@ class FreshnessTest {
 
   @Test
   void absenceFromAListDoesNotConfirmAFault() {
-    rig.controller.report(Map.of(), rig.now);
-    rig.controller.confirm(volume -> true, rig.now);
+    fixture.controller.report(Map.of(), fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now);
     assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aPvcWithAnOutdatedUnknownIsStale() {
-    rig.fail(PATCHES, SimulatedApi.status(422));
-    rig.report("data", HEALTHY);
-    rig.api.patch(
+    fixture.respondTo(PATCHES, FakeApiServer.status(422));
+    fixture.report("data", HEALTHY);
+    fixture.api.patch(
         "data",
         "{'status': {'healthStatus': {'healthConditions': [{'status': 'Unknown', 'reason': 'New'}]}}}");
-    rig.run(30);
+    fixture.runSeconds(30);
     assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aPvcIsFreshOnlyWithTheHeartbeatOfItsDriverAndItsOwnPv() {
-    ObjectNode foreign = rig.api.lease.deepCopy();
+    ObjectNode foreign = fixture.api.lease.deepCopy();
     foreign.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
     assertThat(freshnessTrusting(Set.of("storage"), foreign)).isEqualTo(NO_HEARTBEAT);
-    assertThat(freshnessOf(rig.api.claim("data"), rig.api.volume("other"))).isEqualTo(STALE);
+    assertThat(freshnessOf(fixture.api.claim("data"), fixture.api.volume("other")))
+        .isEqualTo(STALE);
   }
 
   @Test
   void aPvcWithoutAVersionOrWithVsphereHealthIsNotCovered() {
-    ObjectNode json = rig.api.claims.get("data").deepCopy();
+    ObjectNode json = fixture.api.claims.get("data").deepCopy();
     json.withObject("/metadata").remove("resourceVersion");
     Claim ofVsphere = vsphere("a0", "inaccessible", /* since= */ 0);
     var volume =
         new PersistentVolume(
             "pv",
-            SimulatedApi.DRIVER,
+            FakeApiServer.DRIVER,
             "",
             "a0",
             /* isBound= */ true,
             Set.of(),
             VolumeMode.FILESYSTEM);
-    assertThat(freshnessOf(Claim.fromTree(json), rig.api.volume("data"))).isEqualTo(STALE);
+    assertThat(freshnessOf(Claim.fromTree(json), fixture.api.volume("data"))).isEqualTo(STALE);
     assertThat(freshnessOf(ofVsphere, volume)).isEqualTo(NO_HEARTBEAT);
   }
 
   @Test
   void aHeartbeatExpiresExactlyAMinuteAfterItsRenewal() {
-    Heartbeat heartbeat = Heartbeat.parseList(rig.api.lease.toString()).get(0);
-    rig.now = heartbeat.renewTime().plusMillis(59_999);
-    assertThat(rig.freshness("data")).isEqualTo(FRESH);
-    rig.now = heartbeat.renewTime().plusSeconds(60);
-    assertThat(rig.freshness("data")).isEqualTo(STALE);
+    Heartbeat heartbeat = Heartbeat.parseList(fixture.api.lease.toString()).get(0);
+    fixture.now = heartbeat.renewTime().plusMillis(59_999);
+    assertThat(fixture.freshness("data")).isEqualTo(FRESH);
+    fixture.now = heartbeat.renewTime().plusSeconds(60);
+    assertThat(fixture.freshness("data")).isEqualTo(STALE);
   }
 
   private Freshness freshnessOf(Claim claim, PersistentVolume volume) {
     return Freshness.of(
-        claim, volume, Heartbeat.parseList(rig.api.lease.toString()), Set.of("storage"), rig.now);
+        claim,
+        volume,
+        Heartbeat.parseList(fixture.api.lease.toString()),
+        Set.of("storage"),
+        fixture.now);
   }
 
   @Test
   void oneTrustedNamespaceIsEnoughToMakeAPvcFresh() {
-    ObjectNode expired = rig.api.lease.deepCopy();
+    ObjectNode expired = fixture.api.lease.deepCopy();
     expired.withObject("/metadata").put("namespace", "former");
-    rig.run(60);
-    assertThat(freshnessTrusting(Set.of("storage", "former"), expired, rig.api.lease))
+    fixture.runSeconds(60);
+    assertThat(freshnessTrusting(Set.of("storage", "former"), expired, fixture.api.lease))
         .isEqualTo(FRESH);
-    assertThat(freshnessTrusting(Set.of("storage", "former"), rig.api.lease, expired))
+    assertThat(freshnessTrusting(Set.of("storage", "former"), fixture.api.lease, expired))
         .isEqualTo(FRESH);
   }
 
@@ -268,40 +274,40 @@ class FreshnessTest {
   })
   void withAFailedCheckAPvcIsFreshUnlessItIsUnusableAndOnlyDegradedIsFound(
       VolumeHealthStatusType stored, VolumeHealthStatusType found, Freshness expected) {
-    rig.report("data", reportOf(stored));
-    rig.run(10);
-    rig.report("data", VolumeHealthReport.combine(List.of(reportOf(found), UNRECOGNIZED)));
-    rig.controller.confirm(volume -> true, rig.now);
-    rig.run(10);
-    assertThat(rig.freshness("data")).isEqualTo(expected);
+    fixture.report("data", reportOf(stored));
+    fixture.runSeconds(10);
+    fixture.report("data", VolumeHealthReport.combine(List.of(reportOf(found), UNRECOGNIZED)));
+    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.runSeconds(10);
+    assertThat(fixture.freshness("data")).isEqualTo(expected);
   }
 
   @Test
   void aFaultThatHasYetToBeWrittenMakesItsPvcStale() {
-    rig.fail(PATCHES, SimulatedApi.status(422));
-    rig.report("other", SLOW);
-    rig.run(1);
-    assertThat(rig.freshness("other")).isEqualTo(STALE);
+    fixture.respondTo(PATCHES, FakeApiServer.status(422));
+    fixture.report("other", SLOW);
+    fixture.runSeconds(1);
+    assertThat(fixture.freshness("other")).isEqualTo(STALE);
   }
 
   @Test
   void aPvcIsStaleUntilTheTimeOfARepeatedFailureIsWritten() {
-    rig.fail(PATCHES, SimulatedApi.status(422));
-    rig.report("data", HEALTHY);
-    rig.run(10);
-    rig.report("data", OFFLINE);
-    rig.controller.confirm(volume -> true, rig.now);
-    rig.run(10);
+    fixture.respondTo(PATCHES, FakeApiServer.status(422));
+    fixture.report("data", HEALTHY);
+    fixture.runSeconds(10);
+    fixture.report("data", OFFLINE);
+    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.runSeconds(10);
     assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aWriteThatTheWatchHasNotShownMakesNoOldCopyFresh() {
-    Claim old = rig.api.claim("data");
-    rig.isWatching = false;
-    rig.report("data", SLOW);
-    rig.controller.confirm(volume -> true, rig.now);
-    rig.run(10);
-    assertThat(freshnessOf(old, rig.api.volume("data"))).isEqualTo(STALE);
+    Claim old = fixture.api.claim("data");
+    fixture.isWatching = false;
+    fixture.report("data", SLOW);
+    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.runSeconds(10);
+    assertThat(freshnessOf(old, fixture.api.volume("data"))).isEqualTo(STALE);
   }
 }

@@ -9,9 +9,9 @@ import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
 import static io.github.csihealth.reconcile.acting.ReplacementDecisionFixture.DATA;
 import static io.github.csihealth.reconcile.acting.ReplacementDecisionFixture.POLICY;
 import static io.github.csihealth.reconcile.acting.ReplacementDecisionFixture.assertDecision;
+import static io.github.csihealth.reconcile.fixtures.Conditions.OFFLINE;
 import static io.github.csihealth.reconcile.fixtures.Conditions.reportOf;
 import static io.github.csihealth.reconcile.fixtures.Conditions.withFailedCheck;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
 import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -137,6 +137,7 @@ class ReplacementDecisionOutageTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
+        // key | operator | own | other | reason
         // key | operator | own | other | reason
         // key | operator | own | other | reason
         "kubernetes.io/hostname | In | 'a' | 'a' | SAFE",

@@ -1,13 +1,13 @@
 package io.github.csihealth.reconcile.controller;
 
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.fixtures.Conditions.LOST;
+import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.PATCHES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.ApiAnswer;
-import io.github.csihealth.reconcile.fixtures.ControllerRig;
-import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
+import io.github.csihealth.reconcile.fixtures.FakeApiServer;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -20,122 +20,124 @@ class ApiOutageTest {
   /** In place of a status code, this stands for a request that gets no response. */
   private static final int SILENT = -1;
 
-  private final ControllerRig rig = new ControllerRig();
+  private final ClaimControllerFixture fixture = new ClaimControllerFixture();
 
   /** Fails the requests whose path contains this text, each with another message. */
-  private void fail(String path, int status) {
-    rig.network =
+  private void failRequests(String path, int status) {
+    fixture.network =
         request -> {
           if (!request.path().contains(path)) {
-            return rig.api.handle(request);
+            return fixture.api.handle(request);
           } else if (status == SILENT) {
             return null;
           }
-          return new ApiAnswer(status, Map.of(), "request " + rig.sent.size());
+          return new ApiAnswer(status, Map.of(), "request " + fixture.sent.size());
         };
   }
 
-  private List<String> create(String namespace, int count) {
+  private List<String> createPvcs(String namespace, int count) {
     List<String> names = IntStream.range(0, count).mapToObj(i -> namespace + "." + i).toList();
-    names.forEach(rig::create);
+    names.forEach(fixture::create);
     return names;
   }
 
   @ParameterizedTest
   @ValueSource(ints = {SILENT, 403, 422, 500})
   void anHourOfFailuresFromTheStartIsFewRequestsAndFewLines(int status) {
-    List<String> names = create("shop", 100);
-    fail("", status);
-    rig.restart();
-    names.forEach(name -> rig.report(name, LOST));
-    rig.run(3600);
-    assertThat(rig.sent(PATCHES)).hasSizeLessThanOrEqualTo(25 * names.size());
-    assertThat(rig.sent("/events")).hasSizeLessThanOrEqualTo(25 * names.size());
-    assertThat(rig.warnings).hasSizeBetween(2, 25);
+    List<String> names = createPvcs("shop", 100);
+    failRequests("/", status);
+    fixture.restart();
+    names.forEach(name -> fixture.report(name, LOST));
+    fixture.runSeconds(3600);
+    assertThat(fixture.sent(PATCHES)).hasSizeLessThanOrEqualTo(25 * names.size());
+    assertThat(fixture.sent("/events")).hasSizeLessThanOrEqualTo(25 * names.size());
+    assertThat(fixture.warnings).hasSizeBetween(2, 25);
 
-    rig.heal();
-    rig.run(status == 422 ? 1000 : 360); // An invalid patch is retried only after an hour.
+    fixture.healNetwork();
+    // An invalid patch is retried an hour after it was sent, which may be a while after the start.
+    // Other retries are due within the longest backoff.
+    fixture.runSeconds(status == 422 ? 1000 : 360);
     for (String name : names) {
-      assertThat(rig.stored(name).conditions()).isEqualTo(LOST.conditions());
-      assertThat(rig.events(name)).isNotEmpty();
+      assertThat(fixture.stored(name).conditions()).isEqualTo(LOST.conditions());
+      assertThat(fixture.events(name)).isNotEmpty();
     }
   }
 
   @ParameterizedTest
   @ValueSource(ints = {SILENT, 500})
   void retriesForHalfOfThePvcsDoNotCrowdOutTheOtherHalf(int status) {
-    rig.options.rateLimit(0.2, 1);
-    List<String> down = create("down", 100);
-    List<String> up = create("up", 100);
-    rig.restart();
-    fail("/down/", status);
-    down.forEach(name -> rig.report(name, LOST));
-    rig.run(1200);
+    fixture.options.rateLimit(/* qps= */ 0.2, /* burst= */ 1);
+    List<String> down = createPvcs("down", 100);
+    List<String> up = createPvcs("up", 100);
+    fixture.restart();
+    failRequests("/down/", status);
+    down.forEach(name -> fixture.report(name, LOST));
+    fixture.runSeconds(1200);
 
     // At this rate, 100 requests take 500 seconds, and twice as long with every other turn.
-    up.forEach(name -> rig.report(name, SLOW));
-    rig.sent.clear();
-    rig.run(1100);
+    up.forEach(name -> fixture.report(name, SLOW));
+    fixture.sent.clear();
+    fixture.runSeconds(1100);
     for (String name : up) {
-      assertThat(rig.stored(name).conditions()).isEqualTo(SLOW.conditions());
-      assertThat(rig.events(name)).isNotEmpty();
+      assertThat(fixture.stored(name).conditions()).isEqualTo(SLOW.conditions());
+      assertThat(fixture.events(name)).isNotEmpty();
     }
-    assertThat(rig.sent("/down/persistentvolumeclaims/").size()).isGreaterThan(90);
+    assertThat(fixture.sent("/down/persistentvolumeclaims/").size()).isGreaterThan(90);
   }
 
   @Test
   void retriesThatHangLeaveHalfOfTheSlotsFree() {
-    List<String> down = create("down", 200);
-    List<String> up = create("up", 10);
-    rig.restart();
-    fail("/down/", SILENT);
-    down.forEach(name -> rig.report(name, LOST));
-    rig.run(1210);
-    up.forEach(name -> rig.report(name, SLOW));
-    rig.sent.clear();
-    rig.run(3);
-    assertThat(rig.sent("/up/persistentvolumeclaims/")).hasSize(10);
-    assertThat(rig.sent("/up/events")).hasSize(10);
-    rig.sent.clear();
-    rig.run(30);
-    assertThat(rig.sent(PATCHES)).hasSize(5);
+    List<String> down = createPvcs("down", 200);
+    List<String> up = createPvcs("up", 10);
+    fixture.restart();
+    failRequests("/down/", SILENT);
+    down.forEach(name -> fixture.report(name, LOST));
+    fixture.runSeconds(1210);
+    up.forEach(name -> fixture.report(name, SLOW));
+    fixture.sent.clear();
+    fixture.runSeconds(3);
+    assertThat(fixture.sent("/up/persistentvolumeclaims/")).hasSize(10);
+    assertThat(fixture.sent("/up/events")).hasSize(10);
+    fixture.sent.clear();
+    fixture.runSeconds(30);
+    assertThat(fixture.sent(PATCHES)).as("half of the ten slots").hasSize(5);
   }
 
   @Test
   void trialsOfTheFeatureGateThatHangDoNotHoldUpOtherPvcsOneAfterAnother() {
-    List<String> down = create("down", 30);
-    rig.create("data");
-    rig.restart();
-    fail("/down/", SILENT);
-    down.forEach(name -> rig.report(name, LOST));
-    rig.report("data", SLOW);
-    rig.run(45);
-    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    List<String> down = createPvcs("down", 30);
+    fixture.create("data");
+    fixture.restart();
+    failRequests("/down/", SILENT);
+    down.forEach(name -> fixture.report(name, LOST));
+    fixture.report("data", SLOW);
+    fixture.runSeconds(45);
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
   }
 
   @Test
   void aRetryDoesNotWaitForABacklogOfFirstAttempts() {
-    rig.create("data");
-    rig.restart();
-    fail(PATCHES, 500);
-    rig.report("data", LOST);
-    rig.run(0);
-    rig.heal();
-    rig.reportMany(100, SLOW);
-    rig.run(3);
-    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
+    fixture.create("data");
+    fixture.restart();
+    failRequests(PATCHES, 500);
+    fixture.report("data", LOST);
+    fixture.runNow();
+    fixture.healNetwork();
+    fixture.createAndReportMany(100, SLOW);
+    fixture.runSeconds(3);
+    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.conditions());
   }
 
   @Test
   void aSingleSlotServesRetriesToo() {
-    rig.options.maxConcurrentRequests(1);
-    rig.create("data");
-    rig.restart();
-    rig.fail(PATCHES, SimulatedApi.status(500));
-    rig.report("data", SLOW);
-    rig.run(10);
-    rig.heal();
-    rig.run(30);
-    assertThat(rig.stored("data").isHealthy()).isFalse();
+    fixture.options.maxConcurrentRequests(1);
+    fixture.create("data");
+    fixture.restart();
+    fixture.respondTo(PATCHES, FakeApiServer.status(500));
+    fixture.report("data", SLOW);
+    fixture.runSeconds(10);
+    fixture.healNetwork();
+    fixture.runSeconds(30);
+    assertThat(fixture.stored("data").isHealthy()).isFalse();
   }
 }

@@ -1,17 +1,19 @@
 package io.github.csihealth.reconcile.controller;
 
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.Conditions.LOST;
+import static io.github.csihealth.reconcile.fixtures.Conditions.OFFLINE;
+import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENTS;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.LONGEST_BACKOFF_SECONDS;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.PATCHES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ControllerRequest;
-import io.github.csihealth.reconcile.fixtures.ControllerRig;
+import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
 import io.github.csihealth.reconcile.fixtures.Gateways;
 import io.github.csihealth.reconcile.fixtures.Reachable;
 import java.util.List;
@@ -23,38 +25,32 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An Event that keeps failing is overtaken by the next one, and an outage loses no Event. */
 class BlockedEventTest {
-  private final ControllerRig rig = new ControllerRig("data");
+  private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
   private void blockEventsWith(String text) {
-    rig.network =
-        request ->
-            request.path().contains(EVENTS) && request.body().contains(text)
-                ? Gateways.page(403)
-                : rig.api.handle(request);
+    fixture.respondIf(
+        request -> request.path().contains(EVENTS) && request.body().contains(text),
+        Gateways.page(403));
   }
 
-  private void report(VolumeHealthReport report, int seconds) {
-    rig.report("data", report);
-    rig.run(seconds);
-  }
-
-  private List<String> messages() {
-    return rig.api.eventsOf("data").stream().map(event -> event.path("message").asText()).toList();
+  private void reportAndRunSeconds(VolumeHealthReport report, int seconds) {
+    fixture.report("data", report);
+    fixture.runSeconds(seconds);
   }
 
   @Test
   void anEventIsTriedOnceBeforeItIsOvertakenAndThreeTimesAfterwards() {
     blockEventsWith("Lost");
-    report(LOST, 600);
-    rig.sent.clear();
+    reportAndRunSeconds(LOST, 600);
+    fixture.sent.clear();
 
-    report(SLOW, 600);
+    reportAndRunSeconds(SLOW, 600);
 
-    assertThat(messages()).containsExactly("The driver reports Degraded/Slow");
-    assertThat(rig.sent(EVENTS))
+    assertThat(fixture.eventMessages("data")).containsExactly("The driver reports Degraded/Slow");
+    assertThat(fixture.sent(EVENTS))
         .filteredOn(sent -> sent.request().body().contains("Lost"))
         .hasSize(4);
-    assertThat(rig.controller.snapshot().pendingEvents()).isZero();
+    assertThat(fixture.controller.snapshot().pendingEvents()).isZero();
   }
 
   /** The blocked Event fails three times, is overtaken, and then gets three more attempts. */
@@ -67,22 +63,23 @@ class BlockedEventTest {
     "6, 1, Lost Lost Lost Slow Lost Lost Lost Slow"
   })
   void theCurrentStateIsRepeatedIfTheOvertakenEventSucceedsInTime(
-      int failures, int stored, String attempts) {
-    rig.network =
+      int failures, int storedEvents, String attempts) {
+    fixture.respondIf(
         request ->
             request.path().contains(EVENTS)
-                    && request.body().contains("Lost")
-                    && attemptedReasons().stream().filter("Lost"::equals).count() <= failures
-                ? Gateways.page(503)
-                : rig.api.handle(request);
-    rig.report("data", LOST);
-    report(SLOW, 600);
+                && request.body().contains("Lost")
+                && attemptedReasons().stream().filter("Lost"::equals).count() <= failures,
+        Gateways.page(503));
+    fixture.report("data", LOST);
+    reportAndRunSeconds(SLOW, 600);
     assertThat(String.join(" ", attemptedReasons())).isEqualTo(attempts);
-    assertThat(messages()).hasSize(stored).endsWith("The driver reports Degraded/Slow");
+    assertThat(fixture.eventMessages("data"))
+        .hasSize(storedEvents)
+        .endsWith("The driver reports Degraded/Slow");
   }
 
   private List<String> attemptedReasons() {
-    return rig.sent(EVENTS).stream()
+    return fixture.sent(EVENTS).stream()
         .map(sent -> sent.request().body().contains("Lost") ? "Lost" : "Slow")
         .toList();
   }
@@ -90,55 +87,56 @@ class BlockedEventTest {
   @Test
   void aLaterMissedEventIsNotGivenUpInPlaceOfTheOvertakenOne() {
     blockEventsWith("Offline");
-    report(OFFLINE, 600);
-    report(SLOW, 4);
-    assertThat(messages()).as("it is overtaken").hasSize(1);
+    reportAndRunSeconds(OFFLINE, 600);
+    reportAndRunSeconds(SLOW, 4);
+    assertThat(fixture.eventMessages("data")).as("it is overtaken").hasSize(1);
 
-    rig.fail(EVENTS, Gateways.page(503));
-    report(LOST, 0);
-    report(HEALTHY, 60);
-    rig.heal();
-    rig.run(310);
+    fixture.respondTo(EVENTS, Gateways.page(503));
+    reportAndRunSeconds(LOST, 0);
+    reportAndRunSeconds(HEALTHY, 60);
+    fixture.healNetwork();
+    fixture.runSeconds(LONGEST_BACKOFF_SECONDS);
 
-    assertThat(messages()).contains("The driver reports DataLoss/Lost");
+    assertThat(fixture.eventMessages("data")).contains("The driver reports DataLoss/Lost");
   }
 
   @Test
   void anEventThatWasMerelyInFlightOvertakesNoOther() {
-    rig.fail(EVENTS, null);
-    report(SLOW, 0);
-    ControllerRequest inFlight = rig.sent(EVENTS).get(0).request();
-    report(LOST, 0);
-    report(HEALTHY, 0);
-    rig.controller.completed(inFlight, rig.api.handle(inFlight), rig.now);
+    fixture.hang(EVENTS);
+    reportAndRunSeconds(SLOW, 0);
+    ControllerRequest inFlight = fixture.sent(EVENTS).get(0).request();
+    reportAndRunSeconds(LOST, 0);
+    reportAndRunSeconds(HEALTHY, 0);
+    fixture.controller.completed(inFlight, fixture.api.handle(inFlight), fixture.now);
 
-    rig.fail(EVENTS, Gateways.page(503));
-    rig.run(10);
-    rig.heal();
-    rig.run(60);
+    fixture.respondTo(EVENTS, Gateways.page(503));
+    fixture.runSeconds(10);
+    fixture.healNetwork();
+    fixture.runSeconds(60);
 
-    assertThat(messages()).contains("The driver reports DataLoss/Lost");
+    assertThat(fixture.eventMessages("data")).contains("The driver reports DataLoss/Lost");
   }
 
   @Test
   void everChangingReasonsInAnOutageDoNotFillTheMemory() {
-    rig.fail(EVENTS, Gateways.page(503));
+    fixture.respondTo(EVENTS, Gateways.page(503));
 
     for (int i = 0; i < 8; i++) {
-      report(degraded("Reason" + i), 10);
+      reportAndRunSeconds(degraded("Reason" + i), 10);
     }
 
-    assertThat(Reachable.strings(rig.controller)).doesNotContain("Degraded/Reason3");
+    assertThat(Reachable.strings(fixture.controller)).doesNotContain("Degraded/Reason3");
   }
 
   @Test
   void aNewMessageReplacesOneThatIsBlocked() {
     blockEventsWith("passwd");
-    report(degraded("Slow:passwd"), 600);
+    reportAndRunSeconds(degraded("Slow:passwd"), 600);
 
-    report(degraded("Slow:harmless"), 310);
+    reportAndRunSeconds(degraded("Slow:harmless"), LONGEST_BACKOFF_SECONDS);
 
-    assertThat(messages()).containsExactly("The driver reports Degraded/Slow: harmless");
+    assertThat(fixture.eventMessages("data"))
+        .containsExactly("The driver reports Degraded/Slow: harmless");
   }
 
   /** The outage ends at each second, so also just before the turn of the later Event. */
@@ -146,14 +144,14 @@ class BlockedEventTest {
   @ValueSource(ints = {403, 503})
   void anOutageOfAnyLengthLosesNoEventAndLeavesTheRecoveryLast(int status) {
     for (int seconds = 1; seconds < 120; seconds++) {
-      var outage = new ControllerRig("data");
-      outage.fail(EVENTS, Gateways.page(status));
+      var outage = new ClaimControllerFixture("data");
+      outage.respondTo(EVENTS, Gateways.page(status));
       outage.report("data", LOST);
       outage.report("data", HEALTHY);
-      outage.run(seconds);
+      outage.runSeconds(seconds);
 
-      outage.heal();
-      outage.run(310);
+      outage.healNetwork();
+      outage.runSeconds(LONGEST_BACKOFF_SECONDS);
 
       assertThat(outage.events("data").toString())
           .as("after %d seconds", seconds)
@@ -163,85 +161,87 @@ class BlockedEventTest {
 
   @Test
   void aTransitionJustAfterAnOutageKeepsTheOrder() {
-    rig.fail(EVENTS, Gateways.page(503));
-    report(LOST, 55);
-    rig.heal();
+    fixture.respondTo(EVENTS, Gateways.page(503));
+    reportAndRunSeconds(LOST, 55);
+    fixture.healNetwork();
 
-    report(HEALTHY, 10);
+    reportAndRunSeconds(HEALTHY, 10);
 
-    assertThat(rig.events("data")).containsExactly("Abnormal 1", "Recovered 1");
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1");
   }
 
   @Test
   void transitionsDuringAnOutageDoNotLengthenTheBackoff() {
-    rig.fail("/", Gateways.page(503));
+    fixture.respondTo("/", Gateways.page(503));
     for (int i = 0; i < 8; i++) {
-      report(degraded("Reason" + i), 5);
+      reportAndRunSeconds(degraded("Reason" + i), 5);
     }
-    report(LOST, 2);
+    reportAndRunSeconds(LOST, 2);
 
-    rig.heal();
-    rig.run(40);
+    fixture.healNetwork();
+    fixture.runSeconds(40);
 
-    assertThat(rig.stored("data").conditions()).isEqualTo(LOST.conditions());
-    assertThat(messages()).last().isEqualTo("The driver reports DataLoss/Lost");
+    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(fixture.eventMessages("data")).last().isEqualTo("The driver reports DataLoss/Lost");
   }
 
   @Test
   void lostResponsesDuplicateNeitherEvent() {
-    rig.network =
+    fixture.network =
         request -> {
-          rig.api.handle(request);
+          fixture.api.handle(request);
           return Gateways.page(502);
         };
-    report(LOST, 0);
+    reportAndRunSeconds(LOST, 0);
 
-    report(HEALTHY, 600);
+    reportAndRunSeconds(HEALTHY, 600);
 
-    assertThat(rig.events("data")).containsExactly("Abnormal 1", "Recovered 1");
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1");
   }
 
   @Test
   void theCurrentStateIsLastEvenIfItsLostAttemptCameFirst() {
-    rig.network =
+    fixture.network =
         request -> {
           if (!request.body().contains("Lost")) {
-            rig.api.handle(request);
+            fixture.api.handle(request);
           }
           return Gateways.page(502);
         };
-    report(LOST, 0);
-    report(HEALTHY, 600);
+    reportAndRunSeconds(LOST, 0);
+    reportAndRunSeconds(HEALTHY, 600);
 
-    rig.heal();
-    rig.run(310);
+    fixture.healNetwork();
+    fixture.runSeconds(LONGEST_BACKOFF_SECONDS);
 
-    assertThat(messages()).contains("The driver reports DataLoss/Lost");
-    assertThat(messages()).last().isEqualTo("The driver reports no condition");
+    assertThat(fixture.eventMessages("data")).contains("The driver reports DataLoss/Lost");
+    assertThat(fixture.eventMessages("data")).last().isEqualTo("The driver reports no condition");
   }
 
   @Test
   void aLaterEventWaitsForRetryAfterToo() {
-    rig.fail(EVENTS, new ApiAnswer(429, Map.of("Retry-After", List.of("60")), "slow down"));
-    report(SLOW, 0);
-    rig.heal();
+    fixture.respondTo(
+        EVENTS, new ApiAnswer(429, Map.of("Retry-After", List.of("60")), "slow down"));
+    reportAndRunSeconds(SLOW, 0);
+    fixture.healNetwork();
 
-    report(LOST, 59);
-    assertThat(messages()).isEmpty();
-    rig.run(1);
-    assertThat(messages()).containsExactly("The driver reports DataLoss/Lost");
+    reportAndRunSeconds(LOST, 59);
+    assertThat(fixture.eventMessages("data")).isEmpty();
+    fixture.runSeconds(1);
+    assertThat(fixture.eventMessages("data")).containsExactly("The driver reports DataLoss/Lost");
   }
 
   @ParameterizedTest
   @ValueSource(ints = {403, 503})
   void changingMessagesDoNotShortenTheBackoffOfEventsOrPatches(int status) {
-    rig.fail("/", Gateways.page(status));
+    fixture.respondTo("/", Gateways.page(status));
 
     for (int second = 0; second < 600; second++) {
-      report(degraded("Slow:" + second), 1);
+      reportAndRunSeconds(degraded("Slow:" + second), 1);
     }
 
-    assertThat(rig.sent(EVENTS)).hasSize(10);
-    assertThat(rig.sent(ControllerRig.PATCHES)).hasSize(10);
+    // With a backoff of 1, 2, 4 and up to 256 seconds, ten attempts fit into ten minutes.
+    assertThat(fixture.sent(EVENTS)).hasSize(10);
+    assertThat(fixture.sent(PATCHES)).hasSize(10);
   }
 }

@@ -1,14 +1,14 @@
 package io.github.csihealth.reconcile.controller;
 
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.EVENTS;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.LEASES;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.PATCHES;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENTS;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.LEASES;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.PATCHES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.ApiAnswer;
-import io.github.csihealth.reconcile.fixtures.ControllerRig;
+import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
 import io.github.csihealth.reconcile.fixtures.Gateways;
 import java.time.Duration;
 import java.util.List;
@@ -22,83 +22,83 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A gateway's response costs a controller only a retry. */
 class ControllerGatewayTest {
-  private final ControllerRig rig = new ControllerRig("data");
+  private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
   @ParameterizedTest
   @MethodSource("io.github.csihealth.reconcile.fixtures.Gateways#successesAndNotFounds")
   void theHealthTheEventAndTheHeartbeatAreWrittenAfterwards(ApiAnswer response) {
-    rig.options.heartbeat("storage", Duration.ofMinutes(5));
-    rig.restart();
-    rig.fail("/", response);
-    rig.report("data", SLOW);
-    rig.controller.confirm(volume -> true, rig.now);
-    rig.run(5);
+    fixture.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
+    fixture.restart();
+    fixture.respondTo("/", response);
+    fixture.report("data", SLOW);
+    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.runSeconds(5);
 
-    rig.heal();
-    rig.run(60);
+    fixture.healNetwork();
+    fixture.runSeconds(60);
 
-    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
-    assertThat(rig.events("data")).containsExactly("Abnormal 1");
-    assertThat(rig.api.lease).isNotNull();
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1");
+    assertThat(fixture.api.lease).isNotNull();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {400, 403, 413})
   void aWebPageIsNoRejectionOfAPatch(int status) {
-    rig.fail(PATCHES, Gateways.page(status));
-    rig.report("data", SLOW);
-    rig.run(0);
+    fixture.respondTo(PATCHES, Gateways.page(status));
+    fixture.report("data", SLOW);
+    fixture.runNow();
 
-    rig.heal();
-    rig.run(2);
+    fixture.healNetwork();
+    fixture.runSeconds(2);
 
-    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
-    assertThat(rig.warnings).singleElement().asString().contains("from a gateway or proxy");
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.warnings).singleElement().asString().contains("from a gateway or proxy");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"{}", "", "blocked"})
   void a422WithoutAStatusIsNoRejectionOfAPatch(String body) {
-    rig.fail(PATCHES, Gateways.of(422, body));
-    rig.report("data", SLOW);
-    rig.run(0);
+    fixture.respondTo(PATCHES, Gateways.of(422, body));
+    fixture.report("data", SLOW);
+    fixture.runNow();
 
-    rig.heal();
-    rig.run(2);
+    fixture.healNetwork();
+    fixture.runSeconds(2);
 
-    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
   }
 
   @Test
   void a404AboutSomethingElseIsNoRejectionOfHealthy() {
-    rig.options.explicitHealth(true);
-    rig.restart();
-    rig.fail(PATCHES, Gateways.of(404, "{'message': 'no route'}"));
-    rig.report("data", VolumeHealthReport.HEALTHY);
-    rig.run(0);
+    fixture.options.explicitHealth(true);
+    fixture.restart();
+    fixture.respondTo(PATCHES, Gateways.of(404, "{'message': 'no route'}"));
+    fixture.report("data", VolumeHealthReport.HEALTHY);
+    fixture.runNow();
 
-    rig.heal();
-    rig.run(2);
+    fixture.healNetwork();
+    fixture.runSeconds(2);
 
-    assertThat(rig.stored("data").isReportedHealthy()).isTrue();
+    assertThat(fixture.stored("data").isReportedHealthy()).isTrue();
   }
 
   @Test
   void a201IsASuccess() {
-    rig.options.heartbeat("storage", Duration.ofMinutes(5));
-    rig.network =
+    fixture.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
+    fixture.network =
         request -> {
-          ApiAnswer response = rig.api.handle(request);
+          ApiAnswer response = fixture.api.handle(request);
           boolean isCreation = request.method().equals("POST");
           return isCreation ? new ApiAnswer(201, Map.of(), response.body()) : response;
         };
-    rig.restart();
-    rig.report("data", SLOW);
+    fixture.restart();
+    fixture.report("data", SLOW);
 
-    rig.run(10);
+    fixture.runSeconds(10);
 
-    assertThat(rig.sent(EVENTS)).hasSize(1);
-    assertThat(rig.warnings).isEmpty();
+    assertThat(fixture.sent(EVENTS)).hasSize(1);
+    assertThat(fixture.warnings).isEmpty();
   }
 
   static Stream<ApiAnswer> failedReads() {
@@ -108,36 +108,41 @@ class ControllerGatewayTest {
   @ParameterizedTest
   @MethodSource("failedReads")
   void aResponseThatIsNeitherALeaseNorA404IsAFailedRead(ApiAnswer response) {
-    rig.options.heartbeat("storage", Duration.ofMinutes(5));
-    rig.fail(LEASES, response);
-    rig.restart();
+    fixture.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
+    fixture.respondTo(LEASES, response);
+    fixture.restart();
 
-    rig.run(2);
+    fixture.runSeconds(2);
 
-    assertThat(rig.sent(LEASES)).map(sent -> sent.request().method()).containsExactly("GET", "GET");
+    assertThat(fixture.sent(LEASES))
+        .map(sent -> sent.request().method())
+        .containsExactly("GET", "GET");
   }
 
   @ParameterizedTest
   @MethodSource("io.github.csihealth.reconcile.fixtures.Gateways#successes")
   void a200WithoutALeaseIsAFailedRenewal(ApiAnswer response) {
-    rig.options.heartbeat("storage", Duration.ofMinutes(5));
-    rig.restart();
-    rig.network = request -> request.method().equals("PUT") ? response : rig.api.handle(request);
+    fixture.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
+    fixture.restart();
+    fixture.respondIf(request -> request.method().equals("PUT"), response);
 
-    rig.run(20);
+    fixture.runSeconds(20);
 
-    assertThat(rig.warnings).singleElement().asString().contains("cannot publish the heartbeat");
+    assertThat(fixture.warnings)
+        .singleElement()
+        .asString()
+        .contains("cannot publish the heartbeat");
   }
 
   /** Reports a fault for the second time, which updates the Event of the first. */
   private void repeatFault(ApiAnswer responseToUpdate) {
     for (VolumeHealthReport report : List.of(SLOW, VolumeHealthReport.HEALTHY)) {
-      rig.report("data", report);
-      rig.run(10);
+      fixture.report("data", report);
+      fixture.runSeconds(10);
     }
-    rig.fail(EVENTS + "/", responseToUpdate);
-    rig.report("data", SLOW);
-    rig.run(0);
+    fixture.respondTo(EVENTS + "/", responseToUpdate);
+    fixture.report("data", SLOW);
+    fixture.runNow();
   }
 
   @ParameterizedTest
@@ -145,8 +150,8 @@ class ControllerGatewayTest {
   void anEventIsCreatedAnewIfAGatewayRejectsItsUpdate(int status, String body, int warnings) {
     repeatFault(Gateways.of(status, body));
 
-    assertThat(rig.events("data")).containsExactly("Abnormal 1", "Recovered 1", "Abnormal 1");
-    assertThat(rig.warnings).hasSize(warnings);
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1", "Abnormal 1");
+    assertThat(fixture.warnings).hasSize(warnings);
   }
 
   @ParameterizedTest
@@ -161,88 +166,89 @@ class ControllerGatewayTest {
   void aFailedUpdateOfAnEventIsRetried(int status, String body) {
     repeatFault(Gateways.of(status, body));
 
-    rig.heal();
-    rig.run(2);
+    fixture.healNetwork();
+    fixture.runSeconds(2);
 
-    assertThat(rig.events("data")).containsExactly("Recovered 1", "Abnormal 2");
+    assertThat(fixture.events("data")).containsExactly("Recovered 1", "Abnormal 2");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"system:anonymous", "system:unauthenticated"})
   void a403ForAUserWithoutCredentialsIsNoVerdict(String user) {
-    rig.options.explicitHealth(true);
-    rig.restart();
+    fixture.options.explicitHealth(true);
+    fixture.restart();
     String status = "{\"message\": \"User \\\"%s\\\" cannot patch resource\"}".formatted(user);
-    rig.fail(PATCHES, new ApiAnswer(403, Map.of(), status));
-    rig.report("data", VolumeHealthReport.HEALTHY);
-    rig.run(0);
+    fixture.respondTo(PATCHES, new ApiAnswer(403, Map.of(), status));
+    fixture.report("data", VolumeHealthReport.HEALTHY);
+    fixture.runNow();
 
-    rig.heal();
-    rig.run(2);
+    fixture.healNetwork();
+    fixture.runSeconds(2);
 
-    assertThat(rig.stored("data").isReportedHealthy()).isTrue();
-    assertThat(rig.warnings).singleElement().asString().endsWith("; check the credentials");
+    assertThat(fixture.stored("data").isReportedHealthy()).isTrue();
+    assertThat(fixture.warnings).singleElement().asString().endsWith("; check the credentials");
   }
 
   @Test
   void onlyTheFifthConflictInARowIsLogged() {
-    rig.fail(PATCHES, Gateways.of(409, "{}"));
-    rig.report("data", SLOW);
+    fixture.respondTo(PATCHES, Gateways.of(409, "{}"));
+    fixture.report("data", SLOW);
 
-    rig.run(14);
-    assertThat(rig.sent(PATCHES)).hasSize(4);
-    assertThat(rig.warnings).isEmpty();
-    rig.run(5);
-    assertThat(rig.warnings).singleElement().asString().contains("returned 409");
+    fixture.runSeconds(14); // The attempts come after 0, 1, 3, 7 and 15 seconds, plus jitter.
+    assertThat(fixture.sent(PATCHES)).hasSize(4);
+    assertThat(fixture.warnings).isEmpty();
+    fixture.runSeconds(5);
+    assertThat(fixture.warnings).singleElement().asString().contains("returned 409");
   }
 
   @Test
   void aGatewaysRetryAfterDelaysAFaultNoLongerThanTheLongestBackoff() {
-    rig.fail("/", new ApiAnswer(429, Map.of("Retry-After", List.of("3600")), "<html>"));
-    rig.report("data", SLOW);
-    rig.run(0);
-    rig.heal();
+    fixture.respondTo("/", new ApiAnswer(429, Map.of("Retry-After", List.of("3600")), "<html>"));
+    fixture.report("data", SLOW);
+    fixture.runNow();
+    fixture.healNetwork();
 
-    rig.run(255);
-    assertThat(rig.stored("data").conditions()).isEmpty();
-    rig.run(55);
-    assertThat(rig.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    fixture.runSeconds(255); // The longest backoff is 256 seconds, plus jitter.
+    assertThat(fixture.stored("data").conditions()).isEmpty();
+    fixture.runSeconds(55);
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
   }
 
   @ParameterizedTest
   @CsvSource({"/leases, 429", "/leases, 503", "/events?, 429", "/events?, 503"})
   void theHeartbeatAndTheListOfEventsWaitForRetryAfter(String path, int status) {
-    rig.options.heartbeat("storage", Duration.ofMinutes(5));
-    rig.fail(path, new ApiAnswer(status, Map.of("Retry-After", List.of("30")), "slow down"));
-    rig.restart();
+    fixture.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
+    fixture.respondTo(
+        path, new ApiAnswer(status, Map.of("Retry-After", List.of("30")), "slow down"));
+    fixture.restart();
 
-    rig.run(29);
-    assertThat(rig.sent(path)).hasSize(1);
+    fixture.runSeconds(29);
+    assertThat(fixture.sent(path)).hasSize(1);
 
-    rig.run(7); // The jitter is at most 20%.
-    assertThat(rig.sent(path)).hasSize(2);
+    fixture.runSeconds(7); // The jitter is at most 20%.
+    assertThat(fixture.sent(path)).hasSize(2);
   }
 
   @Test
   void anEventWaitsForTheRetryAfterOfA503() {
-    rig.fail(EVENTS, new ApiAnswer(503, Map.of("Retry-After", List.of("30")), ""));
-    rig.report("data", SLOW);
+    fixture.respondTo(EVENTS, new ApiAnswer(503, Map.of("Retry-After", List.of("30")), ""));
+    fixture.report("data", SLOW);
 
-    rig.run(29);
-    assertThat(rig.sent(EVENTS)).hasSize(1);
+    fixture.runSeconds(29);
+    assertThat(fixture.sent(EVENTS)).hasSize(1);
 
-    rig.run(7); // The jitter is at most 20%.
-    assertThat(rig.sent(EVENTS)).hasSize(2);
+    fixture.runSeconds(7); // The jitter is at most 20%.
+    assertThat(fixture.sent(EVENTS)).hasSize(2);
   }
 
   @Test
   void aWatchThatFailsIsNotBlamedOnTheClientAlone() {
-    rig.isWatching = false;
-    rig.report("data", SLOW);
+    fixture.isWatching = false;
+    fixture.report("data", SLOW);
 
-    rig.run(600);
+    fixture.runSeconds(600);
 
-    assertThat(rig.warnings)
+    assertThat(fixture.warnings)
         .singleElement()
         .asString()
         .contains("differs from its cached copy", "check that the watch of PVCs works");
@@ -250,43 +256,43 @@ class ControllerGatewayTest {
 
   @Test
   void aPageThatQuotesTheEventDoesNotCountAsItsCreation() {
-    rig.network =
+    fixture.network =
         request ->
             request.path().contains(EVENTS)
                 ? Gateways.of(200, "<pre>" + request.body() + "</pre>")
-                : rig.api.handle(request);
-    rig.report("data", SLOW);
-    rig.run(0);
+                : fixture.api.handle(request);
+    fixture.report("data", SLOW);
+    fixture.runNow();
 
-    rig.heal();
-    rig.run(60);
+    fixture.healNetwork();
+    fixture.runSeconds(60);
 
-    assertThat(rig.events("data")).containsExactly("Abnormal 1");
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1");
   }
 
   @Test
   void theEventOfAShortFaultSurvivesAWebPage() {
-    rig.fail(EVENTS, Gateways.page(404));
-    rig.report("data", SLOW);
-    rig.run(2);
-    rig.report("data", VolumeHealthReport.HEALTHY);
-    rig.run(10);
+    fixture.respondTo(EVENTS, Gateways.page(404));
+    fixture.report("data", SLOW);
+    fixture.runSeconds(2);
+    fixture.report("data", VolumeHealthReport.HEALTHY);
+    fixture.runSeconds(10);
 
-    rig.heal();
-    rig.run(120);
+    fixture.healNetwork();
+    fixture.runSeconds(120);
 
-    assertThat(rig.events("data")).hasSize(2).startsWith("Abnormal 1");
+    assertThat(fixture.events("data")).hasSize(2).startsWith("Abnormal 1");
   }
 
   @Test
   void theEarlierEventsAreListedAgainAfterAWebPage() {
-    rig.fail("/events?", Gateways.page(404));
-    rig.restart();
+    fixture.respondTo("/events?", Gateways.page(404));
+    fixture.restart();
 
-    rig.heal();
-    rig.run(10);
+    fixture.healNetwork();
+    fixture.runSeconds(10);
 
-    assertThat(rig.sent("/events?")).hasSize(2);
+    assertThat(fixture.sent("/events?")).hasSize(2);
   }
 
   @ParameterizedTest
@@ -308,12 +314,12 @@ class ControllerGatewayTest {
           """)
   void onlyAListOrARejectionInAStatusEndsTheAttemptsToListEvents(
       int status, String body, int attempts) {
-    rig.fail("/events?", Gateways.of(status, body));
-    rig.restart();
+    fixture.respondTo("/events?", Gateways.of(status, body));
+    fixture.restart();
 
-    rig.heal();
-    rig.run(10);
+    fixture.healNetwork();
+    fixture.runSeconds(10);
 
-    assertThat(rig.sent("/events?")).hasSize(attempts);
+    assertThat(fixture.sent("/events?")).hasSize(attempts);
   }
 }

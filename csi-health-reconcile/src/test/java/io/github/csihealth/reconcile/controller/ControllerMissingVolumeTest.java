@@ -1,12 +1,17 @@
 package io.github.csihealth.reconcile.controller;
 
+import static io.github.csihealth.reconcile.fixtures.Conditions.LOST;
+import static io.github.csihealth.reconcile.fixtures.Conditions.OFFLINE;
+import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENTS;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.PATCHES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.Freshness;
-import io.github.csihealth.reconcile.fixtures.ControllerRig;
+import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,99 +19,103 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** A volume that the driver no longer finds. The handle "unbound" belongs to no PVC. */
 class ControllerMissingVolumeTest {
-  private final ControllerRig rig = new ControllerRig("data");
+  private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
-  private void reportMissing() {
-    rig.controller.reportMissing(List.of("data", "unbound"), rig.now);
-    rig.run(60);
+  private void reportMissingAndRunAMinute() {
+    fixture.controller.reportMissing(List.of("data", "unbound"), fixture.now);
+    fixture.runSeconds(60);
   }
 
-  private void report(VolumeHealthReport report) {
-    rig.report("data", report);
-    rig.run(60);
+  private void reportAndRunAMinute(VolumeHealthReport report) {
+    fixture.report("data", report);
+    fixture.runSeconds(60);
   }
 
   @Test
   void byDefaultAMissingVolumeGetsOnlyARetriedEventAndAMetric() {
-    rig.fail(ControllerRig.EVENTS, new ApiAnswer(503, Map.of(), ""));
-    reportMissing();
-    rig.heal();
-    rig.run(600);
-    reportMissing();
-    assertThat(rig.events("data")).containsExactly("NotFound 1");
-    assertThat(rig.controller.snapshot().missingClaims()).containsExactly("shop/data");
-    assertThat(rig.controller.snapshot().unhealthyClaims()).isEmpty();
-    assertThat(rig.controller.snapshot().unknownReportsTotal()).isZero();
-    assertThat(rig.controller.unhealthyVolumes()).containsExactly("data");
+    fixture.respondTo(EVENTS, new ApiAnswer(503, Map.of(), ""));
+    reportMissingAndRunAMinute();
+    fixture.healNetwork();
+    fixture.runSeconds(600);
+    reportMissingAndRunAMinute();
+    assertThat(fixture.events("data")).containsExactly("NotFound 1");
+    assertThat(fixture.controller.snapshot().missingClaims()).containsExactly("shop/data");
+    assertThat(fixture.controller.snapshot().unhealthyClaims()).isEmpty();
+    assertThat(fixture.controller.snapshot().unknownReportsTotal()).isZero();
+    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("data");
 
-    report(VolumeHealthReport.HEALTHY);
-    assertThat(rig.events("data")).containsExactly("NotFound 1", "Recovered 1");
-    assertThat(rig.controller.snapshot().missingClaims()).isEmpty();
-    assertThat(rig.sent(ControllerRig.PATCHES)).isEmpty();
+    reportAndRunAMinute(VolumeHealthReport.HEALTHY);
+    assertThat(fixture.events("data")).containsExactly("NotFound 1", "Recovered 1");
+    assertThat(fixture.controller.snapshot().missingClaims()).isEmpty();
+    assertThat(fixture.sent(PATCHES)).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theVolumeNotFoundConditionIsOptInAndClearsNoOther(boolean enabled) {
-    rig.options.missingVolumeCondition(enabled);
-    rig.restart();
-    report(ControllerRig.LOST);
-    reportMissing();
-    assertThat(rig.stored("data").conditions())
+    fixture.options.missingVolumeCondition(enabled);
+    fixture.restart();
+    reportAndRunAMinute(LOST);
+    reportMissingAndRunAMinute();
+    assertThat(fixture.stored("data").conditions())
         .extracting(VolumeHealthCondition::reason)
         .isEqualTo(enabled ? List.of("Lost", "VolumeNotFound") : List.of("Lost"));
 
-    report(ControllerRig.LOST);
-    assertThat(rig.stored("data").conditions()).isEqualTo(ControllerRig.LOST.conditions());
-    assertThat(rig.events("data")).containsExactly("NotFound 1", "Abnormal 2");
+    reportAndRunAMinute(LOST);
+    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(fixture.events("data")).containsExactly("NotFound 1", "Abnormal 2");
   }
 
   @Test
   void byDefaultEachMissingVolumeKeepsItsFaultsAndGetsNoCondition() {
-    rig.create("logs");
-    report(ControllerRig.SLOW);
-    rig.restart();
+    fixture.create("logs");
+    reportAndRunAMinute(SLOW);
+    fixture.restart();
 
-    rig.controller.reportMissing(List.of("unbound", "data", "logs"), rig.now);
-    rig.run(60);
+    fixture.controller.reportMissing(List.of("unbound", "data", "logs"), fixture.now);
+    fixture.runSeconds(60);
 
-    assertThat(rig.stored("data").conditions()).isEqualTo(ControllerRig.SLOW.conditions());
-    assertThat(rig.stored("logs").conditions()).isEmpty();
-    assertThat(rig.controller.snapshot().missingClaims())
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+    assertThat(fixture.stored("logs").conditions()).isEmpty();
+    assertThat(fixture.controller.snapshot().missingClaims())
         .containsExactlyInAnyOrder("shop/data", "shop/logs");
   }
 
   @Test
   void theVolumeNotFoundConditionIsInaccessibleAndJoinsTheFaultsFromBeforeARestart() {
-    report(ControllerRig.OFFLINE);
-    rig.options.missingVolumeCondition(true);
-    rig.restart();
+    reportAndRunAMinute(OFFLINE);
+    fixture.options.missingVolumeCondition(true);
+    fixture.restart();
 
-    reportMissing();
+    reportMissingAndRunAMinute();
 
-    assertThat(rig.stored("data").conditions())
+    assertThat(fixture.stored("data").conditions())
         .extracting(condition -> condition.status() + "/" + condition.reason())
         .containsExactly("INACCESSIBLE/Offline", "INACCESSIBLE/VolumeNotFound");
-    assertThat(rig.controller.snapshot().missingClaims()).containsExactly("shop/data");
+    assertThat(fixture.controller.snapshot().missingClaims()).containsExactly("shop/data");
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aMissingVolumeIsStaleEvenIfThePollConfirmsAllVolumes(boolean hasCondition) {
-    rig.options.missingVolumeCondition(hasCondition).heartbeat("storage", Duration.ofMinutes(5));
-    rig.restart();
-    report(ControllerRig.LOST);
+    fixture
+        .options
+        .missingVolumeCondition(hasCondition)
+        .heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
+    fixture.restart();
+    reportAndRunAMinute(LOST);
     assertThat(freshnessAfterAPoll()).isEqualTo(Freshness.FRESH);
 
-    reportMissing();
+    reportMissingAndRunAMinute();
 
     assertThat(freshnessAfterAPoll()).isEqualTo(Freshness.STALE);
   }
 
   private Freshness freshnessAfterAPoll() {
-    rig.controller.confirm(volume -> true, rig.now, rig.now);
-    rig.run(60);
-    return rig.freshness("data");
+    fixture.controller.confirm(volume -> true, fixture.now, fixture.now);
+    fixture.runSeconds(60);
+    return fixture.freshness("data");
   }
 }

@@ -4,15 +4,16 @@ import static io.github.csihealth.reconcile.controller.ControllerRequestKind.CSI
 import static io.github.csihealth.reconcile.controller.ControllerRequestKind.POD_READ;
 import static io.github.csihealth.reconcile.controller.ControllerRequestKind.PVC_EVENT_UPDATE;
 import static io.github.csihealth.reconcile.controller.ControllerRequestKind.PVC_READ;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.LONGEST_BACKOFF_SECONDS;
 import static io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence.LASTING;
 import static io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence.ONCE;
 import static io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence.ONCE_ALTHOUGH_APPLIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.controller.ControllerRequestKind.Situation;
+import io.github.csihealth.reconcile.fixtures.ControllerFixture;
 import io.github.csihealth.reconcile.fixtures.FailedResponse;
 import io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence;
-import io.github.csihealth.reconcile.fixtures.Rig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,9 +27,6 @@ class ControllerResponseTableTest {
   /** Time for the first retry, and for the requests that follow it. */
   private static final int SOON_SECONDS = 10;
 
-  /** The longest backoff, with its jitter. */
-  private static final int LONGEST_BACKOFF_SECONDS = 310;
-
   /** The patches of a later fault need the object that these requests read. */
   private static final Set<ControllerRequestKind> READS = Set.of(PVC_READ, POD_READ, CSI_NODE_READ);
 
@@ -39,9 +37,9 @@ class ControllerResponseTableTest {
       FailedResponse.checkEach(
           recurrence,
           response -> {
-            var cell = new Cell(kind, response, recurrence);
-            cell.run(SOON_SECONDS);
-            assertThat(cell.isDone() || response.isVerdict()).as("done").isTrue();
+            var controller = new FaultyController(kind, response, recurrence);
+            controller.runSecondsExpectingFailure(SOON_SECONDS);
+            assertThat(controller.isDone() || response.isVerdict()).as("done").isTrue();
           });
     }
   }
@@ -52,9 +50,10 @@ class ControllerResponseTableTest {
     FailedResponse.checkEach(
         ONCE,
         response -> {
-          var cell = new Cell(kind, response, ONCE);
-          cell.run(1);
-          cell.checkLaterFault(/* mayHoldUpPatch= */ kind == PVC_READ && response.isVerdict());
+          var controller = new FaultyController(kind, response, ONCE);
+          controller.runSecondsExpectingFailure(1);
+          controller.checkLaterFault(
+              /* mayHoldUpPatch= */ kind == PVC_READ && response.isVerdict());
         });
   }
 
@@ -64,11 +63,11 @@ class ControllerResponseTableTest {
     FailedResponse.checkEach(
         LASTING,
         response -> {
-          var cell = new Cell(kind, response, LASTING);
-          cell.run(2 * LONGEST_BACKOFF_SECONDS);
-          assertThat(cell.failures).as("attempts").isLessThanOrEqualTo(12);
-          cell.checkLog();
-          cell.checkLaterFault(/* mayHoldUpPatch= */ READS.contains(kind));
+          var controller = new FaultyController(kind, response, LASTING);
+          controller.runSecondsExpectingFailure(2 * LONGEST_BACKOFF_SECONDS);
+          assertThat(controller.failures).as("attempts").isLessThanOrEqualTo(12);
+          controller.checkLog();
+          controller.checkLaterFault(/* mayHoldUpPatch= */ READS.contains(kind));
         });
   }
 
@@ -78,45 +77,45 @@ class ControllerResponseTableTest {
     FailedResponse.checkEach(
         LASTING,
         response -> {
-          var cell = new Cell(kind, response, LASTING);
-          cell.run(1);
-          cell.rig.heal();
-          cell.run(SOON_SECONDS);
-          assertThat(cell.isDone() || response.isVerdict()).as("done").isTrue();
+          var controller = new FaultyController(kind, response, LASTING);
+          controller.runSecondsExpectingFailure(1);
+          controller.fixture.healNetwork();
+          controller.runSecondsExpectingFailure(SOON_SECONDS);
+          assertThat(controller.isDone() || response.isVerdict()).as("done").isTrue();
         });
   }
 
   /** A controller whose request of one kind gets one failed response. */
-  private static final class Cell {
+  private static final class FaultyController {
     final List<String> log = new ArrayList<>();
     final ControllerRequestKind kind;
     final FailedResponse response;
     final Situation situation;
-    final Rig rig;
+    final ControllerFixture fixture;
     int failures;
 
-    Cell(ControllerRequestKind kind, FailedResponse response, Recurrence recurrence) {
+    FaultyController(ControllerRequestKind kind, FailedResponse response, Recurrence recurrence) {
       this.kind = kind;
       this.response = response;
       situation = kind.setUp(log);
-      rig = situation.rig();
-      rig.network =
+      fixture = situation.fixture();
+      fixture.network =
           request -> {
             if (!kind.matches(request) || (failures > 0 && recurrence != LASTING)) {
-              return rig.api.handle(request);
+              return fixture.api.handle(request);
             }
             failures++;
             if (recurrence == ONCE_ALTHOUGH_APPLIED) {
-              rig.api.handle(request);
+              fixture.api.handle(request);
             }
             return response.answer();
           };
     }
 
-    void run(int seconds) {
-      rig.run(seconds);
+    void runSecondsExpectingFailure(int seconds) {
+      fixture.runSeconds(seconds);
       if (failures == 0) {
-        rig.run(1); // A read follows the conflict after a second.
+        fixture.runSeconds(1); // A read follows the conflict after a second.
       }
       assertThat(failures).as("failed requests").isPositive();
     }
@@ -144,10 +143,10 @@ class ControllerResponseTableTest {
 
     void checkLaterFault(boolean mayHoldUpPatch) {
       situation.reportLaterFault().run();
-      rig.run(SOON_SECONDS);
-      assertThat(rig.api.events.toString()).as("Events").contains("/Lost");
+      fixture.runSeconds(SOON_SECONDS);
+      assertThat(fixture.api.events.toString()).as("Events").contains("/Lost");
       if (!mayHoldUpPatch) {
-        String objects = rig.api.claims.toString() + rig.api.nodeObjects;
+        String objects = fixture.api.claims.toString() + fixture.api.nodeObjects;
         assertThat(objects.contains("Lost")).as("the later fault is stored").isTrue();
       }
     }

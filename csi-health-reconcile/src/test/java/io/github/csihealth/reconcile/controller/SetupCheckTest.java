@@ -1,6 +1,6 @@
 package io.github.csihealth.reconcile.controller;
 
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
+import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -13,9 +13,9 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.NodeHealthController;
-import io.github.csihealth.reconcile.fixtures.ControllerRig;
-import io.github.csihealth.reconcile.fixtures.NodeRig;
-import io.github.csihealth.reconcile.fixtures.SimulatedApi;
+import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
+import io.github.csihealth.reconcile.fixtures.FakeApiServer;
+import io.github.csihealth.reconcile.fixtures.NodeControllerFixture;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,58 +24,64 @@ import org.junit.jupiter.api.Test;
 
 /** A setup that can never work says so once, and one that can is silent. */
 class SetupCheckTest {
-  private final ControllerRig rig = new ControllerRig();
+  private final ClaimControllerFixture fixture = new ClaimControllerFixture();
 
   @BeforeEach
   void createPvc() {
-    rig.isWatching = false;
-    rig.api.create("data");
+    fixture.isWatching = false;
+    fixture.api.create("data");
   }
 
-  private List<String> warningsWith(Map<String, VolumeHealthReport> reports) {
+  /** Polls for half an hour with these reports, and returns all warnings so far. */
+  private List<String> warningsAfterPolling(Map<String, VolumeHealthReport> reports) {
     for (int poll = 0; poll < 60; poll++) {
-      rig.controller.report(reports, rig.now);
-      rig.run(30);
+      fixture.controller.report(reports, fixture.now);
+      fixture.runSeconds(30);
     }
-    return rig.warnings;
+    return fixture.warnings;
   }
 
-  private void observeBoth() {
-    rig.controller.observeAll(List.of(rig.api.claim("data")), List.of(rig.api.volume("data")));
+  private void observePvcAndPv() {
+    fixture.controller.observeAll(
+        List.of(fixture.api.claim("data")), List.of(fixture.api.volume("data")));
   }
 
   @Test
   void aWrongDriverNameIsLoggedOnce() {
-    rig.controller = ClaimHealthController.builder("dsik.example.com").log(rig::log).build();
-    observeBoth();
-    assertThat(warningsWith(Map.of()))
+    fixture.controller =
+        ClaimHealthController.builder("dsik.example.com").log(fixture::log).build();
+    observePvcAndPv();
+    assertThat(warningsAfterPolling(Map.of()))
         .singleElement()
         .asString()
-        .contains("dsik.example.com", SimulatedApi.DRIVER, "spec.csi.driver");
+        .contains("dsik.example.com", FakeApiServer.DRIVER, "spec.csi.driver");
   }
 
   @Test
   void pvsThatAreNeverObservedAreLoggedOnce() {
-    rig.controller.observe(rig.api.claim("data"));
-    assertThat(warningsWith(Map.of())).singleElement().asString().contains("no PersistentVolume");
+    fixture.controller.observe(fixture.api.claim("data"));
+    assertThat(warningsAfterPolling(Map.of()))
+        .singleElement()
+        .asString()
+        .contains("no PersistentVolume");
   }
 
   @Test
   void aWrongSetupIsLoggedAMinuteAfterTheStart() {
-    rig.controller.observe(rig.api.claim("data"));
-    rig.run(59);
-    rig.run(0); // An idle controller checks its setup only when it is called.
-    assertThat(rig.warnings).isEmpty();
+    fixture.controller.observe(fixture.api.claim("data"));
+    fixture.runSeconds(59);
+    fixture.runNow(); // An idle controller checks its setup only when it is called.
+    assertThat(fixture.warnings).isEmpty();
 
-    rig.run(1);
-    rig.run(0);
-    assertThat(rig.warnings).hasSize(1);
+    fixture.runSeconds(1);
+    fixture.runNow();
+    assertThat(fixture.warnings).hasSize(1);
   }
 
   @Test
   void pvcsThatAreNeverObservedAreLoggedOnce() {
-    rig.controller.observe(rig.api.volume("data"));
-    assertThat(warningsWith(Map.of("data", SLOW)))
+    fixture.controller.observe(fixture.api.volume("data"));
+    assertThat(warningsAfterPolling(Map.of("data", SLOW)))
         .singleElement()
         .asString()
         .contains("no PVC was observed");
@@ -83,8 +89,8 @@ class SetupCheckTest {
 
   @Test
   void reportsUnderTheWrongKeyAreLoggedOnce() {
-    observeBoth();
-    assertThat(warningsWith(Map.of("shop/data", SLOW)))
+    observePvcAndPv();
+    assertThat(warningsAfterPolling(Map.of("shop/data", SLOW)))
         .singleElement()
         .asString()
         .contains("\"shop/data\"", "volumeHandle", "\"data\"");
@@ -92,46 +98,46 @@ class SetupCheckTest {
 
   @Test
   void anEmptyClusterAHealthyOneAndALateInformerCauseNoWarning() {
-    assertThat(warningsWith(Map.of())).isEmpty();
-    rig.controller.observe(rig.api.claim("data"));
-    rig.run(30);
-    observeBoth();
-    rig.isWatching = true;
-    assertThat(warningsWith(Map.of())).isEmpty();
-    assertThat(warningsWith(Map.of("data", SLOW, "of-another-cluster", SLOW))).isEmpty();
+    assertThat(warningsAfterPolling(Map.of())).isEmpty();
+    fixture.controller.observe(fixture.api.claim("data"));
+    fixture.runSeconds(30);
+    observePvcAndPv();
+    fixture.isWatching = true;
+    assertThat(warningsAfterPolling(Map.of())).isEmpty();
+    assertThat(warningsAfterPolling(Map.of("data", SLOW, "of-another-cluster", SLOW))).isEmpty();
   }
 
   @Test
   void twoBriefProblemsCauseNoWarning() {
     for (int i = 0; i < 2; i++) {
-      rig.controller.observeAll(List.of(rig.api.claim("data")), List.of());
-      rig.now = rig.now.plusSeconds(60);
-      rig.run(0);
-      observeBoth();
-      assertThat(warningsWith(Map.of())).isEmpty();
+      fixture.controller.observeAll(List.of(fixture.api.claim("data")), List.of());
+      fixture.now = fixture.now.plusSeconds(60);
+      fixture.runNow();
+      observePvcAndPv();
+      assertThat(warningsAfterPolling(Map.of())).isEmpty();
     }
   }
 
   @Test
   void aSelectorThatMatchesOnlySomePvcsCausesNoWarning() {
-    observeBoth();
-    rig.api.create("other");
-    rig.controller.observe(rig.api.volume("other"));
-    assertThat(warningsWith(Map.of())).isEmpty();
-    assertThat(warningsWith(Map.of("other", SLOW, "without-a-pv", SLOW))).isEmpty();
+    observePvcAndPv();
+    fixture.api.create("other");
+    fixture.controller.observe(fixture.api.volume("other"));
+    assertThat(warningsAfterPolling(Map.of())).isEmpty();
+    assertThat(warningsAfterPolling(Map.of("other", SLOW, "without-a-pv", SLOW))).isEmpty();
   }
 
   @Test
   void aSecondMistakeIsNotLogged() {
-    observeBoth();
-    assertThat(warningsWith(Map.of("wrong", SLOW))).hasSize(1);
-    assertThat(warningsWith(Map.of("also-wrong", SLOW))).hasSize(1);
+    observePvcAndPv();
+    assertThat(warningsAfterPolling(Map.of("wrong", SLOW))).hasSize(1);
+    assertThat(warningsAfterPolling(Map.of("also-wrong", SLOW))).hasSize(1);
   }
 
   @Test
   void aReportForTheVolumeOfAnotherDriverProvesNothing() {
-    observeBoth();
-    rig.controller.observe(
+    observePvcAndPv();
+    fixture.controller.observe(
         new PersistentVolume(
             "pv",
             "other.example.com",
@@ -140,7 +146,7 @@ class SetupCheckTest {
             /* isBound= */ false,
             Set.of(),
             VolumeMode.BLOCK));
-    assertThat(warningsWith(Map.of("foreign", SLOW)))
+    assertThat(warningsAfterPolling(Map.of("foreign", SLOW)))
         .singleElement()
         .asString()
         .contains("no report matches");
@@ -148,7 +154,7 @@ class SetupCheckTest {
 
   @Test
   void aWrongNodeNameAndAMissingCsiNodeAreEachLoggedOnce() {
-    var node = new NodeRig();
+    var node = new NodeControllerFixture();
     node.controller =
         NodeHealthController.builder("node-2")
             .status(KubernetesVersion.V1_37)
@@ -167,12 +173,12 @@ class SetupCheckTest {
 
   @Test
   void objectsOfAnotherKindAreIgnoredAndLoggedOnce() {
-    var node = new NodeRig();
+    var node = new NodeControllerFixture();
     node.controller = node.options.status(KubernetesVersion.V1_37).build();
     node.createPod("web");
     for (int i = 0; i < 2; i++) {
-      node.controller.observePod(stored("PersistentVolumeClaim", "shop", "web"));
-      node.controller.observeCsiNode(stored("Node", "", NodeRig.NODE));
+      node.controller.observePod(objectOf("PersistentVolumeClaim", "shop", "web"));
+      node.controller.observeCsiNode(objectOf("Node", "", NodeControllerFixture.NODE));
       node.controller.reportStorage("disk", StorageHealthReport.HEALTHY, node.now);
     }
     assertThat(node.controller.pods()).hasSize(1);
@@ -187,13 +193,13 @@ class SetupCheckTest {
 
   @Test
   void anObjectWithoutAKindCausesNoWarning() {
-    var node = new NodeRig();
-    node.controller.observePod(stored("", "shop", "web").without("kind"));
-    node.controller.observeCsiNode(stored("", "", NodeRig.NODE).putNull("kind"));
+    var node = new NodeControllerFixture();
+    node.controller.observePod(objectOf("", "shop", "web").without("kind"));
+    node.controller.observeCsiNode(objectOf("", "", NodeControllerFixture.NODE).putNull("kind"));
     assertThat(node.warnings).isEmpty();
   }
 
-  private static ObjectNode stored(String kind, String namespace, String name) {
+  private static ObjectNode objectOf(String kind, String namespace, String name) {
     ObjectNode object = JsonNodeFactory.instance.objectNode().put("kind", kind);
     object
         .putObject("metadata")
@@ -206,11 +212,11 @@ class SetupCheckTest {
 
   @Test
   void aPendingPvcOrAPvWithoutCsiCausesNoWarningUntilThereIsAReport() {
-    rig.controller.observe(Claim.parse("{\"metadata\": {\"uid\": \"pending\"}}"));
-    assertThat(warningsWith(Map.of())).isEmpty();
-    rig.controller.observe(PersistentVolume.parse("{\"metadata\": {\"name\": \"nfs\"}}"));
-    assertThat(warningsWith(Map.of())).isEmpty();
-    assertThat(warningsWith(Map.of("data", SLOW)))
+    fixture.controller.observe(Claim.parse("{\"metadata\": {\"uid\": \"pending\"}}"));
+    assertThat(warningsAfterPolling(Map.of())).isEmpty();
+    fixture.controller.observe(PersistentVolume.parse("{\"metadata\": {\"name\": \"nfs\"}}"));
+    assertThat(warningsAfterPolling(Map.of())).isEmpty();
+    assertThat(warningsAfterPolling(Map.of("data", SLOW)))
         .singleElement()
         .asString()
         .contains("no PV has the driver");
@@ -218,15 +224,15 @@ class SetupCheckTest {
 
   @Test
   void aReleasedPvWithAReportCausesNoWarning() {
-    rig.controller.observe(
+    fixture.controller.observe(
         new PersistentVolume(
             "pv",
-            SimulatedApi.DRIVER,
+            FakeApiServer.DRIVER,
             "old",
             "",
             /* isBound= */ false,
             Set.of(),
             VolumeMode.BLOCK));
-    assertThat(warningsWith(Map.of("old", SLOW))).isEmpty();
+    assertThat(warningsAfterPolling(Map.of("old", SLOW))).isEmpty();
   }
 }

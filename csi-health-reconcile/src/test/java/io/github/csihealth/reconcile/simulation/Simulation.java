@@ -1,12 +1,12 @@
 package io.github.csihealth.reconcile.simulation;
 
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.Conditions.LOST;
+import static io.github.csihealth.reconcile.fixtures.Conditions.OFFLINE;
+import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.LEASES;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.LOST;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.OFFLINE;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.SLOW;
-import static io.github.csihealth.reconcile.fixtures.ControllerRig.T0;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.LEASES;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.T0;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,23 +14,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ControllerRequest;
+import io.github.csihealth.reconcile.fixtures.ControllerFixture;
+import io.github.csihealth.reconcile.fixtures.FakeApiServer;
 import io.github.csihealth.reconcile.fixtures.Reachable;
-import io.github.csihealth.reconcile.fixtures.Rig;
-import io.github.csihealth.reconcile.fixtures.SimulatedApi;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A seeded history on an API server that fails, and whose responses get lost or come late. It also
  * has outages: from the start, for an hour, and for half of the objects.
  */
-abstract class Simulation<R extends Rig> {
+abstract class Simulation<R extends ControllerFixture> {
   static final List<VolumeHealthReport> REPORTS =
       List.of(
           HEALTHY,
@@ -47,17 +49,31 @@ abstract class Simulation<R extends Rig> {
     SILENT
   }
 
+  private enum Fate {
+    ERROR,
+    LATE_RESPONSE,
+    LOST_RESPONSE,
+    SUCCESS
+  }
+
+  /** Four of ten requests fail. */
+  private static final List<Fate> FATES =
+      Stream.concat(
+              Stream.of(Fate.ERROR, Fate.ERROR, Fate.LATE_RESPONSE, Fate.LOST_RESPONSE),
+              Collections.nCopies(6, Fate.SUCCESS).stream())
+          .toList();
+
   final List<String> steps = new ArrayList<>();
   final List<Runnable> lateResponses = new ArrayList<>();
   final SplittableRandom random;
-  final R rig;
+  final R fixture;
 
-  Simulation(long seed, R rig) {
+  Simulation(long seed, R fixture) {
     random = new SplittableRandom(seed);
-    this.rig = rig;
+    this.fixture = fixture;
   }
 
-  abstract void step();
+  abstract void takeRandomStep();
 
   /** Whether a request is about the half of the objects that a partial outage affects. */
   abstract boolean isOfFailingHalf(ControllerRequest request);
@@ -76,14 +92,16 @@ abstract class Simulation<R extends Rig> {
   abstract boolean isAboutAnObject(String text);
 
   void checkNothingIsRetained() {
-    assertThat(Reachable.strings(rig.controller())).anyMatch(this::isAboutAnObject);
+    assertThat(Reachable.strings(fixture.controller())).anyMatch(this::isAboutAnObject);
     deleteAll();
-    rig.sent.clear();
-    rig.run(60);
-    assertThat(rig.sent)
+    fixture.sent.clear();
+    fixture.runSeconds(60);
+    assertThat(fixture.sent)
         .as("requests for deleted objects")
         .allMatch(sent -> sent.request().path().contains(LEASES));
-    assertThat(Reachable.strings(rig.controller())).as("retained").noneMatch(this::isAboutAnObject);
+    assertThat(Reachable.strings(fixture.controller()))
+        .as("retained")
+        .noneMatch(this::isAboutAnObject);
   }
 
   static void toggle(Set<String> set, String member) {
@@ -96,22 +114,28 @@ abstract class Simulation<R extends Rig> {
     return choices.get(random.nextInt(choices.size()));
   }
 
+  /** Handles a request with a random fate. Returns null if the response comes late. */
   ApiAnswer unreliably(ControllerRequest request) {
-    int fault = random.nextInt(10);
-    if (fault < 2) {
-      // Listing Events stays permitted: without it, a recovery during a restart cannot be known.
-      return SimulatedApi.status(
-          pick(
-              request.method().equals("GET")
-                  ? List.of(429, 500)
-                  : List.of(200, 401, 403, 404, 409, 422, 429, 500)));
-    }
-    ApiAnswer response = rig.api.handle(request);
-    if (fault == 2) {
-      lateResponses.add(() -> rig.controller().completed(request, response, rig.now));
-      return null;
-    }
-    return fault == 3 ? new ApiAnswer(0, Map.of(), "connection reset") : response;
+    return switch (pick(FATES)) {
+      case ERROR -> FakeApiServer.status(pick(errorsFor(request)));
+      case LATE_RESPONSE -> {
+        ApiAnswer response = fixture.api.handle(request);
+        lateResponses.add(() -> fixture.controller().completed(request, response, fixture.now));
+        yield null;
+      }
+      case LOST_RESPONSE -> {
+        fixture.api.handle(request);
+        yield new ApiAnswer(0, Map.of(), "connection reset");
+      }
+      case SUCCESS -> fixture.api.handle(request);
+    };
+  }
+
+  private static List<Integer> errorsFor(ControllerRequest request) {
+    // Listing Events stays permitted: without it, a recovery during a restart cannot be known.
+    return request.method().equals("GET")
+        ? List.of(429, 500)
+        : List.of(200, 401, 403, 404, 409, 422, 429, 500);
   }
 
   void play() {
@@ -122,28 +146,29 @@ abstract class Simulation<R extends Rig> {
       if (random.nextInt(30) == 0) {
         outage();
       }
-      step();
-      rig.run(pick(List.of(0, 0, 1, 1, 3, 40, 100)));
+      takeRandomStep();
+      fixture.runSeconds(pick(List.of(0, 0, 1, 1, 3, 40, 100)));
     }
   }
 
   private void outage() {
     Trouble trouble = pick(List.of(Trouble.values()));
     switch (random.nextInt(3)) {
-      case 0 -> run("the source is down for an hour", this::sourceIsDownForAnHour);
-      case 1 -> run("the API server is " + trouble + " for an hour", () -> apiIsDown(trouble));
-      default -> run("the API server is " + trouble + " for half", () -> halfIsDown(trouble));
+      case 0 -> logAndRun("the source is down for an hour", this::sourceIsDownForAnHour);
+      case 1 ->
+          logAndRun("the API server is " + trouble + " for an hour", () -> apiIsDown(trouble));
+      default -> logAndRun("the API server is " + trouble + " for half", () -> halfIsDown(trouble));
     }
-    rig.network = this::unreliably;
+    fixture.network = this::unreliably;
   }
 
   private void failRequests(Trouble trouble, Predicate<ControllerRequest> isAffected) {
-    rig.network =
+    fixture.network =
         request -> {
           if (!isAffected.test(request)) {
-            return rig.api.handle(request);
+            return fixture.api.handle(request);
           }
-          return trouble == Trouble.SILENT ? null : SimulatedApi.status(503);
+          return trouble == Trouble.SILENT ? null : FakeApiServer.status(503);
         };
   }
 
@@ -151,25 +176,27 @@ abstract class Simulation<R extends Rig> {
   private void apiIsDown(Trouble trouble) {
     failRequests(trouble, request -> true);
     reportAll();
-    int requests = rig.sent.size();
-    int warnings = rig.warnings.size();
-    rig.run(3600);
+    int requests = fixture.sent.size();
+    int warnings = fixture.warnings.size();
+    fixture.runSeconds(3600);
     Map<String, Long> attempts =
-        rig.sent.stream()
+        fixture.sent.stream()
             .skip(requests)
             .filter(sent -> !sent.request().path().contains(LEASES))
             .collect(
                 groupingBy(sent -> sent.request().path() + subjectOf(sent.request()), counting()));
     assertThat(attempts.values()).as("attempts " + attempts).allMatch(count -> count <= 50);
-    assertThat(rig.warnings.size() - warnings).as("warnings in an hour").isLessThanOrEqualTo(30);
+    assertThat(fixture.warnings.size() - warnings)
+        .as("warnings in an hour")
+        .isLessThanOrEqualTo(30);
   }
 
   private void halfIsDown(Trouble trouble) {
     failRequests(trouble, this::isOfFailingHalf);
-    rig.isWatching = true;
-    rig.deliver();
+    fixture.isWatching = true;
+    fixture.deliver();
     Runnable checkWorkingHalf = reportAll();
-    rig.run(1200);
+    fixture.runSeconds(1200);
     checkWorkingHalf.run();
   }
 
@@ -178,8 +205,8 @@ abstract class Simulation<R extends Rig> {
     return Response.parse(request.body()).at("/involvedObject/name").asText();
   }
 
-  void run(String step, Runnable action) {
-    steps.add(Duration.between(T0, rig.now).toSeconds() + "s " + step);
+  void logAndRun(String step, Runnable action) {
+    steps.add(Duration.between(T0, fixture.now).toSeconds() + "s " + step);
     action.run();
   }
 }

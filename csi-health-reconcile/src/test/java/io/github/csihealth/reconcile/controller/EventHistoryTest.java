@@ -1,0 +1,279 @@
+package io.github.csihealth.reconcile.controller;
+
+import static io.github.csihealth.reconcile.fixtures.ClaimControllerFixture.SETTLE_SECONDS;
+import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.Conditions.LOST;
+import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENTS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
+import io.github.csihealth.reconcile.fixtures.FakeApiServer;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * How the PVC controller continues its Events after a restart. Tests disable the feature gate where
+ * only the Events may show the earlier health.
+ */
+class EventHistoryTest {
+  private static final int RENEWAL_SECONDS = 25 * 60;
+
+  private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
+
+  @Test
+  void aRecoveryDuringARestartIsAnnounced() {
+    fixture.api.gateEnabled = false;
+    fixture.reportAndSettle("data", SLOW);
+    fixture.restart();
+    assertThat(fixture.controller.snapshot().unhealthyClaims())
+        .as("an Event is no report")
+        .isEmpty();
+    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("data");
+    fixture.reportAndSettle("data", HEALTHY);
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1");
+    assertThat(fixture.controller.unhealthyVolumes()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRestartRepeatsNoEventOrPatch(boolean mayList) {
+    fixture.api.mayListEvents = mayList;
+    fixture.reportAndSettle("data", SLOW);
+    fixture.restart();
+    fixture.reportAndSettle("data", SLOW);
+    assertThat(fixture.sent("/shop/")).as("one Event and one patch").hasSize(2);
+    assertThat(fixture.warnings).isEmpty();
+  }
+
+  @Test
+  void eventsAndPollsWaitForTheFirstAttemptToListEarlierEvents() {
+    fixture.hang("/events?");
+    fixture.restart();
+    fixture.reportAndSettle("data", SLOW);
+    assertThat(fixture.controller.isReadyToPoll()).isFalse();
+    assertThat(fixture.api.events).isEmpty();
+    fixture.runSeconds(20);
+    assertThat(fixture.controller.isReadyToPoll()).isTrue();
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void withoutTheEventHistoryNothingIsListed() {
+    fixture.options.eventHistory(false);
+    fixture.restart();
+    assertThat(fixture.controller.isReadyToPoll()).isTrue();
+    assertThat(fixture.sent).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"200, Recovered 1", "500, Recovered 1", "403, Abnormal 1"})
+  void aFailedListOfEventsIsRetriedUnlessItIsRejected(int code, String lastEvent) {
+    fixture.api.gateEnabled = false;
+    fixture.reportAndSettle("data", SLOW);
+    fixture.respondTo("/events?", FakeApiServer.status(code));
+    fixture.restart();
+    fixture.healNetwork();
+    fixture.reportAndSettle("data", HEALTHY);
+    assertThat(fixture.events("data")).endsWith(lastEvent);
+  }
+
+  @Test
+  void theLatestEventIsFoundOnAnyPageOfTheList() {
+    fixture.api.gateEnabled = false;
+    fixture.createAndReportMany(6, SLOW);
+    fixture.runSeconds(1);
+    IntStream.range(0, 5).forEach(i -> fixture.report("many-" + i, HEALTHY));
+    fixture.runSeconds(1);
+    fixture.restart();
+    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("many-5");
+  }
+
+  @Test
+  void otherEventsOfTheSourceAreIgnored() {
+    fixture.api.gateEnabled = false;
+    fixture.reportAndSettle("data", SLOW);
+    fixture.api.eventsOf("data").get(0).put("reason", "Resized");
+    fixture.restart();
+    assertThat(fixture.controller.unhealthyVolumes()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, NotFound 1", "false, UnknownCondition 1"})
+  void aMissingOrUnknownVolumeIsNotAnnouncedAgainAfterARestart(boolean isMissing, String event) {
+    for (int i = 0; i < 2; i++) {
+      fixture.restart();
+      if (isMissing) {
+        fixture.controller.reportMissing(List.of("data"), fixture.now);
+      } else {
+        fixture.report("data", UNRECOGNIZED);
+      }
+      fixture.runSeconds(10);
+    }
+    assertThat(fixture.events("data")).containsExactly(event);
+  }
+
+  @Test
+  void theEventsOfTheConfiguredSourceAreListedInAllNamespaces() {
+    fixture.options.eventSource("monitor");
+    fixture.restart();
+    assertThat(fixture.sent)
+        .extracting(sent -> sent.request().path())
+        .containsExactly("/api/v1/events?limit=500&fieldSelector=source%3Dmonitor");
+  }
+
+  @Test
+  void aListWhoseTokenHasExpiredStartsAgain() {
+    fixture.api.gateEnabled = false;
+    fixture.createAndReportMany(4, SLOW);
+    fixture.runSeconds(1);
+    fixture.respondTo("continue=", FakeApiServer.status(500));
+    fixture.restart();
+    fixture.healNetwork();
+    fixture.sent.clear();
+    fixture.runSeconds(10);
+    assertThat(fixture.sent("/events?").get(0).request().path()).doesNotContain("continue=");
+    assertThat(fixture.controller.unhealthyVolumes()).hasSize(4);
+  }
+
+  @Test
+  void theCountOfAnEventContinuesAfterARestart() {
+    fixture.reportAndSettle("data", SLOW, HEALTHY, SLOW);
+    fixture.restart();
+    fixture.reportAndSettle("data", SLOW);
+    fixture.runSeconds(RENEWAL_SECONDS);
+    assertThat(fixture.events("data")).containsExactly("Recovered 1", "Abnormal 3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2036-01-01T00:00:00Z, 1500", "never, 0"})
+  void aForgedTimeDoesNotPutOffTheRenewal(String lastTimestamp, int seconds) {
+    fixture.reportAndSettle("data", SLOW);
+    fixture.api.eventsOf("data").get(0).put("lastTimestamp", lastTimestamp);
+    fixture.restart();
+    fixture.report("data", SLOW);
+    fixture.runSeconds(seconds);
+    assertThat(fixture.events("data")).containsExactly("Abnormal 2");
+  }
+
+  @Test
+  void anEventInAnotherNamespaceDoesNotCountAsAnnounced() {
+    fixture.reportAndSettle("data", SLOW);
+    fixture.api.eventsOf("data").get(0).withObject("/metadata").put("namespace", "tenant");
+    fixture.restart();
+    fixture.reportAndSettle("data", SLOW);
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Abnormal 1");
+  }
+
+  @Test
+  void aForgedWarningIsNeitherStoredNorKeptByAnUnknownReport() {
+    fixture.reportAndSettle("data", LOST);
+    fixture.api.stripHealth("data");
+    fixture.restart();
+    fixture.reportAndSettle("data", UNRECOGNIZED);
+    assertThat(fixture.stored("data").conditions()).isEmpty();
+    assertThat(fixture.controller.snapshot().unhealthyClaims()).isEmpty();
+  }
+
+  @Test
+  void aForgedRecoveryClearsNothingAndIsFollowedByTheWarning() {
+    fixture.reportAndSettle("data", LOST);
+    fixture.api.eventsOf("data").get(0).put("reason", "VolumeHealthRecovered");
+    fixture.restart();
+    fixture.runSeconds(10);
+    assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.conditions());
+    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("data");
+    fixture.reportAndSettle("data", LOST);
+    assertThat(fixture.events("data")).containsExactly("Recovered 1", "Abnormal 1");
+  }
+
+  /** The restart comes ten seconds after the Warning, and the ten minutes count from it. */
+  @ParameterizedTest
+  @CsvSource({"true, 1500, Abnormal 2", "false, 610, Abnormal 1"})
+  void afterARestartAWarningIsRenewedOnTimeOrIfItIsNotListedAfterTenMinutes(
+      boolean mayList, int secondsAfterTheWarning, String renewed) {
+    fixture.api.mayListEvents = mayList;
+    fixture.reportAndSettle("data", SLOW);
+    fixture.restart();
+    fixture.sent.clear();
+    fixture.report("data", SLOW);
+    fixture.runSeconds(secondsAfterTheWarning - SETTLE_SECONDS - 1);
+    assertThat(fixture.sent).isEmpty();
+    fixture.runSeconds(1);
+    assertThat(fixture.sent).hasSize(1);
+    assertThat(fixture.events("data")).endsWith(renewed);
+  }
+
+  @Test
+  void aWarningThatExpiredDuringARestartIsRecreated() {
+    fixture.reportAndSettle("data", SLOW);
+    fixture.api.events.clear();
+    fixture.restart();
+    fixture.reportAndSettle("data", SLOW);
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void aSuccessorAnnouncesARecoveryEvenIfEventsCannotBeListed() {
+    fixture.api.gateEnabled = false;
+    fixture.api.mayListEvents = false;
+    fixture.create("healthy");
+    fixture.report("healthy", HEALTHY);
+    fixture.reportAndSettle("data", SLOW);
+    fixture.options.after(fixture.controller);
+    fixture.restart();
+    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("data");
+    fixture.reportAndSettle("data", HEALTHY);
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1");
+  }
+
+  @Test
+  void aWarningIsHandedOnThroughASuccessorThatGotNoReportAndIsThenRepeated() {
+    fixture.api.gateEnabled = false;
+    fixture.api.mayListEvents = false;
+    fixture.reportAndSettle("data", SLOW);
+    for (int i = 0; i < 2; i++) {
+      fixture.options.after(fixture.controller);
+      fixture.restart();
+    }
+    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("data");
+    fixture.reportAndSettle("data", SLOW);
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Abnormal 1");
+  }
+
+  @Test
+  void aReportThatArrivesBeforeTheListOfEventsRepeatsNoWarning() {
+    fixture.api.gateEnabled = false;
+    fixture.createAndReportMany(7, SLOW);
+    fixture.runSeconds(1);
+    fixture.restartWithoutRunning();
+    IntStream.range(0, 7).forEach(i -> fixture.report("many-" + i, SLOW));
+    fixture.runSeconds(10);
+    assertThat(fixture.sent(EVENTS)).hasSize(7);
+  }
+
+  @Test
+  void aWarningOfARecreatedPvcIsAnnouncedAlthoughItsPredecessorHadTheSame() {
+    fixture.reportAndSettle("data", SLOW);
+    fixture.api.create("data");
+    fixture.restart();
+    fixture.reportAndSettle("data", SLOW);
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void aStoredUnknownCountsAsAnnouncedIfEventsCannotBeListed() {
+    fixture.options.explicitHealth(true);
+    fixture.api.mayListEvents = false;
+    fixture.restart();
+    fixture.reportAndSettle("data", UNRECOGNIZED);
+    fixture.restart();
+    fixture.reportAndSettle("data", UNRECOGNIZED);
+    assertThat(fixture.events("data")).containsExactly("UnknownCondition 1");
+  }
+}

@@ -1,0 +1,42 @@
+package io.github.csihealth.reconcile.controller;
+
+import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
+import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
+import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Which volumes the PVC controller wants to have polled, and in which order. */
+class PollOrderTest {
+  private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
+
+  @Test
+  void volumesWithoutAReportArePolledFirst() {
+    fixture.create("other");
+    fixture.reportAndSettle("data", HEALTHY);
+    assertThat(fixture.controller.volumes()).containsExactly("other", "data");
+    assertThat(fixture.controller.unhealthyVolumes()).isEmpty();
+  }
+
+  @Test
+  void unhealthyAndUnknownVolumesArePolledBeforeThoseToBeMarkedHealthy() {
+    fixture.options.explicitHealth(true);
+    fixture.restart();
+    List.of("marked", "slow", "unknown").forEach(fixture::create);
+    fixture.report("marked", HEALTHY);
+    fixture.runSeconds(1);
+    fixture.controller.report(Map.of("slow", SLOW, "unknown", UNRECOGNIZED), fixture.now);
+    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("slow", "unknown", "data");
+  }
+
+  @Test
+  void aRecoveredVolumeIsPolledUntilItsRecoveryIsStored() {
+    fixture.reportAndSettle("data", SLOW);
+    fixture.report("data", HEALTHY);
+    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("data");
+  }
+}

@@ -1,0 +1,113 @@
+package io.github.csihealth.reconcile.simulation;
+
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.PATCHES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Joiner;
+import io.github.csihealth.model.HealthPlace;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatus;
+import io.github.csihealth.reconcile.ControllerSnapshot;
+import io.github.csihealth.reconcile.Freshness;
+import io.github.csihealth.reconcile.HealthChange;
+import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
+import io.github.csihealth.reconcile.fixtures.FakeApiServer;
+import java.util.List;
+import java.util.Map;
+
+/** What must hold once the PVC controller of a {@link ClaimSimulation} has caught up. */
+final class ClaimInvariants {
+  private final ClaimControllerFixture fixture;
+
+  /** What the driver reports, by PVC name. The simulation keeps it current. */
+  private final Map<String, VolumeHealthReport> truth;
+
+  private final boolean annotates;
+
+  ClaimInvariants(
+      ClaimControllerFixture fixture, Map<String, VolumeHealthReport> truth, boolean annotates) {
+    this.fixture = fixture;
+    this.truth = truth;
+    this.annotates = annotates;
+  }
+
+  private List<VolumeHealthCondition> expected(String name) {
+    return truth.get(name).conditions();
+  }
+
+  void assertStoredAndFreshIfStorable(String name) {
+    boolean isStorable = isStorable(name);
+    assertThat(fixture.stored(name).conditions())
+        .as("stored " + name)
+        .isEqualTo(isStorable ? expected(name) : List.of());
+    assertThat(fixture.freshness(name))
+        .as("freshness " + name)
+        .isEqualTo(isStorable ? Freshness.FRESH : Freshness.STALE);
+  }
+
+  private boolean isStorable(String name) {
+    if (annotates || expected(name).isEmpty()) {
+      return true;
+    }
+    boolean acceptsNewHealth =
+        fixture.api.gateEnabled && !FakeApiServer.selects(fixture.api.stripped, name);
+    // A disabled feature gate still lets health change that the status already has.
+    return acceptsNewHealth || fixture.api.claim(name).place() == HealthPlace.STATUS;
+  }
+
+  void assertMetricIsCurrent(String name) {
+    assertThat(fixture.healthInSnapshot(name)).as("metric " + name).isEqualTo(expected(name));
+  }
+
+  void assertHasAnEventIfUnhealthy(String name) {
+    if (!expected(name).isEmpty()) {
+      assertThat(fixture.events(name)).as("an Event of " + name).isNotEmpty();
+    }
+  }
+
+  /** Passes if the PVC has no Event, because a deleted one returns only with the next renewal. */
+  void assertLastEventIsCurrent(String name) {
+    List<String> messages = fixture.eventMessages(name);
+    if (messages.isEmpty()) {
+      return;
+    }
+    String health =
+        expected(name).isEmpty() ? "no condition" : Joiner.on(", ").join(expected(name));
+    assertThat(messages).as("last Event " + name).endsWith("The driver reports " + health);
+  }
+
+  void assertFreshHealthDiffersAtMostInMessages(String name) {
+    if (fixture.freshness(name) == Freshness.FRESH) {
+      var reported = new VolumeHealthStatus(expected(name), /* lastTransitionTime= */ null);
+      assertThat(HealthChange.between(fixture.stored(name), reported))
+          .as("fresh " + name)
+          .isIn(HealthChange.NONE, HealthChange.MESSAGES);
+    }
+  }
+
+  void assertOnlyBlockedWritesArePending() {
+    ControllerSnapshot snapshot = fixture.controller.snapshot();
+    long unstored =
+        truth.keySet().stream()
+            .filter(name -> !fixture.stored(name).conditions().equals(expected(name)))
+            .count();
+    long blocked = unstored + fixture.api.rejected.size();
+    assertThat(snapshot.pendingWrites()).as("pending writes").isLessThanOrEqualTo(blocked);
+    assertThat(snapshot.failingWrites()).as("failing writes").isLessThanOrEqualTo(blocked);
+    assertThat(snapshot.pendingEvents()).as("pending Events").isZero();
+  }
+
+  /** Runs the polls, which may change no PVC, and cause only a few trials and retries. */
+  void assertSteadyDuring(Runnable polls) {
+    String before = fixture.api.claims.toString();
+    fixture.sent.clear();
+    polls.run();
+    assertThat(fixture.api.claims).hasToString(before);
+    boolean isAllAccepted =
+        fixture.api.gateEnabled && fixture.api.stripped.isEmpty() && fixture.api.rejected.isEmpty();
+    assertThat(fixture.sent(PATCHES))
+        .as("only trials and retries, every few minutes")
+        .hasSizeLessThanOrEqualTo(isAllAccepted ? 0 : 3 * truth.size());
+  }
+}
