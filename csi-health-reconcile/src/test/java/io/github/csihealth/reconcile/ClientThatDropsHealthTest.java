@@ -2,37 +2,28 @@ package io.github.csihealth.reconcile;
 
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.T0;
+import static io.github.csihealth.reconcile.fixtures.Plans.respond;
+import static io.github.csihealth.reconcile.fixtures.Plans.waitSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.Plan.Reason;
-import io.github.csihealth.reconcile.fixtures.FakeApiServer;
 import io.github.csihealth.reconcile.fixtures.Plans;
 import io.github.csihealth.reconcile.fixtures.SinglePvc;
+import io.github.csihealth.reconcile.fixtures.WriterFixture;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/**
- * Some clients have classes without the field healthStatus. What they read from claims lacks it.
- */
+/** Some clients have classes without the field healthStatus, so the PVCs that they read lack it. */
 class ClientThatDropsHealthTest {
-
-  private static final Instant T0 = Instant.parse("2026-01-01T00:00:00Z");
   private static final VolumeHealthStatus SLOW =
       new VolumeHealthStatus(degraded("Slow").conditions(), T0);
 
-  private final ClaimHealthWriter writer = ClaimHealthWriter.forDriver(FakeApiServer.DRIVER);
-  private final SinglePvc pvc = new SinglePvc("u1");
-
-  private Plan plan(String claim, VolumeHealthReport report, long seconds) {
-    var reports = Map.of(SinglePvc.NAME, report);
-    return writer.plan(claim, pvc.volume(), reports, T0.plusSeconds(seconds));
-  }
+  private final WriterFixture fixture = new WriterFixture();
+  private final SinglePvc pvc = fixture.pvc;
 
   /** The PVC as such a client returns it, without its health. */
   private ObjectNode withoutHealth() {
@@ -41,12 +32,12 @@ class ClientThatDropsHealthTest {
     return claim;
   }
 
-  private String claim() {
+  private String claimWithoutHealth() {
     return withoutHealth().toString();
   }
 
   /** The PVC without its health, from a client that also returns its managedFields. */
-  private String claimWithOwners() {
+  private String claimWithManagedFields() {
     ObjectNode claim = withoutHealth();
     claim
         .withArray("/metadata/managedFields")
@@ -57,33 +48,34 @@ class ClientThatDropsHealthTest {
 
   @Test
   void theResponseToAWriteRevealsAClientThatDropsHealth() {
-    pvc.send(plan(claim(), degraded("Slow"), 0));
-    Plan next = plan(claim(), degraded("Slow"), 1);
+    pvc.send(fixture.planAt(0, degraded("Slow"), claimWithoutHealth()));
+    Plan next = fixture.planAt(1, degraded("Slow"), claimWithoutHealth());
     assertThat(next.reason()).isEqualTo(Reason.CLIENT_DROPS_HEALTH);
     assertThat(next.problem().orElseThrow())
         .contains("drops status.healthStatus", "DynamicKubernetesApi");
-    assertThat(plan(claim(), degraded("Slow"), 2)) // The log has it already.
+    assertThat(fixture.planAt(2, degraded("Slow"), claimWithoutHealth())) // The log has it already.
         .isEqualTo(Plan.done(Reason.CLIENT_DROPS_HEALTH));
 
-    pvc.send(plan(claim(), HEALTHY, 3));
+    pvc.send(fixture.planAt(3, HEALTHY, claimWithoutHealth()));
     assertThat(pvc.health()).isEqualTo(VolumeHealthStatus.ABSENT);
-    assertThat(plan(claim(), HEALTHY, 4)).isEqualTo(Plan.done(Reason.UP_TO_DATE));
+    assertThat(fixture.planAt(4, HEALTHY, claimWithoutHealth()))
+        .isEqualTo(Plan.done(Reason.UP_TO_DATE));
   }
 
   @Test
   void healthThatOnlyManagedFieldsShowIsReadAndCleared() {
     pvc.setHealth(SLOW);
-    Plan question = plan(claimWithOwners(), HEALTHY, 60);
-    ClaimWrite patch = question.write().orElseThrow();
+    Plan read = fixture.planAt(60, HEALTHY, claimWithManagedFields());
+    ClaimWrite patch = read.write().orElseThrow();
     assertThat(patch.path()).endsWith("/data/status");
     assertThat(patch.body()).isEqualTo("{\"metadata\":{\"uid\":\"u1\"}}");
     assertThat(patch.change()).isEqualTo(HealthChange.NONE);
-    Plan next = Plans.answer(question, 200, pvc.claim());
+    Plan next = respond(read, 200, pvc.claim());
     assertThat(next.lookAgain()).hasValue(Duration.ZERO);
     assertThat(next.reason()).isEqualTo(Reason.CLIENT_DROPS_HEALTH);
     assertThat(next.problem()).isPresent();
 
-    Plan recovery = plan(claimWithOwners(), HEALTHY, 60);
+    Plan recovery = fixture.planAt(60, HEALTHY, claimWithManagedFields());
     assertThat(recovery.write().orElseThrow().change()).isEqualTo(HealthChange.RECOVERED);
     pvc.send(recovery);
     assertThat(pvc.health()).isEqualTo(VolumeHealthStatus.ABSENT);
@@ -92,54 +84,59 @@ class ClientThatDropsHealthTest {
   @Test
   void eachVersionOfAPvcIsReadOnce() {
     pvc.setHealth(SLOW);
-    Plans.answer(plan(claimWithOwners(), degraded("Slow"), 0), 200, pvc.claim());
+    respond(fixture.planAt(0, degraded("Slow"), claimWithManagedFields()), 200, pvc.claim());
     for (int minute = 0; minute < 600; minute += 30) {
-      assertThat(plan(claimWithOwners(), degraded("Slow"), minute * 60L).reason())
+      assertThat(fixture.planAt(minute * 60L, degraded("Slow"), claimWithManagedFields()).reason())
           .isEqualTo(Reason.CLIENT_DROPS_HEALTH);
     }
     pvc.incrementVersion();
-    assertThat(plan(claimWithOwners(), degraded("Slow"), 36000).write()).isPresent();
+    assertThat(fixture.planAt(36000, degraded("Slow"), claimWithManagedFields()).write())
+        .isPresent();
   }
 
   @Test
   void aFailedReadIsRetriedWithBackoff() {
     pvc.setHealth(SLOW);
-    Plans.answer(plan(claimWithOwners(), HEALTHY, 0), 503, "");
-    assertThat(plan(claimWithOwners(), HEALTHY, 0))
-        .isEqualTo(Plans.lookAgain(Duration.ofSeconds(1), Reason.UNAVAILABLE));
-    assertThat(plan(claimWithOwners(), HEALTHY, 1).write()).isPresent();
+    respond(fixture.planAt(0, HEALTHY, claimWithManagedFields()), 503, "");
+    assertThat(fixture.planAt(0, HEALTHY, claimWithManagedFields()))
+        .isEqualTo(waitSeconds(1, Reason.UNAVAILABLE));
+    assertThat(fixture.planAt(1, HEALTHY, claimWithManagedFields()).write()).isPresent();
   }
 
   @Test
   void aForbiddenReadIsRetriedWithBackoff() {
-    assertThat(Plans.answer(plan(claimWithOwners(), HEALTHY, 0), 403, "{}").lookAgain())
+    assertThat(respond(fixture.planAt(0, HEALTHY, claimWithManagedFields()), 403, "{}").lookAgain())
         .hasValue(Duration.ofSeconds(1));
   }
 
   @Test
   void nothingIsSentWhileAReadIsInFlight() {
-    assertThat(plan(claimWithOwners(), HEALTHY, 0).write()).isPresent();
-    assertThat(plan(claimWithOwners(), degraded("Slow"), 1))
-        .isEqualTo(Plans.lookAgain(Duration.ofSeconds(1), Reason.BUSY));
+    assertThat(fixture.planAt(0, HEALTHY, claimWithManagedFields()).write()).isPresent();
+    assertThat(fixture.planAt(1, degraded("Slow"), claimWithManagedFields()))
+        .isEqualTo(waitSeconds(1, Reason.BUSY));
   }
 
-  /** A closed feature gate leaves the name of the field among those that somebody wrote. */
+  /** A disabled feature gate drops the field, but leaves its name in managedFields. */
   @Test
   void healthThatTheApiServerDroppedIsNotBlamedOnTheClient() {
-    assertThat(Plans.answer(plan(claimWithOwners(), HEALTHY, 0), 200, claimWithOwners()))
+    assertThat(
+            respond(
+                fixture.planAt(0, HEALTHY, claimWithManagedFields()),
+                200,
+                claimWithManagedFields()))
         .isEqualTo(Plans.lookAgain(Duration.ZERO, Reason.BUSY));
-    assertThat(plan(claimWithOwners(), HEALTHY, 0)).isEqualTo(Plan.done(Reason.UP_TO_DATE));
+    assertThat(fixture.planAt(0, HEALTHY, claimWithManagedFields()))
+        .isEqualTo(Plan.done(Reason.UP_TO_DATE));
   }
 
-  /** The informers of some clients stop at a claim that they cannot read. */
+  /** The informers of some clients stop at a PVC that they cannot read. */
   @Test
   void aRecoveryIsWrittenEvenIfTheInformerHasStalled() {
-    String old = claim();
-    pvc.send(plan(old, degraded("Slow"), 0));
-    Plan question = plan(old, HEALTHY, 7200);
-    assertThat(Plans.answer(question, 200, pvc.claim()).reason())
-        .isEqualTo(Reason.CLIENT_DROPS_HEALTH);
-    pvc.send(plan(old, HEALTHY, 7200));
+    String old = claimWithoutHealth();
+    pvc.send(fixture.planAt(0, degraded("Slow"), old));
+    Plan read = fixture.planAt(7200, HEALTHY, old);
+    assertThat(respond(read, 200, pvc.claim()).reason()).isEqualTo(Reason.CLIENT_DROPS_HEALTH);
+    pvc.send(fixture.planAt(7200, HEALTHY, old));
     assertThat(pvc.health()).isEqualTo(VolumeHealthStatus.ABSENT);
   }
 }

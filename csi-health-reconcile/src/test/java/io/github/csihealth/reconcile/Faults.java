@@ -76,6 +76,7 @@ final class Faults {
     return labeled;
   }
 
+  /** Returns the label that the message begins with, such as "Fault3x". */
   static String label(HealthCondition<?> condition) {
     return condition.message().substring(0, condition.message().indexOf('x') + 1);
   }
@@ -106,6 +107,7 @@ final class Faults {
           .hasSize(16)
           .allMatch(kept -> rank(kept) <= rank(fault));
     }
+    // The property fails unless at least five of its tries reach the limit.
     Statistics.label("loss").collect(!lost.isEmpty());
     Statistics.label("loss").coverage(tries -> tries.check(true).count(count -> count >= 5));
   }

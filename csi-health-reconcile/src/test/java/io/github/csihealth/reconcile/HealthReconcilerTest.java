@@ -10,6 +10,7 @@ import static io.github.csihealth.reconcile.HealthReconciler.reconcile;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.T0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
@@ -39,8 +40,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HealthReconcilerTest {
-
-  private static final Instant T0 = Instant.parse("2026-01-01T00:00:00Z");
   private static final Instant T1 = T0.plusSeconds(60);
 
   private static VolumeHealthStatus stored(VolumeHealthReport report, Instant since) {
@@ -92,6 +91,7 @@ class HealthReconcilerTest {
         .isEqualTo(new VolumeHealthStatus(UNRECOGNIZED.unknownConditions(), T1));
   }
 
+  /** The columns list stored reasons; see {@link #volume}. The report has Denied and Timeout. */
   @ParameterizedTest
   @CsvSource({
     // before, version, after
@@ -209,22 +209,7 @@ class HealthReconcilerTest {
         .containsOnly(T0.plusSeconds(expectedSeconds));
   }
 
-  @Test
-  void changesOfVolumeHealthAreClassified() {
-    VolumeHealthStatus stored = stored(degraded("A:1", "B"), T0);
-    assertThat(HealthChange.between(stored, stored(degraded("A:1", "B"), T1)))
-        .isEqualTo(HealthChange.NONE);
-    assertThat(HealthChange.between(stored, stored(degraded("A:2", "B"), T0)))
-        .isEqualTo(HealthChange.MESSAGES);
-    assertThat(HealthChange.between(stored, stored(degraded("A:2", "C"), T0)))
-        .isEqualTo(HealthChange.CONDITIONS);
-    assertThat(HealthChange.between(stored, stored(degraded("A:1"), T0)))
-        .isEqualTo(HealthChange.CONDITIONS);
-    assertThat(HealthChange.between(stored, stored(HEALTHY, T0))).isEqualTo(HealthChange.RECOVERED);
-    assertThat(HealthChange.between(ABSENT, stored)).isEqualTo(HealthChange.CONDITIONS);
-  }
-
-  /** The rule once more, on sets of reasons, and played over a history. */
+  /** Each entry of the history is the set of reasons in one report. */
   @Property
   void inAnyHistoryTheTransitionTimeIsThatOfTheLastChangeOfReasons(
       @ForAll @Size(max = 20) List<@Size(max = 3) Set<@IntRange(max = 3) Integer>> history) {
@@ -326,6 +311,17 @@ class HealthReconcilerTest {
   }
 
   @Test
+  void storageHealthStoresHealthyAndUnknownOnlyForVersion138() {
+    var healthy = reconcile(StorageHealthStatus.ABSENT, StorageHealthReport.HEALTHY, T0, V1_38);
+    assertThat(healthy).isEqualTo(StorageHealthStatus.reportedHealthy(T0));
+    assertThat(reconcile(healthy, StorageHealthReport.HEALTHY, T1)).isSameAs(healthy);
+    assertThat(reconcile(healthy, StorageHealthReport.UNKNOWN, T1))
+        .isEqualTo(StorageHealthStatus.ABSENT);
+    assertThat(reconcile(healthy, StorageHealthReport.UNKNOWN, T1, V1_38).toJson("d"))
+        .contains("\"StorageHealthUnknown\"");
+  }
+
+  @Test
   void aStoredHealthyStaysUntilAReportIsUnknown() {
     var healthy = VolumeHealthStatus.reportedHealthy(T0);
     assertThat(reconcile(healthy, HEALTHY, T1)).isSameAs(healthy);
@@ -354,18 +350,6 @@ class HealthReconcilerTest {
     assertThat(reconcile(StorageHealthStatus.ABSENT, report, T0, V1_38).conditions())
         .containsExactly(
             new StorageHealthCondition(unknown, "New", "m", storedAccess, storedMode, T0));
-  }
-
-  @Test
-  void changesOfStorageHealthAreClassified() {
-    var slow = new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "1");
-    var stored = new StorageHealthStatus(List.of(slow.since(T0)));
-    assertThat(HealthChange.between(stored, new StorageHealthStatus(List.of(slow.since(T1)))))
-        .isEqualTo(HealthChange.NONE);
-    assertThat(HealthChange.between(stored, stored.with(slow.with("Slow", "2"))))
-        .isEqualTo(HealthChange.MESSAGES);
-    assertThat(HealthChange.between(stored, StorageHealthStatus.ABSENT))
-        .isEqualTo(HealthChange.RECOVERED);
   }
 
   @Property

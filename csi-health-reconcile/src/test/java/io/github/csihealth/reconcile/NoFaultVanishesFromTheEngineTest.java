@@ -52,7 +52,7 @@ class NoFaultVanishesFromTheEngineTest {
   }
 
   @Property(seed = SEED)
-  void theReconcilerOfVolumes(
+  void theReconcilerKeepsTheFaultsOfAVolume(
       @ForAll("volume") Two<VolumeHealthCondition> faults, @ForAll KubernetesVersion version) {
     var stored = VolumeHealthStatus.ABSENT;
     for (VolumeHealthReport report : volumeReports(faults)) {
@@ -62,7 +62,7 @@ class NoFaultVanishesFromTheEngineTest {
   }
 
   @Property(seed = SEED)
-  void theReconcilerOfStorage(
+  void theReconcilerKeepsTheFaultsOfStorage(
       @ForAll("storage") Two<StorageHealthCondition> faults, @ForAll KubernetesVersion version) {
     var stored = StorageHealthStatus.ABSENT;
     for (StorageHealthReport report : storageReports(faults)) {
@@ -72,7 +72,7 @@ class NoFaultVanishesFromTheEngineTest {
   }
 
   @Property(seed = SEED)
-  void theWriter(
+  void theWriterKeepsTheFaults(
       @ForAll("volume") Two<VolumeHealthCondition> faults,
       @ForAll("places") HealthPlace place,
       @ForAll boolean isExplicit) {
@@ -100,7 +100,7 @@ class NoFaultVanishesFromTheEngineTest {
   }
 
   @Property(seed = SEED)
-  void thePvcController(
+  void thePvcControllerKeepsTheFaults(
       @ForAll("volume") Two<VolumeHealthCondition> faults,
       @ForAll("places") HealthPlace place,
       @ForAll boolean restarts) {
@@ -131,7 +131,7 @@ class NoFaultVanishesFromTheEngineTest {
   }
 
   @Property(seed = SEED)
-  void theNodeControllerWhileACheckFails(
+  void theNodeControllerKeepsTheFaultsWhileACheckFails(
       @ForAll("volume") Two<VolumeHealthCondition> faults,
       @ForAll("places") HealthPlace place,
       @ForAll KubernetesVersion version,
@@ -189,7 +189,7 @@ class NoFaultVanishesFromTheEngineTest {
   }
 
   @Property(seed = SEED)
-  void theNodeControllerForStorage(
+  void theNodeControllerKeepsTheFaultsOfStorage(
       @ForAll("storage") Two<StorageHealthCondition> faults,
       @ForAll KubernetesVersion version,
       @ForAll boolean restarts) {

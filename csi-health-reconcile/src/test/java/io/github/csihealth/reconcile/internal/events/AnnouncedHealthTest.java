@@ -24,10 +24,14 @@ class AnnouncedHealthTest {
     return new VolumeHealthStatus(List.of(conditions), NOW);
   }
 
+  private static AnnouncedHealth emitted(HealthEvent event) {
+    return emitted(event, /* source= */ "", /* version= */ "");
+  }
+
   private static AnnouncedHealth emitted(HealthEvent event, String source, String version) {
     var json =
         Response.parse(
-            EventOccurrence.first(POD, event, 0, NOW)
+            EventOccurrence.first(POD, event, /* sequence= */ 0, NOW)
                 .request(POD, source, NOW, response -> {})
                 .body());
     json.withObject("/metadata").put("resourceVersion", version);
@@ -54,24 +58,22 @@ class AnnouncedHealthTest {
   void aDriversMessageIsNotReadAsASecondCondition() {
     var quoting = SLOW.with("Disk", "ok, Degraded/Phantom: x");
     for (var health : List.of(health(quoting), health(quoting, SLOW))) {
-      assertThat(emitted(HealthEvent.of(health), "", "").conditions())
-          .isEqualTo(health.conditions());
+      assertThat(emitted(HealthEvent.of(health)).conditions()).isEqualTo(health.conditions());
     }
   }
 
   @Test
   void theMessageOfADriverCannotRaiseTheStatus() {
     var quoting = SLOW.with("Slow", "not yet, DataLoss/Gone: soon");
-    assertThat(emitted(HealthEvent.of(health(quoting)), "", "").conditions())
-        .containsExactly(quoting);
+    assertThat(emitted(HealthEvent.of(health(quoting))).conditions()).containsExactly(quoting);
   }
 
   @Test
   void anEventWithoutARecognizedConditionIsReadAsUnknown() {
-    assertThat(emitted(HealthEvent.unknown(health(SLOW)), "", "").conditions())
+    assertThat(emitted(HealthEvent.unknown(health(SLOW))).conditions())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Degraded", "Unknown");
-    assertThat(emitted(HealthEvent.NOT_FOUND, "", "").conditions())
+    assertThat(emitted(HealthEvent.NOT_FOUND).conditions())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Unknown");
     assertThat(HealthEventParser.parse("VolumeHealthAbnormal", "other words", "").orElseThrow())
@@ -124,10 +126,14 @@ class AnnouncedHealthTest {
     "'', '', 1, , true"
   })
   void theLatestEventIsChosenByVersionThenByTimeAndATieKeepsTheWarning(
-      String ofWarning, String ofRecovery, Long warnedAt, Long recoveredAt, boolean isCurrent) {
+      String warningVersion,
+      String recoveryVersion,
+      Long warnedAt,
+      Long recoveredAt,
+      boolean isCurrent) {
     var subject = new AnnouncedHealth.Subject("Pod", "shop", "web", "1", "data", "agent");
-    var warning = new AnnouncedHealth(subject, List.of(SLOW), second(warnedAt), ofWarning);
-    var recovery = new AnnouncedHealth(subject, List.of(), second(recoveredAt), ofRecovery);
+    var warning = new AnnouncedHealth(subject, List.of(SLOW), second(warnedAt), warningVersion);
+    var recovery = new AnnouncedHealth(subject, List.of(), second(recoveredAt), recoveryVersion);
     for (var events : List.of(List.of(warning, recovery), List.of(recovery, warning))) {
       assertThat(AnnouncedHealth.latest(events)).containsExactly(isCurrent ? warning : recovery);
     }

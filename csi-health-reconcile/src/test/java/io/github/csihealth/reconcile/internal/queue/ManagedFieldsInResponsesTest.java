@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** {@link Response#objectWithoutManagedFields} skips the managed fields, and nothing else. */
 class ManagedFieldsInResponsesTest {
   private static final String CLAIM =
       """
@@ -22,7 +23,7 @@ class ManagedFieldsInResponsesTest {
   }
 
   @Test
-  void theWholeObjectHasThem() {
+  void theWholeObjectStillHasTheManagedFields() {
     Response response = ok(CLAIM.formatted(ENTRY));
     var unused = response.objectWithoutManagedFields();
     assertThat(response.object().at("/metadata/managedFields/0")).isEqualTo(Response.parse(ENTRY));
