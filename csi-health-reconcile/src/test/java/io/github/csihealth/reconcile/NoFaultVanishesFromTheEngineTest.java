@@ -182,10 +182,7 @@ class NoFaultVanishesFromTheEngineTest {
     var sixteen = Conditions.degraded("ABCDEFGHIJKLMNOP".split(""));
     fixture.report("web", "data", Map.of("driver", VolumeHealthReport.UNKNOWN, "mount", sixteen));
 
-    assertThat(fixture.warnings)
-        .singleElement()
-        .asString()
-        .endsWith("not written: [Degraded/Stored]");
+    assertThat(fixture.onlyWarning()).endsWith("not written: [Degraded/Stored]");
   }
 
   @Property(seed = SEED)

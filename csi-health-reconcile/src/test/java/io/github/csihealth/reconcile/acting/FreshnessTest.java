@@ -166,10 +166,7 @@ class FreshnessTest {
     fixture.report("other", SLOW);
     fixture.runSeconds(300);
     assertThat(fixture.stored("other").conditions()).isEqualTo(SLOW.conditions());
-    assertThat(fixture.warnings)
-        .singleElement()
-        .asString()
-        .contains("get, create and update on leases");
+    assertThat(fixture.onlyWarning()).contains("get, create and update on leases");
   }
 
   @ParameterizedTest

@@ -158,12 +158,8 @@ class ReplacementDeadlineTest {
   void aRecordWithoutAUsableTimeCountsFromWhenItWasFirstSeen(String time) {
     fixture.setDecision(Reason.NOT_FAILED);
     shop.setPodStatus("db-0", "Running");
-    shop.set(
-        VOLUMES,
-        fixture.volume,
-        "/metadata/annotations",
-        "{'csihealth.github.io/awaiting-ready': 'true', 'csihealth.github.io/waiting-since': '%s'}",
-        time);
+    fixture.recordOnVolumeOf(DATA, "awaiting-ready", "true");
+    fixture.recordOnVolumeOf(DATA, "waiting-since", time);
     assertStallsAfterTenMinutes(api, Kind.IN_PROGRESS, "Ready pod");
   }
 
@@ -171,11 +167,7 @@ class ReplacementDeadlineTest {
   void aChangeOfThePvIsNoProgressForARecordWithoutATime() {
     fixture.setDecision(Reason.NOT_FAILED);
     shop.setPodStatus("db-0", "Running");
-    shop.set(
-        VOLUMES,
-        fixture.volume,
-        "/metadata/annotations",
-        "{'csihealth.github.io/awaiting-ready': 'true'}");
+    fixture.recordOnVolumeOf(DATA, "awaiting-ready", "true");
     shop.passSeconds(600);
     shop.set(VOLUMES, fixture.volume, "/metadata/labels", "{'team': 'db'}");
     fixture.step(Kind.BLOCKED);

@@ -141,13 +141,12 @@ class ReplacementDecisionEvidenceTest {
         ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(status)).allowingMissingHeartbeat();
     shop.monitor.stop();
     shop.pollAndPassMinutes(20);
-    shop.set(
+    shop.annotate(
         CLAIMS,
         DATA,
-        "/metadata/annotations",
-        "{'csiaddons.openshift.io/volumehealth.n': '{\\'state\\': \\'unhealthy\\', \\'since\\': \\'%s\\', \\'lastChecked\\': \\'%s\\'}'}",
-        shop.now.minusSeconds(300),
-        shop.now);
+        "csiaddons.openshift.io/volumehealth.n",
+        "{'state': 'unhealthy', 'since': '%s', 'lastChecked': '%s'}"
+            .formatted(shop.now.minusSeconds(300), shop.now));
     fixture.pollAndExpect(reason);
   }
 

@@ -141,6 +141,8 @@ class ReplacementDecisionOutageTest {
         // key | operator | own | other | reason
         // key | operator | own | other | reason
         // key | operator | own | other | reason
+        // key | operator | own | other | reason
+        // key | operator | own | other | reason
         "kubernetes.io/hostname | In | 'a' | 'a' | SAFE",
         "topology.topolvm.io/node | In | 'a' | 'a' | SAFE",
         "openebs.io/nodename | In | 'a' | 'a' | SAFE",
@@ -596,11 +598,7 @@ class ReplacementDecisionOutageTest {
             .allowingOnlyCopy();
     fixture.addWorkingMajority();
     shop.monitor.deselect("log-db-0", "t1", "t2", "t3", "t4");
-    shop.set(
-        CLAIMS,
-        "t0",
-        "/metadata/annotations",
-        "{'csiaddons.openshift.io/volumehealth.n': '{\\'state\\': \\'unhealthy\\'}'}");
+    shop.annotate(CLAIMS, "t0", "csiaddons.openshift.io/volumehealth.n", "{'state': 'unhealthy'}");
     shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.OUTAGE);
@@ -686,11 +684,7 @@ class ReplacementDecisionOutageTest {
   void vsphereHealthShowsThatTheBackendWorksOnlyIfHeartbeatsAreWaived() {
     shop.addTenants(1);
     shop.monitor.deselect("log-db-0", "t0");
-    shop.set(
-        CLAIMS,
-        "t0",
-        "/metadata/annotations",
-        "{'volumehealth.storage.kubernetes.io/health': 'accessible'}");
+    shop.annotate(CLAIMS, "t0", "volumehealth.storage.kubernetes.io/health", "accessible");
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.STALE, "all other volumes");
     fixture.policy = fixture.policy.allowingMissingHeartbeat();

@@ -512,12 +512,7 @@ class ReplacementDecisionWorkloadTest {
     fixture.policy = POLICY.allowingOnlyCopy();
     shop.put(CSI_NODES, Shop.json("{'metadata': {'name': 'another'}}"));
     switch (fault) {
-      case "pod" ->
-          shop.set(
-              PODS,
-              "db-1",
-              "/status",
-              "{'volumeHealth': [{'name': 'data', 'healthConditions': [{'status': 'Inaccessible', 'reason': 'X'}]}]}");
+      case "pod" -> shop.setPodVolumeHealth("db-1", "data", "Inaccessible");
       case "node" -> shop.failNode("node-of-db-1", Shop.DRIVER);
       case "terminating" -> shop.terminate(CLAIMS, "log-db-1");
       case "missing" -> shop.remove(CLAIMS, "data-db-1");
@@ -540,12 +535,7 @@ class ReplacementDecisionWorkloadTest {
   })
   void aReplicaNeedsItsOtherVolumesToWorkToo(String status, Reason reason) {
     shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data", "log");
-    shop.set(
-        PODS,
-        "db-1",
-        "/status",
-        "{'volumeHealth': [{'name': 'log', 'healthConditions': [{'status': '%s', 'reason': 'X'}]}]}",
-        status);
+    shop.setPodVolumeHealth("db-1", "log", status);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(reason);
   }
@@ -592,11 +582,7 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void aDegradedReplicaCountsAsWorkingUnlessThePolicyActsOnDegraded() {
     shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data");
-    shop.set(
-        PODS,
-        "db-1",
-        "/status",
-        "{'volumeHealth': [{'name': 'data', 'healthConditions': [{'status': 'Degraded', 'reason': 'X'}]}]}");
+    shop.setPodVolumeHealth("db-1", "data", "Degraded");
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
     fixture.policy = ReplacementPolicy.after(Duration.ZERO, Set.of(INACCESSIBLE, DEGRADED));
@@ -764,7 +750,7 @@ class ReplacementDecisionWorkloadTest {
   /** {@code EvictionRuleRealTest} has a real API server confirm these rules. */
   @ParameterizedTest
   @CsvSource({
-    // phase, condition, unhealthyPolicy, observedGeneration, healthy, desired, allowed, isEvicted
+    // phase, condition, policy, observedGeneration, healthy, desired, allowed, isEvicted
     "Running, Ready, '', 2, 3, 2, 1, true",
     "Running, Ready, '', 1, 3, 2, 1, false",
     "Running, Ready, AlwaysAllow, 2, 2, 2, 0, false",

@@ -96,8 +96,12 @@ final class ReplacementEngineFixture implements AfterEachCallback {
   }
 
   void markVolumeAsProvisioned() {
-    shop.set(
-        VOLUMES, volume, "/metadata/annotations", "{'pv.kubernetes.io/provisioned-by': 'disk'}");
+    shop.annotate(VOLUMES, volume, "pv.kubernetes.io/provisioned-by", "disk");
+  }
+
+  /** Sets the annotation csihealth.github.io/key, in which a PV records its replacement. */
+  void recordOnVolumeOf(String claim, String key, Object value) {
+    shop.annotate(VOLUMES, shop.volumeOf(claim), "csihealth.github.io/" + key, value);
   }
 
   void failLocalVolumes(String... claims) {

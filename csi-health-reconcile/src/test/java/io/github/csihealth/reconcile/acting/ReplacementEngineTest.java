@@ -152,11 +152,7 @@ class ReplacementEngineTest {
 
   @Test
   void theMessageNamesAFaultThatOnlyNodesReport() {
-    shop.set(
-        CLAIMS,
-        DATA,
-        "/metadata/annotations",
-        "{'csiaddons.openshift.io/volumehealth.n1': '{\\'state\\': \\'unhealthy\\'}'}");
+    shop.annotate(CLAIMS, DATA, "csiaddons.openshift.io/volumehealth.n1", "{'state': 'unhealthy'}");
     fixture.step(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "unhealthy on the nodes [n1]");
   }
 
@@ -305,7 +301,7 @@ class ReplacementEngineTest {
   @MethodSource("requests")
   void anyRequestMayFailOrLoseItsResponse(int requestNumber) {
     var count = new AtomicInteger();
-    // That request fails. The writes among the next 19 are applied, but their responses are lost.
+    // That request fails. The writes among the next 19 are applied, but lose their responses.
     RequestSender unreliable =
         request -> {
           int index = count.getAndIncrement();
@@ -483,11 +479,8 @@ class ReplacementEngineTest {
   @Test
   void aDeletionInFormat3IsFinished() {
     fixture.setReclaimPolicy("Retain");
-    shop.set(
-        VOLUMES,
-        fixture.volume,
-        "/metadata/annotations",
-        "{'csihealth.github.io/claim': '{\\'metadata\\': {\\'namespace\\': \\'shop\\', \\'name\\': \\'data-db-0\\'}}'}");
+    fixture.recordOnVolumeOf(
+        DATA, "claim", "{'metadata': {'namespace': 'shop', 'name': 'data-db-0'}}");
     shop.terminate(CLAIMS, DATA);
     fixture.step(Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
     assertThat(fixture.volumeMetadata().path("labels")).hasSize(1);
@@ -498,11 +491,7 @@ class ReplacementEngineTest {
   void aWaitInFormat3EndsWithTheLabelUnlessTheVolumeIsInUseAgain() {
     fixture.setDecision(Reason.NOT_FAILED);
     for (String phase : List.of("Bound", "Released")) {
-      shop.set(
-          VOLUMES,
-          fixture.volume,
-          "/metadata/annotations",
-          "{'csihealth.github.io/awaiting-ready': 'true'}");
+      fixture.recordOnVolumeOf(DATA, "awaiting-ready", "true");
       shop.set(VOLUMES, fixture.volume, "/status", "{'phase': '%s'}", phase);
       fixture.step(Kind.FINISHED);
       assertThat(fixture.volumeMetadata().path("labels")).hasSize(phase.equals("Bound") ? 0 : 1);

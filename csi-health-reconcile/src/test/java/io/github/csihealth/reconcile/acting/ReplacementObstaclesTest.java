@@ -76,21 +76,16 @@ class ReplacementObstaclesTest {
     runInDeployment("ReplicaSet", "{}");
     shop.set(CLAIMS, DATA, "/spec", "{'storageClassName': '%s'}", storageClass);
     markPvcAsHavingNamedItsVolume();
-    shop.set(
-        VOLUMES,
-        fixture.volume,
-        "/metadata/annotations",
-        "{'pv.kubernetes.io/bound-by-controller': 'yes'}");
+    shop.annotate(VOLUMES, fixture.volume, "pv.kubernetes.io/bound-by-controller", "yes");
   }
 
   /** The PVC is bound without bound-by-controller, so a user has set its volumeName. */
   private void markPvcAsHavingNamedItsVolume() {
-    shop.set(CLAIMS, DATA, "/metadata/annotations", "{'pv.kubernetes.io/bind-completed': 'yes'}");
+    shop.annotate(CLAIMS, DATA, "pv.kubernetes.io/bind-completed", "yes");
   }
 
   private void markVolumeAsChosenByKubernetes() {
-    shop.set(
-        CLAIMS, DATA, "/metadata/annotations", "{'pv.kubernetes.io/bound-by-controller': 'yes'}");
+    shop.annotate(CLAIMS, DATA, "pv.kubernetes.io/bound-by-controller", "yes");
   }
 
   private void addStorageClass(String name, String provisioner) {
@@ -486,11 +481,11 @@ class ReplacementObstaclesTest {
   @Test
   void theNextPvcIsTheTemplateOrElseTheCopyOrElseTheManifest() {
     shop.set(CLAIMS, DATA, "/spec", size("3Gi"));
-    shop.set(
+    shop.annotate(
         CLAIMS,
         DATA,
-        "/metadata/annotations",
-        "{'kubectl.kubernetes.io/last-applied-configuration': '{\\'spec\\': {\\'volumeMode\\': \\'Block\\'}}'}");
+        "kubectl.kubernetes.io/last-applied-configuration",
+        "{'spec': {'volumeMode': 'Block'}}");
     setTemplateOfData(size("1Gi"));
     assertCannotFinish("StatefulSet db would create the PVC with 1Gi");
 
@@ -660,12 +655,11 @@ class ReplacementObstaclesTest {
     useStaticVolumeInDeployment("");
     fixture.step(Kind.DECLINED);
 
-    shop.set(
+    shop.annotate(
         CLAIMS,
         DATA,
-        "/metadata/annotations",
-        "{'kubectl.kubernetes.io/last-applied-configuration': '{\\'spec\\': {\\'volumeName\\': \\'%s\\'}}'}",
-        fixture.volume);
+        "kubectl.kubernetes.io/last-applied-configuration",
+        "{'spec': {'volumeName': '%s'}}".formatted(fixture.volume));
     assertCannotFinish("chosen by hand");
   }
 

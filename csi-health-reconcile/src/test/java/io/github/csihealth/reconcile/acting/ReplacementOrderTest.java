@@ -1,7 +1,6 @@
 package io.github.csihealth.reconcile.acting;
 
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
-import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
 import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.DATA;
 import static io.github.csihealth.reconcile.fixtures.Shop.DATABASE;
 import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
@@ -88,11 +87,7 @@ class ReplacementOrderTest {
   void aReplacementGivesWayToALaterOneThatAwaitsAReadyPod() {
     fixture.step(Kind.RETAINING_VOLUME);
     shop.setPodStatus("db-1", "Running");
-    shop.set(
-        VOLUMES,
-        shop.volumeOf("data-db-1"),
-        "/metadata/annotations",
-        "{'csihealth.github.io/awaiting-ready': 'true'}");
+    fixture.recordOnVolumeOf("data-db-1", "awaiting-ready", "true");
     fixture.step(DATA, Kind.ABANDONED, Reason.OTHER_REPLACEMENT, "no Ready pod yet");
   }
 
@@ -170,12 +165,8 @@ class ReplacementOrderTest {
   @Test
   void oneAtATimeWaitsTenMinutesForAnotherNamespace() {
     shop.addTenants(1);
-    shop.set(
-        VOLUMES,
-        shop.volumeOf("t0"),
-        "/metadata/annotations",
-        "{'csihealth.github.io/claim': '{}', 'csihealth.github.io/replaced-since': '%s'}",
-        shop.now);
+    fixture.recordOnVolumeOf("t0", "claim", "{}");
+    fixture.recordOnVolumeOf("t0", "replaced-since", shop.now);
     fixture.declineEachStep();
     fixture.step(Kind.DECLINED);
     fixture.engine = fixture.engine.oneAtATime();
@@ -189,11 +180,7 @@ class ReplacementOrderTest {
   @Test
   void aDeletionThatMayHaveBeenSentTakesPrecedenceOverAnEarlierRecord() {
     beginBothReplacements();
-    shop.set(
-        VOLUMES,
-        shop.volumeOf("data-db-1"),
-        "/metadata/annotations",
-        "{'csihealth.github.io/deletion': 'requested-1'}");
+    fixture.recordOnVolumeOf("data-db-1", "deletion", "requested-1");
     fixture.step("data-db-1", Kind.DELETING_CLAIM);
   }
 
@@ -207,23 +194,15 @@ class ReplacementOrderTest {
   @Test
   void anEarlierReplacementIsAbandonedForADeletionThatMayHaveBeenSent() {
     beginBothReplacements();
-    shop.set(
-        VOLUMES,
-        shop.volumeOf("data-db-1"),
-        "/metadata/annotations",
-        "{'csihealth.github.io/deletion': 'requested-1'}");
+    fixture.recordOnVolumeOf("data-db-1", "deletion", "requested-1");
     fixture.step(DATA, Kind.ABANDONED, Reason.OTHER_REPLACEMENT, "is being replaced");
   }
 
   @Test
   void oneAtATimeDoesNotWaitForAReadyPodInAnotherNamespace() {
     shop.addTenants(1);
-    shop.set(
-        VOLUMES,
-        shop.volumeOf("t0"),
-        "/metadata/annotations",
-        "{'csihealth.github.io/awaiting-ready': 'true', 'csihealth.github.io/replaced-since': '%s'}",
-        shop.now);
+    fixture.recordOnVolumeOf("t0", "awaiting-ready", "true");
+    fixture.recordOnVolumeOf("t0", "replaced-since", shop.now);
     fixture.engine = fixture.engine.oneAtATime();
     fixture.step(Kind.RETAINING_VOLUME);
   }

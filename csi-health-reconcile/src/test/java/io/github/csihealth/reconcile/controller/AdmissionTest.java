@@ -111,7 +111,7 @@ class AdmissionTest {
     // Drops in three namespaces pause the cluster. Then there is one trial in five minutes.
     assertThat(fixture.sent(PATCHES)).hasSize(3 + 11);
     assertThat(fixture.controller.snapshot().pendingWrites()).isZero();
-    assertThat(fixture.warnings).singleElement().asString().contains("feature gate");
+    assertThat(fixture.onlyWarning()).contains("feature gate");
     fixture.api.gateEnabled = true;
     fixture.runSeconds(360);
     assertThat(fixture.controller.snapshot().writesTotal()).isEqualTo(200);

@@ -54,7 +54,7 @@ class ApiOutageTest {
     assertThat(fixture.warnings).hasSizeBetween(2, 25);
 
     fixture.healNetwork();
-    // An invalid patch is retried an hour after it was sent, which may be a while after the start.
+    // An invalid patch is retried after an hour plus a jitter of up to 720 seconds.
     // Other retries are due within the longest backoff.
     fixture.runSeconds(status == 422 ? 1000 : 360);
     for (String name : names) {

@@ -59,7 +59,7 @@ class ControllerEventsTest {
     fixture.respondTo(EVENTS, FakeApiServer.status(code));
     fixture.reportAndSettle("data", SLOW);
     assertThat(fixture.controller.snapshot().eventsTotal()).isZero();
-    assertThat(fixture.warnings).singleElement().asString().contains("cannot emit an Event");
+    assertThat(fixture.onlyWarning()).contains("cannot emit an Event");
     fixture.healNetwork();
     fixture.runSeconds(20);
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");

@@ -53,7 +53,7 @@ class ControllerGatewayTest {
     fixture.runSeconds(2);
 
     assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
-    assertThat(fixture.warnings).singleElement().asString().contains("from a gateway or proxy");
+    assertThat(fixture.onlyWarning()).contains("from a gateway or proxy");
   }
 
   @ParameterizedTest
@@ -128,10 +128,7 @@ class ControllerGatewayTest {
 
     fixture.runSeconds(20);
 
-    assertThat(fixture.warnings)
-        .singleElement()
-        .asString()
-        .contains("cannot publish the heartbeat");
+    assertThat(fixture.onlyWarning()).contains("cannot publish the heartbeat");
   }
 
   /** Reports a fault for the second time, which updates the Event of the first. */
@@ -186,7 +183,7 @@ class ControllerGatewayTest {
     fixture.runSeconds(2);
 
     assertThat(fixture.stored("data").isReportedHealthy()).isTrue();
-    assertThat(fixture.warnings).singleElement().asString().endsWith("; check the credentials");
+    assertThat(fixture.onlyWarning()).endsWith("; check the credentials");
   }
 
   @Test
@@ -198,7 +195,7 @@ class ControllerGatewayTest {
     assertThat(fixture.sent(PATCHES)).hasSize(4);
     assertThat(fixture.warnings).isEmpty();
     fixture.runSeconds(5);
-    assertThat(fixture.warnings).singleElement().asString().contains("returned 409");
+    assertThat(fixture.onlyWarning()).contains("returned 409");
   }
 
   @Test
@@ -248,9 +245,7 @@ class ControllerGatewayTest {
 
     fixture.runSeconds(600);
 
-    assertThat(fixture.warnings)
-        .singleElement()
-        .asString()
+    assertThat(fixture.onlyWarning())
         .contains("differs from its cached copy", "check that the watch of PVCs works");
   }
 

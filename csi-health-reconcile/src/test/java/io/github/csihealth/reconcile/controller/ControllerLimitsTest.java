@@ -317,6 +317,6 @@ class ControllerLimitsTest {
     assertThat(fixture.controller.nextWakeUp().orElseThrow())
         .isBetween(failure.plusSeconds(1), failure.plusMillis(1200));
     assertThat(fixture.controller.snapshot().failingWrites()).isOne();
-    assertThat(fixture.warnings).singleElement().asString().contains("no response", "reset");
+    assertThat(fixture.onlyWarning()).contains("no response", "reset");
   }
 }

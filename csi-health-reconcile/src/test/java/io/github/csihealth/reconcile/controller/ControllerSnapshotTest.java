@@ -53,7 +53,7 @@ class ControllerSnapshotTest {
     assertThat(snapshot.eventsTotal()).isOne();
     assertThat(snapshot.conflictsTotal()).isOne();
     assertThat(snapshot.unknownReportsTotal()).isZero();
-    assertThat(fixture.warnings).singleElement().asString().startsWith("conflict: another writer");
+    assertThat(fixture.onlyWarning()).startsWith("conflict: another writer");
   }
 
   @Test

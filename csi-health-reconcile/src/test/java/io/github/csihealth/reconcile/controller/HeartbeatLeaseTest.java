@@ -153,10 +153,7 @@ class HeartbeatLeaseTest {
       fixture.runSeconds(2);
       assertThat(leaseMethods()).containsExactly("PUT", "GET", "PUT");
     }
-    assertThat(fixture.warnings)
-        .singleElement()
-        .asString()
-        .contains("cannot publish the heartbeat");
+    assertThat(fixture.onlyWarning()).contains("cannot publish the heartbeat");
   }
 
   @Test

@@ -365,9 +365,7 @@ class NodeHealthControllerTest {
     reportAndRun(SLOW);
     fixture.restartStoringIn(HealthPlace.STATUS);
     fixture.patchAndRun("web", "{'metadata': {'labels': {'a': 'b'}}}");
-    assertThat(fixture.warnings)
-        .singleElement()
-        .asString()
+    assertThat(fixture.onlyWarning())
         .contains(PodHealthAnnotation.NAME, "Pod shop/web", "not maintained");
   }
 
@@ -413,7 +411,7 @@ class NodeHealthControllerTest {
                 : fixture.api.handle(request);
     reportAndRun(SLOW);
     fixture.runSeconds(1);
-    assertThat(fixture.warnings).singleElement().asString().endsWith("; allow get on pods");
+    assertThat(fixture.onlyWarning()).endsWith("; allow get on pods");
   }
 
   @Test

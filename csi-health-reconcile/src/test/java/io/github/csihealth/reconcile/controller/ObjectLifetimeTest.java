@@ -6,15 +6,12 @@ import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.T0;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.csihealth.model.PersistentVolume;
-import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
 import io.github.csihealth.reconcile.fixtures.FakeApiServer;
 import io.github.csihealth.reconcile.fixtures.Reachable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -83,12 +80,6 @@ class ObjectLifetimeTest {
     assertThat(Reachable.strings(fixture.controller)).doesNotContain("data");
   }
 
-  private void observeVolume(String driver, String handle, boolean isBound) {
-    String uid = fixture.api.claim("data").uid();
-    fixture.controller.observe(
-        new PersistentVolume("data", driver, handle, uid, isBound, Set.of(), VolumeMode.BLOCK));
-  }
-
   @Test
   void theDeletionOfAnUnknownObjectChangesNothing() {
     fixture.controller.forgetClaim("unknown");
@@ -98,8 +89,8 @@ class ObjectLifetimeTest {
 
   @Test
   void aPvThatIsRecreatedWithAnotherHandleLeavesNothingOfTheOldOne() {
-    observeVolume(FakeApiServer.DRIVER, "old-handle", /* isBound= */ true);
-    observeVolume(FakeApiServer.DRIVER, "new-handle", /* isBound= */ true);
+    fixture.observeVolume("data", FakeApiServer.DRIVER, "old-handle", /* isBound= */ true);
+    fixture.observeVolume("data", FakeApiServer.DRIVER, "new-handle", /* isBound= */ true);
     assertThat(fixture.controller.volumes()).containsExactly("new-handle");
     assertThat(Reachable.strings(fixture.controller)).doesNotContain("old-handle");
   }
@@ -109,7 +100,7 @@ class ObjectLifetimeTest {
   void aForgottenPvcWithoutABoundPvOfTheDriverGetsNoWarning(String driver, boolean isBound) {
     fixture.report("data", OFFLINE);
     fixture.runSeconds(10);
-    observeVolume(driver, "data", isBound);
+    fixture.observeVolume("data", driver, "data", isBound);
     fixture.controller.forgetClaim(fixture.api.claim("data").uid());
     fixture.runSeconds(10);
     assertThat(fixture.warnings).isEmpty();
@@ -127,8 +118,8 @@ class ObjectLifetimeTest {
   @Test
   void aRecentReportWaitsWhileItsPvIsNotBound() {
     fixture.report("data", SLOW);
-    observeVolume(FakeApiServer.DRIVER, "data", /* isBound= */ false);
-    observeVolume(FakeApiServer.DRIVER, "data", /* isBound= */ true);
+    fixture.observeVolume("data", FakeApiServer.DRIVER, "data", /* isBound= */ false);
+    fixture.observeVolume("data", FakeApiServer.DRIVER, "data", /* isBound= */ true);
     assertThat(fixture.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
   }
 
