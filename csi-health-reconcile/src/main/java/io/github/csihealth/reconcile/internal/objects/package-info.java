@@ -1,3 +1,8 @@
-/** Reads fields from the JSON of Kubernetes objects. Not API; may change in any release. */
+/**
+ * Reads fields from the JSON of Kubernetes objects. Not API; may change in any release.
+ *
+ * <p>Tests: {@code QuantitiesTest}, {@code ReplacementObstaclesTest} and {@code
+ * ReplacementDecisionWorkloadTest}.
+ */
 @org.jspecify.annotations.NullMarked
 package io.github.csihealth.reconcile.internal.objects;
