@@ -218,6 +218,7 @@ class WriteRetryTest {
         .hasValue(ofSeconds(1));
   }
 
+  /** The early attempt at second 17 does not move the retry at second 31. */
   @Test
   void aNewFaultWaitsOnlyTwoSecondsButItsFailureContinuesTheBackoff() {
     failFiveTimes(degraded("Slow"));

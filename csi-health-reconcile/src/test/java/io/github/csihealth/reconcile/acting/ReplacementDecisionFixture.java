@@ -14,6 +14,10 @@ import java.util.Set;
 /**
  * Drives the decision whether the PVC data-db-0 of a {@link Shop} may be replaced. The default
  * policy acts on a volume that has been inaccessible for five minutes.
+ *
+ * <p>{@code addWorkingMajority} adds the tenants t0 to t4. {@code failVolumeForTenMinutes} first
+ * lets one minute pass. {@code pollAndExpect} asserts the reason and parts of the message after two
+ * polls and checks, while {@code check} checks once without a poll.
  */
 final class ReplacementDecisionFixture {
   static final String DATA = "data-db-0";

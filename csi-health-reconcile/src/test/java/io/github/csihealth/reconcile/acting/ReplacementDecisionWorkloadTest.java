@@ -412,23 +412,24 @@ class ReplacementDecisionWorkloadTest {
     fixture.pollAndExpect(reason);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"has a PVC", "is before another"})
-  void aMissingReplicaThatHasRunBeforeBlocksAnOrderedSet(String how) {
+  @Test
+  void aMissingReplicaThatHasAPvcBlocksAnOrderedSet() {
     failDatabase("StatefulSet", /* replicas= */ 4);
     shop.setPodStatus("db-0", "Running");
-    if (how.equals("has a PVC")) {
-      shop.remove(PODS, "db-3");
-    } else {
-      shop.remove(PODS, "db-2");
-      shop.remove(CLAIMS, "data-db-2");
-      shop.remove(CLAIMS, "data-db-3");
-    }
+    shop.remove(PODS, "db-3");
     fixture.pollAndExpect(
-        Reason.REPLICA_UNAVAILABLE,
-        "OrderedReady",
-        "scale it down",
-        how.equals("has a PVC") ? "keep 3 replicas" : "keep 2 replicas");
+        Reason.REPLICA_UNAVAILABLE, "OrderedReady", "scale it down", "keep 3 replicas");
+  }
+
+  @Test
+  void aMissingReplicaBeforeARunningOneBlocksAnOrderedSet() {
+    failDatabase("StatefulSet", /* replicas= */ 4);
+    shop.setPodStatus("db-0", "Running");
+    shop.remove(PODS, "db-2");
+    shop.remove(CLAIMS, "data-db-2");
+    shop.remove(CLAIMS, "data-db-3");
+    fixture.pollAndExpect(
+        Reason.REPLICA_UNAVAILABLE, "OrderedReady", "scale it down", "keep 2 replicas");
   }
 
   @ParameterizedTest
@@ -442,15 +443,19 @@ class ReplacementDecisionWorkloadTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"Running, PodScheduled", "Failed, Ready", "Succeeded, DisruptionTarget"})
-  void aReplicaIsDownUntilANewPodHasItsPvc(String phase, String condition) {
+  @CsvSource({
+    "Running, PodScheduled, REPLICA_UNAVAILABLE",
+    "Failed, Ready, SAFE",
+    "Succeeded, DisruptionTarget, SAFE"
+  })
+  void aReplicaIsDownUntilANewPodHasItsPvc(String phase, String condition, Reason withANewPod) {
     failDatabase("Database", /* replicas= */ 3);
     shop.setPodStatus("db-2", phase, condition);
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "db-2 is not Ready");
     shop.putPod("stray", Shop.NO_OWNER, "data-db-2");
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "db-2 is not Ready");
     shop.putPod("next", DATABASE, "data-db-2");
-    fixture.pollAndExpect(phase.equals("Running") ? Reason.REPLICA_UNAVAILABLE : Reason.SAFE);
+    fixture.pollAndExpect(withANewPod);
     shop.terminate(PODS, "db-1");
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "db-1 is not Ready");
   }

@@ -31,6 +31,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * does the same, and asserts the kind of the step. Both act on data-db-0 unless they get another
  * PVC. The clock stands still unless a test moves it, and then no step waits for Retain to last. As
  * an extension, the fixture asserts after each test that no volume was destroyed.
+ *
+ * <p>{@code runUntilReplaced} ends with a new PVC that no pod uses yet. {@code responding} and
+ * {@code runningBefore} return senders that intercept the requests with an HTTP method. {@code
+ * volume} is the name of the old PV, and a decision that is set by its reason has the message
+ * "Because".
  */
 final class ReplacementEngineFixture implements AfterEachCallback {
   static final String DATA = "data-db-0";

@@ -37,7 +37,7 @@ class ReplacementEvictionTest {
   @Test
   void evictionsEndIfEachPodHasASuccessorWithANode() {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < 3; i++) { // One eviction for the pod, and two to spare.
       fixture.step(Kind.EVICTING_POD);
       shop.putPod("next-" + i, STATEFUL_SET, DATA);
     }

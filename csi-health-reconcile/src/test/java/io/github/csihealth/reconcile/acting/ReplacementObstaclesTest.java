@@ -84,7 +84,7 @@ class ReplacementObstaclesTest {
     shop.annotate(CLAIMS, DATA, "pv.kubernetes.io/bind-completed", "yes");
   }
 
-  private void markVolumeAsChosenByKubernetes() {
+  private void markPvcAsBoundByKubernetes() {
     shop.annotate(CLAIMS, DATA, "pv.kubernetes.io/bound-by-controller", "yes");
   }
 
@@ -572,7 +572,7 @@ class ReplacementObstaclesTest {
   @Test
   void aPvcWithoutAClassWhoseVolumeNamedItIsNotCopied() {
     useStaticVolumeInDeployment("");
-    markVolumeAsChosenByKubernetes();
+    markPvcAsBoundByKubernetes();
     shop.set(VOLUMES, fixture.volume, "/metadata", "{'annotations': {}}");
     assertCannotFinish("chosen by hand");
   }
@@ -641,7 +641,7 @@ class ReplacementObstaclesTest {
   void aVolumeFromAPoolIsReplaced(String storageClass) {
     addStorageClass("local", "kubernetes.io/no-provisioner");
     useStaticVolumeInDeployment(storageClass);
-    markVolumeAsChosenByKubernetes();
+    markPvcAsBoundByKubernetes();
     shop.set(CLAIMS, DATA, "/spec", "{'selector': {'matchLabels': {'pool': 'ssd'}}}");
     fixture.runUntilReplaced();
     assertThat(shop.get(CLAIMS, DATA).at("/spec/selector/matchLabels/pool").asText())
@@ -788,7 +788,7 @@ class ReplacementObstaclesTest {
   @Test
   void aReservedPvIsFollowedByAFreeOneOnlyIfItIsLocal() {
     useNamedVolumeInStatefulSet("{'storageClassName': 'local'}");
-    markVolumeAsChosenByKubernetes();
+    markPvcAsBoundByKubernetes();
     addFreeVolume("local");
     assertCannotFinish("chosen by hand");
     shop.pin(

@@ -43,7 +43,7 @@ class WorkloadHealthViewTest {
   private final Shop shop = new Shop().withDatabase(STATEFUL_SET, /* replicas= */ 2, "data");
 
   @BeforeEach
-  void start() {
+  void pollAndTakeTheInitialChanges() {
     shop.monitor.poll();
     shop.view.refresh(shop.now);
     assertThat(takeChangedPods()).containsExactly("db-0", "db-1");

@@ -113,7 +113,7 @@ class AdmissionTest {
     assertThat(fixture.controller.snapshot().pendingWrites()).isZero();
     assertThat(fixture.onlyWarning()).contains("feature gate");
     fixture.api.gateEnabled = true;
-    fixture.runSeconds(360);
+    fixture.runSeconds(360); // Until the next trial, and 40 seconds for the writes at 5 per second.
     assertThat(fixture.controller.snapshot().writesTotal()).isEqualTo(200);
   }
 
