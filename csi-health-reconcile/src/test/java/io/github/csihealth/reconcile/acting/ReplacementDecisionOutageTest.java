@@ -144,6 +144,7 @@ class ReplacementDecisionOutageTest {
         // key | operator | own | other | reason
         // key | operator | own | other | reason
         // key | operator | own | other | reason
+        // key | operator | own | other | reason
         "kubernetes.io/hostname | In | 'a' | 'a' | SAFE",
         "topology.topolvm.io/node | In | 'a' | 'a' | SAFE",
         "openebs.io/nodename | In | 'a' | 'a' | SAFE",

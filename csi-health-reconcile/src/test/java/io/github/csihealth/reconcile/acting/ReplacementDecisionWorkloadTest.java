@@ -444,6 +444,7 @@ class ReplacementDecisionWorkloadTest {
 
   @ParameterizedTest
   @CsvSource({
+    // phase, condition, withANewPod
     "Running, PodScheduled, REPLICA_UNAVAILABLE",
     "Failed, Ready, SAFE",
     "Succeeded, DisruptionTarget, SAFE"

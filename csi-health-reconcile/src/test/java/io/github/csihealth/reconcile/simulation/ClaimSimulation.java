@@ -40,6 +40,8 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
 
   private final ClaimInvariants invariants;
 
+  private Instant eventsDeletedAt = Instant.EPOCH;
+
   ClaimSimulation(long seed) {
     super(seed, new ClaimControllerFixture(NAMES.toArray(String[]::new)));
     boolean annotates = random.nextBoolean();
@@ -68,7 +70,8 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   @Override
   Runnable reportAll() {
     NAMES.forEach(name -> truth.put(name, pick(REPORTS)));
-    var before = Maps.toMap(NAMES, fixture::healthInSnapshot);
+    // A deleted Event returns only with the next renewal, which may be 25 minutes later.
+    boolean mayLackEvents = eventsDeletedAt.plus(Duration.ofMinutes(25)).isAfter(fixture.now);
     poll(volume -> true);
     return () -> {
       for (String name : List.of("bank.d", "lab.e")) {
@@ -76,8 +79,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
           continue;
         }
         invariants.assertLastEventIsCurrent(name);
-        // If the health is the same as before, a step may have deleted its Event.
-        if (!truth.get(name).conditions().equals(before.get(name))) {
+        if (!mayLackEvents) {
           invariants.assertHasAnEventIfUnhealthy(name);
         }
       }
@@ -113,7 +115,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
               () -> Optional.ofNullable(fixture.api.watch.poll()).ifPresent(fixture::observe));
       case 3 -> logAndRun("strip " + name, () -> fixture.api.stripHealth(name));
       case 4 -> logAndRun("recreate " + name, () -> fixture.create(name));
-      case 5 -> logAndRun("delete Events", fixture.api.events::clear);
+      case 5 -> logAndRun("delete Events", this::deleteEvents);
       case 6 -> logAndRun("late responses", () -> lateResponses.forEach(Runnable::run));
       case 7 -> logAndRun("failed poll", () -> poll(volume -> random.nextInt(4) == 0));
       case 8 -> logAndRun("unknown " + name, () -> fixture.report(name, UNRECOGNIZED));
@@ -131,6 +133,11 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
         logAndRun(name + " is " + truth.get(name), () -> poll(volume -> random.nextInt(5) > 0));
       }
     }
+  }
+
+  private void deleteEvents() {
+    fixture.api.events.clear();
+    eventsDeletedAt = fixture.now;
   }
 
   /**
