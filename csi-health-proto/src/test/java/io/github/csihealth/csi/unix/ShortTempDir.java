@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
 /** Creates a directory for sockets. The path of JUnit's own may be too long for them. */
 public final class ShortTempDir implements TempDirFactory {
 
-  static Path create() throws IOException {
+  public static Path create() throws IOException {
     if (OS.WINDOWS.isCurrentOs()) {
       return Files.createTempDirectory("csi");
     }
