@@ -22,13 +22,18 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.statistics.Statistics;
 
-/** Faults that can be recognized after any repair, and assertions on what became of them. */
+/**
+ * Generates lists of faults for property tests, and asserts which of them a response may lose. Each
+ * fault has a {@linkplain #label label}, by which it is recognized after any repair or truncation.
+ */
 public final class Faults {
 
   /** Occurs in some reasons and messages. */
   private static final String PASSWORD = "hunter22";
 
   public static final Map<String, String> SECRETS = Map.of("password", PASSWORD);
+
+  private static final char END_OF_LABEL = 'x';
 
   private Faults() {}
 
@@ -76,14 +81,15 @@ public final class Faults {
   private static <C extends HealthCondition<C>> List<C> labeled(List<C> conditions) {
     var labeled = new ArrayList<C>();
     for (C condition : conditions) {
-      String label = "Fault" + labeled.size() + "x";
+      String label = "Fault" + labeled.size() + END_OF_LABEL;
       labeled.add(condition.with(label + condition.reason(), label + condition.message()));
     }
     return labeled;
   }
 
+  /** Returns the start of a generated fault's message, such as "Fault3x". */
   public static String label(HealthCondition<?> condition) {
-    return condition.message().substring(0, condition.message().indexOf('x') + 1);
+    return condition.message().substring(0, condition.message().indexOf(END_OF_LABEL) + 1);
   }
 
   /** Returns 0 for the most severe status. */
@@ -125,7 +131,10 @@ public final class Faults {
     return volumes;
   }
 
-  /** Asserts that no fault is lost while a milder one stays. */
+  /**
+   * Asserts that no fault is lost while a milder one stays, or while the response has room. It has
+   * 16 entries, of which one may mark a failed check.
+   */
   public static <C extends HealthCondition<C>> void assertNoMilderStays(List<C> in, List<C> out) {
     for (C lost : lost(in, out)) {
       assertThat(out)
@@ -140,7 +149,7 @@ public final class Faults {
    */
   public static <C extends HealthCondition<C>> void assertNoNarrowerStays(List<C> in, List<C> out) {
     List<C> lost = lost(in, out);
-    for (C kept : lost(in, lost)) {
+    for (C kept : in.stream().filter(fault -> !isCovered(fault, lost)).toList()) {
       assertThat(lost)
           .as("what is lost while %s stays", label(kept))
           .noneMatch(fault -> rank(fault) == rank(kept) && isWider(fault, kept));

@@ -1,6 +1,6 @@
 package io.github.csihealth.csi;
 
-import static io.github.csihealth.csi.ScriptedDriver.degraded;
+import static io.github.csihealth.csi.CsiMessages.degraded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;

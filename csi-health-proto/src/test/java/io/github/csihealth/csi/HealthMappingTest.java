@@ -1,5 +1,12 @@
 package io.github.csihealth.csi;
 
+import static io.github.csihealth.csi.CsiMessages.FUTURE_STATUS;
+import static io.github.csihealth.csi.CsiMessages.NO_STATUS;
+import static io.github.csihealth.csi.CsiMessages.entry;
+import static io.github.csihealth.csi.CsiMessages.health;
+import static io.github.csihealth.csi.v1.StorageHealthErrorType.STORAGE_DEGRADED_VALUE;
+import static io.github.csihealth.csi.v1.StorageHealthErrorType.STORAGE_UNREACHABLE_VALUE;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED_VALUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.internal.mapping.LegacyCondition;
@@ -14,19 +21,23 @@ import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatusType;
-import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeMode;
 import java.util.HexFormat;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** The reports that {@link HealthMapping} makes of messages. */
 class HealthMappingTest {
 
+  /** The bytes are an entry: {@code 08} and its status, then {@code 1201 58} for the reason "X". */
   @ParameterizedTest
-  @CsvSource({"08011201 58, Degraded/X", "08021201 58, Inaccessible/X", "08031201 58, DataLoss/X"})
+  @CsvSource({
+    "0801 1201 58, Degraded/X",
+    "0802 1201 58, Inaccessible/X",
+    "0803 1201 58, DataLoss/X"
+  })
   void statusNumbersOnTheWireMatchTheSpecification(String hex, String condition) throws Exception {
     byte[] bytes = HexFormat.of().parseHex(hex.replace(" ", ""));
     VolumeHealth health =
@@ -34,78 +45,55 @@ class HealthMappingTest {
     assertThat(HealthMapping.toReport(health).conditions()).singleElement().hasToString(condition);
   }
 
-  /** The KEP's text numbers the statuses differently. */
-  @Test
-  void noStatusNumberOfTheKepReadsAsHealthy() {
-    for (int status = 0; status <= 3; status++) {
-      VolumeHealth health = ScriptedDriver.health("v1", ScriptedDriver.entry(status, "X", ""));
-      assertThat(HealthMapping.toReport(health).isHealthy()).isFalse();
-      assertThat(storage(status, VolumeCapability.newBuilder()).isHealthy()).isFalse();
-    }
-  }
-
   @ParameterizedTest
   @CsvSource({"0", "4", "99", "-1"})
   void anUnrecognizedStatusIsUnknown(int status) {
-    VolumeHealthReport report =
-        HealthMapping.toReport(
-            ScriptedDriver.health("v1", ScriptedDriver.entry(status, "NewThing", "")));
+    VolumeHealthReport report = HealthMapping.toReport(health("v1", entry(status, "NewThing", "")));
     assertThat(report.isUnknown()).isTrue();
     assertThat(report.problems().get(0)).contains("NewThing");
-    assertThat(storage(status, VolumeCapability.newBuilder()).isUnknown()).isTrue();
+    assertThat(storageReport(status, blockCapability(Mode.SINGLE_NODE_WRITER)).isUnknown())
+        .isTrue();
   }
 
   @ParameterizedTest
   @CsvSource({"0, Unknown, StorageHealthUnknown", "4, 4, 4", "5, 5, 5", "-1, -1, -1"})
   void theNumberOfANewerStatusIsKept(int status, String volumeText, String storageText) {
-    VolumeHealthReport report =
-        HealthMapping.toReport(
-            ScriptedDriver.health("v1", ScriptedDriver.entry(status, "Moving", "")));
+    VolumeHealthReport report = HealthMapping.toReport(health("v1", entry(status, "Moving", "")));
 
     assertThat(report.unknownConditions().get(0).statusText()).isEqualTo(volumeText);
     assertThat(report.problems().get(0)).endsWith(volumeText + "/Moving");
     assertThat(
-            storage(status, VolumeCapability.newBuilder()).unknownConditions().get(0).statusText())
+            storageReport(status, blockCapability(Mode.SINGLE_NODE_WRITER))
+                .unknownConditions()
+                .get(0)
+                .statusText())
         .isEqualTo(storageText);
   }
 
-  @Test
-  void conditionsWhoseModesOverlapGiveEachEntryOnce() {
-    var degraded = StorageHealthStatusType.STORAGE_DEGRADED;
-    StorageHealthReport report =
-        StorageHealthReport.of(
-            new StorageHealthCondition(
-                degraded, "Slow", "a", AccessMode.READ_WRITE_MANY, null, null),
-            new StorageHealthCondition(degraded, "Slow", "b", null, VolumeMode.BLOCK, null),
-            new StorageHealthCondition(
-                degraded, "Slow", "c", AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK, null));
-
-    assertThat(HealthMapping.toMessage(report).getBackendHealthList())
-        .extracting(StorageBackendHealth::getVolumeCapability)
-        .doesNotHaveDuplicates()
-        .hasSize(5);
-  }
-
-  /** The bytes are a VolumeStatus, whose field 2 was the condition. */
-  @ParameterizedTest
+  /**
+   * The bytes are a VolumeStatus, whose field 2 ({@code 12}) was the condition. In that, {@code 08}
+   * begins the flag "abnormal" and {@code 12} the message.
+   */
+  @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
       value = {
-        "1200                        | healthy",
-        "1202 0800                   | healthy",
-        "1205 0801 120178            | abnormal x",
-        "0a0178 1202 0801 1203120178 | abnormal x",
-        "1202 0801 1202 0800         | healthy",
-        "0a0178                      | nothing",
-        "1001                        | nothing",
-        "1201 ff                     | nothing",
-        "1202 0801 1201 ff           | nothing",
-        "1203 0a0178                 | nothing"
+        // content | hex | expected
+        "an empty condition              | 1200                        | healthy",
+        "not abnormal                    | 1202 0800                   | healthy",
+        "abnormal with a message         | 1205 0801 120178            | abnormal x",
+        "a node ID, then two parts       | 0a0178 1202 0801 1203120178 | abnormal x",
+        "a later part resets the flag    | 1202 0801 1202 0800         | healthy",
+        "only a node ID                  | 0a0178                      | nothing",
+        "a number instead of a condition | 1001                        | nothing",
+        "a malformed condition           | 1201 ff                     | nothing",
+        "a malformed second part         | 1202 0801 1201 ff           | nothing",
+        "a text instead of the flag      | 1203 0a0178                 | nothing"
       })
-  void aLegacyConditionIsParsedUnlessAbsentOrMalformed(String hex, String expected)
+  void aLegacyConditionIsParsedUnlessAbsentOrMalformed(String content, String hex, String expected)
       throws Exception {
     var status = VolumeStatus.parseFrom(HexFormat.of().parseHex(hex.replace(" ", "")));
-    String said =
+    String parsed =
         LegacyCondition.read("v1", status)
             .map(HealthMapping::toReport)
             .map(
@@ -114,11 +102,12 @@ class HealthMappingTest {
                         ? "healthy"
                         : "abnormal " + report.conditions().get(0).message())
             .orElse("nothing");
-    assertThat(said).isEqualTo(expected);
+    assertThat(parsed).as(content).isEqualTo(expected);
   }
 
   @ParameterizedTest
   @CsvSource({
+    // mode, expected
     "SINGLE_NODE_WRITER,        READ_WRITE_ONCE",
     "SINGLE_NODE_READER_ONLY,   READ_WRITE_ONCE",
     "SINGLE_NODE_MULTI_WRITER,  READ_WRITE_ONCE",
@@ -128,11 +117,9 @@ class HealthMappingTest {
     "MULTI_NODE_MULTI_WRITER,   READ_WRITE_MANY"
   })
   void aStorageConditionSaysWhichVolumesItAffects(Mode mode, AccessMode expected) {
-    var capability =
-        VolumeCapability.newBuilder()
-            .setAccessMode(VolumeCapability.AccessMode.newBuilder().setMode(mode));
-    capability.getMountBuilder();
-    assertThat(storage(1, capability).conditions())
+    var mount = capability(mode).setMount(VolumeCapability.MountVolume.getDefaultInstance());
+
+    assertThat(storageReport(STORAGE_DEGRADED_VALUE, mount).conditions())
         .containsExactly(
             new StorageHealthCondition(
                 StorageHealthStatusType.STORAGE_DEGRADED,
@@ -141,8 +128,8 @@ class HealthMappingTest {
                 expected,
                 VolumeMode.FILESYSTEM,
                 null));
-    capability.getBlockBuilder();
-    assertThat(storage(2, capability).conditions())
+
+    assertThat(storageReport(STORAGE_UNREACHABLE_VALUE, blockCapability(mode)).conditions())
         .containsExactly(
             new StorageHealthCondition(
                 StorageHealthStatusType.STORAGE_UNREACHABLE,
@@ -153,20 +140,10 @@ class HealthMappingTest {
                 null));
   }
 
-  private static StorageHealthReport storage(int status, VolumeCapability.Builder capability) {
-    var backend =
-        StorageBackendHealth.newBuilder()
-            .setStatusValue(status)
-            .setReason("Slow")
-            .setMessage("m")
-            .setVolumeCapability(capability);
-    return HealthMapping.toReport(
-        NodeGetStorageHealthResponse.newBuilder().addBackendHealth(backend).build());
-  }
-
   @Test
   void aStorageConditionWithoutACapabilityAffectsAllVolumes() {
-    var backend = StorageBackendHealth.newBuilder().setStatusValue(1).setReason("Slow");
+    var backend =
+        StorageBackendHealth.newBuilder().setStatusValue(STORAGE_DEGRADED_VALUE).setReason("Slow");
     var response = NodeGetStorageHealthResponse.newBuilder().addBackendHealth(backend).build();
     assertThat(HealthMapping.toReport(response).conditions())
         .containsExactly(
@@ -175,7 +152,8 @@ class HealthMappingTest {
 
   @Test
   void aStorageConditionForAnUnknownCapabilityIsUnknown() {
-    assertThat(storage(1, VolumeCapability.newBuilder()).isUnknown()).isTrue();
+    assertThat(storageReport(STORAGE_DEGRADED_VALUE, VolumeCapability.newBuilder()).isUnknown())
+        .isTrue();
   }
 
   @Test
@@ -187,14 +165,52 @@ class HealthMappingTest {
   }
 
   @Test
-  void aPartlyUnknownReportIsNotSentAsComplete() {
-    var partial =
-        VolumeHealthReport.combine(
-            List.of(
-                VolumeHealthReport.UNKNOWN,
-                VolumeHealthReport.of(VolumeHealthCondition.abnormal(""))));
-    VolumeHealthReport received = HealthMapping.toReport(HealthMapping.toMessage("v1", partial));
-    assertThat(received.isUnknown()).isTrue();
-    assertThat(received.conditions()).isEqualTo(partial.conditions());
+  void anUnrecognizedStatusIsNamedBesideAFailedCheckButMarkersAreNot() {
+    var message =
+        health(
+            "vol-1",
+            entry(DEGRADED_VALUE, "Slow", ""),
+            entry(NO_STATUS, "LastKnownHealth", ""),
+            entry(FUTURE_STATUS, "New", ""),
+            entry(NO_STATUS, "HealthUnknown", ""));
+
+    assertThat(HealthMapping.toReport(message).problems())
+        .containsExactly(
+            "unknown status or mode, not written: 99/New",
+            "health could not be determined: Unknown/HealthUnknown");
+  }
+
+  @Test
+  void anUnrecognizedStorageStatusIsNamedBesideAFailedCheck() {
+    var response = NodeGetStorageHealthResponse.newBuilder();
+    response.addBackendHealthBuilder().setStatusValue(STORAGE_DEGRADED_VALUE).setReason("Slow");
+    response.addBackendHealthBuilder().setStatusValue(FUTURE_STATUS).setReason("New");
+    response.addBackendHealthBuilder().setReason("HealthUnknown");
+
+    assertThat(HealthMapping.toReport(response.build()).problems())
+        .containsExactly(
+            "unknown status or mode, not written: 99/New",
+            "health could not be determined: StorageHealthUnknown/HealthUnknown");
+  }
+
+  private static StorageHealthReport storageReport(
+      int status, VolumeCapability.Builder capability) {
+    var backend =
+        StorageBackendHealth.newBuilder()
+            .setStatusValue(status)
+            .setReason("Slow")
+            .setMessage("m")
+            .setVolumeCapability(capability);
+    return HealthMapping.toReport(
+        NodeGetStorageHealthResponse.newBuilder().addBackendHealth(backend).build());
+  }
+
+  private static VolumeCapability.Builder capability(Mode mode) {
+    return VolumeCapability.newBuilder()
+        .setAccessMode(VolumeCapability.AccessMode.newBuilder().setMode(mode));
+  }
+
+  private static VolumeCapability.Builder blockCapability(Mode mode) {
+    return capability(mode).setBlock(VolumeCapability.BlockVolume.getDefaultInstance());
   }
 }

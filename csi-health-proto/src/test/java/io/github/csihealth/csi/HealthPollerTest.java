@@ -1,26 +1,23 @@
 package io.github.csihealth.csi;
 
-import static io.github.csihealth.csi.ScriptedDriver.GET;
-import static io.github.csihealth.csi.ScriptedDriver.LIST;
-import static io.github.csihealth.csi.ScriptedDriver.OLD_CONDITION;
-import static io.github.csihealth.csi.ScriptedDriver.OLD_GET;
-import static io.github.csihealth.csi.ScriptedDriver.OLD_LIST;
-import static io.github.csihealth.csi.ScriptedDriver.degraded;
-import static io.github.csihealth.csi.ScriptedDriver.entry;
-import static io.github.csihealth.csi.ScriptedDriver.health;
-import static io.github.csihealth.csi.ScriptedDriver.oldAnswer;
-import static io.github.csihealth.csi.ScriptedDriver.oldPage;
-import static io.github.csihealth.csi.ScriptedDriver.page;
-import static io.github.csihealth.csi.ScriptedDriver.parse;
-import static io.github.csihealth.csi.ScriptedDriver.volume;
+import static io.github.csihealth.csi.CsiMessages.FUTURE_STATUS;
+import static io.github.csihealth.csi.CsiMessages.degraded;
+import static io.github.csihealth.csi.CsiMessages.entry;
+import static io.github.csihealth.csi.CsiMessages.health;
+import static io.github.csihealth.csi.CsiMessages.healthy;
+import static io.github.csihealth.csi.CsiMessages.lastPage;
+import static io.github.csihealth.csi.CsiMessages.page;
+import static io.github.csihealth.csi.FakeControllerPlugin.GET;
+import static io.github.csihealth.csi.FakeControllerPlugin.LIST;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DATA_LOSS_VALUE;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED_VALUE;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.INACCESSIBLE_VALUE;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import com.google.protobuf.ByteString;
-import csi.v1.Csi.ListVolumesResponse.Entry;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
-import io.github.csihealth.csi.v1.ListVolumesResponse;
+import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -28,35 +25,32 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.grpc.Status;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class HealthPollerTest {
 
-  private static final List<String> NONE = List.of();
+  private static final List<String> NO_VOLUMES = List.of();
+  private static final List<String> NONE_UNHEALTHY = List.of();
   private static final VolumeHealthReport HEALTHY = VolumeHealthReport.HEALTHY;
   private static final Status TOO_LARGE =
       Status.RESOURCE_EXHAUSTED.withDescription(
           "grpc: trying to send message larger than max (5000000 vs. 4194304)");
-  private static final VolumeHealthReport A = report("A");
-  private static final VolumeHealthReport B = report("B");
+  private static final VolumeHealthReport A = degradedReport("A");
+  private static final VolumeHealthReport B = degradedReport("B");
 
-  private final ScriptedDriver driver = new ScriptedDriver();
+  @AutoClose private final FakeControllerPlugin driver = new FakeControllerPlugin();
   private final HealthPoller poller = HealthPoller.on(driver.channel);
 
-  @AfterEach
-  void stop() {
-    driver.close();
-  }
-
-  private static VolumeHealthReport report(String... reasons) {
+  private static VolumeHealthReport degradedReport(String... reasons) {
     return VolumeHealthReport.of(
         Stream.of(reasons)
             .map(reason -> new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, reason, ""))
@@ -68,8 +62,9 @@ class HealthPollerTest {
 
     @Test
     void aPollFetchesAllPages() {
-      driver.lists(page("t1", degraded("v1", "A")), page("t2"), page("", degraded("v2", "B")));
-      assertThat(poller.poll(NONE, NONE)).isEqualTo(Map.of("v1", A, "v2", B));
+      driver.scriptPages(
+          page("t1", degraded("v1", "A")), page("t2"), lastPage(degraded("v2", "B")));
+      assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isEqualTo(Map.of("v1", A, "v2", B));
       assertThat(driver.tokens()).containsExactly("", "t1", "t2");
       assertThat(poller.problem()).isEmpty();
       assertThat(poller.lists()).isTrue();
@@ -77,89 +72,97 @@ class HealthPollerTest {
 
     @Test
     void onlyVolumesThatTheLastPollCheckedAreConfirmed() {
-      driver.answers.put("unproven", Status.INTERNAL);
-      driver.lists(page("", degraded("listed", "A")), Status.RESOURCE_EXHAUSTED);
+      driver.scriptGet("unproven", Status.INTERNAL);
+      driver.scriptPages(lastPage(degraded("listed", "A")), Status.RESOURCE_EXHAUSTED);
       var volumes = List.of("listed", "omitted", "unproven");
       var first = poller.poll(volumes, List.of("unproven"));
       assertThat(volumes).filteredOn(poller::isConfirmed).containsExactly("listed", "omitted");
-      assertThat(poller.poll(volumes, NONE)).isEqualTo(first);
+      assertThat(poller.poll(volumes, NONE_UNHEALTHY)).isEqualTo(first);
       assertThat(volumes).noneMatch(poller::isConfirmed);
     }
 
     @Test
     void listEntriesForTheSameVolumeAreMerged() {
-      driver.lists(page("t1", degraded("v1", "A")), page("", health("v1"), degraded("v1", "B")));
-      assertThat(poller.poll(NONE, NONE)).isEqualTo(Map.of("v1", report("A", "B")));
+      driver.scriptPages(
+          page("t1", degraded("v1", "A")), lastPage(healthy("v1"), degraded("v1", "B")));
+      assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY))
+          .isEqualTo(Map.of("v1", degradedReport("A", "B")));
     }
 
     @Test
     void aRepeatedPageTokenEndsTheList() {
-      driver.answers.put("v2", Status.INTERNAL);
-      driver.lists(page("a", degraded("v1", "A")), page("b"), page("a"));
-      assertThat(poller.poll(NONE, List.of("v2"))).isEqualTo(Map.of("v1", A));
-      assertThat(driver.tokens()).as("with the second list").containsExactly("", "a", "b", "", "a");
+      driver.scriptGet("v2", Status.INTERNAL);
+      driver.scriptPages(page("a", degraded("v1", "A")), page("b"), page("a"));
+      assertThat(poller.poll(NO_VOLUMES, List.of("v2"))).isEqualTo(Map.of("v1", A));
+      assertThat(driver.tokens())
+          .as("the list, and its retry in the same poll")
+          .containsExactly("", "a", "b", "", "a");
       assertThat(driver.gets).containsExactly("v2");
       assertThat(poller.problem().orElseThrow()).contains("pagination does not terminate");
     }
 
     @Test
     void aListRestartsIfItsTokenExpires() {
-      driver.lists(page("t1", degraded("v1", "A")), Status.ABORTED, page("", degraded("v2", "B")));
-      assertThat(poller.poll(NONE, NONE)).isEqualTo(Map.of("v2", B));
+      driver.scriptPages(
+          page("t1", degraded("v1", "A")), Status.ABORTED, lastPage(degraded("v2", "B")));
+      assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isEqualTo(Map.of("v2", B));
       assertThat(driver.tokens()).containsExactly("", "t1", "");
       assertThat(poller.problem()).isEmpty();
     }
 
     @Test
     void aListFailsIfItsTokenExpiresTwice() {
-      driver.lists(page("t1"), Status.ABORTED, page("t1"), Status.ABORTED);
-      poller.poll(NONE, NONE);
+      driver.scriptPages(page("t1"), Status.ABORTED, page("t1"), Status.ABORTED);
+      poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       assertThat(driver.tokens())
-          .as("with the second list")
+          .as("the list, and its retry in the same poll")
           .containsExactly("", "t1", "", "t1", "");
       assertThat(poller.problem().orElseThrow()).contains("ABORTED");
     }
 
     @Test
     void thePageSizeShrinksAfterAnOversizedResponseAndGrowsBack() {
-      driver.lists(page("t1"), TOO_LARGE, TOO_LARGE, page("t1"), page("", degraded("v1", "A")));
-      assertThat(poller.poll(NONE, NONE)).isEqualTo(Map.of("v1", A));
+      driver.scriptPages(
+          page("t1"), TOO_LARGE, TOO_LARGE, page("t1"), lastPage(degraded("v1", "A")));
+      assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isEqualTo(Map.of("v1", A));
       assertThat(driver.tokens()).containsExactly("", "t1", "", "", "t1");
-      poller.poll(NONE, NONE);
-      poller.poll(NONE, NONE);
-      poller.poll(NONE, NONE);
+      poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
+      poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
+      poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       assertThat(driver.pageSizes()).containsExactly(1000, 1000, 500, 250, 250, 500, 1000, 1000);
     }
 
     /** With smaller pages, a list could exceed the limit on the number of pages. */
     @Test
     void thePageSizeNeverShrinksBelow125() {
-      driver.lists(TOO_LARGE);
-      poller.poll(NONE, NONE);
+      driver.scriptPages(TOO_LARGE);
+      poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
+      // The poll retries the failed list once. Each list starts with twice the last page size.
       assertThat(driver.pageSizes()).containsExactly(1000, 500, 250, 125, 250, 125);
       assertThat(poller.problem().orElseThrow()).contains("RESOURCE_EXHAUSTED", "larger than max");
-      driver.lists(Status.UNAVAILABLE);
-      poller.poll(NONE, NONE);
-      poller.poll(NONE, NONE);
+      driver.scriptPages(Status.UNAVAILABLE);
+      poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
+      poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       assertThat(driver.pageSizes()).endsWith(125, 250, 500);
     }
 
     @Test
     void aThrottledListIsNotRetriedUntilTheNextPoll() {
       var busy = Status.RESOURCE_EXHAUSTED.withDescription("too many requests");
-      driver.lists(page("t1", degraded("v1", "A")), busy, page("", degraded("v2", "B")));
-      assertThat(poller.poll(NONE, NONE)).isEqualTo(Map.of("v1", A));
+      driver.scriptPages(page("t1", degraded("v1", "A")), busy, lastPage(degraded("v2", "B")));
+      assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isEqualTo(Map.of("v1", A));
       assertThat(poller.problem())
           .hasValue("ControllerListVolumeHealth: RESOURCE_EXHAUSTED: too many requests");
-      assertThat(poller.poll(NONE, NONE)).isEqualTo(Map.of("v2", B));
+      assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isEqualTo(Map.of("v2", B));
       assertThat(driver.pageSizes()).containsExactly(1000, 1000, 1000);
     }
 
     @Test
     void aListEntryOfUnknownHealthDoesNotAffectTheOthers() {
-      var unknown = health("v1", entry(99, "NewThing", ""));
-      driver.lists(page("", unknown, health("", entry(1, "A", "")), degraded("v2", "B")));
-      var reports = poller.poll(NONE, List.of("v1", "v2"));
+      var unknown = health("v1", entry(FUTURE_STATUS, "NewThing", ""));
+      driver.scriptPages(
+          lastPage(unknown, health("", entry(DEGRADED_VALUE, "A", "")), degraded("v2", "B")));
+      var reports = poller.poll(NO_VOLUMES, List.of("v1", "v2"));
       assertThat(reports).containsEntry("v2", B);
       assertThat(reports.get("v1").isUnknown()).isTrue();
       assertThat(poller.problem()).isEmpty();
@@ -167,21 +170,21 @@ class HealthPollerTest {
 
     @Test
     void unhealthyVolumesThatTheListOmitsGetTheirOwnCall() {
-      driver.lists(page("", degraded("v1", "A")));
-      driver.answers.put("healthy", health("healthy"));
-      driver.answers.put("sick", degraded("sick", "B"));
-      driver.answers.put("deleted", Status.NOT_FOUND);
-      var unhealthy = List.of("v1", "healthy", "sick", "deleted", "healthy");
+      driver.scriptPages(lastPage(degraded("v1", "A")));
+      driver.scriptGet("healthy", healthy("healthy"));
+      driver.scriptGet("faulty", degraded("faulty", "B"));
+      driver.scriptGet("deleted", Status.NOT_FOUND);
+      var unhealthy = List.of("v1", "healthy", "faulty", "deleted", "healthy");
       assertThat(poller.poll(unhealthy, unhealthy))
-          .isEqualTo(Map.of("v1", A, "healthy", HEALTHY, "sick", B));
-      assertThat(driver.gets).containsExactly("healthy", "sick", "deleted");
+          .isEqualTo(Map.of("v1", A, "healthy", HEALTHY, "faulty", B));
+      assertThat(driver.gets).containsExactly("healthy", "faulty", "deleted");
       assertThat(poller.problem().orElseThrow()).contains("volume deleted: ", "NOT_FOUND");
     }
 
     @Test
     void anOmittedVolumeIsNotClearedWhileItsCallsFail() {
-      driver.lists(page(""));
-      driver.answers.put("v1", Status.UNAVAILABLE);
+      driver.scriptPages(lastPage());
+      driver.scriptGet("v1", Status.UNAVAILABLE);
       for (int i = 0; i < 10; i++) {
         assertThat(poller.poll(List.of("v1"), List.of("v1"))).isEmpty();
         assertThat(poller.problem()).isPresent();
@@ -190,23 +193,24 @@ class HealthPollerTest {
 
     @Test
     void twoConsecutiveListsProveARecoveryIfGetIsUnimplemented() {
-      driver.answers.put("v1", Status.UNIMPLEMENTED);
-      driver.lists(page(""), Status.UNAVAILABLE, page(""));
-      assertThat(poller.poll(NONE, List.of("v1"))).isEmpty();
-      assertThat(poller.poll(NONE, List.of("v1")))
+      driver.scriptGet("v1", Status.UNIMPLEMENTED);
+      driver.scriptPages(lastPage(), Status.UNAVAILABLE, lastPage());
+      assertThat(poller.poll(NO_VOLUMES, List.of("v1"))).isEmpty();
+      assertThat(poller.poll(NO_VOLUMES, List.of("v1")))
           .as("after a failed list and its retry")
           .isEmpty();
-      assertThat(poller.poll(NONE, List.of("v1"))).isEqualTo(Map.of("v1", HEALTHY));
+      assertThat(poller.poll(NO_VOLUMES, List.of("v1"))).isEqualTo(Map.of("v1", HEALTHY));
     }
 
     @Test
     void aFailedListClearsNoCondition() {
-      driver.answers.putAll(Map.of("v1", Status.INTERNAL, "v2", Status.INTERNAL));
-      driver.lists(page("", degraded("v1", "A"), degraded("v2", "A")));
-      poller.poll(NONE, NONE);
-      driver.lists(page("t1", degraded("v1", "B"), degraded("v3", "B")), Status.UNAVAILABLE);
-      assertThat(poller.poll(NONE, List.of("v1", "v2")))
-          .isEqualTo(Map.of("v1", report("A", "B"), "v2", A, "v3", B));
+      driver.scriptGet("v1", Status.INTERNAL);
+      driver.scriptGet("v2", Status.INTERNAL);
+      driver.scriptPages(lastPage(degraded("v1", "A"), degraded("v2", "A")));
+      poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
+      driver.scriptPages(page("t1", degraded("v1", "B"), degraded("v3", "B")), Status.UNAVAILABLE);
+      assertThat(poller.poll(NO_VOLUMES, List.of("v1", "v2")))
+          .isEqualTo(Map.of("v1", degradedReport("A", "B"), "v2", A, "v3", B));
       assertThat(poller.problem().orElseThrow()).contains("UNAVAILABLE");
     }
   }
@@ -217,43 +221,44 @@ class HealthPollerTest {
     @Test
     void unchangedHealthReturnsTheSameMapInAnyListOrder() {
       // The reason of v3 is not valid, and v2 has two entries.
-      var v1 = health("v1", entry(1, "A", "m"), entry(3, "B", "n"));
-      var v1OtherOrder = health("v1", entry(3, "B", "n"), entry(1, "A", "m"));
+      var v1 = health("v1", entry(DEGRADED_VALUE, "A", "m"), entry(DATA_LOSS_VALUE, "B", "n"));
+      var v1OtherOrder =
+          health("v1", entry(DATA_LOSS_VALUE, "B", "n"), entry(DEGRADED_VALUE, "A", "m"));
       var v2 = degraded("v2", "A");
       var v2More = degraded("v2", "B");
       var v3 = degraded("v3", "not valid");
-      var v4 = health("v4");
-      driver.lists(page("t1", v1, v2, v2More), page("", v3, v4));
-      var first = poller.poll(NONE, NONE);
+      var v4 = healthy("v4");
+      driver.scriptPages(page("t1", v1, v2, v2More), lastPage(v3, v4));
+      var first = poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       for (var order :
           List.of(
               List.of(v1, v2, v2More, v3, v4),
               List.of(v1OtherOrder, v2, v2More, v3, v4),
               List.of(v4, v3, v2More, v2, v1OtherOrder),
               List.of(v1, v2More, v4, v3, v2))) {
-        driver.lists(page("", order.toArray(VolumeHealth[]::new)));
-        assertThat(poller.poll(NONE, NONE)).isSameAs(first);
+        driver.scriptPages(lastPage(order.toArray(VolumeHealth[]::new)));
+        assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isSameAs(first);
       }
     }
 
     @Test
     void anyChangeInHealthReturnsADifferentMap() {
-      var v1 = health("v1", entry(1, "A", ""));
-      var v2 = health("v2", entry(1, "A", ""));
+      var v1 = health("v1", entry(DEGRADED_VALUE, "A", ""));
+      var v2 = health("v2", entry(DEGRADED_VALUE, "A", ""));
       for (var changed :
           List.of(
               List.of(v1),
               List.of(v2),
-              List.of(v1, v2, health("v3")),
-              List.of(v1, health("v2")),
-              List.of(v1, health("v2", entry(2, "A", ""))),
-              List.of(v1, health("v2", entry(1, "B", ""))),
-              List.of(v1, health("v2", entry(1, "A", "m"))))) {
-        driver.lists(page("", v1, v2));
-        var before = poller.poll(NONE, NONE);
+              List.of(v1, v2, healthy("v3")),
+              List.of(v1, healthy("v2")),
+              List.of(v1, health("v2", entry(INACCESSIBLE_VALUE, "A", ""))),
+              List.of(v1, health("v2", entry(DEGRADED_VALUE, "B", ""))),
+              List.of(v1, health("v2", entry(DEGRADED_VALUE, "A", "m"))))) {
+        driver.scriptPages(lastPage(v1, v2));
+        var before = poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
         assertThat(before).isEqualTo(Map.of("v1", A, "v2", A));
-        driver.lists(page("", changed.toArray(VolumeHealth[]::new)));
-        assertThat(poller.poll(NONE, NONE))
+        driver.scriptPages(lastPage(changed.toArray(VolumeHealth[]::new)));
+        assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY))
             .isNotEqualTo(before)
             .containsOnlyKeys(changed.stream().map(VolumeHealth::getVolumeId).toList());
       }
@@ -281,14 +286,14 @@ class HealthPollerTest {
             IntStream.range(0, 16)
                 .mapToObj(bit -> (number >> bit & 1) == 0 ? zero : one)
                 .collect(joining());
-        entries.add(health(text, entry(1, text, text)));
+        entries.add(health(text, entry(DEGRADED_VALUE, text, text)));
       }
-      driver.lists(page("", entries.toArray(VolumeHealth[]::new)));
+      driver.scriptPages(lastPage(entries.toArray(VolumeHealth[]::new)));
       HealthPoller newPoller = HealthPoller.on(driver.channel, Duration.ofDays(1));
       // The poll runs on this thread, whose CPU time does not depend on the load of the machine.
       var threads = ManagementFactory.getThreadMXBean();
       long start = threads.getCurrentThreadCpuTime();
-      assertThat(newPoller.poll(NONE, NONE)).hasSize(1 << 16);
+      assertThat(newPoller.poll(NO_VOLUMES, NONE_UNHEALTHY)).hasSize(1 << 16);
       return Duration.ofNanos(threads.getCurrentThreadCpuTime() - start);
     }
   }
@@ -299,32 +304,32 @@ class HealthPollerTest {
     private final List<String> volumes = List.of("v1", "v2");
 
     GetOnlyDriver() {
-      driver.capabilities = List.of(GET);
+      driver.offer(GET);
     }
 
     @Test
     void eachVolumeGetsItsOwnCallIfTheDriverCannotList() {
-      driver.answers.put("v1", degraded("v1", "A"));
-      driver.answers.put("v2", health("v2"));
-      var first = poller.poll(volumes, NONE);
+      driver.scriptGet("v1", degraded("v1", "A"));
+      driver.scriptGet("v2", healthy("v2"));
+      var first = poller.poll(volumes, NONE_UNHEALTHY);
       assertThat(first).isEqualTo(Map.of("v1", A, "v2", HEALTHY));
       assertThat(poller.lists()).isFalse();
       assertThat(poller.problem()).isEmpty();
-      assertThat(poller.poll(volumes, NONE)).isSameAs(first);
+      assertThat(poller.poll(volumes, NONE_UNHEALTHY)).isSameAs(first);
     }
 
     @Test
     void aResponseForNoVolumeOrAnotherOneGivesNoReport() {
-      driver.answers.put("v1", ControllerGetVolumeHealthResponse.getDefaultInstance());
-      driver.answers.put("v2", health("v1"));
+      driver.scriptGet("v1", ControllerGetVolumeHealthResponse.getDefaultInstance());
+      driver.scriptGet("v2", healthy("v1"));
       assertThat(poller.poll(volumes, volumes)).isEmpty();
       assertThat(poller.problem().orElseThrow()).contains("no volume or another one");
     }
 
     @Test
     void anUnrecognizedStatusOrUnimplementedCallIsNeverHealthy() {
-      driver.answers.put("v1", health("v1", entry(99, "NewThing", "")));
-      driver.answers.put("v2", Status.UNIMPLEMENTED);
+      driver.scriptGet("v1", health("v1", entry(FUTURE_STATUS, "NewThing", "")));
+      driver.scriptGet("v2", Status.UNIMPLEMENTED);
       for (int i = 0; i < 3; i++) {
         var reports = poller.poll(volumes, volumes);
         assertThat(reports).containsOnlyKeys("v1");
@@ -334,210 +339,50 @@ class HealthPollerTest {
   }
 
   @Nested
-  class LegacyDriver {
-
-    private static final VolumeHealthReport SLOW = abnormal("slow");
-    private final List<String> volumes = List.of("v1", "v2");
-
-    LegacyDriver() {
-      driver.capabilities = List.of(OLD_CONDITION, OLD_LIST, OLD_GET);
-    }
-
-    private static VolumeHealthReport abnormal(String message) {
-      return VolumeHealthReport.of(VolumeHealthCondition.abnormal(message));
-    }
-
-    @Test
-    void legacyConditionsAreReadFromListVolumes() {
-      driver.lists(oldPage("t1", volume("v1", "slow")), oldPage("", volume("v2", "")));
-      assertThat(poller.poll(volumes, volumes)).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY));
-      assertThat(driver.tokens()).containsExactly("", "t1");
-      assertThat(driver.gets).isEmpty();
-      assertThat(poller.problem()).isEmpty();
-      assertThat(poller.lists()).isTrue();
-    }
-
-    /** Written by hand, after the specification v1.12. */
-    @Test
-    void aLegacyListIsParsedFromItsWireFormat() {
-      String v1 = "0a06 0801 12027631  120e 0a026e31 1208 0801 1204736c6f77";
-      String v2 = "0a04 12027632  1202 1200";
-      String page = "0a18" + v1 + "0a0a" + v2;
-      byte[] bytes = HexFormat.of().parseHex(page.replace(" ", ""));
-      driver.lists(parse(ListVolumesResponse.parser(), ByteString.copyFrom(bytes)));
-      assertThat(poller.poll(volumes, NONE)).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY));
-    }
-
-    @Test
-    void legacyRpcsAreNotUsedIfTheDriverOffersAHealthRpc() {
-      driver.capabilities = List.of(OLD_CONDITION, OLD_LIST, OLD_GET, GET);
-      driver.answers.put("v1", degraded("v1", "A"));
-      assertThat(poller.poll(List.of("v1"), NONE)).isEqualTo(Map.of("v1", A));
-      driver.capabilities = List.of(OLD_CONDITION, OLD_LIST, OLD_GET, LIST);
-      assertThat(poller.poll(List.of("v1"), NONE)).isEmpty();
-      assertThat(driver.lists).isEmpty();
-    }
-
-    @Test
-    void legacyPollingNeedsBothTheConditionCapabilityAndAnRpc() {
-      driver.capabilities = List.of(OLD_CONDITION);
-      assertThat(poller.poll(volumes, volumes)).isEmpty();
-      assertThat(poller.problem()).hasValue("the driver does not offer GET_VOLUME_HEALTH");
-      driver.capabilities = List.of(OLD_LIST, OLD_GET);
-      assertThat(poller.poll(volumes, volumes)).isEmpty();
-      assertThat(poller.problem()).hasValue("the driver does not offer GET_VOLUME_HEALTH");
-    }
-
-    @Test
-    void aLegacyDriverThatCannotListGetsOneCallPerVolume() {
-      driver.capabilities = List.of(OLD_CONDITION, OLD_GET);
-      driver.answers.put("v1", oldAnswer(volume("v1", "slow")));
-      driver.answers.put("v2", oldAnswer(volume("", ""))); // The ID is optional here.
-      assertThat(poller.poll(volumes, NONE)).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY));
-      assertThat(poller.lists()).isFalse();
-      assertThat(poller.problem()).isEmpty();
-      driver.answers.put("v1", oldAnswer(volume("v1")));
-      driver.answers.put("v2", Status.NOT_FOUND);
-      assertThat(poller.poll(volumes, volumes)).isEmpty();
-    }
-
-    @Test
-    void omissionFromLegacyListsNeverProvesARecovery() {
-      driver.capabilities = List.of(OLD_CONDITION, OLD_LIST);
-      driver.lists(oldPage("", volume("v1"), volume("v3", "")));
-      for (int i = 0; i < 3; i++) {
-        assertThat(poller.poll(volumes, volumes)).isEqualTo(Map.of("v3", HEALTHY));
-        assertThat(poller.problem()).hasValue("no report for volume v1, v2: the driver lists none");
-      }
-      driver.capabilities = List.of(OLD_CONDITION, OLD_LIST, OLD_GET);
-      driver.answers.put("v1", Status.UNIMPLEMENTED);
-      driver.answers.put("v2", Status.NOT_FOUND);
-      for (int i = 0; i < 3; i++) {
-        assertThat(poller.poll(volumes, volumes)).isEqualTo(Map.of("v3", HEALTHY));
-        assertThat(poller.problem().orElseThrow()).contains(" for volume v2: ");
-      }
-    }
-
-    @Test
-    void volumesWithoutAListedConditionGetTheirOwnCall() {
-      driver.lists(oldPage("", volume("v1"), volume("v2"), volume("v3", "")));
-      driver.answers.put("v1", oldAnswer(volume("v1", "slow")));
-      driver.answers.put("v2", oldAnswer(volume("v2", "")));
-      var first = poller.poll(volumes, List.of("v2"));
-      assertThat(first).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY, "v3", HEALTHY));
-      assertThat(poller.lists()).as("one call for each volume").isFalse();
-      assertThat(poller.poll(volumes, List.of("v1"))).isSameAs(first);
-    }
-
-    @Test
-    void aFailedLegacyListClearsNoCondition() {
-      driver.lists(oldPage("", volume("v1", "slow"), volume("v2", "")));
-      poller.poll(volumes, NONE);
-      driver.answers.putAll(Map.of("v1", Status.INTERNAL, "v2", Status.INTERNAL));
-      driver.lists(oldPage("t1", volume("v1", ""), volume("v2", "full")), Status.UNAVAILABLE);
-      assertThat(poller.poll(volumes, volumes))
-          .isEqualTo(Map.of("v1", SLOW, "v2", abnormal("full")));
-      assertThat(poller.problem().orElseThrow())
-          .startsWith("ListVolumes: ")
-          .contains("UNAVAILABLE");
-    }
-
-    @Test
-    void aLegacyDriverChoosesThePageSizeUnlessAResponseIsOversized() {
-      driver.lists(TOO_LARGE, oldPage("t1"), Status.ABORTED, oldPage(""));
-      poller.poll(NONE, NONE);
-      poller.poll(NONE, NONE);
-      assertThat(poller.problem()).isEmpty();
-      assertThat(driver.tokens()).containsExactly("", "", "t1", "", "");
-      assertThat(driver.pageSizes()).containsExactly(0, 500, 500, 500, 0);
-    }
-
-    @Test
-    void aLargeUnchangedLegacyListReturnsTheSameMap() {
-      Entry[] many =
-          IntStream.range(0, 10_000)
-              .mapToObj(i -> volume("v" + i, i % 100 == 0 ? "slow" : ""))
-              .toArray(Entry[]::new);
-      driver.lists(oldPage("", many));
-      var first = poller.poll(volumes, NONE);
-      assertThat(first).hasSize(10_000);
-      assertThat(poller.poll(volumes, NONE)).isSameAs(first);
-    }
-  }
-
-  @Nested
-  class ProblemCodes {
-
-    @Test
-    void theCodesAreThoseOfTheLastPoll() {
-      assertThat(poller.problemCodes()).isEmpty();
-      driver.capabilities = Status.PERMISSION_DENIED;
-      poller.poll(NONE, NONE);
-      var first = poller.problemCodes();
-      driver.capabilities = List.of(LIST, GET);
-      driver.lists(Status.RESOURCE_EXHAUSTED, page(""));
-      poller.poll(NONE, NONE);
-      assertThat(first).containsExactly(Status.Code.PERMISSION_DENIED);
-      assertThat(poller.problemCodes()).containsExactly(Status.Code.RESOURCE_EXHAUSTED);
-      poller.poll(NONE, NONE);
-      assertThat(poller.problemCodes()).isEmpty();
-    }
-
-    @Test
-    void aCodeCountsEvenIfTheTextIsTruncatedBeforeIt() {
-      driver.capabilities = List.of(GET);
-      driver.answers.put("v1", Status.INTERNAL.withDescription("long ".repeat(100)));
-      driver.answers.put("v2", Status.NOT_FOUND);
-      poller.poll(List.of("v1", "v2"), NONE);
-      assertThat(poller.problem().orElseThrow()).doesNotContain("NOT_FOUND");
-      assertThat(poller.problemCodes())
-          .containsExactly(Status.Code.NOT_FOUND, Status.Code.INTERNAL);
-    }
-
-    @Test
-    void aCodeThatTheDriverOnlyQuotesDoesNotCount() {
-      driver.capabilities = Status.INTERNAL.withDescription("backend: UNAVAILABLE");
-      poller.poll(NONE, NONE);
-      assertThat(poller.problemCodes()).containsExactly(Status.Code.INTERNAL);
-    }
-
-    @Test
-    void aListThatSucceedsWhenRetriedLeavesNoCode() {
-      driver.lists(Status.INTERNAL, page(""));
-      poller.poll(NONE, NONE);
-      assertThat(driver.lists).hasSize(2);
-      assertThat(poller.problemCodes()).isEmpty();
-    }
-  }
-
-  @Nested
   class Capabilities {
 
     @Test
     void aDriverWithoutGetVolumeHealthIsNotPolled() {
-      driver.capabilities = List.of(1, 999);
+      int unknownCapability = 999;
+      driver.offer(RPC.Type.CREATE_DELETE_VOLUME_VALUE, unknownCapability);
       assertThat(poller.poll(List.of("v1"), List.of("v1"))).isEmpty();
       assertThat(poller.problem()).hasValue("the driver does not offer GET_VOLUME_HEALTH");
-      driver.capabilities = List.of(LIST);
+      driver.offer(LIST);
       assertThat(poller.poll(List.of("v1"), List.of("v1"))).isEmpty();
       assertThat(poller.problem().orElseThrow()).contains("without GET_VOLUME_HEALTH");
-      assertThat(driver.lists).isEmpty();
+      assertThat(driver.listRequests).isEmpty();
       assertThat(driver.gets).isEmpty();
     }
 
     @Test
     void eachPollFetchesCapabilitiesAndAFailureClearsNoCondition() {
-      driver.lists(page("", degraded("v1", "A")));
-      var first = poller.poll(NONE, NONE);
+      driver.scriptPages(lastPage(degraded("v1", "A")));
+      var first = poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       assertThat(poller.isConfirmed("v1")).isTrue();
-      driver.capabilities = Status.UNAVAILABLE;
-      assertThat(poller.poll(NONE, NONE)).isSameAs(first);
+      driver.failGetCapabilities(Status.UNAVAILABLE);
+      assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isSameAs(first);
       assertThat(poller.isConfirmed("v1")).isFalse();
       assertThat(poller.problem().orElseThrow()).contains("GetCapabilities", "UNAVAILABLE");
       assertThat(poller.lists()).isTrue();
-      driver.capabilities = List.of(GET);
-      poller.poll(NONE, NONE);
+      driver.offer(GET);
+      poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       assertThat(poller.lists()).isFalse();
     }
+  }
+
+  @Test
+  @Timeout(600)
+  void extremeOptionsWork() {
+    var volumes = List.of("v1", "v2");
+    driver.scriptGet("v1", degraded("v1", "A"));
+    driver.scriptGet("v2", healthy("v2"));
+    driver.scriptPages(Status.INTERNAL);
+    Duration forever = ChronoUnit.FOREVER.getDuration();
+    var extreme =
+        HealthPoller.on(driver.channel, forever)
+            .withMaxCalls(Integer.MAX_VALUE)
+            .spreadOver(forever);
+    assertThat(extreme.pollNow(volumes, NONE_UNHEALTHY)).containsOnlyKeys(volumes);
+    assertThat(extreme.poll(List.of("v1"), NONE_UNHEALTHY)).containsOnlyKeys("v1");
   }
 }

@@ -1,18 +1,25 @@
 package io.github.csihealth.csi;
 
+import static io.github.csihealth.csi.CsiMessages.FUTURE_STATUS;
+import static io.github.csihealth.csi.CsiMessages.entry;
+import static io.github.csihealth.csi.CsiMessages.healthy;
+import static io.github.csihealth.csi.CsiMessages.lastLegacyPage;
+import static io.github.csihealth.csi.CsiMessages.legacyAbnormal;
+import static io.github.csihealth.csi.CsiMessages.legacyResponse;
+import static io.github.csihealth.csi.CsiMessages.page;
+import static io.github.csihealth.csi.FakeControllerPlugin.GET;
+import static io.github.csihealth.csi.FakeControllerPlugin.LEGACY_CONDITION;
+import static io.github.csihealth.csi.FakeControllerPlugin.LEGACY_GET;
+import static io.github.csihealth.csi.FakeControllerPlugin.LEGACY_LIST;
+import static io.github.csihealth.csi.FakeControllerPlugin.LIST;
+import static io.github.csihealth.csi.FakeNodePlugin.nodeResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
+import io.github.csihealth.csi.driver.DriverServer;
 import io.github.csihealth.csi.internal.mapping.EntryFields;
 import io.github.csihealth.csi.internal.mapping.Markers;
-import io.github.csihealth.csi.v1.NodeGetCapabilitiesRequest;
-import io.github.csihealth.csi.v1.NodeGetCapabilitiesResponse;
-import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
-import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
-import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
-import io.github.csihealth.csi.v1.NodeGrpc;
-import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthReport;
@@ -20,12 +27,7 @@ import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
-import io.grpc.stub.StreamObserver;
-import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import net.jqwik.api.Arbitraries;
@@ -40,16 +42,10 @@ class NoFaultVanishesFromAPollTest {
   private static final String SEED = "1432";
   private static final String ID = "vol-1";
 
-  /** The number of a status that a later version of CSI might add. */
-  private static final int NEW_STATUS = 9;
-
-  private static final List<Integer> LIST_AND_GET =
-      List.of(ScriptedDriver.LIST, ScriptedDriver.GET);
-
   private enum Route {
     MAPPING,
-    GET,
-    LIST,
+    CONTROLLER_GET,
+    LIST_OF_ONE_PAGE,
     LIST_OF_TWO_PAGES,
     NODE
   }
@@ -63,12 +59,12 @@ class NoFaultVanishesFromAPollTest {
 
   @Provide
   Arbitrary<List<VolumeHealthCondition>> volume() {
-    return Faults.ofVolume(30);
+    return Faults.ofVolume(/* maxSize= */ 30);
   }
 
   @Provide
   Arbitrary<List<StorageHealthCondition>> storage() {
-    return Faults.ofStorage(12);
+    return Faults.ofStorage(/* maxSize= */ 12);
   }
 
   @Provide
@@ -78,18 +74,17 @@ class NoFaultVanishesFromAPollTest {
   }
 
   @Property(seed = SEED, tries = 200)
-  void volumes(
+  void eachFaultOfAVolumeIsKeptOrNamed(
       @ForAll("volume") List<VolumeHealthCondition> faults,
       @ForAll("extras") Extras extras,
-      @ForAll Route route)
-      throws IOException {
+      @ForAll Route route) {
     var health = VolumeHealth.newBuilder().setVolumeId(ID);
     for (VolumeHealthCondition fault : faults) {
       int status = EntryFields.toErrorType(fault.status()).getNumber();
-      health.addHealthStatuses(ScriptedDriver.entry(status, fault.reason(), fault.message()));
+      health.addHealthStatuses(entry(status, fault.reason(), fault.message()));
     }
     if (extras.hasNewStatus()) {
-      health.addHealthStatuses(ScriptedDriver.entry(NEW_STATUS, "New", ""));
+      health.addHealthStatuses(entry(FUTURE_STATUS, "New", ""));
     }
     if (extras.hasFailedCheck()) {
       health.addHealthStatuses(Markers.CHECK_FAILED);
@@ -99,17 +94,16 @@ class NoFaultVanishesFromAPollTest {
   }
 
   @Property(seed = SEED)
-  void storageBackends(
+  void eachFaultOfTheStorageIsKeptOrNamed(
       @ForAll("storage") List<StorageHealthCondition> faults,
       @ForAll("extras") Extras extras,
-      @ForAll boolean isPolled)
-      throws IOException {
+      @ForAll boolean isPolled) {
     var response = NodeGetStorageHealthResponse.newBuilder();
     for (StorageHealthCondition fault : faults) {
       response.mergeFrom(HealthMapping.toMessage(StorageHealthReport.of(fault)));
     }
     if (extras.hasNewStatus()) {
-      response.addBackendHealthBuilder().setStatusValue(NEW_STATUS).setReason("New");
+      response.addBackendHealthBuilder().setStatusValue(FUTURE_STATUS).setReason("New");
     }
     if (extras.hasFailedCheck()) {
       response.addBackendHealth(Markers.STORAGE_CHECK_FAILED);
@@ -117,26 +111,22 @@ class NoFaultVanishesFromAPollTest {
 
     StorageHealthReport report =
         isPolled
-            ? pollNode(ScriptedDriver.health(ID), response.build(), extras.secrets())
-                .storage()
-                .orElseThrow()
+            ? pollNode(healthy(ID), response.build(), extras.secrets()).storage().orElseThrow()
             : HealthMapping.toReport(response.build());
 
     assertKeptOrNamed(faults, extras, report);
   }
 
   @Property(seed = SEED)
-  void theLegacyVolumeCondition(@ForAll String text, @ForAll boolean lists) {
-    try (var driver = new ScriptedDriver()) {
-      var volume = ScriptedDriver.volume(ID, "Offline" + text);
-      driver.capabilities =
-          List.of(
-              ScriptedDriver.OLD_CONDITION,
-              lists ? ScriptedDriver.OLD_LIST : ScriptedDriver.OLD_GET);
-      driver.lists(ScriptedDriver.oldPage("", volume));
-      driver.answers.put(ID, ScriptedDriver.oldAnswer(volume));
+  void aLegacyConditionIsKeptWhateverItsMessage(@ForAll String text, @ForAll boolean lists) {
+    try (var driver = new FakeControllerPlugin()) {
+      var volume = legacyAbnormal(ID, "Offline" + text);
+      driver.offer(LEGACY_CONDITION, lists ? LEGACY_LIST : LEGACY_GET);
+      driver.scriptPages(lastLegacyPage(volume));
+      driver.scriptGet(ID, legacyResponse(volume));
 
-      var report = HealthPoller.on(driver.channel).poll(List.of(ID), List.of()).get(ID);
+      var report =
+          HealthPoller.on(driver.channel).poll(List.of(ID), /* unhealthy= */ List.of()).get(ID);
 
       assertThat(report.conditions()).singleElement().asString().contains("Offline");
     }
@@ -149,20 +139,21 @@ class NoFaultVanishesFromAPollTest {
     Faults.requireSomeLosses(lost);
     assertThat(report.problems().toString().contains("only the worst 16"))
         .isEqualTo(!lost.isEmpty());
-    boolean hasNoRoomForMoreProblems = report.problems().size() == 20;
+    int maxProblems = 20;
+    boolean hasNoRoomForMoreProblems = report.problems().size() == maxProblems;
     if (extras.hasNewStatus() && !hasNoRoomForMoreProblems) {
-      assertThat(report.problems()).contains("unknown status or mode, not written: 9/New");
+      assertThat(report.problems()).contains("unknown status or mode, not written: 99/New");
     }
     assertThat(report.isUnknown()).as("keeps stored faults").isEqualTo(extras.hasFailedCheck());
   }
 
   private static VolumeHealthReport poll(
-      Route route, VolumeHealth health, Map<String, String> secrets) throws IOException {
+      Route route, VolumeHealth health, Map<String, String> secrets) {
     return switch (route) {
       case MAPPING -> HealthMapping.toReport(health);
-      case GET -> pollController(List.of(ScriptedDriver.GET), List.of(health), secrets);
-      case LIST -> pollController(LIST_AND_GET, List.of(health), secrets);
-      case LIST_OF_TWO_PAGES -> pollController(LIST_AND_GET, split(health), secrets);
+      case CONTROLLER_GET -> pollController(List.of(health), secrets, GET);
+      case LIST_OF_ONE_PAGE -> pollController(List.of(health), secrets, LIST, GET);
+      case LIST_OF_TWO_PAGES -> pollController(split(health), secrets, LIST, GET);
       case NODE ->
           Iterables.getOnlyElement(
               pollNode(health, NodeGetStorageHealthResponse.getDefaultInstance(), secrets)
@@ -175,86 +166,38 @@ class NoFaultVanishesFromAPollTest {
   private static List<VolumeHealth> split(VolumeHealth health) {
     var entries = health.getHealthStatusesList();
     int cut = entries.size() / 4;
-    var empty = ScriptedDriver.health(ID);
+    var empty = healthy(ID);
     return List.of(
         empty.toBuilder().addAllHealthStatuses(entries.subList(0, cut)).build(),
         empty.toBuilder().addAllHealthStatuses(entries.subList(cut, entries.size())).build());
   }
 
   private static VolumeHealthReport pollController(
-      List<Integer> capabilities, List<VolumeHealth> parts, Map<String, String> secrets) {
-    try (var driver = new ScriptedDriver()) {
-      driver.capabilities = capabilities;
-      driver.answers.put(ID, parts.get(0));
+      List<VolumeHealth> parts, Map<String, String> secrets, int... capabilities) {
+    try (var driver = new FakeControllerPlugin()) {
+      driver.offer(capabilities);
+      driver.scriptGet(ID, parts.get(0));
+      var pages = new ArrayList<Object>();
       for (int page = 1; page <= parts.size(); page++) {
         String nextToken = page < parts.size() ? "after-" + page : "";
-        driver.pages.add(ScriptedDriver.page(nextToken, parts.get(page - 1)));
+        pages.add(page(nextToken, parts.get(page - 1)));
       }
+      driver.scriptPages(pages.toArray());
       return HealthPoller.on(driver.channel)
           .withSecrets(volume -> secrets)
           .withListSecrets(() -> secrets)
-          .poll(List.of(ID), List.of())
+          .poll(List.of(ID), /* unhealthy= */ List.of())
           .get(ID);
     }
   }
 
   private static NodeHealthPoller.Result pollNode(
-      VolumeHealth health, NodeGetStorageHealthResponse storage, Map<String, String> secrets)
-      throws IOException {
-    String name = InProcessServerBuilder.generateName();
-    Server server =
-        InProcessServerBuilder.forName(name)
-            .directExecutor()
-            .addService(new NodePlugin(health, storage))
-            .build()
-            .start();
-    ManagedChannel channel = InProcessChannelBuilder.forName(name).directExecutor().build();
-    try {
-      return NodeHealthPoller.on(channel)
+      VolumeHealth health, NodeGetStorageHealthResponse storage, Map<String, String> secrets) {
+    try (var driver =
+        DriverServer.onCallingThread(new FakeNodePlugin(nodeResponse(health), storage))) {
+      return NodeHealthPoller.on(driver.channel)
           .withSecrets(() -> secrets)
           .poll(List.of(new NodeHealthPoller.Volume(ID, "/publish", "")));
-    } finally {
-      channel.shutdownNow();
-      server.shutdownNow();
-    }
-  }
-
-  private static final class NodePlugin extends NodeGrpc.NodeImplBase {
-    private final VolumeHealth health;
-    private final NodeGetStorageHealthResponse storage;
-
-    NodePlugin(VolumeHealth health, NodeGetStorageHealthResponse storage) {
-      this.health = health;
-      this.storage = storage;
-    }
-
-    @Override
-    public void nodeGetCapabilities(
-        NodeGetCapabilitiesRequest request, StreamObserver<NodeGetCapabilitiesResponse> observer) {
-      var response = NodeGetCapabilitiesResponse.newBuilder();
-      response
-          .addCapabilitiesBuilder()
-          .getRpcBuilder()
-          .setType(NodeServiceCapability.RPC.Type.GET_VOLUME_HEALTH);
-      response
-          .addCapabilitiesBuilder()
-          .getRpcBuilder()
-          .setType(NodeServiceCapability.RPC.Type.GET_STORAGE_HEALTH);
-      ScriptedDriver.answer(response.build(), observer);
-    }
-
-    @Override
-    public void nodeGetVolumeHealth(
-        NodeGetVolumeHealthRequest request, StreamObserver<NodeGetVolumeHealthResponse> observer) {
-      ScriptedDriver.answer(
-          NodeGetVolumeHealthResponse.newBuilder().setVolumeHealth(health).build(), observer);
-    }
-
-    @Override
-    public void nodeGetStorageHealth(
-        NodeGetStorageHealthRequest request,
-        StreamObserver<NodeGetStorageHealthResponse> observer) {
-      ScriptedDriver.answer(storage, observer);
     }
   }
 }

@@ -1,28 +1,24 @@
 package io.github.csihealth.csi;
 
-import static io.github.csihealth.csi.ScriptedDriver.answer;
-import static io.github.csihealth.csi.ScriptedDriver.health;
+import static io.github.csihealth.csi.CsiMessages.endCall;
+import static io.github.csihealth.csi.CsiMessages.healthy;
+import static io.github.csihealth.csi.FakeNodePlugin.nodeResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.NodeHealthPoller.Volume;
+import io.github.csihealth.csi.driver.DriverServer;
 import io.github.csihealth.csi.v1.NodeGetCapabilitiesRequest;
 import io.github.csihealth.csi.v1.NodeGetCapabilitiesResponse;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.NodeServiceCapability.RPC;
-import io.grpc.ManagedChannel;
-import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.StreamObserver;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,30 +27,12 @@ class NodeCallsPerVolumeTest {
 
   private final List<String> calledPaths = new ArrayList<>();
   private Status errorOfFirstCall;
-  private Server server;
-  private ManagedChannel channel;
-
-  @BeforeEach
-  void start() throws IOException {
-    String name = InProcessServerBuilder.generateName();
-    server =
-        InProcessServerBuilder.forName(name)
-            .directExecutor()
-            .addService(new Node())
-            .build()
-            .start();
-    channel = InProcessChannelBuilder.forName(name).directExecutor().build();
-  }
-
-  @AfterEach
-  void stop() {
-    channel.shutdownNow();
-    server.shutdownNow();
-  }
+  @AutoClose private final DriverServer driver = DriverServer.onCallingThread(new Node());
 
   /** After a timeout or a broken connection, the driver may still be working on the first call. */
   @ParameterizedTest
   @CsvSource({
+    // code, paths
     "INTERNAL, /first /other /second",
     "DEADLINE_EXCEEDED, /first /other",
     "UNAVAILABLE, /first /other"
@@ -62,7 +40,7 @@ class NodeCallsPerVolumeTest {
   void aSecondPathIsCalledOnlyOnceTheDriverHasEndedTheFirstCall(Status.Code code, String paths) {
     errorOfFirstCall = code.toStatus();
 
-    NodeHealthPoller.on(channel, Duration.ofDays(1))
+    NodeHealthPoller.on(driver.channel, Duration.ofDays(1))
         .poll(
             List.of(
                 new Volume("v1", "/first", ""),
@@ -81,7 +59,7 @@ class NodeCallsPerVolumeTest {
         NodeGetCapabilitiesRequest request, StreamObserver<NodeGetCapabilitiesResponse> observer) {
       var response = NodeGetCapabilitiesResponse.newBuilder();
       response.addCapabilitiesBuilder().getRpcBuilder().setType(RPC.Type.GET_VOLUME_HEALTH);
-      answer(response.build(), observer);
+      endCall(response.build(), observer);
     }
 
     @Override
@@ -94,13 +72,9 @@ class NodeCallsPerVolumeTest {
         return;
       }
       if (path.equals("/other")) {
-        answer(errorOfFirstCall, firstCall);
+        endCall(errorOfFirstCall, firstCall);
       }
-      answer(
-          NodeGetVolumeHealthResponse.newBuilder()
-              .setVolumeHealth(health(request.getVolumeId()))
-              .build(),
-          observer);
+      endCall(nodeResponse(healthy(request.getVolumeId())), observer);
     }
   }
 }

@@ -1,18 +1,19 @@
 package io.github.csihealth.csi;
 
-import static io.github.csihealth.csi.ScriptedDriver.GET;
-import static io.github.csihealth.csi.ScriptedDriver.LIST;
-import static io.github.csihealth.csi.ScriptedDriver.OLD_CONDITION;
-import static io.github.csihealth.csi.ScriptedDriver.OLD_GET;
-import static io.github.csihealth.csi.ScriptedDriver.OLD_LIST;
-import static io.github.csihealth.csi.ScriptedDriver.health;
-import static io.github.csihealth.csi.ScriptedDriver.oldAnswer;
-import static io.github.csihealth.csi.ScriptedDriver.oldPage;
-import static io.github.csihealth.csi.ScriptedDriver.page;
-import static io.github.csihealth.csi.ScriptedDriver.volume;
+import static io.github.csihealth.csi.CsiMessages.healthy;
+import static io.github.csihealth.csi.CsiMessages.lastLegacyPage;
+import static io.github.csihealth.csi.CsiMessages.lastPage;
+import static io.github.csihealth.csi.CsiMessages.legacyHealthy;
+import static io.github.csihealth.csi.CsiMessages.legacyResponse;
+import static io.github.csihealth.csi.CsiMessages.withoutCondition;
+import static io.github.csihealth.csi.FakeControllerPlugin.GET;
+import static io.github.csihealth.csi.FakeControllerPlugin.LEGACY_CONDITION;
+import static io.github.csihealth.csi.FakeControllerPlugin.LEGACY_GET;
+import static io.github.csihealth.csi.FakeControllerPlugin.LEGACY_LIST;
+import static io.github.csihealth.csi.FakeControllerPlugin.LIST;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.ImmutableList;
+import com.google.common.primitives.ImmutableIntArray;
 import csi.v1.Csi.ListVolumesResponse.Entry;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.VolumeHealth;
@@ -48,40 +49,48 @@ class OutageTimingTest {
     GET_ALONE(GET),
     LIST_OF_ALL_VOLUMES(GET, LIST),
     LIST_WITHOUT_HEALTHY_VOLUMES(GET, LIST),
-    LEGACY(OLD_CONDITION, OLD_GET, OLD_LIST),
-    LEGACY_LIST_WITHOUT_HEALTH(OLD_CONDITION, OLD_GET, OLD_LIST),
-    LEGACY_GET_ALONE(OLD_CONDITION, OLD_GET);
+    LEGACY(LEGACY_CONDITION, LEGACY_GET, LEGACY_LIST),
+    LEGACY_LIST_WITHOUT_HEALTH(LEGACY_CONDITION, LEGACY_GET, LEGACY_LIST),
+    LEGACY_GET_ALONE(LEGACY_CONDITION, LEGACY_GET);
 
-    private final ImmutableList<Integer> capabilities;
+    private final ImmutableIntArray capabilities;
 
-    Rpcs(Integer... capabilities) {
-      this.capabilities = ImmutableList.copyOf(capabilities);
+    Rpcs(int... capabilities) {
+      this.capabilities = ImmutableIntArray.copyOf(capabilities);
     }
   }
 
-  @AutoClose private final ScriptedDriver driver = new ScriptedDriver();
+  @AutoClose private final FakeControllerPlugin driver = new FakeControllerPlugin();
 
-  /** Scripts the driver's response before each call of its poller. */
-  private final class Backend implements ClientInterceptor {
+  /**
+   * A poller, and a backend that scripts the driver's response before each of its calls. {@code
+   * deleted} has the volumes that the backend does not find even without an outage.
+   */
+  private final class OutageFixture implements ClientInterceptor {
     final Rpcs rpcs;
     final HealthPoller poller;
     final Set<String> deleted = new HashSet<>();
-    int callsBeforeOutage;
-    int callsInOutage;
+    private int callsBeforeOutage;
+    private int callsInOutage;
 
-    Backend(Rpcs rpcs, boolean isCentral) {
+    OutageFixture(Rpcs rpcs, boolean isCentral) {
       this.rpcs = rpcs;
-      driver.capabilities = rpcs.capabilities;
+      driver.offer(rpcs.capabilities.toArray());
       poller =
           HealthPoller.on(ClientInterceptors.intercept(driver.channel, this))
               .withCentralController(isCentral);
     }
 
+    void scheduleOutage(int afterCalls, int forCalls) {
+      callsBeforeOutage = afterCalls;
+      callsInOutage = forCalls;
+    }
+
     /** Returns the volumes that were missing after any of these polls. */
-    Set<String> poll(int times) {
+    Set<String> pollTimes(int times) {
       var missing = new HashSet<String>();
       for (int i = 0; i < times; i++) {
-        poller.poll(VOLUMES, List.of());
+        poller.poll(VOLUMES, /* unhealthy= */ List.of());
         missing.addAll(poller.missingVolumes());
       }
       return missing;
@@ -108,22 +117,23 @@ class OutageTimingTest {
     }
 
     private void script(List<String> visible) {
-      VOLUMES.forEach(id -> driver.answers.put(id, Status.NOT_FOUND));
-      boolean isLegacy = rpcs.capabilities.contains(OLD_GET);
+      VOLUMES.forEach(id -> driver.scriptGet(id, Status.NOT_FOUND));
+      boolean isLegacy = rpcs.capabilities.contains(LEGACY_GET);
       for (String id : visible) {
-        driver.answers.put(id, isLegacy ? oldAnswer(volume(id, "")) : health(id));
+        driver.scriptGet(id, isLegacy ? legacyResponse(legacyHealthy(id)) : healthy(id));
       }
-      driver.lists(listOf(visible));
+      driver.scriptPages(listOf(visible));
     }
 
     private Object listOf(List<String> ids) {
       return switch (rpcs) {
         case LIST_OF_ALL_VOLUMES ->
-            page("", ids.stream().map(id -> health(id)).toArray(VolumeHealth[]::new));
-        case LEGACY -> oldPage("", ids.stream().map(id -> volume(id, "")).toArray(Entry[]::new));
+            lastPage(ids.stream().map(id -> healthy(id)).toArray(VolumeHealth[]::new));
+        case LEGACY ->
+            lastLegacyPage(ids.stream().map(id -> legacyHealthy(id)).toArray(Entry[]::new));
         case LEGACY_LIST_WITHOUT_HEALTH ->
-            oldPage("", ids.stream().map(id -> volume(id)).toArray(Entry[]::new));
-        default -> page("");
+            lastLegacyPage(ids.stream().map(id -> withoutCondition(id)).toArray(Entry[]::new));
+        default -> lastPage();
       };
     }
   }
@@ -134,10 +144,9 @@ class OutageTimingTest {
     for (boolean isCentral : List.of(false, true)) {
       for (int start = 0; start <= 2 * VOLUMES.size(); start++) {
         for (int length = 1; length <= LONGEST_OUTAGE; length++) {
-          var backend = new Backend(rpcs, isCentral);
-          backend.callsBeforeOutage = start;
-          backend.callsInOutage = length;
-          assertThat(backend.poll(20))
+          var fixture = new OutageFixture(rpcs, isCentral);
+          fixture.scheduleOutage(start, length);
+          assertThat(fixture.pollTimes(20))
               .as("central: %s, outage of %s calls after %s calls", isCentral, length, start)
               .isEmpty();
         }
@@ -147,6 +156,7 @@ class OutageTimingTest {
 
   @ParameterizedTest
   @CsvSource({
+    // rpcs, polls
     "GET_ALONE, 2",
     "LIST_OF_ALL_VOLUMES, 2",
     "LIST_WITHOUT_HEALTHY_VOLUMES, 2",
@@ -155,62 +165,64 @@ class OutageTimingTest {
   })
   void anEarlierOutageDoesNotDelayTheProofOfDeletions(Rpcs rpcs, int polls) {
     for (int length : List.of(0, 1, 6, 11, LONGEST_OUTAGE)) {
-      var backend = new Backend(rpcs, /* isCentral= */ true);
-      backend.poll(2);
-      backend.callsInOutage = length;
-      backend.poll(150);
-      backend.deleted.addAll(List.of("v1", "v3"));
-      assertThat(backend.poll(polls)).as("outage of %s calls", length).isEqualTo(backend.deleted);
+      var fixture = new OutageFixture(rpcs, /* isCentral= */ true);
+      fixture.pollTimes(2);
+      fixture.scheduleOutage(/* afterCalls= */ 0, length);
+      fixture.pollTimes(150); // Outlasts the outage, and the backoffs that it causes.
+      fixture.deleted.addAll(List.of("v1", "v3"));
+      assertThat(fixture.pollTimes(polls))
+          .as("outage of %s calls", length)
+          .isEqualTo(fixture.deleted);
     }
   }
 
   @ParameterizedTest
   @EnumSource(names = {"LIST_OF_ALL_VOLUMES", "LEGACY"})
   void aListThatFindsVolumesEndsAnOutageAtOnce(Rpcs rpcs) {
-    var backend = new Backend(rpcs, /* isCentral= */ true);
-    backend.poll(1);
-    backend.deleted.addAll(VOLUMES);
-    assertThat(backend.poll(1)).isEmpty();
-    backend.deleted.retainAll(Set.of("v1"));
-    assertThat(backend.poll(1)).containsExactly("v1");
+    var fixture = new OutageFixture(rpcs, /* isCentral= */ true);
+    fixture.pollTimes(1);
+    fixture.deleted.addAll(VOLUMES);
+    assertThat(fixture.pollTimes(1)).isEmpty();
+    fixture.deleted.retainAll(Set.of("v1"));
+    assertThat(fixture.pollTimes(1)).containsExactly("v1");
   }
 
   @ParameterizedTest
   @EnumSource(names = {"GET_ALONE", "LIST_WITHOUT_HEALTHY_VOLUMES"})
   void aFlappingVolumeDelaysTheProofOfADeletionByOneCall(Rpcs rpcs) {
-    var backend = new Backend(rpcs, /* isCentral= */ true);
-    backend.poll(2);
-    backend.deleted.add("v1");
+    var fixture = new OutageFixture(rpcs, /* isCentral= */ true);
+    fixture.pollTimes(2);
+    fixture.deleted.add("v1");
     for (int flaps = 0; flaps < 2; flaps++) {
-      backend.deleted.add("v2");
-      backend.poll(1);
-      backend.deleted.remove("v2");
-      backend.poll(1);
+      fixture.deleted.add("v2");
+      fixture.pollTimes(1);
+      fixture.deleted.remove("v2");
+      fixture.pollTimes(1);
     }
-    assertThat(backend.poller.missingVolumes()).containsExactly("v1");
+    assertThat(fixture.poller.missingVolumes()).containsExactly("v1");
   }
 
   @Test
   void aPollWithoutNotFoundEndsAnOutage() {
-    var backend = new Backend(Rpcs.LIST_WITHOUT_HEALTHY_VOLUMES, /* isCentral= */ true);
-    backend.poll(2);
-    backend.deleted.add("v1");
-    backend.poll(1);
-    backend.deleted.addAll(VOLUMES);
-    backend.poll(1);
-    backend.deleted.retainAll(Set.of("v1"));
-    assertThat(backend.poll(1)).as("v1 is backing off").isEmpty();
-    assertThat(backend.poll(1)).containsExactly("v1");
+    var fixture = new OutageFixture(Rpcs.LIST_WITHOUT_HEALTHY_VOLUMES, /* isCentral= */ true);
+    fixture.pollTimes(2);
+    fixture.deleted.add("v1");
+    fixture.pollTimes(1);
+    fixture.deleted.addAll(VOLUMES);
+    fixture.pollTimes(1);
+    fixture.deleted.retainAll(Set.of("v1"));
+    assertThat(fixture.pollTimes(1)).as("v1 is backing off").isEmpty();
+    assertThat(fixture.pollTimes(1)).containsExactly("v1");
   }
 
   @Test
   void aVolumeThatLeavesAHealthListDoesNotDelayTheProofOfADeletion() {
     var poller = HealthPoller.on(driver.channel);
-    driver.lists(page("", health("v1"), health("v2")), page("", health("v2")), page(""));
-    driver.answers.put("v1", Status.NOT_FOUND);
-    driver.answers.put("v2", health("v2"));
+    driver.scriptPages(lastPage(healthy("v1"), healthy("v2")), lastPage(healthy("v2")), lastPage());
+    driver.scriptGet("v1", Status.NOT_FOUND);
+    driver.scriptGet("v2", healthy("v2"));
     for (int i = 0; i < 3; i++) {
-      poller.poll(VOLUMES, List.of());
+      poller.poll(VOLUMES, /* unhealthy= */ List.of());
     }
     assertThat(poller.missingVolumes()).containsExactly("v1");
   }

@@ -1,14 +1,13 @@
 package io.github.csihealth.csi;
 
-import static io.github.csihealth.csi.ScriptedDriver.health;
-import static io.github.csihealth.csi.ScriptedDriver.page;
+import static io.github.csihealth.csi.CsiMessages.healthy;
+import static io.github.csihealth.csi.CsiMessages.lastPage;
+import static io.github.csihealth.csi.driver.DriverServer.emptyNode;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.csi.driver.DriverServer;
 import io.github.csihealth.csi.driver.HealthService;
-import io.github.csihealth.csi.v1.NodeGetCapabilitiesRequest;
-import io.github.csihealth.csi.v1.NodeGetCapabilitiesResponse;
-import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.CallOptions;
@@ -17,13 +16,7 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.Deadline;
-import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.Server;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
-import io.grpc.stub.StreamObserver;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -39,14 +32,14 @@ class PollerDeadlinesTest {
 
   @Test
   void eachCallOfAControllerPluginHas15SecondsByDefault() {
-    try (var driver = new ScriptedDriver()) {
-      driver.lists(page(""));
-      driver.answers.put("v1", health("v1"));
+    try (var driver = new FakeControllerPlugin()) {
+      driver.scriptPages(lastPage());
+      driver.scriptGet("v1", healthy("v1"));
       Channel channel = recordingDeadlines(driver.channel);
       List<String> volumes = List.of("v1");
 
-      assertEachCallHas(15, () -> HealthPoller.on(channel).poll(volumes, volumes));
-      assertEachCallHas(
+      assertDeadlinesInSeconds(15, () -> HealthPoller.on(channel).poll(volumes, volumes));
+      assertDeadlinesInSeconds(
           40, () -> HealthPoller.on(channel, Duration.ofSeconds(40)).poll(volumes, volumes));
     }
     assertThat(deadlines)
@@ -55,41 +48,26 @@ class PollerDeadlinesTest {
   }
 
   @Test
-  void eachCallOfANodePluginHas15SecondsByDefault() throws IOException {
-    var node =
-        new NodeGrpc.NodeImplBase() {
-          @Override
-          public void nodeGetCapabilities(
-              NodeGetCapabilitiesRequest request,
-              StreamObserver<NodeGetCapabilitiesResponse> observer) {
-            ScriptedDriver.answer(NodeGetCapabilitiesResponse.getDefaultInstance(), observer);
-          }
-        };
+  void eachCallOfANodePluginHas15SecondsByDefault() {
     var plugin =
         HealthService.on(Runnable::run)
             .nodeVolumes(request -> Optional.of(VolumeHealthReport.HEALTHY))
             .storage(request -> StorageHealthReport.HEALTHY)
-            .addTo(node.bindService());
-    String name = InProcessServerBuilder.generateName();
-    Server server = InProcessServerBuilder.forName(name).addService(plugin).build().start();
-    ManagedChannel toPlugin = InProcessChannelBuilder.forName(name).build();
-    try {
-      Channel channel = recordingDeadlines(toPlugin);
+            .addTo(emptyNode());
+    try (var driver = new DriverServer(plugin)) {
+      Channel channel = recordingDeadlines(driver.channel);
       var volumes = List.of(new NodeHealthPoller.Volume("v1", "", ""));
 
-      assertEachCallHas(15, () -> NodeHealthPoller.on(channel).poll(volumes));
-      assertEachCallHas(
+      assertDeadlinesInSeconds(15, () -> NodeHealthPoller.on(channel).poll(volumes));
+      assertDeadlinesInSeconds(
           40, () -> NodeHealthPoller.on(channel, Duration.ofSeconds(40)).poll(volumes));
-    } finally {
-      toPlugin.shutdownNow();
-      server.shutdownNow();
     }
     assertThat(deadlines)
         .containsOnlyKeys("NodeGetCapabilities", "NodeGetStorageHealth", "NodeGetVolumeHealth");
   }
 
   /** Each call starts between the start and the end of the poll, however long the poll takes. */
-  private void assertEachCallHas(int seconds, Runnable poll) {
+  private void assertDeadlinesInSeconds(int seconds, Runnable poll) {
     Deadline earliest = Deadline.after(seconds, SECONDS);
     poll.run();
     Deadline latest = Deadline.after(seconds, SECONDS);

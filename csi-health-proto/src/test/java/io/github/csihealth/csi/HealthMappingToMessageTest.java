@@ -8,7 +8,6 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.AccessMode;
@@ -23,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The messages that {@link HealthMapping} makes of reports. */
-class HealthMessagesTest {
+class HealthMappingToMessageTest {
 
   @Test
   void aReportSurvivesARoundTripThroughItsMessage() {
@@ -35,10 +34,10 @@ class HealthMessagesTest {
     var storage =
         StorageHealthReport.of(
             new StorageHealthCondition(STORAGE_UNREACHABLE, "NoPath", ""),
-            storage(AccessMode.READ_WRITE_ONCE, VolumeMode.BLOCK),
-            storage(AccessMode.READ_WRITE_ONCE_POD, VolumeMode.FILESYSTEM),
-            storage(AccessMode.READ_ONLY_MANY, VolumeMode.FILESYSTEM),
-            storage(AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK));
+            pathLost(AccessMode.READ_WRITE_ONCE, VolumeMode.BLOCK),
+            pathLost(AccessMode.READ_WRITE_ONCE_POD, VolumeMode.FILESYSTEM),
+            pathLost(AccessMode.READ_ONLY_MANY, VolumeMode.FILESYSTEM),
+            pathLost(AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK));
 
     assertThat(HealthMapping.toReport(HealthMapping.toMessage("vol-1", volume))).isEqualTo(volume);
     assertThat(HealthMapping.toReport(HealthMapping.toMessage(storage))).isEqualTo(storage);
@@ -56,6 +55,7 @@ class HealthMessagesTest {
 
     assertThat(entries).extracting(VolumeHealthEntry::getReason).hasSize(2).doesNotHaveDuplicates();
     assertThat(entries).allSatisfy(entry -> assertThat(entry.getReason()).hasSize(128));
+    // A euro sign has three bytes, so a 43rd would exceed the 128 bytes.
     assertThat(entries.get(0).getMessage()).isEqualTo("m" + "\u20ac".repeat(42));
   }
 
@@ -74,19 +74,20 @@ class HealthMessagesTest {
         .hasSize(2)
         .doesNotHaveDuplicates();
     assertThat(entries).allSatisfy(entry -> assertThat(entry.getReason()).hasSize(128));
+    // A euro sign has three bytes, so a 43rd would exceed the 128 bytes.
     assertThat(entries.get(0).getMessage()).isEqualTo("m" + "\u20ac".repeat(42));
   }
 
   @Test
   void aConditionOfAllBlockVolumesNamesEachAccessMode() {
-    var message = HealthMapping.toMessage(StorageHealthReport.of(storage(null, VolumeMode.BLOCK)));
+    var message = HealthMapping.toMessage(StorageHealthReport.of(pathLost(null, VolumeMode.BLOCK)));
 
     assertThat(HealthMapping.toReport(message).conditions())
         .containsExactly(
-            storage(AccessMode.READ_WRITE_ONCE, VolumeMode.BLOCK),
-            storage(AccessMode.READ_ONLY_MANY, VolumeMode.BLOCK),
-            storage(AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK),
-            storage(AccessMode.READ_WRITE_ONCE_POD, VolumeMode.BLOCK));
+            pathLost(AccessMode.READ_WRITE_ONCE, VolumeMode.BLOCK),
+            pathLost(AccessMode.READ_ONLY_MANY, VolumeMode.BLOCK),
+            pathLost(AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK),
+            pathLost(AccessMode.READ_WRITE_ONCE_POD, VolumeMode.BLOCK));
   }
 
   /** The kubelet drops a response with more than 16 entries. */
@@ -127,41 +128,12 @@ class HealthMessagesTest {
     var ofAllVolumes = new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "");
     var conditions = new ArrayList<>(List.of(ofAllVolumes));
     for (int i = 0; i < 4; i++) {
-      conditions.add(storage(null, VolumeMode.BLOCK).with("PathLost" + i, ""));
+      conditions.add(pathLost(null, VolumeMode.BLOCK).with("PathLost" + i, ""));
     }
 
     var message = HealthMapping.toMessage(StorageHealthReport.of(conditions));
 
     assertThat(HealthMapping.toReport(message).conditions()).hasSize(16).contains(ofAllVolumes);
-  }
-
-  @Test
-  void anUnrecognizedStatusIsNamedBesideAFailedCheckButMarkersAreNot() {
-    var message =
-        ScriptedDriver.health(
-            "vol-1",
-            ScriptedDriver.entry(1, "Slow", ""),
-            ScriptedDriver.entry(0, "LastKnownHealth", ""),
-            ScriptedDriver.entry(4, "New", ""),
-            ScriptedDriver.entry(0, "HealthUnknown", ""));
-
-    assertThat(HealthMapping.toReport(message).problems())
-        .containsExactly(
-            "unknown status or mode, not written: 4/New",
-            "health could not be determined: Unknown/HealthUnknown");
-  }
-
-  @Test
-  void anUnrecognizedStorageStatusIsNamedBesideAFailedCheck() {
-    var response = NodeGetStorageHealthResponse.newBuilder();
-    response.addBackendHealthBuilder().setStatusValue(1).setReason("Slow");
-    response.addBackendHealthBuilder().setStatusValue(4).setReason("New");
-    response.addBackendHealthBuilder().setReason("HealthUnknown");
-
-    assertThat(HealthMapping.toReport(response.build()).problems())
-        .containsExactly(
-            "unknown status or mode, not written: 4/New",
-            "health could not be determined: StorageHealthUnknown/HealthUnknown");
   }
 
   @Test
@@ -174,7 +146,40 @@ class HealthMessagesTest {
         .hasMessage("INTERNAL: the driver reports only unknown conditions for the storage");
   }
 
-  private static StorageHealthCondition storage(AccessMode accessMode, VolumeMode volumeMode) {
+  /**
+   * The entries are Block with each of the four access modes, and ReadWriteMany with Filesystem.
+   */
+  @Test
+  void conditionsWhoseModesOverlapGiveEachEntryOnce() {
+    var degraded = StorageHealthStatusType.STORAGE_DEGRADED;
+    StorageHealthReport report =
+        StorageHealthReport.of(
+            new StorageHealthCondition(
+                degraded, "Slow", "a", AccessMode.READ_WRITE_MANY, null, null),
+            new StorageHealthCondition(degraded, "Slow", "b", null, VolumeMode.BLOCK, null),
+            new StorageHealthCondition(
+                degraded, "Slow", "c", AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK, null));
+
+    assertThat(HealthMapping.toMessage(report).getBackendHealthList())
+        .extracting(StorageBackendHealth::getVolumeCapability)
+        .doesNotHaveDuplicates()
+        .hasSize(5);
+  }
+
+  @Test
+  void aPartlyUnknownReportIsNotSentAsComplete() {
+    var partial =
+        VolumeHealthReport.combine(
+            List.of(
+                VolumeHealthReport.UNKNOWN,
+                VolumeHealthReport.of(VolumeHealthCondition.abnormal(""))));
+    VolumeHealthReport received = HealthMapping.toReport(HealthMapping.toMessage("v1", partial));
+    assertThat(received.isUnknown()).isTrue();
+    assertThat(received.conditions()).isEqualTo(partial.conditions());
+  }
+
+  /** Returns a condition for the volumes with these modes. Null stands for all modes. */
+  private static StorageHealthCondition pathLost(AccessMode accessMode, VolumeMode volumeMode) {
     return new StorageHealthCondition(
         STORAGE_DEGRADED, "PathLost", "", accessMode, volumeMode, null);
   }

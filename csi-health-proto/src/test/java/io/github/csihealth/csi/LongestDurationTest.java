@@ -1,29 +1,26 @@
-package io.github.csihealth.csi.unix;
+package io.github.csihealth.csi;
 
+import static io.github.csihealth.csi.driver.DriverServer.emptyController;
+import static io.github.csihealth.csi.driver.DriverServer.emptyNode;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.github.csihealth.csi.HealthPoller;
-import io.github.csihealth.csi.NodeHealthPoller;
 import io.github.csihealth.csi.driver.HealthRequest;
-import io.github.csihealth.csi.driver.HealthResponses;
 import io.github.csihealth.csi.driver.HealthService;
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.csi.mount.MountHealth;
-import io.github.csihealth.csi.v1.ControllerGetCapabilitiesRequest;
-import io.github.csihealth.csi.v1.ControllerGetCapabilitiesResponse;
+import io.github.csihealth.csi.unix.ShortTempDir;
+import io.github.csihealth.csi.unix.UnixChannel;
+import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.csi.unix.UnixServer;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGrpc;
-import io.github.csihealth.csi.v1.NodeGetCapabilitiesRequest;
-import io.github.csihealth.csi.v1.NodeGetCapabilitiesResponse;
-import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,19 +48,24 @@ class LongestDurationTest {
 
   private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 
-  /** Guards each row, because {@code @Timeout} does not apply to dynamic tests. */
-  private static final Duration HANG = Duration.ofMinutes(10);
+  /** For the durations that a row does not test, and as the timeout of each dynamic test. */
+  private static final Duration TEN_MINUTES = Duration.ofMinutes(10);
 
+  // These match the lines of docs/api that declare a type, and a method with a Duration.
   private static final Pattern TYPE = Pattern.compile("\\w[\\w ]* io\\.github\\.[\\w.]*\\.(\\w+)");
   private static final Pattern METHOD_WITH_DURATION = Pattern.compile("(\\w+)\\(.*\\bDuration\\b");
 
   private static final VolumeHealthReport LOST = MountFault.MISSING.report("");
 
+  /** What the mount checks, which need Linux, report for a directory that is no mount point. */
+  private static final MountFault OF_UNMOUNTED_PATH =
+      OS.LINUX.isCurrentOs() ? MountFault.MISSING : MountFault.CHECK_FAILED;
+
   private Map<String, Executable> table() {
     return Map.of(
         "HealthPoller.on", () -> assertPolls(channel -> HealthPoller.on(channel, FOREVER)),
         "HealthPoller.spreadOver",
-            () -> assertPolls(channel -> HealthPoller.on(channel, HANG).spreadOver(FOREVER)),
+            () -> assertPolls(channel -> HealthPoller.on(channel, TEN_MINUTES).spreadOver(FOREVER)),
         "NodeHealthPoller.on", this::nodePollerPolls,
         "HealthService.on", this::serviceCallsItsSource,
         "MountHealth.withTimeout", this::mountChecksRunBesideTheDriversCheck,
@@ -91,20 +93,23 @@ class LongestDurationTest {
     return table().entrySet().stream()
         .map(
             row ->
-                dynamicTest(row.getKey(), () -> assertTimeoutPreemptively(HANG, row.getValue())));
+                dynamicTest(
+                    row.getKey(), () -> assertTimeoutPreemptively(TEN_MINUTES, row.getValue())));
   }
 
   private static void assertPolls(Function<Channel, HealthPoller> pollerOn) throws Exception {
-    var service = HealthService.on(Runnable::run, HANG).volumes(request -> Optional.of(LOST));
-    try (var driver = new Driver(service.addTo(controller()))) {
+    var service =
+        HealthService.on(Runnable::run, TEN_MINUTES).volumes(request -> Optional.of(LOST));
+    try (var driver = new Driver(service.addTo(emptyController()))) {
       assertThat(pollerOn.apply(driver.channel()).poll(List.of("v1"), List.of()))
           .isEqualTo(Map.of("v1", LOST));
     }
   }
 
   private void nodePollerPolls() throws Exception {
-    var service = HealthService.on(Runnable::run, HANG).nodeVolumes(request -> Optional.of(LOST));
-    try (var driver = new Driver(service.addTo(node()))) {
+    var service =
+        HealthService.on(Runnable::run, TEN_MINUTES).nodeVolumes(request -> Optional.of(LOST));
+    try (var driver = new Driver(service.addTo(emptyNode()))) {
       var volume = new NodeHealthPoller.Volume("v1", "", "");
       assertThat(NodeHealthPoller.on(driver.channel(), FOREVER).poll(List.of(volume)).volumes())
           .isEqualTo(Map.of(volume, LOST));
@@ -113,13 +118,20 @@ class LongestDurationTest {
 
   /** With a fault of the mount, the source computes how much of the service's timeout is left. */
   private void serviceCallsItsSource() throws Exception {
-    var source = MountHealth.defaults().withTimeout(HANG).and(request -> Optional.of(LOST));
+    var source =
+        MountHealth.defaults()
+            .withTimeout(TEN_MINUTES)
+            .and(request -> Optional.of(MountFault.STALE.report("")));
     var service = HealthService.on(task -> new Thread(task).start(), FOREVER).nodeVolumes(source);
-    try (var driver = new Driver(service.addTo(node()))) {
+    try (var driver = new Driver(service.addTo(emptyNode()))) {
       var volume = new NodeHealthPoller.Volume("v1", driver.directory.toString(), "");
-      assertThat(NodeHealthPoller.on(driver.channel(), HANG).poll(List.of(volume)).volumes())
+      assertThat(NodeHealthPoller.on(driver.channel(), TEN_MINUTES).poll(List.of(volume)).volumes())
           .hasEntrySatisfying(
-              volume, report -> assertThat(report).matches(MountFault.MISSING::isIn));
+              volume,
+              report ->
+                  assertThat(report)
+                      .matches(MountFault.STALE::isIn)
+                      .matches(OF_UNMOUNTED_PATH::isIn));
     }
   }
 
@@ -129,23 +141,23 @@ class LongestDurationTest {
         MountHealth.defaults()
             .withTimeout(FOREVER)
             .and(request -> Optional.of(VolumeHealthReport.HEALTHY));
-    MountFault expected = OS.LINUX.isCurrentOs() ? MountFault.MISSING : MountFault.CHECK_FAILED;
+
     assertThat(source.get(new HealthRequest("v1", unmounted.toString(), "", Map.of())).get())
-        .matches(expected::isIn);
+        .matches(OF_UNMOUNTED_PATH::isIn);
   }
 
   private void serverWaitsForARunningCall() throws Exception {
     var called = new CountDownLatch(1);
     var mayReturn = new CountDownLatch(1);
     var service =
-        HealthService.on(Runnable::run, HANG)
+        HealthService.on(Runnable::run, TEN_MINUTES)
             .volumes(
                 request -> {
                   called.countDown();
                   mayReturn.await();
                   return Optional.of(LOST);
                 });
-    try (var driver = new Driver(service.addTo(controller()))) {
+    try (var driver = new Driver(service.addTo(emptyController()))) {
       var response =
           ControllerGrpc.newFutureStub(driver.channel())
               .controllerGetVolumeHealth(
@@ -161,28 +173,6 @@ class LongestDurationTest {
       assertThat(response.get().hasVolumeHealth()).isTrue();
       assertThat(stop.get()).isTrue();
     }
-  }
-
-  private static ServerServiceDefinition controller() {
-    return new ControllerGrpc.ControllerImplBase() {
-      @Override
-      public void controllerGetCapabilities(
-          ControllerGetCapabilitiesRequest request,
-          StreamObserver<ControllerGetCapabilitiesResponse> observer) {
-        HealthResponses.send(observer, ControllerGetCapabilitiesResponse::getDefaultInstance);
-      }
-    }.bindService();
-  }
-
-  private static ServerServiceDefinition node() {
-    return new NodeGrpc.NodeImplBase() {
-      @Override
-      public void nodeGetCapabilities(
-          NodeGetCapabilitiesRequest request,
-          StreamObserver<NodeGetCapabilitiesResponse> observer) {
-        HealthResponses.send(observer, NodeGetCapabilitiesResponse::getDefaultInstance);
-      }
-    }.bindService();
   }
 
   /** A driver on a Unix socket, so that deadlines are sent as they are in production. */

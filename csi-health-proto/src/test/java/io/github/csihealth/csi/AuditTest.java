@@ -1,0 +1,129 @@
+package io.github.csihealth.csi;
+
+import static io.github.csihealth.csi.CsiMessages.degraded;
+import static io.github.csihealth.csi.CsiMessages.healthy;
+import static io.github.csihealth.csi.CsiMessages.lastPage;
+import static io.github.csihealth.csi.DeletionFixture.LONGEST_BACKOFF;
+import static io.github.csihealth.csi.DeletionFixture.MANY_POLLS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * A health list omits healthy and deleted volumes alike. So the poller of a central controller
+ * audits them: each poll calls a sample of the unlisted volumes.
+ */
+@Timeout(600)
+class AuditTest {
+  private static final List<String> VOLUMES = List.of("v1", "v2");
+
+  private static final int SAMPLE_SIZE = 32;
+
+  @AutoClose private final FakeControllerPlugin driver = new FakeControllerPlugin();
+  private final DeletionFixture fixture = new DeletionFixture(driver);
+
+  @Test
+  void unlistedVolumesAreNotAuditedByDefault() {
+    driver.scriptGet("v1", Status.NOT_FOUND);
+    driver.scriptPages(lastPage(healthy("v2")));
+    assertThat(fixture.missingAfterPolls(3)).isEmpty();
+    assertThat(driver.gets).isEmpty();
+  }
+
+  @Test
+  void unlistedVolumesAreAuditedInTurn() {
+    fixture.restartWithEmptyHealthList();
+    List<String> volumes = IntStream.range(100, 200).mapToObj(i -> "v" + i).toList();
+    driver.scriptGets(volumes, CsiMessages::healthy);
+    fixture.poller().poll(volumes, /* unhealthy= */ List.of());
+    driver.scriptGet("v100", Status.NOT_FOUND);
+    for (int i = 0; i < 4; i++) {
+      assertThat(fixture.poller().poll(volumes, /* unhealthy= */ List.of())).isEmpty();
+    }
+    // The first poll audits one volume, and each later poll a whole sample.
+    assertThat(driver.gets).hasSize(1 + 4 * SAMPLE_SIZE).containsAll(volumes);
+    assertThat(volumes)
+        .filteredOn(volume -> !fixture.poller().isConfirmed(volume))
+        .containsExactly("v100");
+    fixture.poller().poll(volumes, /* unhealthy= */ List.of());
+    assertThat(fixture.poller().missingVolumes()).containsExactly("v100");
+
+    driver.scriptGet("v100", healthy("v100"));
+    fixture.poller().poll(volumes, /* unhealthy= */ List.of());
+    fixture.poller().poll(volumes, /* unhealthy= */ List.of());
+    assertThat(fixture.poller().missingVolumes()).isEmpty();
+    assertThat(fixture.reported()).containsExactly("v100");
+  }
+
+  @Test
+  void listedAndUnhealthyVolumesTakeNoTurnInTheAudit() {
+    fixture.pollThreeHealthyVolumes(/* canList= */ true);
+    List<String> volumes = IntStream.range(200, 240).mapToObj(i -> "v" + i).toList();
+    driver.scriptGets(volumes, CsiMessages::healthy);
+    driver.scriptPages(lastPage(degraded("v200", "A")));
+    driver.gets.clear();
+
+    fixture.poller().poll(volumes, /* unhealthy= */ List.of("v201"));
+
+    assertThat(driver.gets).hasSize(SAMPLE_SIZE + 1).contains("v201").doesNotContain("v200");
+  }
+
+  @Test
+  void aFaultThatTheListOmitsIsReportedAndLeavesUnlistedVolumesUnconfirmed() {
+    fixture.restartPoller(/* isCentral= */ true);
+    driver.scriptGet("v1", degraded("v1", "Broken"));
+    driver.scriptGet("v2", Status.UNAVAILABLE);
+    driver.scriptPages(lastPage());
+    assertThat(fixture.poller().poll(VOLUMES, /* unhealthy= */ List.of()).get("v1").conditions())
+        .hasSize(1);
+    assertThat(fixture.reported()).containsExactly("v1");
+    assertThat(fixture.poller().isConfirmed("v2")).isFalse();
+    assertThat(fixture.poller().problem().orElseThrow()).contains("omits an unhealthy volume");
+  }
+
+  @Test
+  void anAuditWhoseCallsAllFailBacksOff() {
+    fixture.restartWithEmptyHealthList();
+    driver.scriptGet("v1", Status.UNAUTHENTICATED);
+    driver.scriptGet("v2", Status.UNAUTHENTICATED);
+    // Poll 1 audits one volume, 60 polls skip the audit, and poll 62 audits the other.
+    assertThat(fixture.missingAfterPolls(62)).isEmpty();
+    assertThat(driver.gets).containsExactly("v1", "v2");
+    assertThat(VOLUMES).allMatch(fixture.poller()::isConfirmed);
+  }
+
+  @Test
+  void anAuditGoesOnIfItsFirstVolumeIsDeleted() {
+    driver.scriptGet("v1", Status.NOT_FOUND);
+    fixture.restartWithEmptyHealthList();
+    driver.scriptGet("v2", Status.NOT_FOUND);
+    driver.scriptPages(lastPage(healthy("v3")));
+    assertThat(fixture.missingAfterPolls(3)).containsExactlyInAnyOrder("v1", "v2");
+  }
+
+  @Test
+  void anAuditGoesOnAfterOnePollOfFailedCalls() {
+    fixture.pollThreeHealthyVolumes(/* canList= */ true);
+    driver.scriptGets(List.of("v1", "v2", "v3"), volume -> Status.UNAVAILABLE);
+    fixture.pollTimes(1);
+    driver.scriptGets(List.of("v1", "v2", "v3"), volume -> healthy(volume));
+    driver.scriptGet("v1", Status.NOT_FOUND);
+    assertThat(fixture.missingAfterPolls(3)).containsExactly("v1");
+  }
+
+  @Test
+  void onlyAHealthyListEntryRulesOutAnOutage() {
+    driver.scriptGet("v1", Status.NOT_FOUND);
+    fixture.restartWithEmptyHealthList();
+    driver.scriptGet("v2", Status.NOT_FOUND);
+    driver.scriptPages(lastPage(degraded("v3", "ArrayDown")));
+    assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();
+    driver.scriptPages(lastPage(healthy("v3")));
+    assertThat(fixture.missingAfterPolls(LONGEST_BACKOFF)).containsExactlyInAnyOrder("v1", "v2");
+  }
+}

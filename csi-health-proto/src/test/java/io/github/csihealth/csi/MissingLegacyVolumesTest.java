@@ -1,0 +1,282 @@
+package io.github.csihealth.csi;
+
+import static io.github.csihealth.csi.CsiMessages.lastLegacyPage;
+import static io.github.csihealth.csi.CsiMessages.legacyAbnormal;
+import static io.github.csihealth.csi.CsiMessages.legacyHealthy;
+import static io.github.csihealth.csi.CsiMessages.legacyResponse;
+import static io.github.csihealth.csi.CsiMessages.withoutCondition;
+import static io.github.csihealth.csi.DeletionFixture.MANY_POLLS;
+import static io.github.csihealth.csi.FakeControllerPlugin.LEGACY_CONDITION;
+import static io.github.csihealth.csi.FakeControllerPlugin.LEGACY_GET;
+import static io.github.csihealth.csi.FakeControllerPlugin.LEGACY_LIST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * When a deleted volume counts as missing, for a driver from before CSI v1.13. It takes two {@code
+ * NOT_FOUND} responses and a list that omits the volume.
+ *
+ * <p>Each test starts with a driver whose calls <b>do not find v1</b>, and find v2 healthy.
+ */
+@Timeout(600)
+class MissingLegacyVolumesTest {
+  private static final List<String> VOLUMES = List.of("v1", "v2");
+
+  @AutoClose private final FakeControllerPlugin driver = new FakeControllerPlugin();
+  private final DeletionFixture fixture = new DeletionFixture(driver);
+
+  MissingLegacyVolumesTest() {
+    driver.offer(LEGACY_CONDITION, LEGACY_LIST, LEGACY_GET);
+    driver.scriptGet("v1", Status.NOT_FOUND);
+    driver.scriptGet("v2", legacyResponse(legacyHealthy("v2")));
+  }
+
+  /** Scripts one list in which v1 and v2 are healthy, and the response to all later lists. */
+  private void scriptBothListedOnceThen(Object next) {
+    driver.scriptPages(lastLegacyPage(legacyHealthy("v1"), legacyHealthy("v2")), next);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeletedVolumeIsMissingUntilItIsReported(boolean isCentral) {
+    fixture.restartPoller(isCentral);
+    scriptBothListedOnceThen(lastLegacyPage(legacyHealthy("v2")));
+    assertThat(fixture.missingAfterPolls(2)).isEmpty();
+    assertThat(fixture.missingAfterPolls(1)).containsExactly("v1");
+    driver.scriptPages(Status.RESOURCE_EXHAUSTED);
+    assertThat(fixture.missingAfterPolls(10)).containsExactly("v1");
+    scriptBothListedOnceThen(Status.INTERNAL);
+    assertThat(fixture.missingAfterPolls(1)).isEmpty();
+  }
+
+  @Test
+  void theOnlyVolumeOfADriverIsMissingUntilItIsUnbound() {
+    driver.scriptGet("v2", Status.NOT_FOUND);
+    driver.scriptPages(lastLegacyPage(legacyHealthy("v1")), lastLegacyPage());
+    assertThat(fixture.missingAfterPolls(3)).containsExactly("v1");
+    fixture.poller().poll(List.of("v2"), /* unhealthy= */ List.of());
+    assertThat(fixture.poller().missingVolumes()).isEmpty();
+  }
+
+  @Test
+  void theVolumesOfOtherNodesAreNotMissing() {
+    driver.scriptPages(lastLegacyPage(legacyHealthy("v2")));
+    assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noVolumeIsMissingWhileListsFail(boolean isCentral) {
+    fixture.restartPoller(isCentral);
+    scriptBothListedOnceThen(Status.INTERNAL);
+    assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();
+  }
+
+  /** Lists that time out back off, so most of those polls do not try one. */
+  @ParameterizedTest
+  @CsvSource({
+    // isCentral, code
+    "false, INTERNAL",
+    "true, INTERNAL",
+    "false, DEADLINE_EXCEEDED",
+    "true, DEADLINE_EXCEEDED"
+  })
+  void anOmittedVolumeDoesNotBecomeMissingWhileListsFail(boolean isCentral, Status.Code code) {
+    fixture.restartPoller(isCentral);
+    scriptBothListedOnceThen(lastLegacyPage(legacyHealthy("v2")));
+    assertThat(fixture.missingAfterPolls(2)).isEmpty();
+
+    driver.scriptPages(code.toStatus());
+    assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();
+
+    driver.scriptPages(lastLegacyPage(legacyHealthy("v2")));
+    assertThat(fixture.missingAfterPolls(10)).containsExactly("v1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noVolumeIsMissingInAnOutageThatHidesAllVolumes(boolean isCentral) {
+    fixture.restartPoller(isCentral);
+    scriptBothListedOnceThen(lastLegacyPage());
+    driver.scriptGet("v2", Status.NOT_FOUND);
+    assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLegacyEntryWithoutAnIdDoesNotHideAnOutage(boolean isCentral) {
+    fixture.restartPoller(isCentral);
+    scriptBothListedOnceThen(
+        lastLegacyPage(
+            withoutCondition(""), legacyHealthy(""), legacyAbnormal("", "the backend is down")));
+    driver.scriptGet("v2", Status.NOT_FOUND);
+    assertThat(fixture.missingAfterPolls(10)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEntryWithoutAnIdInAListWithoutHealthDoesNotHideAnOutage(boolean isCentral) {
+    fixture.restartPoller(isCentral);
+    driver.scriptPages(
+        lastLegacyPage(withoutCondition("v1"), withoutCondition("v2")),
+        lastLegacyPage(withoutCondition("")));
+    driver.scriptGet("v2", Status.NOT_FOUND);
+    assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aListedVolumeIsNotMissingDespiteNotFound(boolean isCentral) {
+    fixture.restartPoller(isCentral);
+    driver.scriptPages(lastLegacyPage(withoutCondition("v1"), withoutCondition("v2")));
+    assertThat(fixture.missingAfterPolls(50)).isEmpty();
+    assertThat(driver.listRequests)
+        .as("the first list, and one after the second NOT_FOUND")
+        .hasSize(2);
+    driver.scriptPages(lastLegacyPage(withoutCondition("v2")));
+    // The next list is due 60 polls after the second.
+    assertThat(fixture.missingAfterPolls(30)).containsExactly("v1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aListWithoutHealthIsFetchedToConfirmADeletion(boolean isCentral) {
+    fixture.restartPoller(isCentral);
+    driver.scriptPages(
+        lastLegacyPage(withoutCondition("v1"), withoutCondition("v2")),
+        lastLegacyPage(withoutCondition("v2")));
+    assertThat(fixture.missingAfterPolls(4)).containsExactly("v1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noVolumeIsMissingIfTheListUsesOtherIds(boolean isCentral) {
+    fixture.restartPoller(isCentral);
+    driver.scriptPages(lastLegacyPage(withoutCondition("1"), withoutCondition("2")));
+    driver.scriptGet("v1", legacyResponse(legacyHealthy("1")));
+    fixture.pollTimes(1);
+    driver.scriptGet("v1", Status.NOT_FOUND);
+    assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();
+  }
+
+  @Test
+  void aCentralControllerRevealsAVolumeDeletedBeforeStartup() {
+    for (var other : List.of(legacyHealthy("v2"), withoutCondition("v2"))) {
+      fixture.restartPoller(/* isCentral= */ true);
+      driver.scriptPages(lastLegacyPage(other));
+      assertThat(fixture.missingAfterPolls(1)).isEmpty();
+      assertThat(fixture.missingAfterPolls(3)).containsExactly("v1");
+    }
+  }
+
+  @Test
+  void noVolumeIsMissingInAnOutageAtStartup() {
+    driver.scriptGet("v2", Status.NOT_FOUND);
+    for (var list :
+        List.of(lastLegacyPage(), lastLegacyPage(withoutCondition("1"), withoutCondition("2")))) {
+      fixture.restartPoller(/* isCentral= */ true);
+      driver.scriptPages(list);
+      assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();
+    }
+  }
+
+  @Test
+  void aVolumeListedUnderAnotherIdIsNotMissing() {
+    fixture.restartPoller(/* isCentral= */ true);
+    driver.scriptPages(lastLegacyPage(legacyHealthy("1"), legacyHealthy("v2")));
+    driver.scriptGet("v1", legacyResponse(legacyHealthy("1")));
+    fixture.pollTimes(1);
+    driver.scriptGet("v1", Status.NOT_FOUND);
+    assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();
+  }
+
+  @Test
+  void aLegacyDriverWithoutAListProvesNoDeletion() {
+    fixture.restartPoller(/* isCentral= */ true);
+    driver.offer(LEGACY_CONDITION, LEGACY_GET);
+    assertThat(fixture.missingAfterPolls(30)).isEmpty();
+  }
+
+  @Test
+  void anEarlierDeletionDoesNotMakeTheNextLookLikeAnOutage() {
+    scriptBothListedOnceThen(lastLegacyPage(legacyHealthy("v2")));
+    assertThat(fixture.missingAfterPolls(3)).containsExactly("v1");
+    driver.scriptPages(lastLegacyPage());
+    driver.scriptGet("v2", Status.NOT_FOUND);
+    assertThat(fixture.missingAfterPolls(2)).containsExactlyInAnyOrder("v1", "v2");
+  }
+
+  @Test
+  void aVolumeThatReturnsToTheListWithoutHealthIsNotMissing() {
+    scriptBothListedOnceThen(lastLegacyPage(legacyHealthy("v2")));
+    fixture.pollTimes(2);
+    driver.scriptPages(lastLegacyPage(withoutCondition("v1"), legacyHealthy("v2")));
+    assertThat(fixture.missingAfterPolls(10)).isEmpty();
+  }
+
+  @Test
+  void anyEntryOfALegacyListEndsAnOutage() {
+    scriptBothListedOnceThen(lastLegacyPage());
+    driver.scriptGet("v2", Status.NOT_FOUND);
+    fixture.pollTimes(2);
+    driver.scriptPages(lastLegacyPage(withoutCondition("v3")));
+    assertThat(fixture.missingAfterPolls(1)).containsExactlyInAnyOrder("v1", "v2");
+  }
+
+  @Test
+  void aVolumeThatALegacyListNeverIncludedIsNotSeenByItsOwnCall() {
+    driver.scriptPages(lastLegacyPage(legacyHealthy("v2")));
+    driver.scriptGet("v1", legacyResponse(legacyHealthy("v1")));
+    fixture.pollTimes(1);
+    driver.scriptGet("v1", Status.NOT_FOUND);
+    assertThat(fixture.missingAfterPolls(10)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCentralListIsTrustedAgainOnceTheVolumeThatItOmittedIsListedOrUnbound(boolean isListed) {
+    fixture.restartPoller(/* isCentral= */ true);
+    fixture.bind(List.of("v1", "v2", "v3"));
+    driver.scriptPages(lastLegacyPage(legacyHealthy("v2")));
+    driver.scriptGet("v3", legacyResponse(legacyHealthy("v3")));
+    assertThat(fixture.missingAfterPolls(4)).isEmpty();
+
+    if (isListed) {
+      driver.scriptPages(lastLegacyPage(legacyHealthy("v2"), legacyHealthy("v3")));
+    } else {
+      fixture.bind(VOLUMES);
+    }
+    assertThat(fixture.missingAfterPolls(12)).containsExactly("v1");
+  }
+
+  @Test
+  void aCentralListWithOtherIdsProvesNoDeletion() {
+    fixture.restartPoller(/* isCentral= */ true);
+    fixture.bind(List.of("v1"));
+    driver.scriptPages(lastLegacyPage(legacyHealthy("1")));
+    assertThat(fixture.missingAfterPolls(10)).isEmpty();
+  }
+
+  @Test
+  void aCentralControllerRevealsThatItsOnlyVolumeWasDeletedBeforeStartup() {
+    fixture.bind(List.of("v1"));
+    driver.scriptPages(lastLegacyPage());
+    fixture.restartPoller(/* isCentral= */ true);
+    assertThat(fixture.missingAfterPolls(2)).containsExactly("v1");
+  }
+
+  @Test
+  void aPollThatSkipsTheListAndFindsNoVolumeProvesNoDeletion() {
+    scriptBothListedOnceThen(lastLegacyPage(withoutCondition("v3")));
+    driver.scriptGet("v2", Status.NOT_FOUND);
+    assertThat(fixture.missingAfterPolls(3)).isEmpty();
+  }
+}
