@@ -8,13 +8,13 @@ import java.util.List;
 /**
  * What a simulation has measured, with assertions on it.
  *
- * @param longestWait how long a new fault of a watched volume could go unnoticed
+ * @param longestWait how many minutes a new fault of a watched volume could go unnoticed
  */
 record Outcome(Scenario scenario, double longestWait, List<Poll> polls) {
   record Poll(double start, int calls, int failures, boolean hasListed) {}
 
   @CanIgnoreReturnValue
-  Outcome checksWithin(double minutes) {
+  Outcome assertWaitAtMost(double minutes) {
     assertThat(longestWait).as("longest wait with %s", scenario).isLessThanOrEqualTo(minutes);
     return this;
   }
@@ -26,20 +26,20 @@ record Outcome(Scenario scenario, double longestWait, List<Poll> polls) {
   }
 
   @CanIgnoreReturnValue
-  Outcome failsPerPollAtMost(double calls) {
+  Outcome assertFailuresPerPollAtMost(double calls) {
     double most = polls.stream().mapToInt(Poll::failures).max().orElseThrow();
     assertThat(most).as("most failed calls with %s", scenario).isLessThanOrEqualTo(calls);
     return this;
   }
 
   @CanIgnoreReturnValue
-  Outcome failsOnAverageAtMost(double calls) {
+  Outcome assertMeanFailuresAtMost(double calls) {
     double mean = polls.stream().mapToInt(Poll::failures).average().orElseThrow();
     assertThat(mean).as("mean of failed calls with %s", scenario).isLessThanOrEqualTo(calls);
     return this;
   }
 
-  void onlyLists() {
+  void assertOnlyLists() {
     assertThat(polls)
         .as("polls with %s", scenario)
         .isNotEmpty()

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,11 +23,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The bounds on waits and on failed calls, for one family of scenarios in each test. Times are
  * minutes.
+ *
+ * <p>The bounds named {@code PROMISED_...} follow from docs/behavior.md, from "Limits on calls" on,
+ * and so do the five timeouts with one concurrent call. Similar scenarios are held to them too. The
+ * other bounds only guard against regressions, and a change of the schedule may raise them.
  *
  * <p>By default, each family has only small clusters. {@code -Dcsihealth.allScenarios} adds the
  * large ones, and {@code -Dcsihealth.pollerSeed} varies the latencies, the times and the failing
@@ -38,7 +42,22 @@ class PollerSimulationTest {
   /** When trouble begins for a running poller, which is in the middle of a poll. */
   private static final double ONSET = 2 + (0.37 * Scenario.SEED) % 1;
 
-  private static final int CALLS_IN_AN_OUTAGE = 199;
+  /** A poll in a total outage makes fewer than 200 calls. */
+  private static final int PROMISED_FAILURES = 199;
+
+  /** The wait of a working or a new volume, and of any volume after an outage without a backoff. */
+  private static final double PROMISED_WAIT = 2;
+
+  /** A failing volume is called at least every eighth poll, which itself takes up to a minute. */
+  private static final double PROMISED_WAIT_IN_BACKOFF = 9;
+
+  /** The sidecar's intervals, with a tenth of a minute for the calls themselves. */
+  private static final double ONE_LIST_INTERVAL = 5.1;
+
+  private static final double ONE_POLL_INTERVAL = 1.1;
+
+  /** The mean of failed calls per poll while many volumes fail and others work. */
+  private static final int FAILURES_IN_PARTIAL_OUTAGE = 300;
 
   static final List<Code> PROMPT_ERRORS = List.of(INTERNAL, UNAVAILABLE, RESOURCE_EXHAUSTED);
   static final List<Rpcs> LISTS = List.of(Rpcs.HEALTH_LIST, Rpcs.LIST_VOLUMES);
@@ -57,8 +76,8 @@ class PollerSimulationTest {
   private static List<Part> parts(double... shares) {
     var parts = new ArrayList<Part>();
     for (double share : shares) {
-      parts.add(new Part(share, false));
-      parts.add(new Part(share, true));
+      parts.add(new Part(share, /* isScattered= */ false));
+      parts.add(new Part(share, /* isScattered= */ true));
     }
     return parts;
   }
@@ -74,18 +93,27 @@ class PollerSimulationTest {
 
   /** The wait after a recovery, which includes a backoff unless the code describes the backend. */
   private static double waitAfter(Code code) {
-    return code == INTERNAL ? 9 : 2;
+    return code == INTERNAL ? PROMISED_WAIT_IN_BACKOFF : PROMISED_WAIT;
+  }
+
+  /**
+   * The wait of a volume that recovers among failing ones. In a large cluster, it grows with their
+   * number.
+   */
+  private static double waitAmongFailing(int size) {
+    return Math.max(PROMISED_WAIT_IN_BACKOFF, size / 30);
   }
 
   @ParameterizedTest
   @EnumSource
   void aGoodDayCostsOneListOrOneCallPerVolume(Rpcs rpcs) {
     for (int size : sizes(20, 10_000)) {
-      Outcome outcome = new Scenario(size).offering(rpcs).measure(0, 6);
+      Outcome outcome = new Scenario(size).offering(rpcs).measureWaitsBetween(0, 6);
       if (LISTS.contains(rpcs)) {
-        outcome.checksWithin(5.1).onlyLists();
+        outcome.assertWaitAtMost(ONE_LIST_INTERVAL).assertOnlyLists();
       } else {
-        assertThat(outcome.checksWithin(1.1).polls()).allMatch(poll -> poll.calls() == size);
+        assertThat(outcome.assertWaitAtMost(ONE_POLL_INTERVAL).polls())
+            .allMatch(poll -> poll.calls() == size);
       }
     }
   }
@@ -94,22 +122,24 @@ class PollerSimulationTest {
 
   @ParameterizedTest
   @CsvSource({
+    // code, maxFailures
     "INTERNAL, 182",
     "UNAVAILABLE, 70",
     "RESOURCE_EXHAUSTED, 70",
     "UNAUTHENTICATED, 70",
     "DEADLINE_EXCEEDED, 50"
   })
-  void aTotalOutageCostsFewCalls(Code code, int calls) {
+  void aTotalOutageCostsFewCalls(Code code, int maxFailures) {
     for (int size : sizes(200, 20, 10_000)) {
       for (Rpcs rpcs : Rpcs.values()) {
-        new Scenario(size, code)
+        new Scenario(size)
+            .labeled(code)
             .offering(rpcs)
             .lists(minute -> code)
             .gets((volume, minute) -> code)
             .watching(volume -> false)
-            .measure(0, 16)
-            .failsPerPollAtMost(calls);
+            .measureWaitsBetween(0, 16)
+            .assertFailuresPerPollAtMost(maxFailures);
       }
     }
   }
@@ -120,21 +150,23 @@ class PollerSimulationTest {
     for (int size : sizes(50, 20, 200, 2000)) {
       for (double end : List.of(ONSET + 2, ONSET + 9, ONSET + 60)) {
         for (Rpcs rpcs : List.of(Rpcs.GET, Rpcs.NODE)) {
-          new Scenario(size, code, end)
+          new Scenario(size)
+              .labeled(code, end)
               .offering(rpcs)
               .failing(code, (volume, minute) -> isBetween(minute, ONSET, end))
-              .measure(end, end)
-              .checksWithin(waitAfter(code))
-              .failsPerPollAtMost(CALLS_IN_AN_OUTAGE);
+              .measureWaitsBetween(end, end)
+              .assertWaitAtMost(waitAfter(code))
+              .assertFailuresPerPollAtMost(PROMISED_FAILURES);
         }
-        IntPredicate isDown = new Part(0.5, true).of(size);
-        new Scenario(size, code, end, "half")
+        IntPredicate isDown = new Part(0.5, /* isScattered= */ true).of(size);
+        new Scenario(size)
+            .labeled(code, end, "half")
             .failing(code, (volume, minute) -> isDown.test(volume) && isBetween(minute, ONSET, end))
             .watching(isDown)
-            .measure(end, end)
-            .checksWithin(waitAfter(code))
+            .measureWaitsBetween(end, end)
+            .assertWaitAtMost(waitAfter(code))
             .fromMinute(ONSET + 1)
-            .failsPerPollAtMost(CALLS_IN_AN_OUTAGE);
+            .assertFailuresPerPollAtMost(PROMISED_FAILURES);
       }
     }
   }
@@ -146,51 +178,75 @@ class PollerSimulationTest {
       for (Part part : parts(1.0 / size, 0.5, 0.9)) {
         for (double start : List.of(0.0, ONSET)) {
           IntPredicate isDown = part.of(size);
-          new Scenario(size, code, part, start)
+          new Scenario(size)
+              .labeled(code, part, start)
               .failing(code, (volume, minute) -> minute >= start && isDown.test(volume))
               .watching(isDown.negate())
-              .measure(start, start + 8)
-              .checksWithin(part.share > 0.5 ? 4 : 2)
+              .measureWaitsBetween(start, start + 8)
+              .assertWaitAtMost(part.share > 0.5 ? 2 * PROMISED_WAIT : PROMISED_WAIT)
               .fromMinute(start + 4)
-              .failsPerPollAtMost(CALLS_IN_AN_OUTAGE);
+              .assertFailuresPerPollAtMost(PROMISED_FAILURES);
         }
       }
     }
   }
 
-  /** The first array has the lower half of the volumes, and the second is watched. */
+  /** The volumes are on two arrays, of which the second has the upper half. */
+  private static IntPredicate secondArrayOf(int size) {
+    return volume -> volume >= size / 2;
+  }
+
   @ParameterizedTest
   @FieldSource("PROMPT_ERRORS")
-  void theOutagesOfTwoArraysMayOverlap(Code code) {
+  void anArrayReturnsWhileTheOtherStaysDown(Code code) {
     for (int size : sizes(200, 2000)) {
-      IntPredicate isSecond = volume -> volume >= size / 2;
+      IntPredicate isSecond = secondArrayOf(size);
       for (double start : List.of(ONSET, 10.0)) {
-        new Scenario(size, code, "the second returns", start)
+        new Scenario(size)
+            .labeled(code, start)
             .failing(
                 code,
                 (volume, minute) ->
                     isSecond.test(volume) ? isBetween(minute, start, 13) : minute > ONSET)
             .watching(isSecond)
-            .measure(13, 13)
-            .checksWithin(code == RESOURCE_EXHAUSTED ? Math.max(9, size / 30) : waitAfter(code))
-            .failsOnAverageAtMost(300);
+            .measureWaitsBetween(13, 13)
+            .assertWaitAtMost(code == RESOURCE_EXHAUSTED ? waitAmongFailing(size) : waitAfter(code))
+            .assertMeanFailuresAtMost(FAILURES_IN_PARTIAL_OUTAGE);
       }
-      new Scenario(size, code, "the first flaps")
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("PROMPT_ERRORS")
+  void anArrayThatFlapsDoesNotHideTheOther(Code code) {
+    for (int size : sizes(200, 2000)) {
+      IntPredicate isSecond = secondArrayOf(size);
+      new Scenario(size)
+          .labeled(code)
           .failing(code, (volume, minute) -> !isSecond.test(volume) && minute % 5 > ONSET)
           .watching(isSecond)
-          .measure(ONSET, 14)
-          .checksWithin(3)
-          .failsOnAverageAtMost(300);
+          .measureWaitsBetween(ONSET, 14)
+          .assertWaitAtMost(3)
+          .assertMeanFailuresAtMost(FAILURES_IN_PARTIAL_OUTAGE);
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("PROMPT_ERRORS")
+  void aFlakyArrayIsCheckedWhileTheOtherIsDown(Code code) {
+    for (int size : sizes(200, 2000)) {
+      IntPredicate isSecond = secondArrayOf(size);
       var luck = new Random(Scenario.SEED);
-      new Scenario(size, code, "the second is flaky")
+      new Scenario(size)
+          .labeled(code)
           .failing(
               code,
               (volume, minute) ->
                   minute > ONSET && (!isSecond.test(volume) || luck.nextInt(100) == 0))
           .watching(isSecond)
-          .measure(ONSET, 14)
-          .checksWithin(Math.max(9, size / 30))
-          .failsOnAverageAtMost(300);
+          .measureWaitsBetween(ONSET, 14)
+          .assertWaitAtMost(waitAmongFailing(size))
+          .assertMeanFailuresAtMost(FAILURES_IN_PARTIAL_OUTAGE);
     }
   }
 
@@ -198,35 +254,40 @@ class PollerSimulationTest {
   @FieldSource("PROMPT_ERRORS")
   void aVolumeThatReturnsAloneGetsItsTurn(Code code) {
     for (int size : sizes(200, 2000)) {
-      IntPredicate returns = volume -> volume % (size / 6) == 7;
-      new Scenario(size, code)
+      IntPredicate returns = volume -> volume % (size / 6) == 7; // A few scattered volumes.
+      new Scenario(size)
+          .labeled(code)
           .failing(
               code,
               (volume, minute) ->
                   volume < size / 2 && minute > ONSET && !(returns.test(volume) && minute > 12))
           .watching(returns)
-          .measure(12, 12)
-          .checksWithin(Math.max(9, size / 30))
-          .failsOnAverageAtMost(300);
+          .measureWaitsBetween(12, 12)
+          .assertWaitAtMost(waitAmongFailing(size))
+          .assertMeanFailuresAtMost(FAILURES_IN_PARTIAL_OUTAGE);
     }
   }
 
-  /** Without lists, the rest of the first poll is the driver's normal load. */
+  /**
+   * The outage lasts from call 50 to minute 8. Without lists, the first poll still calls each
+   * volume, unless it is throttled.
+   */
   @ParameterizedTest
   @FieldSource("PROMPT_ERRORS")
   void anOutageMayBeginAmongTheFirstCalls(Code code) {
     for (int size : sizes(200, 10_000)) {
       for (Rpcs rpcs : Rpcs.values()) {
-        int[] calls = {0};
-        boolean isRoutine = !LISTS.contains(rpcs) && code != RESOURCE_EXHAUSTED;
-        new Scenario(size, code)
+        var calls = new AtomicInteger();
+        boolean firstPollCallsAll = !LISTS.contains(rpcs) && code != RESOURCE_EXHAUSTED;
+        new Scenario(size)
+            .labeled(code)
             .offering(rpcs)
             .lists(minute -> minute < 8 ? code : OK)
-            .failing(code, (volume, minute) -> calls[0]++ >= 50 && minute < 8)
-            .measure(8, 8)
-            .checksWithin(LISTS.contains(rpcs) ? 5.1 : waitAfter(code))
-            .fromMinute(isRoutine ? 1 : 0)
-            .failsPerPollAtMost(CALLS_IN_AN_OUTAGE);
+            .failing(code, (volume, minute) -> calls.getAndIncrement() >= 50 && minute < 8)
+            .measureWaitsBetween(8, 8)
+            .assertWaitAtMost(LISTS.contains(rpcs) ? ONE_LIST_INTERVAL : waitAfter(code))
+            .fromMinute(firstPollCallsAll ? 1 : 0)
+            .assertFailuresPerPollAtMost(PROMISED_FAILURES);
       }
     }
   }
@@ -239,15 +300,16 @@ class PollerSimulationTest {
     for (int size : sizes(200, 2000)) {
       for (Rpcs rpcs : LISTS) {
         for (int dead : List.of(0, 1, size / 2)) {
-          new Scenario(size, code, dead)
+          new Scenario(size)
+              .labeled(code, dead)
               .offering(rpcs)
               .lists(minute -> minute > ONSET ? code : OK)
               .failing(code, (volume, minute) -> volume < dead)
               .watching(volume -> volume >= dead)
-              .measure(17, 23)
-              .checksWithin(2)
+              .measureWaitsBetween(17, 23)
+              .assertWaitAtMost(PROMISED_WAIT)
               .fromMinute(17)
-              .failsPerPollAtMost(CALLS_IN_AN_OUTAGE);
+              .assertFailuresPerPollAtMost(PROMISED_FAILURES);
         }
       }
     }
@@ -258,36 +320,58 @@ class PollerSimulationTest {
   void aNewRecoveryIsConfirmedAmongFailingOnes(Code code) {
     for (int size : sizes(200, 2000)) {
       for (Rpcs rpcs : LISTS) {
-        new Scenario(size, code)
+        new Scenario(size)
+            .labeled(code)
             .offering(rpcs)
             .inDoubt(volume -> true)
             .bound((volume, minute) -> volume > 0 || minute > 19)
             .failing(code, (volume, minute) -> volume > 0)
             .watching(volume -> volume == 0)
-            .measure(19, 19)
-            .checksWithin(2)
-            .failsPerPollAtMost(CALLS_IN_AN_OUTAGE);
+            .measureWaitsBetween(19, 19)
+            .assertWaitAtMost(PROMISED_WAIT)
+            .assertFailuresPerPollAtMost(PROMISED_FAILURES);
       }
     }
   }
 
   // A controller plugin on each node, which fails for the volumes of other nodes
 
+  static final List<Code> ERRORS_FOR_OTHER_NODES = List.of(NOT_FOUND, INTERNAL, UNAVAILABLE);
+
+  /** A node has 1% of the volumes, but at least three. */
+  private static IntPredicate ownVolumesOf(int size) {
+    return new Part(Math.max(0.01, 3.0 / size), /* isScattered= */ true).of(size);
+  }
+
+  /** NOT_FOUND is no sign of an outage, so it does not limit the calls. */
+  private static int failuresOnANode(Code code, int size) {
+    return code == NOT_FOUND ? size : 2 * PROMISED_FAILURES;
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"NOT_FOUND", "INTERNAL", "UNAVAILABLE"})
-  void aNodeFindsAndKeepsItsOwnVolumes(Code code) {
+  @FieldSource("ERRORS_FOR_OTHER_NODES")
+  void aNodeFindsItsOwnVolumesAtStartup(Code code) {
     for (int size : sizes(200, 50, 2000, 5000)) {
-      IntPredicate isOwn = new Part(Math.max(0.01, 3.0 / size), true).of(size);
-      int failures = code == NOT_FOUND ? size : 2 * CALLS_IN_AN_OUTAGE;
-      new Scenario(size, code, "start")
+      IntPredicate isOwn = ownVolumesOf(size);
+      new Scenario(size)
+          .labeled(code)
           .failing(code, (volume, minute) -> !isOwn.test(volume))
           .watching(isOwn)
-          .measure(0, 12)
-          .checksWithin(6)
+          .measureWaitsBetween(0, 12)
+          .assertWaitAtMost(6)
           .fromMinute(8)
-          .failsPerPollAtMost(failures);
+          .assertFailuresPerPollAtMost(failuresOnANode(code, size));
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("ERRORS_FOR_OTHER_NODES")
+  void aNodeFindsItsOwnVolumesAgainAfterAnOutage(Code code) {
+    for (int size : sizes(200, 50, 2000, 5000)) {
+      IntPredicate isOwn = ownVolumesOf(size);
       for (double start : List.of(6.0, 27.0)) {
-        new Scenario(size, code, "outage", start)
+        new Scenario(size)
+            .labeled(code, start)
             .bound((volume, minute) -> isOwn.test(volume) || minute > ONSET)
             .gets(
                 (volume, minute) -> {
@@ -297,18 +381,26 @@ class PollerSimulationTest {
                   return isOwn.test(volume) ? OK : code;
                 })
             .watching(isOwn)
-            .measure(30, 33)
-            .checksWithin(2)
+            .measureWaitsBetween(30, 33)
+            .assertWaitAtMost(PROMISED_WAIT)
             .fromMinute(8)
-            .failsPerPollAtMost(failures);
+            .assertFailuresPerPollAtMost(failuresOnANode(code, size));
       }
-      new Scenario(size, code, "first volume")
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("ERRORS_FOR_OTHER_NODES")
+  void aNodeFindsItsFirstVolume(Code code) {
+    for (int size : sizes(200, 50, 2000, 5000)) {
+      new Scenario(size)
+          .labeled(code)
           .bound((volume, minute) -> volume > 0 || minute > 10 + ONSET)
           .failing(code, (volume, minute) -> volume > 0)
           .watching(volume -> volume == 0)
-          .measure(10 + ONSET, 10 + ONSET)
-          .checksWithin(2)
-          .failsOnAverageAtMost(failures);
+          .measureWaitsBetween(10 + ONSET, 10 + ONSET)
+          .assertWaitAtMost(PROMISED_WAIT)
+          .assertMeanFailuresAtMost(failuresOnANode(code, size));
     }
   }
 
@@ -331,7 +423,8 @@ class PollerSimulationTest {
   }
 
   private static Scenario throttled(Limit limit, Quota quota, Code code) {
-    return new Scenario(limit.size, limit, code)
+    return new Scenario(limit.size)
+        .labeled(limit, code)
         .failing(code, (volume, minute) -> !quota.grants(1, minute));
   }
 
@@ -340,13 +433,15 @@ class PollerSimulationTest {
   void aQuotaIsSharedBetweenAllVolumes(Quota.Kind kind) {
     for (Limit limit : limits()) {
       for (Host host : List.of(Host.SIDECAR, Host.MONITOR)) {
+        // How many times as many calls the poller needs as the quota allows.
         double shortage = limit.size / host.perVolumeInterval / limit.perMinute;
+        double measuredWait = 10 + 6 * shortage;
         throttled(limit, new Quota(kind, limit.perMinute), RESOURCE_EXHAUSTED)
             .polledBy(host)
-            .measure(10, 40)
-            .checksWithin(10 + 6 * shortage)
+            .measureWaitsBetween(10, 40)
+            .assertWaitAtMost(measuredWait)
             .fromMinute(10)
-            .failsOnAverageAtMost(350);
+            .assertMeanFailuresAtMost(350);
       }
     }
   }
@@ -357,21 +452,21 @@ class PollerSimulationTest {
         new Scenario(50)
             .gets((volume, minute) -> RESOURCE_EXHAUSTED)
             .watching(volume -> false)
-            .measure(0, 5)
+            .measureWaitsBetween(0, 5)
             .polls();
     assertThat(polls.get(2).start() - polls.get(1).start()).isBetween(1.5, 2.0);
   }
 
-  /** Waits have no bound here, which is a documented limit. */
+  /** Waits have no bound here, as the manual says. */
   @ParameterizedTest
   @EnumSource
   void aQuotaThatIsReportedAsAnotherErrorStillSlowsTheCalls(Quota.Kind kind) {
     for (Limit limit : limits()) {
       throttled(limit, new Quota(kind, limit.perMinute), INTERNAL)
           .watching(volume -> false)
-          .measure(10, 40)
+          .measureWaitsBetween(10, 40)
           .fromMinute(10)
-          .failsOnAverageAtMost(0.4 * limit.size);
+          .assertMeanFailuresAtMost(0.4 * limit.size);
     }
   }
 
@@ -393,10 +488,10 @@ class PollerSimulationTest {
                       }
                       return quota.grants(limit.perList, minute) ? OK : code;
                     })
-                .measure(16, 40)
-                .checksWithin(11)
+                .measureWaitsBetween(16, 40)
+                .assertWaitAtMost(11)
                 .fromMinute(27)
-                .onlyLists();
+                .assertOnlyLists();
           }
         }
       }
@@ -412,9 +507,9 @@ class PollerSimulationTest {
           .failing(
               RESOURCE_EXHAUSTED, (volume, minute) -> volume < size / 2 && !quota.grants(1, minute))
           .watching(volume -> volume >= size / 2)
-          .measure(0, 20)
-          .checksWithin(3)
-          .failsOnAverageAtMost(CALLS_IN_AN_OUTAGE);
+          .measureWaitsBetween(0, 20)
+          .assertWaitAtMost(3)
+          .assertMeanFailuresAtMost(PROMISED_FAILURES);
     }
   }
 
@@ -433,11 +528,11 @@ class PollerSimulationTest {
                 return works.test(volume) ? OK : INTERNAL;
               })
           .watching(works)
-          .measure(20, 40)
-          .checksWithin(12)
+          .measureWaitsBetween(20, 40)
+          .assertWaitAtMost(12)
           .fromMinute(20)
-          .failsOnAverageAtMost(150)
-          .failsPerPollAtMost(250);
+          .assertMeanFailuresAtMost(150)
+          .assertFailuresPerPollAtMost(250);
     }
   }
 
@@ -450,9 +545,9 @@ class PollerSimulationTest {
       new Scenario(size)
           .polledBy(host)
           .failing(DEADLINE_EXCEEDED, (volume, minute) -> isBetween(minute, ONSET, 30))
-          .measure(30, 30)
-          .checksWithin(2)
-          .failsPerPollAtMost(timeouts);
+          .measureWaitsBetween(30, 30)
+          .assertWaitAtMost(PROMISED_WAIT)
+          .assertFailuresPerPollAtMost(timeouts);
     }
   }
 
@@ -463,20 +558,23 @@ class PollerSimulationTest {
       for (Part part : parts(0.1, 0.5, 0.9)) {
         IntPredicate isDown = part.of(size);
         Scenario scenario =
-            new Scenario(size, part)
+            new Scenario(size)
+                .labeled(part)
                 .offering(rpcs)
                 .polledBy(host)
                 .failing(
                     DEADLINE_EXCEEDED, (volume, minute) -> minute > ONSET && isDown.test(volume))
                 .watching(isDown.negate());
-        double timeForAllTimeouts = size * part.share * 0.25 / host.maxCalls;
-        scenario.measure(ONSET, ONSET + 2).checksWithin(2 + 2 * timeForAllTimeouts);
+        double timeout = 0.25; // The default of 15 seconds.
+        double timeForAllTimeouts = size * part.share * timeout / host.maxCalls;
+        double waitAtOnset = PROMISED_WAIT + 2 * timeForAllTimeouts;
+        scenario.measureWaitsBetween(ONSET, ONSET + 2).assertWaitAtMost(waitAtOnset);
         double later = 10 + 2 * timeForAllTimeouts;
         scenario
-            .measure(later, later + 20)
-            .checksWithin(3)
+            .measureWaitsBetween(later, later + 20)
+            .assertWaitAtMost(3)
             .fromMinute(later)
-            .failsPerPollAtMost(timeouts);
+            .assertFailuresPerPollAtMost(timeouts);
       }
     }
   }

@@ -9,7 +9,7 @@ final class Quota {
     WINDOW_OF_5_MINUTES
   }
 
-  /** Windows do not begin together with the polls. */
+  /** An arbitrary offset in minutes, so that windows do not begin together with the polls. */
   private static final double PHASE = 0.283 * Scenario.SEED;
 
   private final double perMinute;

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.simulation;
 
+import csi.v1.Csi;
 import io.github.csihealth.csi.v1.ControllerGetCapabilitiesResponse;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 
@@ -7,8 +8,11 @@ import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 enum Rpcs {
   GET(RPC.Type.GET_VOLUME_HEALTH_VALUE),
   HEALTH_LIST(RPC.Type.GET_VOLUME_HEALTH_VALUE, RPC.Type.LIST_VOLUME_HEALTH_VALUE),
-  /** A legacy driver, whose capability 11 is {@code VOLUME_CONDITION}. */
-  LIST_VOLUMES(RPC.Type.GET_VOLUME_VALUE, RPC.Type.LIST_VOLUMES_VALUE, 11),
+  /** A legacy driver. */
+  LIST_VOLUMES(
+      RPC.Type.GET_VOLUME_VALUE,
+      RPC.Type.LIST_VOLUMES_VALUE,
+      Csi.ControllerServiceCapability.RPC.Type.VOLUME_CONDITION_VALUE),
   NODE;
 
   final ControllerGetCapabilitiesResponse capabilities;

@@ -22,7 +22,7 @@ final class Scenario {
     boolean include(int volume, double minute);
   }
 
-  private final List<Object> parameters;
+  private List<Object> label = List.of();
   final int size;
   Rpcs rpcs = Rpcs.GET;
   Host host = Host.SIDECAR;
@@ -32,10 +32,15 @@ final class Scenario {
   IntPredicate isInDoubt = volume -> false;
   IntPredicate isWatched = volume -> true;
 
-  /** Creates a scenario with this many volumes. The parameters only name it in a failure. */
-  Scenario(int size, Object... parameters) {
+  /** Creates a scenario with this many volumes, which are numbered from 0. */
+  Scenario(int size) {
     this.size = size;
-    this.parameters = List.of(parameters);
+  }
+
+  /** Adds values that only identify the scenario in the message of a failed assertion. */
+  Scenario labeled(Object... values) {
+    label = List.of(values);
+    return this;
   }
 
   Scenario offering(Rpcs value) {
@@ -83,8 +88,8 @@ final class Scenario {
   }
 
   /** Polls from minute 0, and measures the waits for faults that begin between these minutes. */
-  Outcome measure(double from, double to) {
-    return new Simulation(this, from, to).run();
+  Outcome measureWaitsBetween(double from, double to) {
+    return new PollerSimulation(this, from, to).run();
   }
 
   List<String> handles(IntPredicate included) {
@@ -93,6 +98,6 @@ final class Scenario {
 
   @Override
   public String toString() {
-    return "%s volumes, %s, %s, %s, seed %s".formatted(size, rpcs, host, parameters, SEED);
+    return "%s volumes, %s, %s, %s, seed %s".formatted(size, rpcs, host, label, SEED);
   }
 }

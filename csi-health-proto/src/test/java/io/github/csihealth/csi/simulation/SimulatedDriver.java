@@ -29,6 +29,7 @@ import java.util.Random;
 
 /** A driver whose calls end as its scenario says. The handle of a volume is its number. */
 final class SimulatedDriver extends Channel {
+  // In minutes. A call that does not time out takes 20 to 40 ms.
   private static final double TIMEOUT = Options.DEFAULT_TIMEOUT.toSeconds() / 60.0;
   private static final double MIN_LATENCY = 0.02 / 60;
 
@@ -51,7 +52,7 @@ final class SimulatedDriver extends Channel {
     this.time = time;
   }
 
-  /** These volumes have a fault throughout, which no poll may clear. */
+  /** One volume in 50 has a fault throughout, which no poll may clear. */
   static boolean hasFault(int volume) {
     return volume % 50 == 3;
   }

@@ -14,23 +14,34 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** Runs a real poller through a scenario, and checks after each poll what must always hold. */
-final class Simulation {
-  /** A volume that has waited this long after the measured time counts as never checked. */
+final class PollerSimulation {
+  /** A volume that has waited this many minutes after the measured time counts as never checked. */
   private static final double MAX_WAIT = 500;
+
+  /**
+   * The last check of a volume that has had none. Any real check is later, since calls take time.
+   */
+  private static final double NEVER_CHECKED = 0;
 
   private final VirtualTime time = new VirtualTime();
   private final Scenario scenario;
+
+  // The waits are measured for faults that begin between these minutes.
   private final double from;
   private final double to;
+
   private final SimulatedDriver driver;
   private final HealthPoller controllerPoller;
   private final NodeHealthPoller nodePoller;
+
+  /** The minute of the last check of each volume. */
   private final double[] lastChecks;
+
   private final List<Outcome.Poll> polls = new ArrayList<>();
   private SimulatedDriver.Traffic traffic;
   private double longestWait;
 
-  Simulation(Scenario scenario, double from, double to) {
+  PollerSimulation(Scenario scenario, double from, double to) {
     this.scenario = scenario;
     this.from = from;
     this.to = to;
@@ -67,7 +78,7 @@ final class Simulation {
       return scenario.host.listInterval;
     }
     if (polls.size() == 1 && scenario.rpcs != Rpcs.NODE) {
-      return 0;
+      return 0; // The first poll was not spread, and the first spread one follows at once.
     }
     return Math.max(0, start + scenario.host.perVolumeInterval - time.minute());
   }
@@ -110,7 +121,7 @@ final class Simulation {
       int volume, boolean isChecked, boolean isConfirmed, VolumeHealthReport report) {
     verify(isConfirmed == isChecked, "%s: volume %s has the wrong confirmation", scenario, volume);
     if (report != null && report.isHealthy()) {
-      boolean wasEverChecked = isChecked || lastChecks[volume] > 0;
+      boolean wasEverChecked = isChecked || lastChecks[volume] != NEVER_CHECKED;
       verify(
           wasEverChecked && !SimulatedDriver.hasFault(volume),
           "%s: volume %s is cleared",
