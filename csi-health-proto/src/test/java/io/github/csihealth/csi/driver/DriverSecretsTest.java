@@ -1,5 +1,7 @@
 package io.github.csihealth.csi.driver;
 
+import static io.github.csihealth.csi.driver.DriverServer.emptyController;
+import static io.github.csihealth.csi.driver.DriverServer.emptyNode;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,10 +10,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.common.hash.Hashing;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
-import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
-import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatusType;
@@ -31,7 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,12 +46,7 @@ class DriverSecretsTest {
   private static final Metadata.Key<String> TRAILER =
       Metadata.Key.of("detail", Metadata.ASCII_STRING_MARSHALLER);
 
-  private final DriverLog log = new DriverLog();
-
-  @AfterEach
-  void stop() {
-    log.close();
-  }
+  @AutoClose private final DriverLog log = new DriverLog();
 
   @ParameterizedTest
   @ValueSource(
@@ -62,11 +57,12 @@ class DriverSecretsTest {
         "48213977 is locked",
         "Locked"
       })
-  void reportsHaveNone(String text) {
-    var sick =
+  void reportsRevealNoSecret(String text) {
+    var faults =
         VolumeHealthReport.of(
             new VolumeHealthCondition(DEGRADED, text, "first line\n" + text + "\nlast line"),
-            new VolumeHealthCondition(DEGRADED, "Cut", "x".repeat(1019) + text),
+            // The limit of 128 bytes falls into the text.
+            new VolumeHealthCondition(DEGRADED, "Cut", "x".repeat(120) + text),
             new VolumeHealthCondition(INACCESSIBLE, "Twice", SECRET),
             new VolumeHealthCondition(INACCESSIBLE, "Twice", "z"));
     var storage =
@@ -74,35 +70,34 @@ class DriverSecretsTest {
             new StorageHealthCondition(StorageHealthStatusType.STORAGE_DEGRADED, text, text));
     HealthService health =
         HealthService.on(Runnable::run)
-            .volumes(request -> Optional.of(sick))
-            .list(request -> Map.of("vol-1", sick))
+            .volumes(request -> Optional.of(faults))
+            .list(request -> Map.of("vol-1", faults))
             .storage(request -> storage);
     try (var driver =
-        new DriverServer(
-            health.addTo(new ControllerGrpc.ControllerImplBase() {}.bindService()),
-            health.addTo(new NodeGrpc.NodeImplBase() {}.bindService()))) {
-      var controller = ControllerGrpc.newBlockingStub(driver.channel);
+        new DriverServer(health.addTo(emptyController()), health.addTo(emptyNode()))) {
+      var controller = driver.controller();
 
-      assertHasNone(controller.controllerGetVolumeHealth(request()).toString());
-      assertHasNone(
+      assertRevealsNoSecret(controller.controllerGetVolumeHealth(requestWithSecrets()).toString());
+      assertRevealsNoSecret(
           controller
               .controllerListVolumeHealth(
                   ControllerListVolumeHealthRequest.newBuilder()
-                      .putAllSecrets(request().getSecretsMap())
+                      .putAllSecrets(requestWithSecrets().getSecretsMap())
                       .build())
               .toString());
-      assertHasNone(
-          NodeGrpc.newBlockingStub(driver.channel)
+      assertRevealsNoSecret(
+          driver
+              .node()
               .nodeGetStorageHealth(
                   NodeGetStorageHealthRequest.newBuilder()
-                      .putAllSecrets(request().getSecretsMap())
+                      .putAllSecrets(requestWithSecrets().getSecretsMap())
                       .build())
               .toString());
     }
-    assertHasNone(log.lines.toString());
+    assertThat(log.lines).isNotEmpty().allSatisfy(line -> assertRevealsNoSecret(line));
   }
 
-  private static ControllerGetVolumeHealthRequest request() {
+  private static ControllerGetVolumeHealthRequest requestWithSecrets() {
     return ControllerGetVolumeHealthRequest.newBuilder()
         .setVolumeId("vol-1")
         .putSecrets("password", SECRET + "\n")
@@ -110,7 +105,11 @@ class DriverSecretsTest {
         .build();
   }
 
-  private static void assertHasNone(String text) {
+  /**
+   * Also looks for hashes, because a repaired reason ends with eight digits of the SHA-256 of the
+   * original, from which a secret could be guessed.
+   */
+  private static void assertRevealsNoSecret(String text) {
     assertThat(text).isNotEmpty().doesNotContainIgnoringCase("hunter", PIN);
     for (String secret :
         List.of(SECRET, PIN, PIN + " is locked", "user " + SECRET + " is locked")) {
@@ -121,16 +120,16 @@ class DriverSecretsTest {
 
   @Test
   void aReasonWithoutASecretStays() {
-    var sick =
+    var faults =
         VolumeHealthReport.of(
             new VolumeHealthCondition(DEGRADED, "path-lost", "path 1"),
             new VolumeHealthCondition(DEGRADED, "NoLogin", "wrong password " + SECRET));
-    HealthService health = HealthService.on(Runnable::run).volumes(request -> Optional.of(sick));
-    try (var driver =
-        new DriverServer(health.addTo(new ControllerGrpc.ControllerImplBase() {}.bindService()))) {
+    HealthService health = HealthService.on(Runnable::run).volumes(request -> Optional.of(faults));
+    try (var driver = new DriverServer(health.addTo(emptyController()))) {
       assertThat(
-              ControllerGrpc.newBlockingStub(driver.channel)
-                  .controllerGetVolumeHealth(request())
+              driver
+                  .controller()
+                  .controllerGetVolumeHealth(requestWithSecrets())
                   .getVolumeHealth()
                   .getHealthStatusesList())
           .extracting(entry -> entry.getReason() + " " + entry.getMessage())
@@ -148,35 +147,32 @@ class DriverSecretsTest {
                       .withDescription("UnderReplicated: replicated")
                       .asException();
                 });
-    var request = request().toBuilder().putSecrets("pool", "replicated").build();
-    try (var driver =
-        new DriverServer(health.addTo(new ControllerGrpc.ControllerImplBase() {}.bindService()))) {
-      assertThatThrownBy(
-              () ->
-                  ControllerGrpc.newBlockingStub(driver.channel).controllerGetVolumeHealth(request))
+    var request = requestWithSecrets().toBuilder().putSecrets("pool", "replicated").build();
+    try (var driver = new DriverServer(health.addTo(emptyController()))) {
+      assertThatThrownBy(() -> driver.controller().controllerGetVolumeHealth(request))
           .hasMessage("UNAVAILABLE: UnderReplicated: ***");
     }
   }
 
   @Test
-  void failuresHaveNone() {
+  void failuresRevealNoSecret() {
     var trailers = new Metadata();
     trailers.put(TRAILER, SECRET);
-    assertFailureHasNone(
+    assertFailsWithoutSecrets(
         new IOException(SECRET), "INTERNAL: the driver failed with java.io.IOException");
-    assertFailureHasNone(
+    assertFailsWithoutSecrets(
         Status.UNAVAILABLE
             .withDescription("no login\nfor " + SECRET)
             .withCause(new IOException(SECRET))
             .asException(trailers),
         "UNAVAILABLE: no login\nfor ***");
-    assertFailureHasNone(
+    assertFailsWithoutSecrets(
         new IOException(
             SECRET, Status.NOT_FOUND.withDescription("no " + SECRET).asRuntimeException(trailers)),
         "NOT_FOUND: no ***");
   }
 
-  private void assertFailureHasNone(Exception failure, String message) {
+  private void assertFailsWithoutSecrets(Exception failure, String message) {
     var statuses = new ArrayList<Status>();
     HealthService health =
         HealthService.on(Runnable::run)
@@ -184,23 +180,21 @@ class DriverSecretsTest {
                 request -> {
                   throw failure;
                 });
-    var controller = health.addTo(new ControllerGrpc.ControllerImplBase() {}.bindService());
+    var controller = health.addTo(emptyController());
     try (var driver =
-        new DriverServer(ServerInterceptors.intercept(controller, new Closed(statuses)))) {
+        new DriverServer(ServerInterceptors.intercept(controller, new StatusRecorder(statuses)))) {
       var thrown =
           catchThrowableOfType(
               StatusRuntimeException.class,
-              () ->
-                  ControllerGrpc.newBlockingStub(driver.channel)
-                      .controllerGetVolumeHealth(request()));
+              () -> driver.controller().controllerGetVolumeHealth(requestWithSecrets()));
       assertThat(thrown).hasMessage(message);
       assertThat(String.valueOf(thrown.getTrailers())).doesNotContain(SECRET);
     }
-    assertHasNone(statuses.toString()); // As an interceptor may log them.
-    assertHasNone(log.lines.toString());
+    assertRevealsNoSecret(statuses.toString()); // As an interceptor may log them.
+    assertThat(log.lines).isNotEmpty().allSatisfy(line -> assertRevealsNoSecret(line));
   }
 
-  private record Closed(List<Status> statuses) implements ServerInterceptor {
+  private record StatusRecorder(List<Status> statuses) implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {

@@ -1,5 +1,7 @@
 package io.github.csihealth.csi.driver;
 
+import static io.github.csihealth.csi.driver.DriverServer.emptyController;
+import static io.github.csihealth.csi.driver.DriverServer.emptyNode;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,10 +10,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.HealthMapping;
+import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
-import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
@@ -25,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Through the RPC too, what a check found is reported, and a failed check clears nothing. */
+/**
+ * While one of its checks fails, a driver still sends what the others found, marks the response as
+ * incomplete, and repeats its earlier findings.
+ */
 class FailedCheckTest {
   private static final VolumeHealthReport LOST =
       VolumeHealthReport.of(new VolumeHealthCondition(DATA_LOSS, "Lost", ""));
@@ -43,80 +49,92 @@ class FailedCheckTest {
           HealthService.on(MoreExecutors.directExecutor())
               .nodeVolumes(request -> Optional.ofNullable(volume))
               .storage(request -> storage)
-              .addTo(new NodeGrpc.NodeImplBase() {}.bindService()));
+              .addTo(emptyNode()));
 
   @CanIgnoreReturnValue
-  private VolumeHealth respond(VolumeHealthReport report) {
-    return respondAt("", report);
+  private VolumeHealth callWith(VolumeHealthReport report) {
+    return callAtPathWith("", report);
   }
 
-  /** Without a report, the driver does not know the volume. */
+  /**
+   * Lets the source return a report, and calls NodeGetVolumeHealth. Null means that the volume is
+   * not found.
+   */
   @CanIgnoreReturnValue
-  private VolumeHealth respondAt(String publishPath, @Nullable VolumeHealthReport report) {
+  private VolumeHealth callAtPathWith(String publishPath, @Nullable VolumeHealthReport report) {
     volume = report;
     var request =
         NodeGetVolumeHealthRequest.newBuilder().setVolumeId("v1").setVolumePublishPath(publishPath);
-    return NodeGrpc.newBlockingStub(driver.channel)
-        .nodeGetVolumeHealth(request.build())
-        .getVolumeHealth();
+    return driver.node().nodeGetVolumeHealth(request.build()).getVolumeHealth();
   }
 
   @CanIgnoreReturnValue
-  private StorageHealthReport respond(StorageHealthReport report) {
+  private StorageHealthReport callWith(StorageHealthReport report) {
     storage = report;
     return HealthMapping.toReport(
-        NodeGrpc.newBlockingStub(driver.channel)
-            .nodeGetStorageHealth(NodeGetStorageHealthRequest.getDefaultInstance()));
+        driver.node().nodeGetStorageHealth(NodeGetStorageHealthRequest.getDefaultInstance()));
   }
 
   @Test
   void aFindingLeavesTheDriverAndIsMarkedAsIncomplete() {
-    VolumeHealthReport received = HealthMapping.toReport(respond(PARTIAL));
+    VolumeHealthReport received = HealthMapping.toReport(callWith(PARTIAL));
     assertThat(received.conditions()).isEqualTo(FULL.conditions());
     assertThat(received.isUnknown()).isTrue();
   }
 
   @Test
   void earlierFindingsAreRepeatedForTheKubeletUntilAllChecksSucceed() {
-    respond(LOST);
-    assertThatThrownBy(() -> respond(VolumeHealthReport.UNKNOWN)).hasMessageContaining("INTERNAL");
-    assertThat(respond(PARTIAL).getHealthStatusesList())
-        .map(entry -> entry.getReason())
-        .containsExactly("Lost", "Full", "HealthUnknown");
-    assertThat(HealthMapping.toReport(respond(FULL))).isEqualTo(FULL);
-    respond(LOST);
-    respond(VolumeHealthReport.HEALTHY);
-    assertThat(HealthMapping.toReport(respond(PARTIAL)).conditions()).isEqualTo(FULL.conditions());
+    callWith(LOST);
+    assertThatThrownBy(() -> callWith(VolumeHealthReport.UNKNOWN)).hasMessageContaining("INTERNAL");
+    assertThat(reasons(callWith(PARTIAL))).containsExactly("Lost", "Full", "HealthUnknown");
+    assertThat(HealthMapping.toReport(callWith(FULL))).isEqualTo(FULL);
+    callWith(LOST);
+    callWith(VolumeHealthReport.HEALTHY);
+    assertThat(HealthMapping.toReport(callWith(PARTIAL)).conditions()).isEqualTo(FULL.conditions());
   }
 
   @Test
   void eachPublishPathHasItsOwnEarlierFindings() {
-    respondAt("/pods/a", LOST);
-    respondAt("/pods/b", VolumeHealthReport.HEALTHY);
-    assertThat(respondAt("/pods/b", PARTIAL).getHealthStatusesList())
-        .map(entry -> entry.getReason())
+    callAtPathWith("/pods/a", LOST);
+    callAtPathWith("/pods/b", VolumeHealthReport.HEALTHY);
+    assertThat(reasons(callAtPathWith("/pods/b", PARTIAL)))
         .containsExactly("Full", "HealthUnknown");
-    assertThat(respondAt("/pods/a", PARTIAL).getHealthStatusesList())
-        .map(entry -> entry.getReason())
+    assertThat(reasons(callAtPathWith("/pods/a", PARTIAL)))
         .containsExactly("Lost", "Full", "HealthUnknown");
   }
 
   @Test
   void theFindingsOfAVolumeThatWasNotFoundAreForgotten() {
-    respond(LOST);
-    assertThatThrownBy(() -> respondAt("", null)).hasMessageContaining("NOT_FOUND");
-    assertThat(respond(PARTIAL).getHealthStatusesList())
-        .map(entry -> entry.getReason())
-        .containsExactly("Full", "HealthUnknown");
+    callWith(LOST);
+    assertThatThrownBy(() -> callAtPathWith("", /* report= */ null))
+        .hasMessageContaining("NOT_FOUND");
+    assertThat(reasons(callWith(PARTIAL))).containsExactly("Full", "HealthUnknown");
+  }
+
+  @Test
+  void aControllerMarksItsRepeatedFindingsSoThatThePollerSkipsThem() {
+    var health =
+        HealthService.on(MoreExecutors.directExecutor()).volumes(request -> Optional.of(volume));
+    try (var plugin = new DriverServer(health.addTo(emptyController()))) {
+      var poller = HealthPoller.on(plugin.channel);
+      var foundAgain = VolumeHealthReport.combine(List.of(LOST, VolumeHealthReport.UNKNOWN));
+      for (VolumeHealthReport report : List.of(LOST, PARTIAL, foundAgain, PARTIAL)) {
+        volume = report;
+        assertThat(poller.poll(List.of("v1"), List.of("v1"))).isEqualTo(Map.of("v1", report));
+      }
+      var request = ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("v1").build();
+      assertThat(reasons(plugin.controller().controllerGetVolumeHealth(request).getVolumeHealth()))
+          .containsExactly("Lost", "LastKnownHealth", "Full", "HealthUnknown");
+    }
   }
 
   @Test
   void earlierStorageFindingsAreRepeatedWhileACheckFails() {
     var down = new StorageHealthCondition(StorageHealthStatusType.STORAGE_UNREACHABLE, "Down", "");
     var slow = new StorageHealthCondition(StorageHealthStatusType.STORAGE_DEGRADED, "Slow", "");
-    respond(StorageHealthReport.of(down));
+    callWith(StorageHealthReport.of(down));
     StorageHealthReport received =
-        respond(
+        callWith(
             StorageHealthReport.combine(
                 List.of(StorageHealthReport.of(slow), StorageHealthReport.UNKNOWN)));
     assertThat(received.conditions()).containsExactly(down, slow);
@@ -148,5 +166,9 @@ class FailedCheckTest {
 
     assertThat(received.conditions()).containsExactly(slow.with("Slow", "key ***"));
     assertThat(received.isUnknown()).isTrue();
+  }
+
+  private static List<String> reasons(VolumeHealth health) {
+    return health.getHealthStatusesList().stream().map(entry -> entry.getReason()).toList();
   }
 }

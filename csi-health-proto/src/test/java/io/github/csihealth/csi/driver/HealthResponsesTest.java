@@ -35,7 +35,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** A driver that implements the four health RPCs in its own service classes. */
+/**
+ * A driver that implements the four health RPCs in its own service classes, with {@link
+ * HealthResponses}.
+ */
 @Isolated("It captures a logger that other tests use.")
 class HealthResponsesTest {
 
@@ -66,16 +69,16 @@ class HealthResponsesTest {
     public void nodeGetStorageHealth(
         NodeGetStorageHealthRequest request,
         StreamObserver<NodeGetStorageHealthResponse> observer) {
-      send(observer, () -> HealthResponses.storage(request, backend));
+      send(observer, () -> HealthResponses.storage(request, storage));
     }
   }
 
   private static final Map<String, String> SECRETS =
       Map.of("pool", "replicated", "url", "smb://joe:sunshine@files");
-  private static final VolumeHealthReport SLOW = degraded("Slow", null);
+  private static final VolumeHealthReport SLOW = degraded("Slow", /* message= */ null);
 
   private final Map<String, VolumeHealthReport> reports = new ConcurrentHashMap<>();
-  private volatile StorageHealthReport backend = StorageHealthReport.UNKNOWN;
+  private volatile StorageHealthReport storage = StorageHealthReport.UNKNOWN;
 
   @AutoClose private final DriverLog log = new DriverLog();
 
@@ -86,15 +89,17 @@ class HealthResponsesTest {
   @Test
   void aNullMessageIsEmpty() {
     reports.put("a", SLOW);
-    backend = backend(null);
-    assertThat(List.of(get("a"), node("a", "/mnt"))).containsOnly(degraded("Slow", ""));
-    assertThat(storage()).isEqualTo(backend(""));
+    storage = storageReport(null);
+    assertThat(List.of(getFromController("a"), getFromNode("a", "/mnt")))
+        .containsOnly(degraded("Slow", ""));
+    assertThat(getStorage()).isEqualTo(storageReport(""));
   }
 
   @Test
   void absolutePathsOfThisMachineAndOfALinuxNodeAreAccepted() {
     reports.put("a", VolumeHealthReport.HEALTHY);
-    assertThat(node("a", Path.of("a").toAbsolutePath().toString())).isEqualTo(node("a", "/mnt/a"));
+    assertThat(getFromNode("a", Path.of("a").toAbsolutePath().toString()))
+        .isEqualTo(getFromNode("a", "/mnt/a"));
   }
 
   @Test
@@ -103,27 +108,26 @@ class HealthResponsesTest {
     Map.of("", "INVALID_ARGUMENT", "gone", "NOT_FOUND", "unknown", "INTERNAL")
         .forEach(
             (volumeId, code) -> {
-              assertThatThrownBy(() -> get(volumeId)).hasMessageStartingWith(code);
-              assertThatThrownBy(() -> node(volumeId, "")).hasMessageStartingWith(code);
+              assertThatThrownBy(() -> getFromController(volumeId)).hasMessageStartingWith(code);
+              assertThatThrownBy(() -> getFromNode(volumeId, "")).hasMessageStartingWith(code);
             });
-    assertThatThrownBy(() -> node("a", "relative")).hasMessageStartingWith("INVALID_ARGUMENT");
+    assertThatThrownBy(() -> getFromNode("a", "relative"))
+        .hasMessageStartingWith("INVALID_ARGUMENT");
     var relativeStagingPath =
         NodeGetVolumeHealthRequest.newBuilder().setVolumeId("a").setStagingTargetPath("relative");
-    assertThatThrownBy(
-            () ->
-                NodeGrpc.newBlockingStub(driver.channel)
-                    .nodeGetVolumeHealth(relativeStagingPath.build()))
+    assertThatThrownBy(() -> driver.node().nodeGetVolumeHealth(relativeStagingPath.build()))
         .hasMessageStartingWith("INVALID_ARGUMENT");
-    assertThatThrownBy(() -> page("", -1)).hasMessageStartingWith("INVALID_ARGUMENT");
-    assertThatThrownBy(() -> page("7", 0)).hasMessageStartingWith("ABORTED");
-    assertThatThrownBy(this::storage).hasMessageStartingWith("INTERNAL");
+    assertThatThrownBy(() -> listPage("", /* maxEntries= */ -1))
+        .hasMessageStartingWith("INVALID_ARGUMENT");
+    assertThatThrownBy(() -> listPage("7", /* maxEntries= */ 0)).hasMessageStartingWith("ABORTED");
+    assertThatThrownBy(this::getStorage).hasMessageStartingWith("INTERNAL");
   }
 
   @Test
   void aListOmitsOnlyHealthyVolumes() {
     reports.putAll(
         Map.of("a", SLOW, "b", VolumeHealthReport.UNKNOWN, "c", VolumeHealthReport.HEALTHY));
-    var page = page("", 2);
+    var page = listPage("", /* maxEntries= */ 2);
     assertThat(page.getEntriesList())
         .extracting(HealthMapping::toReport)
         .containsExactly(SLOW, VolumeHealthReport.UNKNOWN);
@@ -132,12 +136,13 @@ class HealthResponsesTest {
 
   @Test
   void eachVolumeIsListedOnceWhileOthersRecover() {
+    // IDs of 110 to 128 bytes. The longest do not fit into a token, which then has their hash.
     var ids = IntStream.range(55, 65).mapToObj("ä"::repeat).toList();
     ids.forEach(id -> reports.put(id, SLOW));
     var listed = new ArrayList<String>();
     String token = "";
     for (int i = 0; i < 5; i++) {
-      var page = page(token, 2);
+      var page = listPage(token, /* maxEntries= */ 2);
       assertThat(page.getNextTokenBytes().size()).isLessThanOrEqualTo(128);
       page.getEntriesList().forEach(entry -> listed.add(entry.getVolumeId()));
       reports.remove(page.getEntries(0).getVolumeId());
@@ -150,9 +155,9 @@ class HealthResponsesTest {
   @Test
   void aTokenOutlivesItsVolume() {
     reports.putAll(Map.of("a", SLOW, "b", SLOW, "c", SLOW));
-    String token = page("", 1).getNextToken();
+    String token = listPage("", /* maxEntries= */ 1).getNextToken();
     reports.remove("b");
-    assertThat(page(token, 0).getEntriesList())
+    assertThat(listPage(token, /* maxEntries= */ 0).getEntriesList())
         .extracting(VolumeHealth::getVolumeId)
         .containsExactly("c");
   }
@@ -160,23 +165,26 @@ class HealthResponsesTest {
   @Test
   void credentialsAreRedactedAndOrdinaryWordsStay() {
     reports.put("a", degraded("UnderReplicated", "a replica rejects sunshine"));
-    backend = backend("wrong sunshine");
-    assertThat(List.of(get("a"), HealthMapping.toReport(page("", 0).getEntries(0))))
+    storage = storageReport("wrong sunshine");
+    assertThat(
+            List.of(
+                getFromController("a"),
+                HealthMapping.toReport(listPage("", /* maxEntries= */ 0).getEntries(0))))
         .containsOnly(degraded("UnderReplicated", "a replica rejects ***"));
-    assertThat(storage()).isEqualTo(backend("wrong ***"));
+    assertThat(getStorage()).isEqualTo(storageReport("wrong ***"));
   }
 
   @Test
   void aRewrittenReasonRevealsNoCredential() {
     reports.put("a", degraded("wrong sunshine", ""));
-    assertThat(get("a")).isEqualTo(degraded("Redacted", ""));
+    assertThat(getFromController("a")).isEqualTo(degraded("Redacted", ""));
     assertThat(log.lines.toString()).contains("wrong ***").doesNotContainIgnoringCase("sunshine");
   }
 
   @Test
   void aValidReasonIsKeptBesideOneThatWasRedacted() {
     reports.put("a", degraded("wrong sunshine", "").plus(SLOW));
-    assertThat(get("a")).isEqualTo(degraded("Redacted", "").plus(SLOW));
+    assertThat(getFromController("a")).isEqualTo(degraded("Redacted", "").plus(SLOW));
   }
 
   private Optional<VolumeHealthReport> find(String volumeId) {
@@ -187,41 +195,35 @@ class HealthResponsesTest {
     return VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, reason, message));
   }
 
-  private static StorageHealthReport backend(@Nullable String message) {
+  private static StorageHealthReport storageReport(@Nullable String message) {
     return StorageHealthReport.of(new StorageHealthCondition(STORAGE_DEGRADED, "Login", message));
   }
 
-  private VolumeHealthReport get(String volumeId) {
+  private VolumeHealthReport getFromController(String volumeId) {
     var request =
         ControllerGetVolumeHealthRequest.newBuilder().setVolumeId(volumeId).putAllSecrets(SECRETS);
     return HealthMapping.toReport(
-        ControllerGrpc.newBlockingStub(driver.channel)
-            .controllerGetVolumeHealth(request.build())
-            .getVolumeHealth());
+        driver.controller().controllerGetVolumeHealth(request.build()).getVolumeHealth());
   }
 
-  private VolumeHealthReport node(String volumeId, String path) {
+  private VolumeHealthReport getFromNode(String volumeId, String path) {
     var request =
         NodeGetVolumeHealthRequest.newBuilder().setVolumeId(volumeId).setVolumePublishPath(path);
     return HealthMapping.toReport(
-        NodeGrpc.newBlockingStub(driver.channel)
-            .nodeGetVolumeHealth(request.build())
-            .getVolumeHealth());
+        driver.node().nodeGetVolumeHealth(request.build()).getVolumeHealth());
   }
 
-  private StorageHealthReport storage() {
+  private StorageHealthReport getStorage() {
     var request = NodeGetStorageHealthRequest.newBuilder().putAllSecrets(SECRETS);
-    return HealthMapping.toReport(
-        NodeGrpc.newBlockingStub(driver.channel).nodeGetStorageHealth(request.build()));
+    return HealthMapping.toReport(driver.node().nodeGetStorageHealth(request.build()));
   }
 
-  private ControllerListVolumeHealthResponse page(String token, int maxEntries) {
+  private ControllerListVolumeHealthResponse listPage(String token, int maxEntries) {
     var request =
         ControllerListVolumeHealthRequest.newBuilder()
             .setStartingToken(token)
             .setMaxEntries(maxEntries)
             .putAllSecrets(SECRETS);
-    return ControllerGrpc.newBlockingStub(driver.channel)
-        .controllerListVolumeHealth(request.build());
+    return driver.controller().controllerListVolumeHealth(request.build());
   }
 }

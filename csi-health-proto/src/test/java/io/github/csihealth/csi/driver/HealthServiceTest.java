@@ -1,18 +1,19 @@
 package io.github.csihealth.csi.driver;
 
+import static io.github.csihealth.csi.driver.DriverServer.emptyController;
+import static io.github.csihealth.csi.driver.DriverServer.emptyNode;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.internal.calls.CurrentCall;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
-import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
-import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.Status;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** How {@link HealthService} calls a source, and what a caller sees if the source fails. */
 class HealthServiceTest {
 
   private static final Optional<VolumeHealthReport> HEALTHY =
@@ -94,8 +96,8 @@ class HealthServiceTest {
   }
 
   /**
-   * Callers would take UNIMPLEMENTED for a driver without health, and clear conditions sooner. The
-   * others say nothing.
+   * Callers would take UNIMPLEMENTED for a driver without health, and clear conditions sooner.
+   * UNKNOWN and OK name no failure.
    */
   @ParameterizedTest
   @EnumSource(
@@ -137,14 +139,17 @@ class HealthServiceTest {
         "INTERNAL: the driver reports only unknown conditions for volume vol-1");
   }
 
-  private void assertFailure(HealthSource<Optional<VolumeHealthReport>> source, String message) {
-    try (var driver = driver(HealthService.on(threads).volumes(source))) {
-      assertThatThrownBy(() -> get(driver, "vol-1")).hasMessage(message);
-    }
+  @Test
+  void aLongDescriptionIsTruncatedTo2000Characters() {
+    assertFailure(
+        request -> {
+          throw Status.UNAVAILABLE.withDescription("x".repeat(20_000)).asException();
+        },
+        "UNAVAILABLE: " + "x".repeat(1997) + "...");
   }
 
   @Test
-  void aVolumeThatHangsFailsAlone() throws InterruptedException {
+  void aCallThatTimesOutIsInterrupted() throws InterruptedException {
     var interrupted = new CountDownLatch(1);
     var timers = new LinkedBlockingQueue<CompletableFuture<?>>();
     var manuallyTimed = new SourceThreads(threads, (timer, delay) -> timers.add(timer));
@@ -153,6 +158,7 @@ class HealthServiceTest {
             .volumes(
                 request -> {
                   if (request.volumeId().equals("vol-1")) {
+                    // Fires the timeout only now, so that the source is sure to be running.
                     CompletableFuture<?> timeout = timers.take();
                     threads.execute(() -> timeout.completeExceptionally(new TimeoutException()));
                     try {
@@ -163,7 +169,7 @@ class HealthServiceTest {
                   }
                   return HEALTHY;
                 });
-    try (var driver = driver(health)) {
+    try (var driver = serve(health)) {
       assertThatThrownBy(() -> get(driver, "vol-1")).hasMessageStartingWith("DEADLINE_EXCEEDED");
       interrupted.await();
       assertThat(get(driver, "vol-2").hasVolumeHealth()).isTrue();
@@ -180,7 +186,7 @@ class HealthServiceTest {
                   timeout.set(CurrentCall.get().orElseThrow().timeout());
                   return HEALTHY;
                 });
-    try (var driver = driver(health)) {
+    try (var driver = serve(health)) {
       get(driver, "vol-1");
     }
     assertThat(timeout).hasValue(Duration.ofSeconds(10));
@@ -188,7 +194,7 @@ class HealthServiceTest {
 
   @Test
   @Timeout(600)
-  void aSourceIsCalledAgainAfterACallThatNeverEnds() {
+  void aSourceIsCalledAgainAfterACallThatNeverEnds() throws InterruptedException {
     var calls = new AtomicInteger();
     var end = new CountDownLatch(1);
     HealthService health =
@@ -196,13 +202,15 @@ class HealthServiceTest {
             .volumes(
                 request -> {
                   if (calls.incrementAndGet() == 1) {
-                    awaitWhateverHappens(end);
+                    Uninterruptibles.awaitUninterruptibly(
+                        end); // As a call to a dead file server does.
                   }
                   return HEALTHY;
                 });
-    try (var driver = driver(health)) {
+    try (var driver = serve(health)) {
+      // Requests fail until the backoff after the hung call has ended.
       while (catchThrowable(() -> get(driver, "vol-1")) != null) {
-        assertThat(Thread.interrupted()).isFalse();
+        Thread.sleep(1);
       }
       assertThat(calls).hasValueGreaterThan(1);
     } finally {
@@ -210,20 +218,8 @@ class HealthServiceTest {
     }
   }
 
-  private static void awaitWhateverHappens(CountDownLatch latch) {
-    boolean hasEnded = false;
-    while (!hasEnded) {
-      try {
-        latch.await();
-        hasEnded = true;
-      } catch (InterruptedException e) {
-        // As a call to a dead file server does.
-      }
-    }
-  }
-
   @Test
-  void theSourceIsAskedAgainForEachCall() {
+  void theSourceIsCalledAgainForEachRequest() {
     var calls = new AtomicInteger();
     HealthService health =
         HealthService.on(threads)
@@ -232,7 +228,7 @@ class HealthServiceTest {
                   calls.incrementAndGet();
                   return HEALTHY;
                 });
-    try (var driver = driver(health)) {
+    try (var driver = serve(health)) {
       get(driver, "vol-1");
       get(driver, "vol-1");
       assertThat(calls).hasValue(2);
@@ -253,7 +249,7 @@ class HealthServiceTest {
           }
           task.run();
         };
-    try (var driver = driver(HealthService.on(busyAtFirst).volumes(request -> HEALTHY))) {
+    try (var driver = serve(HealthService.on(busyAtFirst).volumes(request -> HEALTHY))) {
       assertThatThrownBy(() -> get(driver, "vol-1"))
           .hasMessage("INTERNAL: the driver failed with " + failure.getName());
       assertThat(get(driver, "vol-1").hasVolumeHealth()).isTrue();
@@ -261,15 +257,14 @@ class HealthServiceTest {
   }
 
   @Test
-  void invalidRequestsAreRefused() {
+  void invalidRequestsAreRejected() {
     HealthService health =
         HealthService.on(threads).volumes(r -> HEALTHY).nodeVolumes(r -> HEALTHY);
-    try (var driver = driver(health)) {
+    try (var driver = serve(health)) {
       assertThatThrownBy(() -> get(driver, "")).hasMessage("INVALID_ARGUMENT: volume_id is empty");
     }
-    try (var driver =
-        new DriverServer(health.addTo(new NodeGrpc.NodeImplBase() {}.bindService()))) {
-      var node = NodeGrpc.newBlockingStub(driver.channel);
+    try (var driver = new DriverServer(health.addTo(emptyNode()))) {
+      var node = driver.node();
       var valid =
           NodeGetVolumeHealthRequest.newBuilder()
               .setVolumeId("vol-1")
@@ -296,13 +291,15 @@ class HealthServiceTest {
                 + " 1 secrets]");
   }
 
-  private static DriverServer driver(HealthService health) {
-    return new DriverServer(health.addTo(new ControllerGrpc.ControllerImplBase() {}.bindService()));
+  private static DriverServer serve(HealthService health) {
+    return new DriverServer(health.addTo(emptyController()));
   }
 
+  /** Calls ControllerGetVolumeHealth, with the secret "s3cret" under the key "user". */
   @CanIgnoreReturnValue
   private static ControllerGetVolumeHealthResponse get(DriverServer driver, String volumeId) {
-    return ControllerGrpc.newBlockingStub(driver.channel)
+    return driver
+        .controller()
         .controllerGetVolumeHealth(
             ControllerGetVolumeHealthRequest.newBuilder()
                 .setVolumeId(volumeId)
@@ -310,12 +307,9 @@ class HealthServiceTest {
                 .build());
   }
 
-  @Test
-  void aLongDescriptionIsTruncated() {
-    assertFailure(
-        request -> {
-          throw Status.UNAVAILABLE.withDescription("x".repeat(20_000)).asException();
-        },
-        "UNAVAILABLE: " + "x".repeat(1997) + "...");
+  private void assertFailure(HealthSource<Optional<VolumeHealthReport>> source, String message) {
+    try (var driver = serve(HealthService.on(threads).volumes(source))) {
+      assertThatThrownBy(() -> get(driver, "vol-1")).hasMessage(message);
+    }
   }
 }

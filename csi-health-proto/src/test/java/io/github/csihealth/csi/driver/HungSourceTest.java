@@ -21,7 +21,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Calls that ignore their interrupt, on a timer that the test fires. */
+/**
+ * How {@code SharedCalls} times out and retries calls that ignore their interrupt. The test fires
+ * the timers.
+ */
 @Timeout(600)
 class HungSourceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -29,10 +32,10 @@ class HungSourceTest {
   private record Timer(CompletableFuture<?> future, Duration delay) {}
 
   private final List<Timer> timers = new CopyOnWriteArrayList<>();
-  private final List<Thread> started = new ArrayList<>();
+  private final List<Thread> startedThreads = new ArrayList<>();
   private final List<CountDownLatch> hangs = new CopyOnWriteArrayList<>();
-  private final BlockingQueue<CountDownLatch> entered = new LinkedBlockingQueue<>();
-  private final List<String> finished = new CopyOnWriteArrayList<>();
+  private final BlockingQueue<CountDownLatch> newHangs = new LinkedBlockingQueue<>();
+  private final List<String> usedResults = new CopyOnWriteArrayList<>();
   private volatile boolean isBackendHung = true;
 
   private final SourceThreads threads =
@@ -42,7 +45,7 @@ class HungSourceTest {
 
   private void startThread(Runnable task) {
     var thread = new Thread(task);
-    started.add(thread);
+    startedThreads.add(thread);
     thread.start();
   }
 
@@ -51,18 +54,18 @@ class HungSourceTest {
     if (isBackendHung) {
       var hang = new CountDownLatch(1);
       hangs.add(hang);
-      entered.add(hang);
+      newHangs.add(hang);
       Uninterruptibles.awaitUninterruptibly(hang);
     }
     return () -> {
-      finished.add(result);
+      usedResults.add(result);
       return result;
     };
   }
 
   @AfterEach
   void endAllCalls() throws InterruptedException {
-    for (Thread thread : started) {
+    for (Thread thread : startedThreads) {
       while (thread.isAlive()) { // After a failure, a call may only just be entering its hang.
         hangs.forEach(CountDownLatch::countDown);
         thread.join(10);
@@ -74,9 +77,17 @@ class HungSourceTest {
     return calls.call(new HealthRequest(volumeId, "", "", Map.of()));
   }
 
-  /** Fires the newest timer, and returns its delay. */
+  private void timeOut() {
+    assertThat(fireNewestTimer()).isEqualTo(TIMEOUT);
+  }
+
+  /** Ends the backoff that a timeout has started, and returns its length. */
   @CanIgnoreReturnValue
-  private Duration fireTimer() {
+  private Duration endBackoff() {
+    return fireNewestTimer();
+  }
+
+  private Duration fireNewestTimer() {
     Timer timer = timers.remove(timers.size() - 1);
     timer.future().completeExceptionally(new TimeoutException());
     return timer.delay();
@@ -84,10 +95,15 @@ class HungSourceTest {
 
   private void hangAndTimeOut(String volumeId) throws InterruptedException {
     CompletableFuture<String> response = get(volumeId);
-    entered.take();
+    newHangs.take();
     assertThat(response).isNotDone();
-    assertThat(fireTimer()).isEqualTo(TIMEOUT);
+    timeOut();
     assertThatThrownBy(response::get).hasMessageContaining("DEADLINE_EXCEEDED");
+  }
+
+  private void endOldestCall() throws InterruptedException {
+    hangs.get(0).countDown();
+    startedThreads.get(0).join();
   }
 
   @Test
@@ -96,9 +112,9 @@ class HungSourceTest {
     isBackendHung = false;
 
     assertThatThrownBy(get("vol-1")::get).hasMessageContaining("DEADLINE_EXCEEDED");
-    assertThat(started).hasSize(1);
+    assertThat(startedThreads).hasSize(1);
 
-    fireTimer();
+    endBackoff();
     assertThat(get("vol-1").get()).isEqualTo("in time");
     assertThat(get("vol-1").get()).as("without a backoff").isEqualTo("in time");
   }
@@ -108,7 +124,7 @@ class HungSourceTest {
     var backoffs = new ArrayList<Long>();
     for (int i = 0; i < 16; i++) {
       hangAndTimeOut("vol-1");
-      backoffs.add(fireTimer().dividedBy(TIMEOUT));
+      backoffs.add(endBackoff().dividedBy(TIMEOUT));
     }
     isBackendHung = false;
 
@@ -118,45 +134,43 @@ class HungSourceTest {
             "RESOURCE_EXHAUSTED", "limit of 16 threads", "If they hang, restart the driver");
     assertThat(get("vol-2").get()).isEqualTo("in time");
 
-    hangs.get(0).countDown();
-    started.get(0).join();
+    endOldestCall();
     assertThat(get("vol-1").get()).as("once a thread is free").isEqualTo("in time");
   }
 
   @Test
   void aLateResultIsDropped() throws Exception {
     hangAndTimeOut("vol-1");
-    fireTimer();
+    endBackoff();
     isBackendHung = false;
     get("vol-1").get();
 
     endAllCalls();
 
-    assertThat(finished).containsExactly("in time");
+    assertThat(usedResults).containsExactly("in time");
   }
 
   @Test
   void theEndOfAnOlderCallDoesNotEndTheBackoffOfANewerOne() throws Exception {
     hangAndTimeOut("vol-1");
-    fireTimer();
+    endBackoff();
     hangAndTimeOut("vol-1");
 
-    hangs.get(0).countDown();
-    started.get(0).join();
+    endOldestCall();
 
     assertThat(get("vol-1")).isCompletedExceptionally();
-    assertThat(started).hasSize(2);
+    assertThat(startedThreads).hasSize(2);
   }
 
   @Test
   void aRetryDoesNotWaitForTheThreadsOfListsAndAQueuedCallIsNotRetried() throws Exception {
-    calls = calls.limitedTo(1);
+    calls = calls.limitedTo(1); // As the calls for the volumes of a legacy list are limited.
     hangAndTimeOut("vol-1");
-    fireTimer();
+    endBackoff();
     isBackendHung = false;
     CompletableFuture<String> queued = get("vol-2");
-    fireTimer();
-    fireTimer();
+    timeOut();
+    endBackoff();
 
     assertThat(queued).isCompletedExceptionally();
     assertThat(get("vol-2")).isCompletedExceptionally();

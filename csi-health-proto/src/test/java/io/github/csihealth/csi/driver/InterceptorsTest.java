@@ -2,7 +2,6 @@ package io.github.csihealth.csi.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeResponse;
@@ -17,21 +16,18 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated
+/** The server interceptors of a driver also run for the RPCs that {@link HealthService} adds. */
+@Isolated("It captures a logger that other tests use.")
 @Timeout(600)
 class InterceptorsTest {
   private static final Context.Key<String> REQUEST_ID =
@@ -39,7 +35,7 @@ class InterceptorsTest {
   private static final ControllerGetVolumeHealthRequest REQUEST =
       ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("vol-1").build();
 
-  private static final ServerInterceptor NUMBERING =
+  private static final ServerInterceptor SETS_REQUEST_ID =
       new ServerInterceptor() {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -50,7 +46,7 @@ class InterceptorsTest {
       };
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final List<String> seen = new CopyOnWriteArrayList<>();
+  private final List<String> seenRequestIds = new CopyOnWriteArrayList<>();
 
   /** It responds from another thread, which has no context. */
   private final ServerServiceDefinition controller =
@@ -71,7 +67,7 @@ class InterceptorsTest {
       HealthService.on(threads)
           .volumes(
               request -> {
-                seen.add(REQUEST_ID.get());
+                seenRequestIds.add(REQUEST_ID.get());
                 return Optional.of(VolumeHealthReport.HEALTHY);
               });
 
@@ -84,53 +80,23 @@ class InterceptorsTest {
   void aSourceSeesTheContextOfAHealthRpcAndOfALegacyOne() {
     try (var driver =
         new DriverServer(
-            ServerInterceptors.intercept(health.volumeConditions().addTo(controller), NUMBERING))) {
-      var stub = ControllerGrpc.newBlockingStub(driver.channel);
+            ServerInterceptors.intercept(
+                health.volumeConditions().addTo(controller), SETS_REQUEST_ID))) {
+      var stub = driver.controller();
       stub.controllerGetVolumeHealth(REQUEST);
       stub.controllerGetVolume(ControllerGetVolumeRequest.getDefaultInstance());
     }
 
-    assertThat(seen).containsExactly("request-1", "request-1");
-  }
-
-  @Test
-  void aCallerThatCancelsDoesNotEndTheSharedCall() throws Exception {
-    var contextOfSource = new CompletableFuture<Context>();
-    var mayReturn = new CountDownLatch(1);
-    var callsOfSource = new AtomicInteger();
-    var calls =
-        new SourceCalls<String>(
-            "volumes",
-            request -> {
-              callsOfSource.incrementAndGet();
-              contextOfSource.complete(Context.current());
-              mayReturn.await();
-              return () -> "healthy";
-            },
-            new SourceThreads(threads),
-            Duration.ofDays(1));
-    HealthRequest request = HealthRequest.of(REQUEST);
-    Context.CancellableContext first = Context.current().withCancellation();
-    CompletableFuture<String> abandoned = first.call(() -> calls.call(request));
-    Context shared = contextOfSource.get();
-    CompletableFuture<String> second = calls.call(request);
-
-    first.cancel(null);
-    abandoned.cancel(true);
-    assertThat(shared.isCancelled()).isFalse();
-    mayReturn.countDown();
-
-    assertThat(second.get()).isEqualTo("healthy");
-    assertThat(callsOfSource).hasValue(1);
+    assertThat(seenRequestIds).containsExactly("request-1", "request-1");
   }
 
   @Test
   void onlyAnInterceptorThatWouldBeSkippedIsLogged() {
     try (var log = new DriverLog()) {
-      var unused = ServerInterceptors.intercept(health.addTo(controller), NUMBERING);
+      var unused = ServerInterceptors.intercept(health.addTo(controller), SETS_REQUEST_ID);
       assertThat(log.lines).noneMatch(line -> line.contains("interceptors"));
 
-      unused = health.addTo(ServerInterceptors.intercept(controller, NUMBERING));
+      unused = health.addTo(ServerInterceptors.intercept(controller, SETS_REQUEST_ID));
       assertThat(log.lines)
           .anyMatch(line -> line.contains("interceptors of csi.v1.Controller do not run"));
     }

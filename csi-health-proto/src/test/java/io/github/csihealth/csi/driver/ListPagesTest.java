@@ -1,12 +1,12 @@
 package io.github.csihealth.csi.driver;
 
+import static io.github.csihealth.csi.driver.DriverServer.emptyController;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.csi.HealthMapping;
-import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealth;
@@ -18,45 +18,43 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ListPagesTest {
 
+  private static final int NO_LIMIT = 0;
+  private static final int MAX_GRPC_MESSAGE_BYTES = 4 << 20;
   private static final VolumeHealthReport SLOW =
       VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "DiskSlow", ""));
 
   private final Map<String, VolumeHealthReport> volumes = new ConcurrentSkipListMap<>();
 
+  @AutoClose
   private final DriverServer driver =
       new DriverServer(
           HealthService.on(Runnable::run)
               .volumes(request -> Optional.ofNullable(volumes.get(request.volumeId())))
               .list(request -> volumes)
-              .addTo(new ControllerGrpc.ControllerImplBase() {}.bindService()));
-
-  @AfterEach
-  void stop() {
-    driver.close();
-  }
+              .addTo(emptyController()));
 
   @Test
   void healthyVolumesAreLeftOut() {
     volumes.put("vol-1", VolumeHealthReport.HEALTHY);
     volumes.put("vol-2", SLOW);
 
-    assertThat(ids(page("", 0))).containsExactly("vol-2");
+    assertThat(ids(listPage("", NO_LIMIT))).containsExactly("vol-2");
   }
 
-  /** A reader keeps what it knows of such a volume. */
+  /** The volume is listed as unknown, so that a caller keeps its last known health. */
   @Test
   void aVolumeOfUnknownHealthDoesNotSilenceTheOthers() {
     volumes.put("vol-1", VolumeHealthReport.UNKNOWN);
     volumes.put("vol-2", SLOW);
 
-    assertThat(page("", 0).getEntriesList())
+    assertThat(listPage("", NO_LIMIT).getEntriesList())
         .extracting(HealthMapping::toReport)
         .containsExactly(VolumeHealthReport.UNKNOWN, SLOW);
   }
@@ -69,7 +67,7 @@ class ListPagesTest {
     var listed = new ArrayList<String>();
     String token = "";
     do {
-      ControllerListVolumeHealthResponse page = page(token, 3);
+      ControllerListVolumeHealthResponse page = listPage(token, /* maxEntries= */ 3);
       listed.addAll(ids(page));
       volumes.remove(listed.get(listed.size() - 1));
       volumes.put("new-" + listed.size(), SLOW);
@@ -92,8 +90,8 @@ class ListPagesTest {
     int listed = 0;
     String token = "";
     do {
-      ControllerListVolumeHealthResponse page = page(token, 0);
-      assertThat(page.getSerializedSize()).isLessThan(4 << 20);
+      ControllerListVolumeHealthResponse page = listPage(token, NO_LIMIT);
+      assertThat(page.getSerializedSize()).isLessThan(MAX_GRPC_MESSAGE_BYTES);
       listed += page.getEntriesCount();
       token = page.getNextToken();
     } while (!token.isEmpty());
@@ -101,37 +99,42 @@ class ListPagesTest {
     assertThat(listed).isEqualTo(3000);
   }
 
+  /** A valid token is the key of its list, a slash and a position. KEY stands for that key. */
   @ParameterizedTest
   @ValueSource(strings = {"x", "/", "/1", "KEY", "KEY/", "KEY/-1", "KEY/2", "KEY/1x"})
   void anInvalidTokenIsAborted(String token) {
     volumes.putAll(Map.of("vol-1", SLOW, "vol-2", SLOW));
-    String valid = page("", 1).getNextToken();
+    String valid = listPage("", /* maxEntries= */ 1).getNextToken();
     String key = valid.substring(0, valid.indexOf('/'));
 
-    assertThatThrownBy(() -> page(token.replace("KEY", key), 1))
+    assertThatThrownBy(() -> listPage(token.replace("KEY", key), /* maxEntries= */ 1))
         .hasMessageStartingWith("ABORTED: starting_token is not valid");
-    assertThat(ids(page(valid, 1))).hasSize(1);
+    assertThat(ids(listPage(valid, /* maxEntries= */ 1))).hasSize(1);
   }
 
+  /** The service keeps only its last four lists. */
   @Test
   void theTokenOfAnOldListExpires() {
     volumes.putAll(Map.of("vol-1", SLOW, "vol-2", SLOW));
-    String token = page("", 1).getNextToken();
+    String token = listPage("", /* maxEntries= */ 1).getNextToken();
     for (int i = 0; i < 4; i++) {
-      page("", 1);
+      listPage("", /* maxEntries= */ 1);
     }
 
-    assertThatThrownBy(() -> page(token, 1)).hasMessageStartingWith("ABORTED");
+    assertThatThrownBy(() -> listPage(token, /* maxEntries= */ 1))
+        .hasMessageStartingWith("ABORTED");
   }
 
   @Test
-  void aNegativePageSizeIsRefused() {
-    assertThatThrownBy(() -> page("", -1)).hasMessage("INVALID_ARGUMENT: max_entries is negative");
+  void aNegativePageSizeIsRejected() {
+    assertThatThrownBy(() -> listPage("", /* maxEntries= */ -1))
+        .hasMessage("INVALID_ARGUMENT: max_entries is negative");
   }
 
   @CanIgnoreReturnValue
-  private ControllerListVolumeHealthResponse page(String token, int maxEntries) {
-    return ControllerGrpc.newBlockingStub(driver.channel)
+  private ControllerListVolumeHealthResponse listPage(String token, int maxEntries) {
+    return driver
+        .controller()
         .controllerListVolumeHealth(
             ControllerListVolumeHealthRequest.newBuilder()
                 .setStartingToken(token)

@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.driver;
 
+import static io.github.csihealth.csi.driver.DriverServer.emptyNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
@@ -9,20 +10,16 @@ import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.internal.mapping.PartialReports;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeRequest;
-import io.github.csihealth.csi.v1.ControllerGetVolumeResponse;
-import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
-import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -65,8 +62,7 @@ class NoFaultVanishesFromADriverTest {
             .volumeConditions();
     driver =
         new DriverServer(
-            service.addTo(new OneVolume().bindService()),
-            service.addTo(new NodeGrpc.NodeImplBase() {}.bindService()));
+            service.addTo(new FakeLegacyController().bindService()), service.addTo(emptyNode()));
   }
 
   @AfterTry
@@ -77,16 +73,16 @@ class NoFaultVanishesFromADriverTest {
 
   @Provide
   Arbitrary<List<VolumeHealthCondition>> volume() {
-    return Faults.ofVolume(30);
+    return Faults.ofVolume(/* maxSize= */ 30);
   }
 
   @Provide
   Arbitrary<List<StorageHealthCondition>> storage() {
-    return Faults.ofStorage(16);
+    return Faults.ofStorage(/* maxSize= */ 16);
   }
 
   @Property(seed = SEED)
-  void theSourcesForVolumes(
+  void aVolumeLosesOnlyItsMildestFaultsAndLogsThat(
       @ForAll("volume") List<VolumeHealthCondition> faults, @ForAll VolumeRpc rpc) {
     volumeReport = VolumeHealthReport.of(faults);
 
@@ -95,15 +91,16 @@ class NoFaultVanishesFromADriverTest {
     Faults.assertNoMilderStays(faults, sent);
     List<VolumeHealthCondition> lost = Faults.lost(faults, sent);
     Faults.requireSomeLosses(lost);
-    assertThat(logged("only the worst 16 of " + faults.size()).isEmpty()).isEqualTo(lost.isEmpty());
+    boolean logsALoss = !logged("only the worst 16 of " + faults.size()).isEmpty();
+    assertThat(logsALoss).isEqualTo(!lost.isEmpty());
   }
 
   @Property(seed = SEED)
-  void theSourcesForVolumesWhileACheckFails(
+  void aVolumeLosesOnlyItsMildestFaultsWhileACheckFails(
       @ForAll("volume") List<VolumeHealthCondition> faults, @ForAll VolumeRpc rpc) {
     int half = faults.size() / 2;
     volumeReport = VolumeHealthReport.of(faults.subList(0, half));
-    var unused = call(rpc);
+    var unused = call(rpc); // The service repeats these faults while a check fails.
     volumeReport = PartialReports.ofVolume(faults.subList(half, faults.size()));
 
     List<VolumeHealthCondition> sent = conditions(call(rpc));
@@ -113,7 +110,7 @@ class NoFaultVanishesFromADriverTest {
   }
 
   @Property(seed = SEED)
-  void theSourceForStorage(
+  void theStorageLosesOnlyItsMildestAndNarrowestFaultsAndLogsThem(
       @ForAll("storage") List<StorageHealthCondition> faults, @ForAll boolean repeatsSome) {
     storageReport = StorageHealthReport.of(faults);
     if (repeatsSome) {
@@ -136,7 +133,7 @@ class NoFaultVanishesFromADriverTest {
   }
 
   @Property(seed = SEED)
-  void aRequestForAVolumeWithSecrets(
+  void volumeFaultsThatRedactionMergesAreLogged(
       @ForAll("volume") List<VolumeHealthCondition> faults, @ForAll boolean lists) {
     VolumeRpc rpc = lists ? VolumeRpc.LIST : VolumeRpc.GET; // NodeGetVolumeHealth has no secrets.
     volumeReport = VolumeHealthReport.of(faults);
@@ -146,7 +143,8 @@ class NoFaultVanishesFromADriverTest {
   }
 
   @Property(seed = SEED)
-  void aRequestForStorageWithSecrets(@ForAll("storage") List<StorageHealthCondition> faults) {
+  void storageFaultsThatRedactionMergesAreLogged(
+      @ForAll("storage") List<StorageHealthCondition> faults) {
     // Without modes, all of the conditions fit into the response.
     storageReport =
         StorageHealthReport.of(
@@ -177,7 +175,7 @@ class NoFaultVanishesFromADriverTest {
     assertThat(sent.toString() + log.lines).doesNotContain(secrets.values());
   }
 
-  /** The log of that class is static and rate-limited, so only its responses can be checked. */
+  /** The other properties thus hold for the responses of {@link HealthResponses} too. */
   @Property(seed = SEED)
   void healthResponsesSendsWhatTheServiceSends(
       @ForAll("volume") List<VolumeHealthCondition> faults,
@@ -198,12 +196,13 @@ class NoFaultVanishesFromADriverTest {
   }
 
   @Property(seed = SEED)
-  void theLegacyVolumeCondition(@ForAll("volume") List<VolumeHealthCondition> faults)
-      throws IOException {
+  void aLegacyConditionStartsWithTheWorstFaultAndLogsItsTruncation(
+      @ForAll("volume") List<VolumeHealthCondition> faults) throws IOException {
     volumeReport = VolumeHealthReport.of(faults);
 
     var response =
-        ControllerGrpc.newBlockingStub(driver.channel)
+        driver
+            .controller()
             .controllerGetVolume(ControllerGetVolumeRequest.newBuilder().setVolumeId(ID).build());
 
     Csi.VolumeCondition sent =
@@ -233,8 +232,8 @@ class NoFaultVanishesFromADriverTest {
   }
 
   private VolumeHealth call(VolumeRpc rpc) {
-    var controller = ControllerGrpc.newBlockingStub(driver.channel);
-    var node = NodeGrpc.newBlockingStub(driver.channel);
+    var controller = driver.controller();
+    var node = driver.node();
     return switch (rpc) {
       case GET -> controller.controllerGetVolumeHealth(getRequest()).getVolumeHealth();
       case LIST ->
@@ -246,7 +245,7 @@ class NoFaultVanishesFromADriverTest {
   }
 
   private NodeGetStorageHealthResponse callStorage() {
-    return NodeGrpc.newBlockingStub(driver.channel).nodeGetStorageHealth(storageRequest());
+    return driver.node().nodeGetStorageHealth(storageRequest());
   }
 
   private ControllerGetVolumeHealthRequest getRequest() {
@@ -266,15 +265,5 @@ class NoFaultVanishesFromADriverTest {
 
   private NodeGetStorageHealthRequest storageRequest() {
     return NodeGetStorageHealthRequest.newBuilder().putAllSecrets(secrets).build();
-  }
-
-  private static final class OneVolume extends ControllerGrpc.ControllerImplBase {
-    @Override
-    public void controllerGetVolume(
-        ControllerGetVolumeRequest request, StreamObserver<ControllerGetVolumeResponse> observer) {
-      var response = ControllerGetVolumeResponse.newBuilder();
-      response.getVolumeBuilder().setVolumeId(ID);
-      HealthResponses.send(observer, response::build);
-    }
   }
 }

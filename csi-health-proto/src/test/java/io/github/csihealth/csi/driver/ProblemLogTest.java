@@ -1,13 +1,15 @@
 package io.github.csihealth.csi.driver;
 
+import static io.github.csihealth.csi.driver.DriverServer.emptyController;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Ticker;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.csihealth.csi.FakeTicker;
+import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
-import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
+import io.github.csihealth.csi.v1.ControllerListVolumeHealthResponse;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatusType;
@@ -24,38 +26,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.NullAndEmptySource;
 
-/** The author of a driver learns what is wrong with a source, and is not told again and again. */
-@Isolated("other tests log too")
+/**
+ * Each problem of a source is logged for the driver's author, once while it lasts. Each log allows
+ * a burst of five lines, and then one line in ten minutes.
+ */
+@Isolated("It captures a logger that other tests use.")
 class ProblemLogTest {
 
-  private final DriverLog log = new DriverLog();
-  private long nanos;
-  private final Ticker ticker =
-      new Ticker() {
-        @Override
-        public long read() {
-          return nanos;
-        }
-      };
+  @AutoClose private final DriverLog log = new DriverLog();
+  private final FakeTicker ticker = new FakeTicker();
   private HealthSource<Optional<VolumeHealthReport>> source =
       request -> Optional.of(VolumeHealthReport.HEALTHY);
+
+  @AutoClose
   private final DriverServer driver =
       new DriverServer(
           HealthService.on(Runnable::run)
               .volumes(request -> source.get(request))
-              .addTo(new ControllerGrpc.ControllerImplBase() {}.bindService()));
-
-  @AfterEach
-  void stop() {
-    driver.close();
-    log.close();
-  }
+              .addTo(emptyController()));
 
   @Test
   void aFailedCheckBesideAFaultIsNoRepair() {
@@ -66,7 +60,7 @@ class ProblemLogTest {
         request ->
             Optional.of(VolumeHealthReport.combine(List.of(slow, VolumeHealthReport.UNKNOWN)));
 
-    get("vol-1");
+    callAndCatchError("vol-1");
 
     assertThat(log.lines).isEmpty();
   }
@@ -76,13 +70,15 @@ class ProblemLogTest {
   void aReportWithoutAnIdIsLeftOutOfAListAndLoggedOnceWhileItLasts(String noId) {
     var slow = VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "Slow", ""));
     var reports = new HashMap<>(Map.of("vol-1", slow));
+    reports.put(noId, slow);
     var request = ControllerListVolumeHealthRequest.newBuilder().setMaxEntries(1).build();
     var service = HealthService.on(Runnable::run).volumes(source).list(unused -> reports);
-    try (var lister =
-        new DriverServer(service.addTo(new ControllerGrpc.ControllerImplBase() {}.bindService()))) {
-      var controller = ControllerGrpc.newBlockingStub(lister.channel);
-      var expected = HealthResponses.list(request, reports);
-      reports.put(noId, slow);
+    try (var lister = new DriverServer(service.addTo(emptyController()))) {
+      var controller = lister.controller();
+      var expected =
+          ControllerListVolumeHealthResponse.newBuilder()
+              .addEntries(HealthMapping.toMessage("vol-1", slow))
+              .build();
       for (int i = 0; i < 2; i++) {
         assertThat(controller.controllerListVolumeHealth(request)).isEqualTo(expected);
         assertThat(HealthResponses.list(request, reports)).isEqualTo(expected);
@@ -102,9 +98,9 @@ class ProblemLogTest {
           throw new IOException("no device " + request.volumeId());
         };
     source = broken;
-    get("vol-1");
-    get("vol-1");
-    get("vol-2");
+    callAndCatchError("vol-1");
+    callAndCatchError("vol-1");
+    callAndCatchError("vol-2");
     assertThat(log.lines)
         .singleElement()
         .asString()
@@ -112,16 +108,16 @@ class ProblemLogTest {
         .contains("at " + ProblemLogTest.class.getName());
 
     source = healthy;
-    get("vol-1");
+    callAndCatchError("vol-1");
     source = broken;
-    get("vol-1"); // Still the problem of vol-2.
+    callAndCatchError("vol-1"); // Still the problem of vol-2.
     assertThat(log.lines).hasSize(1);
 
     source = healthy;
-    get("vol-1");
-    get("vol-2");
+    callAndCatchError("vol-1");
+    callAndCatchError("vol-2");
     source = broken;
-    get("vol-1");
+    callAndCatchError("vol-1");
     assertThat(log.lines).hasSize(2);
   }
 
@@ -131,12 +127,12 @@ class ProblemLogTest {
         request -> {
           throw Status.UNAVAILABLE.withDescription("the array restarts").asException();
         };
-    get("vol-1");
+    callAndCatchError("vol-1");
     source =
         request -> {
           throw new AssertionError("odd");
         };
-    get("vol-1");
+    callAndCatchError("vol-1");
 
     assertThat(log.lines).hasSize(2);
     assertThat(log.lines.get(0))
@@ -150,8 +146,8 @@ class ProblemLogTest {
         request ->
             Optional.of(
                 VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "path-lost", "")));
-    get("vol-1");
-    get("vol-1");
+    callAndCatchError("vol-1");
+    callAndCatchError("vol-1");
 
     assertThat(log.lines)
         .singleElement()
@@ -166,9 +162,9 @@ class ProblemLogTest {
             new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "Timeout", "no reply"));
     var invalid = VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "path-lost", ""));
     source = request -> Optional.of(timeout);
-    get("vol-1");
+    callAndCatchError("vol-1");
     source = request -> Optional.of(VolumeHealthReport.combine(List.of(invalid, timeout)));
-    get("vol-1");
+    callAndCatchError("vol-1");
 
     String unknown =
         "volumes() for volume vol-1: health could not be determined: Unknown/Timeout: no reply";
@@ -197,15 +193,15 @@ class ProblemLogTest {
   @Test
   void aMissingVolumeIsNoProblem() {
     source = request -> Optional.empty();
-    assertThat(get("vol-1")).isEqualTo("there is no such volume");
+    assertThat(callAndCatchError("vol-1")).isEqualTo("there is no such volume");
     assertThat(log.lines).isEmpty();
   }
 
   @Test
   void aWhollyUnknownReportIsLoggedOnceAsAFailedCall() {
     source = request -> Optional.of(VolumeHealthReport.UNKNOWN);
-    get("vol-1");
-    get("vol-1");
+    callAndCatchError("vol-1");
+    callAndCatchError("vol-1");
     assertThat(log.lines)
         .containsExactly(
             "volumes() for volume vol-1: INTERNAL: the driver reports only unknown conditions for volume vol-1");
@@ -218,7 +214,8 @@ class ProblemLogTest {
           throw new ExecutionException(new IOException("429, request " + UUID.randomUUID()));
         };
     for (int i = 0; i < 100; i++) {
-      assertThat(get("vol-" + i)).isEqualTo("the driver failed with java.io.IOException");
+      assertThat(callAndCatchError("vol-" + i))
+          .isEqualTo("the driver failed with java.io.IOException");
     }
     assertThat(log.lines).singleElement().asString().contains("429, request");
   }
@@ -227,27 +224,27 @@ class ProblemLogTest {
   void theRateOfLinesIsLimitedAndAProblemThatLastsIsLoggedLater() {
     var problems = new ProblemLog("volumes", ticker);
     for (int i = 0; i < 100; i++) {
-      problems.report("vol-" + i, "problem " + i, "");
+      problems.report("vol-" + i, "problem " + i, "some text");
     }
     assertThat(log.lines).hasSize(5);
 
-    nanos += Duration.ofSeconds(599).toNanos();
-    problems.report("vol-99", "problem 99", "");
+    ticker.advance(Duration.ofSeconds(599));
+    problems.report("vol-99", "problem 99", "some text");
     assertThat(log.lines).hasSize(5);
 
-    nanos += Duration.ofSeconds(1).toNanos();
-    problems.report("vol-99", "problem 99", "");
-    problems.report("vol-98", "problem 98", "");
+    ticker.advance(Duration.ofSeconds(1));
+    problems.report("vol-99", "problem 99", "some text");
+    problems.report("vol-98", "problem 98", "some text");
     assertThat(log.lines).hasSize(6).last().asString().contains("vol-99");
   }
 
   @Test
   void aQuietDayAllowsNoLongerBurst() {
     var problems = new ProblemLog("volumes", ticker);
-    nanos += Duration.ofDays(1).toNanos();
+    ticker.advance(Duration.ofDays(1));
 
     for (int i = 0; i < 100; i++) {
-      problems.report("vol-" + i, "problem " + i, "");
+      problems.report("vol-" + i, "problem " + i, "some text");
     }
 
     assertThat(log.lines).hasSize(5);
@@ -255,11 +252,12 @@ class ProblemLogTest {
 
   @Test
   void aRepairThatReturnsIsLoggedAgain() {
+    // A hyphen makes a reason invalid, so the service repairs it.
     for (String reason : List.of("path-lost", "Slow", "path-lost")) {
       source =
           request ->
               Optional.of(VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, reason, "")));
-      get("vol-1");
+      callAndCatchError("vol-1");
     }
 
     assertThat(log.lines).hasSize(2);
@@ -297,23 +295,26 @@ class ProblemLogTest {
   }
 
   @Test
-  void theMemoryForProblemsIsBounded() {
+  void aProblemIsForgottenAfterThoseOf1000OtherVolumes() {
     var problems = new ProblemLog("volumes", ticker);
-    problems.report("vol-0", "first", "");
+    problems.report("vol-0", "first", "some text");
     for (int i = 1; i <= 1000; i++) {
-      problems.report("vol-" + i, "second", "");
+      problems.report("vol-" + i, "second", "some text");
     }
     assertThat(log.lines).hasSize(2);
-    problems.report("vol-0", "first", "");
+    problems.report("vol-0", "first", "some text");
     assertThat(log.lines).hasSize(3);
   }
 
-  /** Returns the description of the error, if the call fails. */
+  /**
+   * Calls ControllerGetVolumeHealth. Returns the description of its error, or "" if it succeeds.
+   */
   @CanIgnoreReturnValue
-  private String get(String volumeId) {
+  private String callAndCatchError(String volumeId) {
     try {
       var unused =
-          ControllerGrpc.newBlockingStub(driver.channel)
+          driver
+              .controller()
               .controllerGetVolumeHealth(
                   ControllerGetVolumeHealthRequest.newBuilder().setVolumeId(volumeId).build());
       return "";

@@ -1,58 +1,56 @@
 package io.github.csihealth.csi.driver;
 
+import static io.github.csihealth.csi.driver.DriverServer.emptyNode;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
-import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeMode;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The log names the storage conditions for which a response has no room. */
-@Isolated("other tests log too")
+/**
+ * The log names the storage conditions for which a response has no room. A response has 16 entries.
+ * A condition of all block volumes takes four, one for each access mode, so four such conditions
+ * fit.
+ */
+@Isolated("It captures a logger that other tests use.")
 class StorageResponsesTest {
   private volatile StorageHealthReport report;
   private int calls;
 
-  private final DriverLog log = new DriverLog();
+  @AutoClose private final DriverLog log = new DriverLog();
+
+  @AutoClose
   private final DriverServer driver =
       new DriverServer(
-          HealthService.on(Runnable::run)
-              .storage(request -> report)
-              .addTo(new NodeGrpc.NodeImplBase() {}.bindService()));
-
-  @AfterEach
-  void stop() {
-    driver.close();
-    log.close();
-  }
+          HealthService.on(Runnable::run).storage(request -> report).addTo(emptyNode()));
 
   @Test
   void aConditionThatDoesNotFitIsLoggedOnceWhileItLasts() {
-    call(ofBlockVolumes("A", "B", "C", "D", "E"));
-    call(ofBlockVolumes("A", "B", "C", "D", "E"));
+    callWith(ofBlockVolumes("A", "B", "C", "D", "E"));
+    callWith(ofBlockVolumes("A", "B", "C", "D", "E"));
     assertThat(log.lines)
         .singleElement()
         .asString()
         .endsWith("[StorageDegraded/E volumeMode=Block]");
 
-    call(ofBlockVolumes("A", "B", "C", "D"));
+    callWith(ofBlockVolumes("A", "B", "C", "D"));
     assertThat(log.lines).hasSize(1);
-    call(ofBlockVolumes("A", "B", "C", "D", "E"));
+    callWith(ofBlockVolumes("A", "B", "C", "D", "E"));
     assertThat(log.lines).hasSize(2);
   }
 
   @Test
   void anotherConditionThatDoesNotFitIsLoggedToo() {
-    call(ofBlockVolumes("A", "B", "C", "D", "E"));
-    call(ofBlockVolumes("A", "B", "C", "D", "F"));
+    callWith(ofBlockVolumes("A", "B", "C", "D", "E"));
+    callWith(ofBlockVolumes("A", "B", "C", "D", "F"));
 
     assertThat(log.lines).hasSize(2).last().asString().endsWith("/F volumeMode=Block]");
   }
@@ -82,10 +80,12 @@ class StorageResponsesTest {
         .endsWith("[StorageDegraded/E volumeMode=Block]");
   }
 
+  /** The marker of the failed check takes one of the 16 entries. */
   @Test
   void aRepeatedConditionThatDoesNotFitIsLogged() {
-    call(ofBlockVolumes("A", "B", "C", "D"));
-    call(StorageHealthReport.combine(List.of(ofBlockVolumes("A"), StorageHealthReport.UNKNOWN)));
+    callWith(ofBlockVolumes("A", "B", "C", "D"));
+    callWith(
+        StorageHealthReport.combine(List.of(ofBlockVolumes("A"), StorageHealthReport.UNKNOWN)));
     assertThat(log.lines)
         .singleElement()
         .asString()
@@ -97,18 +97,17 @@ class StorageResponsesTest {
     var ofOneAccessMode =
         new StorageHealthCondition(
             STORAGE_DEGRADED, "A", "other", AccessMode.READ_WRITE_ONCE, null, null);
-    call(
+    callWith(
         StorageHealthReport.combine(
             List.of(ofBlockVolumes("A"), StorageHealthReport.of(ofOneAccessMode))));
     assertThat(log.lines).isEmpty();
   }
 
-  private void call(StorageHealthReport next) {
+  private void callWith(StorageHealthReport next) {
     report = next;
     calls++;
     var unused =
-        NodeGrpc.newBlockingStub(driver.channel)
-            .nodeGetStorageHealth(NodeGetStorageHealthRequest.getDefaultInstance());
+        driver.node().nodeGetStorageHealth(NodeGetStorageHealthRequest.getDefaultInstance());
   }
 
   /** Returns a report whose messages differ from those of the last call. */

@@ -1,34 +1,30 @@
 package io.github.csihealth.csi.driver;
 
+import static io.github.csihealth.csi.driver.DriverServer.emptyNode;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGetVolumeRequest;
-import io.github.csihealth.csi.v1.ControllerGetVolumeResponse;
-import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ListVolumesRequest;
-import io.github.csihealth.csi.v1.ListVolumesResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
-import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.grpc.stub.StreamObserver;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each RPC that truncates a text to CSI's limit logs that, once and without secrets. */
-@Isolated("other tests log too")
+@Isolated("It captures a logger that other tests use.")
 class TruncationLogTest {
   private static final String CHANGED = ": the report was changed to make it valid: ";
   private static final String TRUNCATED = " truncated to CSI's limit of 128 bytes";
@@ -36,7 +32,7 @@ class TruncationLogTest {
   private volatile String reason = "Slow";
   private volatile String message = "";
 
-  private final DriverLog log = new DriverLog();
+  @AutoClose private final DriverLog log = new DriverLog();
   private final HealthService service =
       HealthService.on(Runnable::run)
           .volumes(request -> Optional.of(report()))
@@ -47,22 +43,17 @@ class TruncationLogTest {
                   StorageHealthReport.of(
                       new StorageHealthCondition(STORAGE_DEGRADED, reason, message)))
           .volumeConditions();
+
+  @AutoClose
   private final DriverServer driver =
       new DriverServer(
-          service.addTo(new OneVolume().bindService()),
-          service.addTo(new NodeGrpc.NodeImplBase() {}.bindService()));
-
-  @AfterEach
-  void stop() {
-    driver.close();
-    log.close();
-  }
+          service.addTo(new FakeLegacyController().bindService()), service.addTo(emptyNode()));
 
   @ParameterizedTest
   @ValueSource(strings = {"volumes", "list", "nodeVolumes", "storage"})
   void aLongMessageOrReasonIsLoggedOnceWhileItLasts(String source) {
     reason = "R".repeat(128);
-    message = "\u00e9".repeat(64);
+    message = "\u00e9".repeat(64); // 128 bytes, like the reason.
     call(source, Map.of());
     assertThat(log.lines).isEmpty();
 
@@ -143,9 +134,12 @@ class TruncationLogTest {
     return VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, reason, message));
   }
 
+  /**
+   * Calls a legacy RPC, or else the RPC of the source that has this name in {@link HealthService}.
+   */
   private void call(String name, Map<String, String> secrets) {
-    var controller = ControllerGrpc.newBlockingStub(driver.channel);
-    var node = NodeGrpc.newBlockingStub(driver.channel);
+    var controller = driver.controller();
+    var node = driver.node();
     Object unused =
         switch (name) {
           case "volumes" ->
@@ -168,23 +162,5 @@ class TruncationLogTest {
           case "ListVolumes" -> controller.listVolumes(ListVolumesRequest.getDefaultInstance());
           default -> throw new IllegalArgumentException(name);
         };
-  }
-
-  private static final class OneVolume extends ControllerGrpc.ControllerImplBase {
-    @Override
-    public void controllerGetVolume(
-        ControllerGetVolumeRequest request, StreamObserver<ControllerGetVolumeResponse> observer) {
-      var response = ControllerGetVolumeResponse.newBuilder();
-      response.getVolumeBuilder().setVolumeId("vol-1");
-      HealthResponses.send(observer, response::build);
-    }
-
-    @Override
-    public void listVolumes(
-        ListVolumesRequest request, StreamObserver<ListVolumesResponse> observer) {
-      var response = ListVolumesResponse.newBuilder();
-      response.addEntriesBuilder().getVolumeBuilder().setVolumeId("vol-1");
-      HealthResponses.send(observer, response::build);
-    }
   }
 }

@@ -6,13 +6,10 @@ import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import com.google.common.base.Ticker;
-import com.google.common.collect.ImmutableMap;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import csi.v1.ControllerGrpc;
 import csi.v1.Csi;
 import csi.v1.Csi.ControllerServiceCapability.RPC.Type;
-import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.ServerServiceDefinition;
@@ -27,7 +24,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +32,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A driver tells health to callers from before CSI v1.13, here with the classes of CSI v1.5. */
+/** A driver reports health to callers from before CSI v1.13, here with the classes of CSI v1.5. */
 @Isolated("It captures a logger that other tests use.")
 class VolumeConditionsTest {
 
@@ -52,9 +48,13 @@ class VolumeConditionsTest {
   private static final Csi.VolumeCondition NORMAL =
       Csi.VolumeCondition.newBuilder().setMessage("healthy").build();
 
-  private final List<String> asked = new ArrayList<>();
+  /** The capability that the service adds. The classes of CSI v1.5 have no name for it. */
+  private static final int GET_VOLUME_HEALTH = 16;
+
+  private final List<String> checkedVolumes = new ArrayList<>();
   private final ExecutorService threads = Executors.newSingleThreadExecutor();
   private List<Type> offered = List.of(Type.LIST_VOLUMES, Type.GET_VOLUME);
+  private volatile List<String> volumesOfPage;
 
   @AfterEach
   void stop() {
@@ -66,25 +66,29 @@ class VolumeConditionsTest {
   }
 
   private Optional<VolumeHealthReport> healthOf(HealthRequest request) {
-    asked.add(request.volumeId());
+    checkedVolumes.add(request.volumeId());
     return switch (request.volumeId()) {
-      case "sick" -> Optional.of(SLOW);
-      case "well" -> Optional.of(VolumeHealthReport.HEALTHY);
-      case "odd" -> Optional.of(VolumeHealthReport.of(new VolumeHealthCondition(UNKNOWN, "O", "")));
+      case "slow" -> Optional.of(SLOW);
+      case "healthy" -> Optional.of(VolumeHealthReport.HEALTHY);
+      case "unknown" ->
+          Optional.of(VolumeHealthReport.of(new VolumeHealthCondition(UNKNOWN, "O", "")));
       case "gone" -> Optional.empty();
       default -> throw Status.UNAVAILABLE.asRuntimeException();
     };
   }
 
   @Test
-  void theAnswersOfTheDriverSayWhetherAVolumeIsAbnormal() {
-    try (var driver = driver(health())) {
+  void theResponsesOfTheDriverSayWhetherAVolumeIsAbnormal() {
+    try (var driver = serve(health())) {
       assertThat(capabilities(driver))
           .containsExactly(
-              Type.LIST_VOLUMES_VALUE, Type.GET_VOLUME_VALUE, 16, Type.VOLUME_CONDITION_VALUE);
-      assertThat(get(driver, "sick")).isEqualTo(ABNORMAL);
-      assertThat(get(driver, "well")).isEqualTo(NORMAL);
-      assertThat(list(driver, "sick", "well")).containsExactly(ABNORMAL, NORMAL);
+              Type.LIST_VOLUMES_VALUE,
+              Type.GET_VOLUME_VALUE,
+              GET_VOLUME_HEALTH,
+              Type.VOLUME_CONDITION_VALUE);
+      assertThat(get(driver, "slow")).isEqualTo(ABNORMAL);
+      assertThat(get(driver, "healthy")).isEqualTo(NORMAL);
+      assertThat(list(driver, "slow", "healthy")).containsExactly(ABNORMAL, NORMAL);
     }
   }
 
@@ -93,24 +97,24 @@ class VolumeConditionsTest {
     var report = new AtomicReference<>(SLOW);
     var lost = VolumeHealthReport.of(new VolumeHealthCondition(INACCESSIBLE, "PathLost", ""));
     try (var driver =
-        driver(
+        serve(
             HealthService.on(threads)
                 .volumes(request -> Optional.of(report.get()))
                 .volumeConditions())) {
-      assertThat(get(driver, "sick")).isEqualTo(ABNORMAL);
+      assertThat(get(driver, "slow")).isEqualTo(ABNORMAL);
       report.set(VolumeHealthReport.combine(List.of(lost, VolumeHealthReport.UNKNOWN)));
-      assertThat(get(driver, "sick").getMessage())
+      assertThat(get(driver, "slow").getMessage())
           .startsWith("PathLost; DiskSlow: 500 ms; HealthUnknown");
-      assertThat(list(driver, "sick")).containsExactly(get(driver, "sick"));
+      assertThat(list(driver, "slow")).containsExactly(get(driver, "slow"));
     }
   }
 
   @Test
   void aListNeedsOneCallOfTheSourceForLists() {
-    HealthService health = health().list(request -> Map.of("sick", SLOW));
-    try (var driver = driver(health)) {
-      assertThat(list(driver, "sick", "other")).containsExactly(ABNORMAL, NORMAL);
-      assertThat(asked).isEmpty();
+    HealthService health = health().list(request -> Map.of("slow", SLOW));
+    try (var driver = serve(health)) {
+      assertThat(list(driver, "slow", "other")).containsExactly(ABNORMAL, NORMAL);
+      assertThat(checkedVolumes).isEmpty();
     }
   }
 
@@ -126,49 +130,24 @@ class VolumeConditionsTest {
                   if (fails) {
                     throw Status.UNAVAILABLE.asException();
                   }
-                  return Map.of("sick", SLOW);
+                  return Map.of("slow", SLOW);
                 });
-    try (var driver = driver(health)) {
+    try (var driver = serve(health)) {
       for (int lists = 1; lists <= 2; lists++) {
-        assertThat(list(driver, "")).hasSize(1);
-        assertThat(list(driver, "well")).hasSize(1);
-        assertThat(list(driver, "sick")).containsExactly(fails ? unknown("UNAVAILABLE") : ABNORMAL);
+        assertThat(listPage(driver, "", "first")).hasSize(1);
+        assertThat(listPage(driver, "page-2", "healthy")).hasSize(1);
+        assertThat(listPage(driver, "page-3", "slow"))
+            .containsExactly(fails ? unknown("UNAVAILABLE") : ABNORMAL);
         assertThat(scans).hasValue(lists);
       }
     }
   }
 
   @Test
-  void aPageThatIsRequestedAMinuteLaterGetsANewScan() {
-    var nanos = new AtomicLong();
-    var source =
-        new SourceCalls<ImmutableMap<String, VolumeHealthReport>>(
-            "list",
-            request -> ImmutableMap::of,
-            new SourceThreads(Runnable::run),
-            Duration.ofDays(1));
-    var scan =
-        new SharedScan(
-            source,
-            new Ticker() {
-              @Override
-              public long read() {
-                return nanos.get();
-              }
-            });
-    var first = scan.startOrReuse("");
-
-    nanos.set(Duration.ofSeconds(60).toNanos());
-    assertThat(scan.startOrReuse("next")).isSameAs(first);
-    nanos.incrementAndGet();
-    assertThat(scan.startOrReuse("next")).isNotSameAs(first);
-  }
-
-  @Test
   void unknownHealthNeverLooksNormal() {
-    try (var driver = driver(health())) {
-      assertThat(get(driver, "down")).isEqualTo(unknown("UNAVAILABLE"));
-      assertThat(list(driver, "down", "odd", "gone", "sick"))
+    try (var driver = serve(health())) {
+      assertThat(get(driver, "unreachable")).isEqualTo(unknown("UNAVAILABLE"));
+      assertThat(list(driver, "unreachable", "unknown", "gone", "slow"))
           .containsExactly(
               unknown("UNAVAILABLE"), unknown("INTERNAL"), unknown("NOT_FOUND"), ABNORMAL);
     }
@@ -178,17 +157,18 @@ class VolumeConditionsTest {
                 request -> {
                   throw Status.UNAVAILABLE.asRuntimeException();
                 });
-    try (var driver = driver(failing)) {
-      assertThat(list(driver, "sick", "well"))
+    try (var driver = serve(failing)) {
+      assertThat(list(driver, "slow", "healthy"))
           .containsExactly(unknown("UNAVAILABLE"), unknown("UNAVAILABLE"));
     }
   }
 
   @Test
-  void aDriverWithNeitherCallCannotTellConditions() {
+  void aDriverWithNeitherRpcCannotReportConditions() {
     offered = List.of(Type.CREATE_DELETE_VOLUME);
-    try (var driver = driver(health())) {
-      assertThat(capabilities(driver)).containsExactly(Type.CREATE_DELETE_VOLUME_VALUE, 16);
+    try (var driver = serve(health())) {
+      assertThat(capabilities(driver))
+          .containsExactly(Type.CREATE_DELETE_VOLUME_VALUE, GET_VOLUME_HEALTH);
     }
     var empty = ServerServiceDefinition.builder(ControllerGrpc.SERVICE_NAME).build();
     assertThatIllegalArgumentException()
@@ -198,14 +178,14 @@ class VolumeConditionsTest {
   }
 
   @Test
-  void listsShareALimitedNumberOfThreadsThoughAllHang() {
-    var hung = new CopyOnWriteArrayList<Runnable>();
+  void listsShare128ThreadsThoughAllHang() {
+    var hung = new CopyOnWriteArrayList<Runnable>(); // The executor never runs its tasks.
     var health =
         HealthService.on(hung::add, Duration.ofMillis(1))
             .volumes(this::healthOf)
             .volumeConditions();
     try (var log = new DriverLog();
-        var driver = driver(health)) {
+        var driver = serve(health)) {
       for (String prefix : List.of("a-", "b-")) {
         assertThat(
                 list(
@@ -227,7 +207,7 @@ class VolumeConditionsTest {
         .build();
   }
 
-  private DriverServer driver(HealthService health) {
+  private DriverServer serve(HealthService health) {
     return new DriverServer(health.addTo(new OldController().bindService()));
   }
 
@@ -251,13 +231,16 @@ class VolumeConditionsTest {
     return status.getVolumeCondition();
   }
 
-  /** The conditions of these volumes, which the driver lists. */
-  private static List<Csi.VolumeCondition> list(DriverServer driver, String... volumeIds) {
+  private List<Csi.VolumeCondition> list(DriverServer driver, String... volumeIds) {
+    return listPage(driver, /* token= */ "", volumeIds);
+  }
+
+  /** Requests a page, on which the driver lists these volumes, and returns their conditions. */
+  private List<Csi.VolumeCondition> listPage(
+      DriverServer driver, String token, String... volumeIds) {
+    volumesOfPage = List.of(volumeIds);
     return ControllerGrpc.newBlockingStub(driver.channel)
-        .listVolumes(
-            Csi.ListVolumesRequest.newBuilder()
-                .setStartingToken(String.join(" ", volumeIds))
-                .build())
+        .listVolumes(Csi.ListVolumesRequest.newBuilder().setStartingToken(token).build())
         .getEntriesList()
         .stream()
         .map(entry -> entry.getStatus().getVolumeCondition())
@@ -270,21 +253,20 @@ class VolumeConditionsTest {
     public void controllerGetCapabilities(
         Csi.ControllerGetCapabilitiesRequest request,
         StreamObserver<Csi.ControllerGetCapabilitiesResponse> observer) {
-      var answer = Csi.ControllerGetCapabilitiesResponse.newBuilder();
-      offered.forEach(type -> answer.addCapabilitiesBuilder().getRpcBuilder().setType(type));
-      observer.onNext(answer.build());
+      var response = Csi.ControllerGetCapabilitiesResponse.newBuilder();
+      offered.forEach(type -> response.addCapabilitiesBuilder().getRpcBuilder().setType(type));
+      observer.onNext(response.build());
       observer.onCompleted();
     }
 
-    /** The token names the volumes. */
     @Override
     public void listVolumes(
         Csi.ListVolumesRequest request, StreamObserver<Csi.ListVolumesResponse> observer) {
-      var answer = Csi.ListVolumesResponse.newBuilder();
-      for (String volumeId : request.getStartingToken().split(" ")) {
-        answer.addEntriesBuilder().getVolumeBuilder().setVolumeId(volumeId);
+      var response = Csi.ListVolumesResponse.newBuilder();
+      for (String volumeId : volumesOfPage) {
+        response.addEntriesBuilder().getVolumeBuilder().setVolumeId(volumeId);
       }
-      observer.onNext(answer.build());
+      observer.onNext(response.build());
       observer.onCompleted();
     }
 
@@ -292,10 +274,10 @@ class VolumeConditionsTest {
     public void controllerGetVolume(
         Csi.ControllerGetVolumeRequest request,
         StreamObserver<Csi.ControllerGetVolumeResponse> observer) {
-      var answer = Csi.ControllerGetVolumeResponse.newBuilder();
-      answer.getVolumeBuilder().setVolumeId(request.getVolumeId());
-      answer.getStatusBuilder().addPublishedNodeIds("node-1");
-      observer.onNext(answer.build());
+      var response = Csi.ControllerGetVolumeResponse.newBuilder();
+      response.getVolumeBuilder().setVolumeId(request.getVolumeId());
+      response.getStatusBuilder().addPublishedNodeIds("node-1");
+      observer.onNext(response.build());
       observer.onCompleted();
     }
   }

@@ -15,8 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Imitates Windows, where a connect to a Unix socket may finish after the call returns. A TCP
- * connect does so on Linux too, so these tests use TCP.
+ * How {@link StaleSocket} works on Windows, imitated on any system. There, a connect to a Unix
+ * socket may finish after the call returns. A TCP connect does so on Linux too, so these tests use
+ * TCP.
  */
 @Timeout(600)
 class StaleSocketTest {
@@ -44,6 +45,7 @@ class StaleSocketTest {
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
+    // kind, isOther, isDirectory, size, mayBeSocket
     "socket, true, false, 0, true",
     "empty file, false, false, 0, false",
     "junction, true, true, 0, false",

@@ -21,11 +21,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TransportsTest {
   @TempDir Path folder;
 
+  /** Either start would throw if it used the registered provider. */
   @Test
   void theTransportOfTheApplicationComesFirst() throws Exception {
     register(BrokenProvider.class.getName());
-    startWithout(List.of());
-    startWithout(List.of("grpc-netty"));
+    startWithoutJars(List.of());
+    startWithoutJars(List.of("grpc-netty"));
   }
 
   @Test
@@ -53,10 +54,10 @@ class TransportsTest {
   }
 
   private void startWithoutTransports() throws Exception {
-    startWithout(List.of("grpc-netty", "grpc-netty-shaded"));
+    startWithoutJars(List.of("grpc-netty", "grpc-netty-shaded"));
   }
 
-  private void startWithout(List<String> artifacts) throws Exception {
+  private void startWithoutJars(List<String> artifacts) throws Exception {
     var classPath = new ArrayList<>(List.of(folder.toUri().toURL()));
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
       Path path = Path.of(entry);

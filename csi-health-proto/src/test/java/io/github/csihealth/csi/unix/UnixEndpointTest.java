@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -16,6 +17,7 @@ class UnixEndpointTest {
 
   @ParameterizedTest
   @CsvSource({
+    // text, path
     "unix:///csi/csi.sock, /csi/csi.sock",
     "unix:/csi/csi.sock, /csi/csi.sock",
     "unix:csi.sock, csi.sock",
@@ -36,9 +38,9 @@ class UnixEndpointTest {
   @EnabledOnOs(OS.WINDOWS)
   @ValueSource(strings = {"C:\\csi\\csi.sock", "d:/csi.sock"})
   void readsAPathWithADrive(String path) {
-    readsEveryForm(path, path);
-    readsEveryForm("unix:" + path, path);
-    readsEveryForm("unix://" + path, path);
+    for (String scheme : List.of("", "unix:", "unix://")) {
+      readsEveryForm(scheme + path, path);
+    }
   }
 
   @Test

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** {@link UnixChannel} and {@link UnixServer}, each against the other. */
 @Isolated("It looks for threads by name, and other tests start threads with the same names.")
 @Timeout(600)
-@SuppressWarnings("try") // A server is of use by being there.
+@SuppressWarnings("try") // Some servers in a try only have to run.
 class UnixSocketsTest {
 
   private Path directory;
@@ -66,7 +66,7 @@ class UnixSocketsTest {
     endpoint = UnixEndpoint.parse("unix://" + directory.resolve("csi.sock"));
   }
 
-  /** Fails if a test has left something in it. */
+  /** Fails if a test has left a file in the directory. */
   @AfterEach
   void removeDirectory() throws IOException {
     Files.delete(directory);
@@ -74,30 +74,30 @@ class UnixSocketsTest {
 
   @Test
   void carriesCallsWithALegalAuthority() throws Exception {
-    Authorities authorities = new Authorities();
+    AuthorityRecorder authorities = new AuthorityRecorder();
     try (UnixServer server =
             UnixServer.builder(endpoint)
-                .service(new Named("one"))
+                .service(new NamedPlugin("one"))
                 .interceptor(authorities)
                 .start();
         UnixChannel channel = UnixChannel.dial(endpoint)) {
-      assertThat(name(channel)).isEqualTo("one");
+      assertThat(awaitPluginName(channel)).isEqualTo("one");
       assertThat(authorities.seen).containsExactly("localhost");
       assertThat(server.endpoint()).isEqualTo(endpoint);
       assertThat(channel.endpoint()).isEqualTo(endpoint);
     }
   }
 
-  /** Less than an endpoint may have: see UnixEndpoint. */
+  /** The JDK's limit is lower than the 107 bytes that {@link UnixEndpoint} accepts. */
   @Test
   void servesTheLongestPathOfTheJdk() throws Exception {
     int longest = OS.MAC.isCurrentOs() ? 102 : 106;
     String start = directory + "/";
     String name = "x".repeat(longest - start.getBytes(UTF_8).length);
     endpoint = UnixEndpoint.parse(start + name);
-    try (UnixServer server = UnixServer.builder(endpoint).service(new Named("far")).start();
+    try (UnixServer server = startPlugin("far");
         UnixChannel channel = UnixChannel.dial(endpoint)) {
-      assertThat(name(channel)).isEqualTo("far");
+      assertThat(awaitPluginName(channel)).isEqualTo("far");
       assertThat(socket()).exists();
     }
     assertThat(socket()).doesNotExist();
@@ -112,24 +112,24 @@ class UnixSocketsTest {
 
   /** gRPC's own limit is 4 MiB. */
   @Test
-  void takesLargeAnswers() throws Exception {
+  void receivesLargeResponses() throws Exception {
     String large = "x".repeat(5 << 20);
-    try (UnixServer server = UnixServer.builder(endpoint).service(new Named(large)).start();
+    try (UnixServer server = startPlugin(large);
         UnixChannel channel = UnixChannel.dial(endpoint)) {
-      assertThat(name(channel)).isEqualTo(large);
+      assertThat(awaitPluginName(channel)).isEqualTo(large);
     }
   }
 
   @Test
   void findsTheDriverThatCameBackOnThePath() throws Exception {
     try (UnixChannel channel = UnixChannel.dial(endpoint)) {
-      assertThat(failure(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-      try (UnixServer first = UnixServer.builder(endpoint).service(new Named("first")).start()) {
-        assertThat(name(channel)).isEqualTo("first");
+      assertThat(statusOfCall(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      try (UnixServer first = startPlugin("first")) {
+        assertThat(awaitPluginName(channel)).isEqualTo("first");
       }
-      assertThat(failure(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-      try (UnixServer second = UnixServer.builder(endpoint).service(new Named("second")).start()) {
-        assertThat(name(channel)).isEqualTo("second");
+      assertThat(statusOfCall(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      try (UnixServer second = startPlugin("second")) {
+        assertThat(awaitPluginName(channel)).isEqualTo("second");
       }
     }
   }
@@ -137,12 +137,12 @@ class UnixSocketsTest {
   @Test
   void theFirstCallWorksOnceTheDriverIsBack() throws Exception {
     try (UnixChannel channel = UnixChannel.dial(endpoint)) {
-      assertThat(failure(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      assertThat(statusOfCall(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
       var hasFailed = new CountDownLatch(1);
       channel.channel().notifyWhenStateChanged(ConnectivityState.CONNECTING, hasFailed::countDown);
       hasFailed.await();
-      try (UnixServer server = UnixServer.builder(endpoint).service(new Named("back")).start()) {
-        assertThat(failure(channel).getCode()).isEqualTo(Status.Code.OK);
+      try (UnixServer server = startPlugin("back")) {
+        assertThat(statusOfCall(channel).getCode()).isEqualTo(Status.Code.OK);
       }
     }
   }
@@ -159,14 +159,17 @@ class UnixSocketsTest {
         };
     try (UnixServer server = UnixServer.builder(endpoint).service(failing).start();
         UnixChannel channel = UnixChannel.dial(endpoint)) {
-      Status status = failure(channel);
+      Status status = statusOfCall(channel);
 
       assertThat(status.getCode()).as("%.600s", status).isEqualTo(Status.Code.DATA_LOSS);
       assertThat(status.getDescription()).hasSize(8192).endsWith("x...");
     }
   }
 
-  /** gRPC alone would take over half an hour for so many attempts, and so time out. */
+  /**
+   * With gRPC's reconnect backoff, 30 attempts would take over half an hour, and the test would
+   * time out.
+   */
   @Test
   void everyCallMayConnectAtOnce() throws Exception {
     try (ServerSocketChannel refusing = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
@@ -176,7 +179,7 @@ class UnixSocketsTest {
       // It outlasts the calls, because a call whose connection is not accepted would hang.
       var acceptor = CompletableFuture.runAsync(() -> closeEachConnection(refusing, attempts));
       while (attempts.get() < 30 && !acceptor.isDone()) {
-        assertThat(failure(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(statusOfCall(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         Thread.sleep(1); // A call that fails at once does not notice the interrupt of the timeout.
       }
       refusing.close();
@@ -205,16 +208,16 @@ class UnixSocketsTest {
     BlockingQueue<ServerCall<?, ?>> hung = new LinkedBlockingQueue<>();
     try (UnixServer server =
             UnixServer.builder(endpoint)
-                .service(new Named("one"))
-                .interceptor(new Hanging(hung))
+                .service(new NamedPlugin("one"))
+                .interceptor(new HangingInterceptor(hung))
                 .start();
         UnixChannel broken = UnixChannel.dial(endpoint);
         UnixChannel other = UnixChannel.dial(endpoint)) {
-      Future<?> first = later(broken);
+      Future<?> first = startCall(broken);
       ServerCall<?, ?> call = hung.take();
-      Future<?> second = later(broken);
+      Future<?> second = startCall(broken);
       hung.take();
-      Future<?> elsewhere = later(other);
+      Future<?> elsewhere = startCall(other);
       hung.take();
 
       server.disconnect(call);
@@ -225,7 +228,8 @@ class UnixSocketsTest {
       assertThatExceptionOfType(ExecutionException.class)
           .isThrownBy(() -> second.get(5, MINUTES))
           .withMessageContaining("UNAVAILABLE");
-      Future<?> again = later(broken);
+      // The old call must not break the new connection of its client.
+      Future<?> again = startCall(broken);
       hung.take();
       server.disconnect(call);
       assertThat(elsewhere).isNotDone();
@@ -233,12 +237,12 @@ class UnixSocketsTest {
     }
   }
 
-  private static Future<?> later(UnixChannel channel) {
+  private static Future<?> startCall(UnixChannel channel) {
     return IdentityGrpc.newFutureStub(channel.channel())
         .getPluginInfo(GetPluginInfoRequest.getDefaultInstance());
   }
 
-  private record Hanging(Queue<ServerCall<?, ?>> calls) implements ServerInterceptor {
+  private record HangingInterceptor(Queue<ServerCall<?, ?>> calls) implements ServerInterceptor {
     @Override
     public <ReqT, RespT> ServerCall.Listener<ReqT> interceptCall(
         ServerCall<ReqT, RespT> call, Metadata headers, ServerCallHandler<ReqT, RespT> next) {
@@ -254,20 +258,20 @@ class UnixSocketsTest {
     killed.close(); // The JDK leaves the file, as a killed process does.
     assertThat(socket()).exists();
 
-    try (UnixServer server = UnixServer.builder(endpoint).service(new Named("new")).start();
+    try (UnixServer server = startPlugin("new");
         UnixChannel channel = UnixChannel.dial(endpoint)) {
-      assertThat(name(channel)).isEqualTo("new");
+      assertThat(awaitPluginName(channel)).isEqualTo("new");
     }
   }
 
   @Test
   void leavesALivingServerAlone() throws Exception {
-    try (UnixServer living = UnixServer.builder(endpoint).service(new Named("living")).start();
+    try (UnixServer living = startPlugin("living");
         UnixChannel channel = UnixChannel.dial(endpoint)) {
       assertThatExceptionOfType(BindException.class)
           .isThrownBy(() -> UnixServer.builder(endpoint).start())
           .withMessageContaining(endpoint.path());
-      assertThat(name(channel)).isEqualTo("living");
+      assertThat(awaitPluginName(channel)).isEqualTo("living");
     }
   }
 
@@ -293,20 +297,20 @@ class UnixSocketsTest {
   @Test
   void aCallThatFindsNoDriverSaysWhy() {
     try (UnixChannel channel = UnixChannel.dial(endpoint)) {
-      assertThat(failure(channel).getDescription())
+      assertThat(statusOfCall(channel).getDescription())
           .isEqualTo("there is no socket " + socket() + ": no driver listens there");
     }
   }
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void whoMayNotUseASocketLearnsWhatToDo() throws Exception {
+  void aPermissionErrorNamesTheUserAndThePath() throws Exception {
     Object user = Files.getAttribute(directory, "unix:uid");
     assumeFalse(user.equals(0), "root may use every socket");
-    try (UnixServer server = UnixServer.builder(endpoint).service(new Named("one")).start();
+    try (UnixServer server = startPlugin("one");
         UnixChannel channel = UnixChannel.dial(endpoint)) {
       Files.setPosixFilePermissions(socket(), Set.of());
-      assertThat(failure(channel).getDescription())
+      assertThat(statusOfCall(channel).getDescription())
           .startsWith("no access to the socket " + socket() + ": user " + user + " may not use it");
       assertThatExceptionOfType(AccessDeniedException.class)
           .isThrownBy(() -> UnixServer.builder(endpoint).start())
@@ -320,9 +324,9 @@ class UnixSocketsTest {
 
   @Test
   void closeEndsEverythingOnce() throws Exception {
-    UnixServer server = UnixServer.builder(endpoint).service(new Named("one")).start();
+    UnixServer server = startPlugin("one");
     UnixChannel channel = UnixChannel.dial(endpoint);
-    assertThat(name(channel)).isEqualTo("one");
+    assertThat(awaitPluginName(channel)).isEqualTo("one");
     assertThat(socket()).exists();
     assertThat(ourThreads()).isNotEmpty().allMatch(Thread::isDaemon);
 
@@ -334,66 +338,56 @@ class UnixSocketsTest {
     assertThat(socket()).doesNotExist();
     assertOurThreadsEnd();
     assertThat(channel.channel().isTerminated()).isTrue();
-    assertThat(failure(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    assertThat(statusOfCall(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
   }
 
-  /** Whoever holds the first handle must not take the socket from its successor. */
+  /** Closing the first server again must not delete the socket of the second. */
   @Test
   void secondCloseLeavesTheSuccessorAlone() throws Exception {
-    UnixServer first = UnixServer.builder(endpoint).service(new Named("first")).start();
+    UnixServer first = startPlugin("first");
     first.close();
-    try (UnixServer second = UnixServer.builder(endpoint).service(new Named("second")).start();
+    try (UnixServer second = startPlugin("second");
         UnixChannel channel = UnixChannel.dial(endpoint)) {
       first.close();
-      assertThat(name(channel)).isEqualTo("second");
+      assertThat(awaitPluginName(channel)).isEqualTo("second");
     }
   }
 
   @Test
   void closeDoesNotWaitForAHungCall() throws Exception {
-    CountDownLatch arrived = new CountDownLatch(1);
-    IdentityGrpc.IdentityImplBase hung =
-        new IdentityGrpc.IdentityImplBase() {
-          @Override
-          public void getPluginInfo(
-              GetPluginInfoRequest request, StreamObserver<GetPluginInfoResponse> response) {
-            arrived.countDown();
-          }
-        };
-    UnixServer server = UnixServer.builder(endpoint).service(hung).start();
+    BlockingQueue<StreamObserver<GetPluginInfoResponse>> running = new LinkedBlockingQueue<>();
+    UnixServer server = UnixServer.builder(endpoint).service(new WaitingPlugin(running)).start();
     try (UnixChannel channel = UnixChannel.dial(endpoint)) {
-      var answer =
-          IdentityGrpc.newFutureStub(channel.channel())
-              .getPluginInfo(GetPluginInfoRequest.getDefaultInstance());
-      arrived.await();
+      Future<?> response = startCall(channel);
+      running.take();
       server.close();
       assertThatExceptionOfType(ExecutionException.class)
-          .isThrownBy(answer::get)
+          .isThrownBy(response::get)
           .withCauseInstanceOf(StatusRuntimeException.class);
     }
     assertThat(socket()).doesNotExist();
   }
 
-  /** The socket goes at once, so that a successor can begin. */
+  /** The socket is deleted at once, so that a successor can start. */
   @Test
   void stopLetsARunningCallEnd() throws Exception {
     BlockingQueue<StreamObserver<GetPluginInfoResponse>> running = new LinkedBlockingQueue<>();
-    UnixServer server = UnixServer.builder(endpoint).service(new Waiting(running)).start();
+    UnixServer server = UnixServer.builder(endpoint).service(new WaitingPlugin(running)).start();
     try (UnixChannel channel = UnixChannel.dial(endpoint);
         UnixChannel newcomer = UnixChannel.dial(endpoint)) {
-      Future<?> answer = later(channel);
-      StreamObserver<GetPluginInfoResponse> mount = running.take();
+      Future<?> response = startCall(channel);
+      StreamObserver<GetPluginInfoResponse> runningCall = running.take();
       var stop = CompletableFuture.runAsync(() -> server.stop(Duration.ofHours(1)));
       while (Files.exists(socket())) {
         Thread.sleep(1);
       }
-      assertThat(failure(newcomer).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      assertThat(statusOfCall(newcomer).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
       assertThat(stop).isNotDone();
 
-      mount.onNext(GetPluginInfoResponse.getDefaultInstance());
-      mount.onCompleted();
+      runningCall.onNext(GetPluginInfoResponse.getDefaultInstance());
+      runningCall.onCompleted();
 
-      assertThat(answer.get(5, MINUTES)).isNotNull();
+      assertThat(response.get(5, MINUTES)).isNotNull();
       stop.get(5, MINUTES);
       server.awaitTermination();
     }
@@ -403,21 +397,22 @@ class UnixSocketsTest {
   @Test
   void stopCancelsACallThatDoesNotEnd() throws Exception {
     BlockingQueue<StreamObserver<GetPluginInfoResponse>> running = new LinkedBlockingQueue<>();
-    UnixServer server = UnixServer.builder(endpoint).service(new Waiting(running)).start();
+    UnixServer server = UnixServer.builder(endpoint).service(new WaitingPlugin(running)).start();
     try (UnixChannel channel = UnixChannel.dial(endpoint)) {
-      Future<?> answer = later(channel);
+      Future<?> response = startCall(channel);
       running.take();
       server.stop(Duration.ofMillis(1));
-      assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> answer.get(5, MINUTES));
+      assertThatExceptionOfType(ExecutionException.class)
+          .isThrownBy(() -> response.get(5, MINUTES));
     }
   }
 
-  /** It answers when the test does. */
-  private static final class Waiting extends IdentityGrpc.IdentityImplBase {
+  /** Leaves the response to each call to the test. */
+  private static final class WaitingPlugin extends IdentityGrpc.IdentityImplBase {
 
     private final Queue<StreamObserver<GetPluginInfoResponse>> running;
 
-    private Waiting(Queue<StreamObserver<GetPluginInfoResponse>> running) {
+    private WaitingPlugin(Queue<StreamObserver<GetPluginInfoResponse>> running) {
       this.running = running;
     }
 
@@ -430,6 +425,10 @@ class UnixSocketsTest {
 
   private Path socket() {
     return Path.of(endpoint.path());
+  }
+
+  private UnixServer startPlugin(String name) throws IOException {
+    return UnixServer.builder(endpoint).service(new NamedPlugin(name)).start();
   }
 
   private static List<Thread> ourThreads() {
@@ -446,7 +445,7 @@ class UnixSocketsTest {
     assertThat(ourThreads()).isEmpty();
   }
 
-  private static String name(UnixChannel channel) {
+  private static String awaitPluginName(UnixChannel channel) {
     return IdentityGrpc.newBlockingStub(channel.channel())
         .withWaitForReady()
         .withDeadlineAfter(5, MINUTES)
@@ -455,7 +454,7 @@ class UnixSocketsTest {
   }
 
   /** The status of a call that does not wait. */
-  private static Status failure(UnixChannel channel) {
+  private static Status statusOfCall(UnixChannel channel) {
     try {
       IdentityGrpc.newBlockingStub(channel.channel())
           .withDeadlineAfter(5, MINUTES)
@@ -466,11 +465,11 @@ class UnixSocketsTest {
     return Status.OK;
   }
 
-  private static final class Named extends IdentityGrpc.IdentityImplBase {
+  private static final class NamedPlugin extends IdentityGrpc.IdentityImplBase {
 
     private final String name;
 
-    private Named(String name) {
+    private NamedPlugin(String name) {
       this.name = name;
     }
 
@@ -482,7 +481,7 @@ class UnixSocketsTest {
     }
   }
 
-  private static final class Authorities implements ServerInterceptor {
+  private static final class AuthorityRecorder implements ServerInterceptor {
 
     private final Queue<String> seen = new ConcurrentLinkedQueue<>();
 

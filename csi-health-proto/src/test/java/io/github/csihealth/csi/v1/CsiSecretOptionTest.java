@@ -6,8 +6,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Redaction goes by the csi_secret option, so it has to be readable from the generated classes. */
 class CsiSecretOptionTest {
@@ -21,14 +19,8 @@ class CsiSecretOptionTest {
     return fields().filter(field -> field.getName().equals("secrets"));
   }
 
-  @ParameterizedTest
-  @MethodSource("secretsFields")
-  void everySecretsFieldIsMarked(FieldDescriptor field) {
-    assertThat(field.getOptions().getExtension(CsiProto.csiSecret)).isTrue();
-  }
-
   @Test
-  void nothingElseIsMarked() {
+  void exactlyTheSecretsFieldsAreMarked() {
     List<FieldDescriptor> marked =
         fields().filter(field -> field.getOptions().getExtension(CsiProto.csiSecret)).toList();
     assertThat(marked).containsExactlyInAnyOrderElementsOf(secretsFields().toList());

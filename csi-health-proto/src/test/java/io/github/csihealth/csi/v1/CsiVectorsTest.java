@@ -76,7 +76,7 @@ class CsiVectorsTest {
   }
 
   @Test
-  void thereAreVectors() throws IOException {
+  void all26VectorsAreLoaded() throws IOException {
     assertThat(vectors()).hasSize(26).doesNotHaveDuplicates();
     assertThat(inTheOrderOfGo()).hasSameSizeAs(IN_THE_ORDER_OF_GO);
     assertThat(ofALaterSpecification()).hasSameSizeAs(OF_A_LATER_SPECIFICATION);
@@ -114,7 +114,7 @@ class CsiVectorsTest {
     Message parsed = vector.parsed();
     assertThat(parsed.getUnknownFields().asMap()).isEmpty();
     assertThat(fromJson(vector)).isEqualTo(parsed);
-    // With bytesSurvive: the recorded bytes.
+    // bytesSurvive shows that these are also the recorded bytes.
     assertThat(fromJson(vector).toByteString()).isEqualTo(parsed.toByteString());
   }
 

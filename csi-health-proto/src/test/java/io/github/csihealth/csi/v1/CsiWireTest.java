@@ -47,7 +47,7 @@ class CsiWireTest {
     messages.forEach(message -> enums.addAll(message.getEnumTypes()));
     return Map.of(
         "extensions",
-        all(
+        mapEach(
             FILE.getExtensions(),
             extension ->
                 facts(
@@ -58,20 +58,23 @@ class CsiWireTest {
                         "extends", extension.getContainingType().getFullName(),
                         "type", type(extension)))),
         "services",
-        all(
+        mapEach(
             FILE.getServices(),
             service ->
                 facts(
                     service.getFullName(),
                     service.getOptions(),
-                    Map.of("methods", all(service.getMethods(), CsiWireTest::method)))),
+                    Map.of("methods", mapEach(service.getMethods(), CsiWireTest::method)))),
         "messages",
-        all(messages, CsiWireTest::message),
+        mapEach(messages, CsiWireTest::message),
         "enums",
-        all(enums, CsiWireTest::enumeration));
+        mapEach(enums, CsiWireTest::enumeration));
   }
 
-  /** Maps are fields here, and their entries no messages. */
+  /**
+   * Returns these messages and their nested ones, except for those that protoc generates for map
+   * entries.
+   */
   private static List<Descriptor> withNested(List<Descriptor> messages) {
     List<Descriptor> all = new ArrayList<>();
     for (Descriptor message : messages) {
@@ -101,9 +104,9 @@ class CsiWireTest {
         message.getOptions(),
         Map.of(
             "fields",
-            all(message.getFields(), CsiWireTest::field),
+            mapEach(message.getFields(), CsiWireTest::field),
             "reservedRanges",
-            all(
+            mapEach(
                 message.toProto().getReservedRangeList(),
                 range -> List.of(range.getStart(), range.getEnd() - 1))));
   }
@@ -115,10 +118,17 @@ class CsiWireTest {
         Map.of(
             "number", field.getNumber(),
             "type", type(field),
-            "label", field.isMapField() ? "map" : field.isRepeated() ? "repeated" : "singular",
+            "label", label(field),
             "jsonName", field.getJsonName(),
             "oneof",
                 field.getContainingOneof() == null ? "" : field.getContainingOneof().getName()));
+  }
+
+  private static String label(FieldDescriptor field) {
+    if (field.isMapField()) {
+      return "map";
+    }
+    return field.isRepeated() ? "repeated" : "singular";
   }
 
   private static String type(FieldDescriptor field) {
@@ -139,14 +149,14 @@ class CsiWireTest {
         enumeration.getOptions(),
         Map.of(
             "values",
-            all(
+            mapEach(
                 enumeration.getValues(),
                 value ->
                     facts(
                         value.getName(), value.getOptions(), Map.of("number", value.getNumber()))),
             "reservedRanges",
             // Unlike those of messages, these name their last number.
-            all(
+            mapEach(
                 enumeration.toProto().getReservedRangeList(),
                 range -> List.of(range.getStart(), range.getEnd()))));
   }
@@ -169,7 +179,7 @@ class CsiWireTest {
     facts.values().removeIf(value -> value.equals("") || value.equals(List.of()));
   }
 
-  private static <T, R> List<R> all(Collection<T> descriptors, Function<T, R> facts) {
+  private static <T, R> List<R> mapEach(Collection<T> descriptors, Function<T, R> facts) {
     return descriptors.stream().map(facts).toList();
   }
 }

@@ -10,11 +10,13 @@ import org.junit.jupiter.api.Test;
 
 class BoundedExecutorTest {
 
+  private static final int ONE_THREAD = 1;
+
   private final List<Runnable> started = new ArrayList<>();
 
   @Test
   void queuedTasksRunUninterruptedAndFreeTheThread() {
-    var executor = new BoundedExecutor(started::add, 1);
+    var executor = new BoundedExecutor(started::add, ONE_THREAD);
     var interrupted = new ArrayList<Boolean>();
     executor.execute(() -> Thread.currentThread().interrupt());
     executor.execute(() -> interrupted.add(Thread.interrupted()));
@@ -33,7 +35,7 @@ class BoundedExecutorTest {
             task -> {
               throw new RejectedExecutionException("full");
             },
-            1);
+            ONE_THREAD);
     for (int i = 0; i < 2; i++) {
       assertThatThrownBy(() -> executor.execute(() -> {})).hasMessage("full");
     }

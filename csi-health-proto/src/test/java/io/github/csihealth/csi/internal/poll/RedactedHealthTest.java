@@ -1,5 +1,7 @@
 package io.github.csihealth.csi.internal.poll;
 
+import static io.github.csihealth.csi.v1.StorageHealthErrorType.STORAGE_DEGRADED_VALUE;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED_VALUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
@@ -16,7 +18,7 @@ class RedactedHealthTest {
   void theMarkersOfAVolumeStay() {
     var health = VolumeHealth.newBuilder();
     health.addHealthStatusesBuilder().setReason("LastKnownHealth");
-    health.addHealthStatusesBuilder().setStatusValue(1).setReason("BadHealth");
+    health.addHealthStatusesBuilder().setStatusValue(DEGRADED_VALUE).setReason("BadHealth");
     health.addHealthStatusesBuilder().setReason("HealthUnknown");
 
     assertThat(redaction.redact(health.build()).getHealthStatusesList())
@@ -27,7 +29,7 @@ class RedactedHealthTest {
   @Test
   void theMarkerOfTheStorageStays() {
     var storage = NodeGetStorageHealthResponse.newBuilder();
-    storage.addBackendHealthBuilder().setStatusValue(1).setReason("BadHealth");
+    storage.addBackendHealthBuilder().setStatusValue(STORAGE_DEGRADED_VALUE).setReason("BadHealth");
     storage.addBackendHealthBuilder().setReason("HealthUnknown");
 
     assertThat(redaction.redact(storage.build()).getBackendHealthList())

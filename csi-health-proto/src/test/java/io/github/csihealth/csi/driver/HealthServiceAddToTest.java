@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.driver;
 
+import static io.github.csihealth.csi.driver.DriverServer.emptyNode;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,7 +18,7 @@ import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.csi.v1.IdentityGrpc;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
-import io.github.csihealth.csi.v1.NodeGrpc;
+import io.github.csihealth.csi.v1.NodeServiceCapability;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -29,9 +30,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Health is added to drivers that were generated from CSI v1.5, and from newer versions. */
-class AddedHealthTest {
+/**
+ * {@link HealthService#addTo} adds health to drivers that were generated from CSI v1.5 ("old"), and
+ * from newer versions.
+ */
+class HealthServiceAddToTest {
 
+  private static final int FUTURE_CAPABILITY = 4242;
   private static final VolumeHealthReport SLOW =
       VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "DiskSlow", "500 ms"));
   private static final StorageHealthReport PATH_LOST =
@@ -45,7 +50,7 @@ class AddedHealthTest {
           .storage(request -> PATH_LOST);
 
   @Test
-  void anOldControllerTellsHealth() {
+  void anOldControllerReportsHealth() {
     try (var driver = new DriverServer(HEALTH.addTo(new OldController().bindService()))) {
       HealthPoller poller = HealthPoller.on(driver.channel);
 
@@ -56,9 +61,9 @@ class AddedHealthTest {
   }
 
   @Test
-  void anOldNodeTellsHealth() {
+  void anOldNodeReportsHealth() {
     try (var driver = new DriverServer(HEALTH.addTo(new OldNode().bindService()))) {
-      var node = NodeGrpc.newBlockingStub(driver.channel);
+      var node = driver.node();
 
       var volume = NodeGetVolumeHealthRequest.newBuilder().setVolumeId("vol-1").build();
       assertThat(HealthMapping.toReport(node.nodeGetVolumeHealth(volume).getVolumeHealth()))
@@ -70,7 +75,10 @@ class AddedHealthTest {
                   .nodeGetCapabilities(Csi.NodeGetCapabilitiesRequest.getDefaultInstance())
                   .getCapabilitiesList())
           .extracting(capability -> capability.getRpc().getTypeValue())
-          .containsExactly(1, 7, 8);
+          .containsExactly(
+              NodeServiceCapability.RPC.Type.STAGE_UNSTAGE_VOLUME_VALUE,
+              NodeServiceCapability.RPC.Type.GET_VOLUME_HEALTH_VALUE,
+              NodeServiceCapability.RPC.Type.GET_STORAGE_HEALTH_VALUE);
     }
   }
 
@@ -88,13 +96,17 @@ class AddedHealthTest {
                       Csi.ControllerGetCapabilitiesRequest.getDefaultInstance())
                   .getCapabilitiesList())
           .extracting(capability -> capability.getRpc().getTypeValue())
-          .containsExactly(3, 4242, 16, 17);
+          .containsExactly(
+              RPC.Type.LIST_VOLUMES_VALUE,
+              FUTURE_CAPABILITY,
+              RPC.Type.GET_VOLUME_HEALTH_VALUE,
+              RPC.Type.LIST_VOLUME_HEALTH_VALUE);
     }
   }
 
-  /** Its generated health methods answer UNIMPLEMENTED, and one capability is there already. */
+  /** Its generated health methods return UNIMPLEMENTED, and one capability is there already. */
   @Test
-  void aDriverFromANewerVersionTellsHealthToo() {
+  void aDriverFromANewerVersionReportsHealthToo() {
     var controller =
         new ControllerGrpc.ControllerImplBase() {
           @Override
@@ -114,7 +126,8 @@ class AddedHealthTest {
       assertThat(HealthPoller.on(driver.channel).poll(List.of(), List.of()))
           .isEqualTo(Map.of("vol-1", SLOW));
       assertThat(
-              ControllerGrpc.newBlockingStub(driver.channel)
+              driver
+                  .controller()
                   .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
                   .getCapabilitiesList())
           .extracting(capability -> capability.getRpc().getType())
@@ -123,7 +136,7 @@ class AddedHealthTest {
   }
 
   @Test
-  void aServiceWithoutASourceIsRefused() {
+  void aServiceWithoutASourceIsRejected() {
     HealthService onlyNode = HealthService.on(Runnable::run).storage(request -> PATH_LOST);
 
     assertThatIllegalArgumentException()
@@ -136,7 +149,7 @@ class AddedHealthTest {
   void theAdviceForAMissingSourceFitsItsCause() {
     HealthService empty = HealthService.on(Runnable::run);
     HealthService onlyController = empty.volumes(request -> Optional.empty());
-    var node = new NodeGrpc.NodeImplBase() {}.bindService();
+    var node = emptyNode();
     var identity = new IdentityGrpc.IdentityImplBase() {}.bindService();
 
     assertThatIllegalArgumentException()
@@ -151,7 +164,7 @@ class AddedHealthTest {
   }
 
   @Test
-  void aListWithoutSingleVolumesIsRefused() {
+  void aListWithoutSingleVolumesIsRejected() {
     HealthService onlyList = HealthService.on(Runnable::run).list(request -> Map.of());
 
     assertThatIllegalArgumentException()
@@ -167,8 +180,8 @@ class AddedHealthTest {
         StreamObserver<Csi.ControllerGetCapabilitiesResponse> observer) {
       observer.onNext(
           Csi.ControllerGetCapabilitiesResponse.newBuilder()
-              .addCapabilities(capability(3))
-              .addCapabilities(capability(4242))
+              .addCapabilities(capability(RPC.Type.LIST_VOLUMES_VALUE))
+              .addCapabilities(capability(FUTURE_CAPABILITY))
               .build());
       observer.onCompleted();
     }
@@ -195,7 +208,10 @@ class AddedHealthTest {
           Csi.NodeGetCapabilitiesResponse.newBuilder()
               .addCapabilities(
                   Csi.NodeServiceCapability.newBuilder()
-                      .setRpc(Csi.NodeServiceCapability.RPC.newBuilder().setTypeValue(1)))
+                      .setRpc(
+                          Csi.NodeServiceCapability.RPC
+                              .newBuilder()
+                              .setType(Csi.NodeServiceCapability.RPC.Type.STAGE_UNSTAGE_VOLUME)))
               .build());
       observer.onCompleted();
     }

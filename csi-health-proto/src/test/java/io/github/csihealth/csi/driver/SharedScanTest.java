@@ -1,0 +1,31 @@
+package io.github.csihealth.csi.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableMap;
+import io.github.csihealth.csi.FakeTicker;
+import io.github.csihealth.csi.internal.calls.SourceThreads;
+import io.github.csihealth.model.VolumeHealthReport;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class SharedScanTest {
+  @Test
+  void aPageThatIsRequestedAMinuteLaterGetsANewScan() {
+    var ticker = new FakeTicker();
+    var source =
+        new SourceCalls<ImmutableMap<String, VolumeHealthReport>>(
+            "list",
+            request -> ImmutableMap::of,
+            new SourceThreads(Runnable::run),
+            Duration.ofDays(1));
+    var scan = new SharedScan(source, ticker);
+    var ofFirstPage = scan.startOrReuse("");
+
+    ticker.advance(Duration.ofSeconds(60));
+    assertThat(scan.startOrReuse("next")).isSameAs(ofFirstPage);
+
+    ticker.advance(Duration.ofNanos(1));
+    assertThat(scan.startOrReuse("next")).isNotSameAs(ofFirstPage);
+  }
+}
