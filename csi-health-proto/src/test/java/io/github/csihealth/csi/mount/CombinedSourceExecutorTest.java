@@ -1,5 +1,6 @@
 package io.github.csihealth.csi.mount;
 
+import static io.github.csihealth.csi.mount.ServiceCalls.callAsService;
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,15 +8,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.driver.HealthSource;
-import io.github.csihealth.csi.internal.calls.SharedCalls;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -40,7 +38,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The driver's check on each kind of executor that a service may have. */
 @Timeout(600)
 class CombinedSourceExecutorTest {
+  /** State that an executor passes to its tasks. It is a report, so that a check can return it. */
   private static final ThreadLocal<VolumeHealthReport> SESSION = new ThreadLocal<>();
+
+  private static final VolumeHealthReport CALLERS_SESSION =
+      VolumeHealthReport.of(VolumeHealthCondition.abnormal("the session of the caller"));
   private static final VolumeHealthReport LOST = MountFault.MISSING.report("");
   private static final VolumeHealthReport SLOW =
       VolumeHealthReport.of(new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, "Slow", ""));
@@ -68,8 +70,9 @@ class CombinedSourceExecutorTest {
   @ParameterizedTest
   @EnumSource
   void theCheckHasTheSessionOfTheExecutor(Pool pool) throws Exception {
-    start(pool);
-    assertThat(call(beside(HEALTHY, request -> Optional.of(SESSION.get())), NEVER)).isEqualTo(SLOW);
+    startPool(pool);
+    assertThat(callWithSession(combine(HEALTHY, request -> Optional.of(SESSION.get())), NEVER))
+        .isEqualTo(CALLERS_SESSION);
   }
 
   @Test
@@ -77,17 +80,17 @@ class CombinedSourceExecutorTest {
     threads = MoreExecutors.newDirectExecutorService();
     Executor closing =
         task -> {
-          SESSION.set(SLOW);
+          SESSION.set(CALLERS_SESSION);
           threads.execute(task);
           SESSION.remove();
         };
-    var source = beside(HEALTHY, request -> Optional.of(SESSION.get()));
-    assertThat(callOn(closing, source, NEVER)).isEqualTo(SLOW);
+    var source = combine(HEALTHY, request -> Optional.of(SESSION.get()));
+    assertThat(callAsService(closing, source, NEVER)).isEqualTo(CALLERS_SESSION);
   }
 
   @Test
   void aSecondThreadHasTheSessionAndRunsBesideTheMountChecks() throws Exception {
-    start(Pool.GROWS);
+    startPool(Pool.GROWS);
     var source =
         new CombinedSource(
             request -> {
@@ -99,28 +102,30 @@ class CombinedSourceExecutorTest {
               return LOST;
             },
             NEVER);
-    assertThat(call(source, NEVER).conditions()).hasSize(2);
+    assertThat(callWithSession(source, NEVER)).isEqualTo(LOST.plus(CALLERS_SESSION));
   }
 
   @ParameterizedTest
   @EnumSource
   void theCheckAlsoRunsBesideALostMount(Pool pool) throws Exception {
-    start(pool);
-    assertThat(call(beside(LOST, request -> Optional.of(SLOW)), NEVER).conditions()).hasSize(2);
+    startPool(pool);
+    assertThat(callWithSession(combine(LOST, request -> Optional.of(SLOW)), NEVER))
+        .isEqualTo(LOST.plus(SLOW));
   }
 
   @ParameterizedTest
   @EnumSource
   void aLostMountIsReportedWhileTheCheckHangs(Pool pool) throws Exception {
-    start(pool);
+    startPool(pool);
     var source =
-        beside(
+        combine(
             LOST,
             request -> {
               Uninterruptibles.awaitUninterruptibly(latch);
               return Optional.of(HEALTHY);
             });
-    assertThat(call(source, Duration.ofMillis(50)).conditions()).isEqualTo(LOST.conditions());
+    assertThat(callWithSession(source, Duration.ofMillis(50)).conditions())
+        .isEqualTo(LOST.conditions());
   }
 
   @Test
@@ -142,34 +147,38 @@ class CombinedSourceExecutorTest {
             new SourceThreads(
                 task -> new Thread(task).start(), (timer, delay) -> timers.add(timer)));
     while (hasSession.size() < 4) {
-      assertThat(call(source, Duration.ofMillis(50)).conditions()).isEqualTo(LOST.conditions());
+      assertThat(callWithSession(source, Duration.ofMillis(50)).conditions())
+          .isEqualTo(LOST.conditions());
       hangs.acquire();
       timers.take().completeExceptionally(new TimeoutException()); // The check times out.
       timers.take().completeExceptionally(new TimeoutException()); // Its backoff ends.
     }
-    assertThat(hasSession.stream().skip(1)).as("the retries on the pool").containsOnly(false);
+    assertThat(hasSession.stream().skip(1))
+        .as("whether a retry ran on the pool")
+        .containsOnly(false);
   }
 
   @Test
   void mountChecksThatThrowDoNotBlockTheNextRequest() throws Exception {
-    start(Pool.QUEUES);
+    startPool(Pool.QUEUES);
     var mount = new AtomicReference<Optional<VolumeHealthReport>>(Optional.empty());
     var source =
         new CombinedSource(
             request -> Optional.of(SLOW), request -> mount.get().orElseThrow(), NEVER);
-    assertThatThrownBy(() -> call(source, NEVER)).hasMessageContaining("No value");
+    assertThatThrownBy(() -> callWithSession(source, NEVER)).hasMessageContaining("No value");
 
     mount.set(Optional.of(HEALTHY));
-    assertThat(call(source, NEVER)).isEqualTo(SLOW);
+    assertThat(callWithSession(source, NEVER)).isEqualTo(SLOW);
   }
 
-  private static CombinedSource beside(
+  private static CombinedSource combine(
       VolumeHealthReport mount, HealthSource<Optional<VolumeHealthReport>> own) {
     return new CombinedSource(own, request -> mount, NEVER);
   }
 
   /** Calls a source as the service does, on an executor that passes the caller's session on. */
-  private VolumeHealthReport call(CombinedSource source, Duration timeout) throws Exception {
+  private VolumeHealthReport callWithSession(CombinedSource source, Duration timeout)
+      throws Exception {
     Executor managed =
         task -> {
           VolumeHealthReport session = SESSION.get();
@@ -179,21 +188,11 @@ class CombinedSourceExecutorTest {
                 task.run();
               });
         };
-    SESSION.set(SLOW);
-    return callOn(managed, source, timeout);
+    SESSION.set(CALLERS_SESSION);
+    return callAsService(managed, source, timeout);
   }
 
-  private static VolumeHealthReport callOn(
-      Executor executor, CombinedSource source, Duration timeout) throws Exception {
-    var calls =
-        new SharedCalls<HealthRequest, VolumeHealthReport>(
-            request -> source.get(request)::orElseThrow,
-            request -> new SourceThreads.Subject("nodeVolumes", ""),
-            new SourceThreads(executor, (future, delay) -> {}));
-    return calls.call(new HealthRequest("id", "/target", "", Map.of()), timeout).get();
-  }
-
-  private void start(Pool pool) {
+  private void startPool(Pool pool) {
     threads =
         switch (pool) {
           case GROWS -> Executors.newCachedThreadPool();

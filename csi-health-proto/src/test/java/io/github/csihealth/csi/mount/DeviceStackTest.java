@@ -2,16 +2,13 @@ package io.github.csihealth.csi.mount;
 
 import static io.github.csihealth.csi.mount.RecordedNode.text;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.io.MoreFiles;
-import io.github.csihealth.csi.driver.HealthRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,64 +37,70 @@ class DeviceStackTest {
     node.close();
   }
 
-  @ParameterizedTest(name = "{0} {1}")
+  /**
+   * A recording is named after its fault. A change sets a file in sysfs; a size of 0 takes a device
+   * down.
+   */
+  @ParameterizedTest(name = "{0}: {1}")
   @CsvSource(
       delimiter = '|',
       textBlock =
           """
-          btrfs-disk-unplugged | | Inaccessible/BlockDeviceMissing: device sda is detached
-          btrfs-raid-disk-unplugged | | Degraded/RaidDegraded: 1 of 2 RAID members is down (sda)
-          btrfs-raid-disk-unplugged | loop1/size=0 | Inaccessible/BlockDeviceMissing: 2 of 2 devices are down (loop1, sda)
-          dm-error-ext4 | | Inaccessible/BlockDeviceUnreadable: dm-error-ext4 maps to no device
-          dm-suspended | | Degraded/MountUnresponsive: dm-suspended is suspended
-          dm-suspended | suspended=0 | Healthy
-          iscsi-blocked | | Degraded/MountUnresponsive: device sdb is blocked: its iSCSI session is lost
-          iscsi-blocked | 1:0:0:0/state=running | Degraded/MountUnresponsive: device sdb is blocked: its iSCSI session is lost
-          iscsi-blocked | 1:0:0:0/state=running; session1/state=LOGGED_IN | Healthy
-          iscsi-logged-out | | Inaccessible/BlockDeviceMissing: device sda is detached
-          iscsi-offline | | Inaccessible/BlockDeviceUnreadable: device sda is offline: its iSCSI session is lost
-          luks-disk-unplugged | | Inaccessible/BlockDeviceMissing: device sd. is detached
-          lvm-partial | | Degraded/MemberDeviceFailed: 1 of 2 devices is down (sd.)
-          lvm-raid-disk-unplugged | | Degraded/RaidDegraded: 1 of 2 RAID members is down (lvm_raid_disk_unplugged-lv_rimage_1)
-          lvm-raid-disk-unplugged | dm-0/dm/name=a; dm-3/dm/name=b | Degraded/MemberDeviceFailed: 2 of 4 devices are down (b, .*)
-          lvm-raid-disk-unplugged | dm-5/size=196608 | Inaccessible/BlockDeviceMissing: 1 of 2 RAID members is down .*
-          lvm-raid-disk-unplugged | dm-3/size=0; dm-4/size=0 | Healthy
-          lvm-raid-disk-unplugged | loop0/size=0 | Inaccessible/BlockDeviceMissing: 2 of 2 RAID members are down .*
-          md-check | | Healthy
-          md-check | loop0/size=0 | Healthy
-          md-check | dev-loop0/state=faulty | Healthy
-          md-check | loop1/size=0 | Degraded/RaidDegraded: 1 of 2 RAID members is down (loop1)
-          md-check | degraded=1; raid_disks=3 (2) | Degraded/RaidDegraded: 1 of 3 RAID members is down
-          md-check | level=raid0; loop1/size=0 | Inaccessible/BlockDeviceMissing: 1 of 2 RAID members is down (loop1)
-          md-degraded | | Degraded/RaidDegraded: 1 of 2 RAID members is down (loop.)
-          md-raid5-disk-unplugged | | Degraded/RaidDegraded: 1 of 3 RAID members is down (sdc)
-          md-raid5-disk-unplugged | loop0/size=0 | Inaccessible/BlockDeviceMissing: 2 of 3 RAID members are down (loop0, sdc)
-          md-raid5-disk-unplugged | loop0/size=0; level=raid6 | Degraded/RaidDegraded: 2 of 3 .*
-          multipath-all-down-queue | | Degraded/MountUnresponsive: 2 of 2 paths are down (sd., sd.)
-          multipath-under-lvm | | Degraded/StoragePathDown: 1 of 2 paths is down (sda)
-          multipath-under-lvm | dm-0/dm/suspended=1 | Degraded/MountUnresponsive: multipath-under-lvm is suspended
-          multipath-under-lvm | 0:0:0:0/state=running; session2./state=LOGGED_IN | Healthy
-          nvme-one-path-down | | Degraded/StoragePathDown: 1 of 2 paths is down (nvme0)
-          nvme-one-path-down | nvme0/state=live | Healthy
-          nvme-one-path-down | nvme0/state=live; nvme0c0n1/ana_state=persistent-loss | Degraded/StoragePathDown: .*
-          nvme-one-path-down | nvme0c1n1/ana_state=inaccessible | Degraded/MountUnresponsive: nvme0n1 has only standby paths left
-          nvme-only-standby-paths | | Degraded/MountUnresponsive: nvme0n1 has only standby paths left
-          nvme-only-standby-paths | ana_state=non-optimized | Healthy
-          nvme-reconnecting | | Degraded/MountUnresponsive: controller nvme. is connecting
-          nvme-reconnecting | state=dead | Inaccessible/BlockDeviceUnreadable: controller nvme. is dead
-          nvme-standby-path | | Healthy
-          partition-offline | | Inaccessible/BlockDeviceUnreadable: device sda is offline
-          partition-offline | state=running | Healthy
-          thin-full-error-xfs | | Healthy
-          thin-full-error-xfs | loop0/size=0 | Inaccessible/BlockDeviceMissing: .*
+          # recording               | situation                    | changes                                               | expected
+          btrfs-disk-unplugged      | as recorded                  |                                                       | Inaccessible/BlockDeviceMissing: device sda is detached
+          btrfs-raid-disk-unplugged | as recorded                  |                                                       | Degraded/RaidDegraded: 1 of 2 RAID members is down (sda)
+          btrfs-raid-disk-unplugged | the other disk is lost too   | loop1/size=0                                          | Inaccessible/BlockDeviceMissing: 2 of 2 devices are down (loop1, sda)
+          dm-error-ext4             | as recorded                  |                                                       | Inaccessible/BlockDeviceUnreadable: dm-error-ext4 maps to no device
+          dm-suspended              | as recorded                  |                                                       | Degraded/MountUnresponsive: dm-suspended is suspended
+          dm-suspended              | resumed                      | suspended=0                                           | Healthy
+          iscsi-blocked             | as recorded                  |                                                       | Degraded/MountUnresponsive: device sdb is blocked: its iSCSI session is lost
+          iscsi-blocked             | only the disk is back        | 1:0:0:0/state=running                                 | Degraded/MountUnresponsive: device sdb is blocked: its iSCSI session is lost
+          iscsi-blocked             | the session is back too      | 1:0:0:0/state=running; session1/state=LOGGED_IN       | Healthy
+          iscsi-logged-out          | as recorded                  |                                                       | Inaccessible/BlockDeviceMissing: device sda is detached
+          iscsi-offline             | as recorded                  |                                                       | Inaccessible/BlockDeviceUnreadable: device sda is offline: its iSCSI session is lost
+          luks-disk-unplugged       | as recorded                  |                                                       | Inaccessible/BlockDeviceMissing: device sdc is detached
+          lvm-partial               | as recorded                  |                                                       | Degraded/MemberDeviceFailed: 1 of 2 devices is down (sdb)
+          lvm-raid-disk-unplugged   | as recorded                  |                                                       | Degraded/RaidDegraded: 1 of 2 RAID members is down (lvm_raid_disk_unplugged-lv_rimage_1)
+          lvm-raid-disk-unplugged   | no part is named _rmeta      | dm-0/dm/name=a; dm-3/dm/name=b                        | Degraded/MemberDeviceFailed: 2 of 4 devices are down (b, lvm_raid_disk_unplugged-lv_rimage_1)
+          lvm-raid-disk-unplugged   | its size needs both members  | dm-5/size=196608                                      | Inaccessible/BlockDeviceMissing: 1 of 2 RAID members is down (lvm_raid_disk_unplugged-lv_rimage_1)
+          lvm-raid-disk-unplugged   | the lost member is emptied   | dm-3/size=0; dm-4/size=0                              | Healthy
+          lvm-raid-disk-unplugged   | the other disk is lost too   | loop0/size=0                                          | Inaccessible/BlockDeviceMissing: 2 of 2 RAID members are down (lvm_raid_disk_unplugged-lv_rimage_0, lvm_raid_disk_unplugged-lv_rimage_1)
+          md-check                  | a mirror with a spare        |                                                       | Healthy
+          md-check                  | the spare is lost            | loop0/size=0                                          | Healthy
+          md-check                  | the spare is faulty          | dev-loop0/state=faulty                                | Healthy
+          md-check                  | a member is lost             | loop1/size=0                                          | Degraded/RaidDegraded: 1 of 2 RAID members is down (loop1)
+          md-check                  | it grows from 2 members to 3 | degraded=1; raid_disks=3 (2)                          | Degraded/RaidDegraded: 1 of 3 RAID members is down
+          md-check                  | a RAID 0 loses a member      | level=raid0; loop1/size=0                             | Inaccessible/BlockDeviceMissing: 1 of 2 RAID members is down (loop1)
+          md-degraded               | as recorded                  |                                                       | Degraded/RaidDegraded: 1 of 2 RAID members is down (loop0)
+          md-raid5-disk-unplugged   | as recorded                  |                                                       | Degraded/RaidDegraded: 1 of 3 RAID members is down (sdc)
+          md-raid5-disk-unplugged   | a second member is lost      | loop0/size=0                                          | Inaccessible/BlockDeviceMissing: 2 of 3 RAID members are down (loop0, sdc)
+          md-raid5-disk-unplugged   | the same in a RAID 6         | loop0/size=0; level=raid6                             | Degraded/RaidDegraded: 2 of 3 RAID members are down (loop0, sdc)
+          multipath-all-down-queue  | as recorded                  |                                                       | Degraded/MountUnresponsive: 2 of 2 paths are down (sda, sdb)
+          multipath-under-lvm       | one path is down             |                                                       | Degraded/StoragePathDown: 1 of 2 paths is down (sda)
+          multipath-under-lvm       | multipath is suspended       | dm-0/dm/suspended=1                                   | Degraded/MountUnresponsive: multipath-under-lvm is suspended
+          multipath-under-lvm       | the path is back             | 0:0:0:0/state=running; session20/state=LOGGED_IN      | Healthy
+          nvme-one-path-down        | as recorded                  |                                                       | Degraded/StoragePathDown: 1 of 2 paths is down (nvme0)
+          nvme-one-path-down        | the controller is back       | nvme0/state=live                                      | Healthy
+          nvme-one-path-down        | but its path stays lost      | nvme0/state=live; nvme0c0n1/ana_state=persistent-loss | Degraded/StoragePathDown: 1 of 2 paths is down (nvme0)
+          nvme-one-path-down        | the other path is on standby | nvme0c1n1/ana_state=inaccessible                      | Degraded/MountUnresponsive: nvme0n1 has only standby paths left
+          nvme-only-standby-paths   | as recorded                  |                                                       | Degraded/MountUnresponsive: nvme0n1 has only standby paths left
+          nvme-only-standby-paths   | the paths are usable         | ana_state=non-optimized                               | Healthy
+          nvme-reconnecting         | as recorded                  |                                                       | Degraded/MountUnresponsive: controller nvme1 is connecting
+          nvme-reconnecting         | the controller gives up      | state=dead                                            | Inaccessible/BlockDeviceUnreadable: controller nvme1 is dead
+          nvme-standby-path         | as recorded                  |                                                       | Healthy
+          partition-offline         | as recorded                  |                                                       | Inaccessible/BlockDeviceUnreadable: device sda is offline
+          partition-offline         | the disk is back             | state=running                                         | Healthy
+          thin-full-error-xfs       | a full thin pool             |                                                       | Healthy
+          thin-full-error-xfs       | the disk of the pool is lost | loop0/size=0                                          | Inaccessible/BlockDeviceMissing: 2 of 2 devices are down (thin_full_error_xfs-pool_tmeta, thin_full_error_xfs-pool_tdata)
           """)
   void aVolumeReportsTheFaultsOfItsDeviceStack(
-      String recording, @Nullable String changes, String expected) throws IOException {
+      String recording, String situation, @Nullable String changes, String expected)
+      throws IOException {
     Path volume = node.stage("driver", recording);
     if (changes != null) {
       node.change(changes);
     }
-    assertThat(text(mounts.check(volume))).matches(expected.replaceAll("[()]", "\\\\$0"));
+    assertThat(text(mounts.check(volume))).as(situation).isEqualTo(expected);
   }
 
   /** Only multipathd gives a device the UUID "mpath-...". With dmsetup, it may have none. */
@@ -116,55 +119,15 @@ class DeviceStackTest {
   void queuedIoIsInaccessibleOnlyAfterAMinuteWithoutABreak() throws IOException {
     Path volume = node.stage("driver", "nvme-reconnecting");
     assertThat(mounts.check(volume)).matches(MountFault.UNRESPONSIVE::isIn);
-    node.advance(59);
+    node.advanceSeconds(59);
     assertThat(mounts.check(volume)).matches(MountFault.UNRESPONSIVE::isIn);
-    node.advance(1);
+    node.advanceSeconds(1);
     assertThat(mounts.check(volume)).matches(MountFault.HUNG::isIn);
     assertThat(mounts.inspectAll(List.of(volume)).get(volume).isStuck()).isFalse();
     node.change("state=live");
     assertThat(text(mounts.check(volume))).isEqualTo("Healthy");
     node.change("state=connecting");
     assertThat(mounts.check(volume)).matches(MountFault.UNRESPONSIVE::isIn);
-  }
-
-  @Test
-  void onlyTheLayersThatFailedNameAFault() throws IOException {
-    Path volume = node.stage("driver", "multipath-under-lvm");
-    var paths =
-        List.of(
-            new StorageLayer(
-                "sda", "iSCSI", "device sda is offline: its iSCSI session is lost", List.of()),
-            new StorageLayer("sdb", "iSCSI", "", List.of()));
-    var multipath =
-        new StorageLayer("multipath-under-lvm", "multipath", "1 of 2 paths is down (sda)", paths);
-    var lvm = new StorageLayer("multipath_under_lvm-lv", "LVM", "", List.of(multipath));
-    assertThat(mounts.inspectAll(List.of(volume)).get(volume).layers())
-        .containsExactly(new StorageLayer(volume.toString(), "xfs", "", List.of(lvm)));
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "cifs, //me:hunter2@files/share, //files/share",
-    "fuse.davfs, https://me:hunter2@files, /v"
-  })
-  void aLayerShowsNoCredentials(String type, String source, String name) throws IOException {
-    Path volume = node.mount("v", "0:9 / @ rw - " + type + " " + source + " rw,pass=hunter2");
-    MountInspection found = mounts.inspectAll(List.of(volume)).get(volume);
-    assertThat(found.layers()).singleElement().matches(layer -> layer.name().endsWith(name));
-    assertThat(found.toString()).doesNotContain("hunter2");
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "lustre, 10.0.0.1@tcp:/fs",
-    "lustre, 10.0.0.1@tcp:10.0.0.2@tcp:/fs",
-    "nfs4, nas:/home/me@example.com"
-  })
-  void aSourceThatCannotHaveCredentialsIsShownWhole(String type, String source) throws IOException {
-    Path volume = node.mount("v", "0:9 / @ rw - " + type + " " + source + " rw");
-
-    assertThat(mounts.inspectAll(List.of(volume)).get(volume).layers())
-        .containsExactly(new StorageLayer(source, type, "", List.of()));
   }
 
   /** Old kernels name a path after the ID that the target gave the controller. */
@@ -181,53 +144,17 @@ class DeviceStackTest {
     assertThat(text(mounts.check(volume))).as("nvme0 has another namespace").isEqualTo("Healthy");
   }
 
-  @Test
-  void theStorageIsUnreachableOnceAllPathsHaveBeenDownForAMinute() throws Exception {
-    assertThat(storage("driver")).isEqualTo("Healthy");
-    node.stage("driver", "nvme-reconnecting");
-    node.stage("other", "multipath-under-lvm");
-    node.advance(1);
-    assertThat(storage("driver"))
-        .matches("StorageDegraded/StoragePathDown: 1 of 1 path is down .*");
-    node.advance(60);
-    assertThat(storage("driver")).startsWith("StorageUnreachable/AllStoragePathsDown");
-    assertThat(storage("other"))
-        .isEqualTo("StorageDegraded/StoragePathDown: 1 of 2 paths is down (sda)");
-    node.stage("driver", "nvme-one-path-down");
-    node.change("nvme1/state=live");
-    node.advance(1);
-    assertThat(storage("driver"))
-        .isEqualTo("StorageDegraded/StoragePathDown: 1 of 2 paths is down (nvme0)");
-    assertThatThrownBy(() -> mounts.storageOf(" ")).hasMessage("the driver name is empty");
-  }
-
-  @Test
-  void storageHealthIgnoresVolumeFaultsButIsUnknownIfADeviceVanishes() throws Exception {
-    node.stage("driver", "md-degraded");
-    node.stage("driver", "partition-offline");
-    node.mount(
-        "plugins/kubernetes.io/csi/driver/a/globalmount", "0:9 /a//deleted @ rw - fuse a rw");
-    assertThat(storage("driver")).isEqualTo("Healthy");
-    Path volume =
-        node.mount("pods/a/volumes/kubernetes.io~csi/pv/mount", "8:96 / @ rw - xfs /dev/sdg rw");
-    node.write(volume.resolveSibling("vol_data.json").toString(), "{\"driverName\": \"driver\"}");
-    node.advance(1);
-    assertThat(storage("driver")).contains("StoragePathsUnknown", "device sdg is detached");
-  }
-
-  private String storage(String driver) throws Exception {
-    return text(mounts.storageOf(driver).get(new HealthRequest("", "", "", Map.of())));
-  }
-
+  /** The lost member, dm-3 and dm-4, is being removed from the array between the samples. */
   @Test
   void aFaultThatEndsBeforeTheSecondSampleIsNotReported() throws IOException {
     Path volume = node.stage("driver", "lvm-raid-disk-unplugged");
-    node.inEachWait =
-        () -> Files.delete(node.root.resolve("sys/devices/virtual/block/dm-5/slaves/dm-4"));
+    node.inEachWait(
+        () -> Files.delete(node.root.resolve("sys/devices/virtual/block/dm-5/slaves/dm-4")));
     Files.delete(node.root.resolve("sys/devices/virtual/block/dm-5/slaves/dm-3"));
     assertThat(text(mounts.check(volume))).isEqualTo("Healthy");
   }
 
+  /** Only a new fault waits for a second sample. */
   @Test
   void aKnownFaultIsReportedWithoutWaiting() throws IOException {
     Path volume = node.stage("driver", "md-degraded");
@@ -239,6 +166,7 @@ class DeviceStackTest {
 
   @ParameterizedTest
   @CsvSource({
+    // first, second, expected
     "active/optimized, standby, Healthy",
     "standby, transitioning, Healthy",
     "active/optimized, unavailable, Degraded/StoragePathDown",
@@ -247,7 +175,7 @@ class DeviceStackTest {
   void onlyUnavailableOrOfflineAluaPathsAreDown(String first, String second, String expected)
       throws IOException {
     Path volume = node.stage("driver", "multipath-under-lvm");
-    node.change("0:0:0:0/state=running; session2./state=LOGGED_IN");
+    node.change("0:0:0:0/state=running; session20/state=LOGGED_IN");
     node.write("sys/devices/virtual/block/dm-0/slaves/sda/device/access_state", first);
     node.write("sys/devices/virtual/block/dm-0/slaves/sdb/device/access_state", second);
     assertThat(text(mounts.check(volume))).startsWith(expected);
@@ -255,6 +183,7 @@ class DeviceStackTest {
 
   @ParameterizedTest
   @CsvSource({
+    // name, expected
     "bcache0, Inaccessible/BlockDeviceUnreadable: device sda is offline",
     "drbd0, Degraded/RaidDegraded: device sda is offline"
   })
@@ -267,9 +196,13 @@ class DeviceStackTest {
     assertThat(text(mounts.check(node.mount("v", "9:9 / @ rw - xfs a rw")))).isEqualTo(expected);
   }
 
-  /** The lines are those of the kernel's drbd_seq_show. DRBD 9 prints only its version. */
+  /**
+   * The lines are those of the kernel's drbd_seq_show. They start with the minor number, which is 1
+   * here, and their flags start with "s" if I/O is suspended. DRBD 9 prints only its version.
+   */
   @ParameterizedTest
   @CsvSource({
+    // line, expected
     "' 1: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C s-----', MountUnresponsive",
     "' 1: cs:StandAlone ro:Primary/Unknown ds:UpToDate/DUnknown   s-----', MountUnresponsive",
     "' 1: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C r----s', Healthy",
@@ -321,6 +254,7 @@ class DeviceStackTest {
 
   @ParameterizedTest
   @CsvSource({
+    // blockGroups, stateOfSdy, missing, expected
     "mixed/raid1, running, 1, Degraded/RaidDegraded",
     "mixed/raid1, offline, 0, Degraded/RaidDegraded",
     "mixed/single, offline, 0, Degraded/MemberDeviceFailed",

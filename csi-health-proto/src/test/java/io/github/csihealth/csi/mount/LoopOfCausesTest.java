@@ -1,27 +1,24 @@
 package io.github.csihealth.csi.mount;
 
+import static io.github.csihealth.csi.driver.DriverServer.emptyController;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.base.Ticker;
 import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.csi.driver.DriverServer;
 import io.github.csihealth.csi.driver.HealthRequest;
 import io.github.csihealth.csi.driver.HealthService;
 import io.github.csihealth.csi.driver.HealthSource;
 import io.github.csihealth.csi.internal.libraries.Libraries;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
-import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.Server;
 import io.grpc.Status;
-import io.grpc.inprocess.InProcessChannelBuilder;
-import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,22 +49,12 @@ class LoopOfCausesTest {
   }
 
   @Test
-  void aSourceFailsItsRpc() throws IOException {
-    String name = InProcessServerBuilder.generateName();
-    var service =
-        HealthService.on(Runnable::run, NEVER)
-            .volumes(THROWING)
-            .addTo(new ControllerGrpc.ControllerImplBase() {}.bindService());
-    Server server = InProcessServerBuilder.forName(name).addService(service).build().start();
-    ManagedChannel channel = InProcessChannelBuilder.forName(name).build();
+  void aSourceFailsItsRpc() {
+    var service = HealthService.on(Runnable::run, NEVER).volumes(THROWING).addTo(emptyController());
     var request = ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("v1").build();
-    try {
-      assertThatThrownBy(
-              () -> ControllerGrpc.newBlockingStub(channel).controllerGetVolumeHealth(request))
+    try (var driver = new DriverServer(service)) {
+      assertThatThrownBy(() -> driver.controller().controllerGetVolumeHealth(request))
           .hasMessage("INTERNAL: the driver failed with java.io.IOException");
-    } finally {
-      channel.shutdownNow();
-      server.shutdownNow();
     }
   }
 

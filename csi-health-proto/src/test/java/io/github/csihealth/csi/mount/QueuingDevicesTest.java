@@ -1,11 +1,13 @@
 package io.github.csihealth.csi.mount;
 
+import static io.github.csihealth.csi.mount.RecordedNode.createNamedPipe;
 import static io.github.csihealth.csi.mount.RecordedNode.text;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -24,11 +26,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests which devices a check reads. The device files are directories here, so each read gives an
- * unknown result.
+ * Which devices a check reads. By default, it does not read one that may queue a request forever,
+ * so "is not read" means "only on request" here. The device files are directories, so that each
+ * read fails visibly.
  */
 @EnabledOnOs(OS.LINUX)
 class QueuingDevicesTest {
+
+  enum Read {
+    BY_DEFAULT,
+    /** Only after {@code withReadsOfAllDevices()}. */
+    ON_REQUEST
+  }
 
   private RecordedNode node;
   private MountHealth mounts;
@@ -50,7 +59,7 @@ class QueuingDevicesTest {
     node.write("sys/devices/" + home + "/queue/io_timeout", "30000\n");
   }
 
-  /** Mounts the device with this directory in sysfs. */
+  /** Adds a device with this number and this directory in sysfs, and mounts it at "v" + number. */
   private Path mount(String number, String home) throws IOException {
     addDisk(home);
     Files.createSymbolicLink(
@@ -58,54 +67,63 @@ class QueuingDevicesTest {
     return node.mount("v" + number, number + " / @ rw - xfs a rw");
   }
 
-  private void assertIsRead(Path volume, String number, boolean byDefault) throws IOException {
+  /**
+   * Creates the device file for a device number, and asserts when a check of the volume reads it.
+   */
+  private void assertIsRead(Path volume, String number, Read expected) throws IOException {
     Path home = node.root.resolve("sys/dev/block/" + number).toRealPath();
-    Files.writeString(home.resolve("dev"), "0:0");
+    Files.writeString(home.resolve("dev"), "0:0"); // The device number of any ordinary file.
     Files.createDirectories(node.root.resolve("dev/" + home.getFileName()));
-    assertThat(text(mounts.withReadsOfAllDevices().check(volume)))
-        .containsPattern("MountCheckFailed: reading .* failed");
-    assertThat(mounts.check(volume)).matches(report -> report.isUnknown() == byDefault);
+    String failedRead = "MountCheckFailed: reading .* failed";
+    assertThat(text(mounts.withReadsOfAllDevices().check(volume))).containsPattern(failedRead);
+    VolumeHealthReport byDefault = mounts.check(volume);
+    assertThat(byDefault.isUnknown()).isEqualTo(expected == Read.BY_DEFAULT);
+    if (expected == Read.BY_DEFAULT) {
+      assertThat(text(byDefault)).containsPattern(failedRead);
+    }
   }
 
   @ParameterizedTest
   @CsvSource({
-    "pci/host0/block/sda, true",
-    "pci/host0/target0/block/sda, true",
-    "pci/virtio2/host0/block/sda, false",
-    "VMBUS:01/host0/block/sda, false",
-    "vscsi-0/host0/block/sda, false",
-    "pci/virtio2/block/vda, false",
-    "rbd/0/block/rbd0, false",
-    "virtual/block/nbd0, false",
-    "virtual/block/drbd0, false",
-    "virtual/block/ublkb0, false",
-    "virtual/block/loop0, false",
-    "virtual/block/new0, false"
+    // home, expected
+    "pci/host0/block/sda, BY_DEFAULT",
+    "pci/host0/target0/block/sda, BY_DEFAULT",
+    "pci/virtio2/host0/block/sda, ON_REQUEST",
+    "VMBUS:01/host0/block/sda, ON_REQUEST",
+    "vscsi-0/host0/block/sda, ON_REQUEST",
+    "pci/virtio2/block/vda, ON_REQUEST",
+    "rbd/0/block/rbd0, ON_REQUEST",
+    "virtual/block/nbd0, ON_REQUEST",
+    "virtual/block/drbd0, ON_REQUEST",
+    "virtual/block/ublkb0, ON_REQUEST",
+    "virtual/block/loop0, ON_REQUEST",
+    "virtual/block/new0, ON_REQUEST"
   })
-  void onlyADiskThatIsKnownToFailRequestsIsRead(String home, boolean isRead) throws IOException {
-    assertIsRead(mount("9:9", home), "9:9", isRead);
+  void onlyADiskThatIsKnownToFailRequestsIsRead(String home, Read expected) throws IOException {
+    assertIsRead(mount("9:9", home), "9:9", expected);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "dm-0, sda, true",
-    "dm-0, rbd0, false",
-    "md0, sda, true",
-    "md0, vda, false",
-    "drbd0, sda, false"
+    // top, disk, expected
+    "dm-0, sda, BY_DEFAULT",
+    "dm-0, rbd0, ON_REQUEST",
+    "md0, sda, BY_DEFAULT",
+    "md0, vda, ON_REQUEST",
+    "drbd0, sda, ON_REQUEST"
   })
-  void aStackedDeviceIsNotReadIfAnyLayerMayQueue(String top, String disk, boolean isRead)
+  void aStackedDeviceIsNotReadIfAnyLayerMayQueue(String top, String disk, Read expected)
       throws IOException {
     addDisk(top + "/slaves/sdz");
     addDisk(top + "/slaves/" + disk);
-    assertIsRead(mount("9:9", top), "9:9", isRead);
+    assertIsRead(mount("9:9", top), "9:9", expected);
   }
 
   @Test
   void aMultipathDeviceIsNotReadEvenUnderLvm() throws IOException {
     Path volume = node.stage("driver", "multipath-under-lvm");
-    node.change("0:0:0:0/state=running; session2./state=LOGGED_IN");
-    assertIsRead(volume, "253:1", false);
+    node.change("0:0:0:0/state=running; session20/state=LOGGED_IN");
+    assertIsRead(volume, "253:1", Read.ON_REQUEST);
   }
 
   @Test
@@ -114,7 +132,7 @@ class QueuingDevicesTest {
     node.write("sys/devices/dm-0/dm/suspended", "1");
     node.write("sys/devices/dm-0/dev", "0:0");
     Files.createDirectories(node.root.resolve("dev/dm-0"));
-    node.inEachWait = () -> node.write("sys/devices/dm-0/stat", "1");
+    node.inEachWait(() -> node.write("sys/devices/dm-0/stat", "1"));
     assertThat(text(mounts.check(mount("9:9", "dm-0")))).isEqualTo("Healthy");
   }
 
@@ -123,69 +141,89 @@ class QueuingDevicesTest {
     addDisk("md0/slaves/sda");
     addDisk("md0/slaves/sdb");
     node.write("sys/devices/md0/slaves/sdb/device/state", "blocked");
-    assertIsRead(mount("9:9", "md0"), "9:9", false);
+    assertIsRead(mount("9:9", "md0"), "9:9", Read.ON_REQUEST);
   }
 
   @ParameterizedTest
-  @CsvSource({"tcp, 30000, false", "pcie, 30000, true", "pcie, 4294966296, false"})
-  void onlyPcieNvmeWithAShortTimeoutIsRead(String transport, String timeout, boolean isRead)
+  @CsvSource({"tcp, 30000, ON_REQUEST", "pcie, 30000, BY_DEFAULT", "pcie, 4294966296, ON_REQUEST"})
+  void onlyPcieNvmeWithAShortTimeoutIsRead(String transport, String timeout, Read expected)
       throws IOException {
     Path volume = node.stage("driver", "nvme-reconnecting");
     node.change("state=live; transport=" + transport);
     node.write("sys/devices/virtual/nvme-fabrics/ctl/nvme1/nvme1c1n1/queue/io_timeout", timeout);
-    assertIsRead(volume, "259:2", isRead);
+    assertIsRead(volume, "259:2", expected);
   }
 
+  /** The timeout is in milliseconds, and two minutes are still short. */
   @ParameterizedTest
-  @CsvSource({"120000, true", "120001, false", "4294967295, false", "soon, false", "'', false"})
-  void aStackedDeviceIsNotReadUnlessEachDiskHasAShortTimeout(String timeout, boolean isRead)
+  @CsvSource({
+    "120000, BY_DEFAULT",
+    "120001, ON_REQUEST",
+    "4294967295, ON_REQUEST",
+    "soon, ON_REQUEST",
+    "'', ON_REQUEST"
+  })
+  void aStackedDeviceIsNotReadUnlessEachDiskHasAShortTimeout(String timeout, Read expected)
       throws IOException {
     addDisk("dm-0/slaves/sda");
     addDisk("dm-0/slaves/sdb");
     node.change("sdb/queue/io_timeout=" + timeout);
-    assertIsRead(mount("9:9", "dm-0"), "9:9", isRead);
+    assertIsRead(mount("9:9", "dm-0"), "9:9", expected);
   }
 
   @Test
   void aDiskThatShowsNoTimeoutIsNotRead() throws IOException {
     Path volume = mount("9:9", "sda");
     Files.delete(node.root.resolve("sys/devices/sda/queue/io_timeout"));
-    assertIsRead(volume, "9:9", false);
+    assertIsRead(volume, "9:9", Read.ON_REQUEST);
   }
 
   @ParameterizedTest
-  @CsvSource({"5, true", "-1, false"})
-  void aScsiDiskWithUnlimitedRetriesIsNotRead(String retries, boolean isRead) throws IOException {
+  @CsvSource({"5, BY_DEFAULT", "-1, ON_REQUEST"})
+  void aScsiDiskWithUnlimitedRetriesIsNotRead(String retries, Read expected) throws IOException {
     node.write("sys/devices/sda/device/scsi_disk/0:0:0:0/max_retries", retries);
-    assertIsRead(mount("9:9", "sda"), "9:9", isRead);
+    assertIsRead(mount("9:9", "sda"), "9:9", expected);
   }
 
+  /** The timeout is in seconds. */
   @ParameterizedTest
-  @CsvSource({"0, true", "120, true", "121, false", "off, false", "-1, false", "'', false"})
-  void anIscsiDiskWithoutAShortSessionTimeoutIsNotRead(String timeout, boolean isRead)
+  @CsvSource({
+    "0, BY_DEFAULT",
+    "120, BY_DEFAULT",
+    "121, ON_REQUEST",
+    "off, ON_REQUEST",
+    "-1, ON_REQUEST",
+    "'', ON_REQUEST"
+  })
+  void anIscsiDiskWithoutAShortSessionTimeoutIsNotRead(String timeout, Read expected)
       throws IOException {
     node.write("sys/devices/host0/session1/iscsi_session/session1/recovery_tmo", timeout);
-    assertIsRead(mount("9:9", "host0/session1/target0/block/sda"), "9:9", isRead);
+    assertIsRead(mount("9:9", "host0/session1/target0/block/sda"), "9:9", expected);
   }
 
   @ParameterizedTest
-  @CsvSource({"off, 60, true", "5, 2147483647, true", "off, 2147483647, false", "'', '', false"})
+  @CsvSource({
+    "off, 60, BY_DEFAULT",
+    "5, 2147483647, BY_DEFAULT",
+    "off, 2147483647, ON_REQUEST",
+    "'', '', ON_REQUEST"
+  })
   void aFibreChannelDiskWithoutAShortPortTimeoutIsNotRead(
-      String fastFail, String loss, boolean isRead) throws IOException {
+      String fastFailSeconds, String lossSeconds, Read expected) throws IOException {
     String port = "sys/devices/host0/rport-0:0-1/fc_remote_ports/rport-0:0-1/";
-    node.write(port + "fast_io_fail_tmo", fastFail);
-    node.write(port + "dev_loss_tmo", loss);
-    assertIsRead(mount("9:9", "host0/rport-0:0-1/target0/block/sda"), "9:9", isRead);
+    node.write(port + "fast_io_fail_tmo", fastFailSeconds);
+    node.write(port + "dev_loss_tmo", lossSeconds);
+    assertIsRead(mount("9:9", "host0/rport-0:0-1/target0/block/sda"), "9:9", expected);
   }
 
   @ParameterizedTest
-  @CsvSource({"15, true", "off, false"})
-  void anSrpDiskWithoutAShortPortTimeoutIsNotRead(String fastFail, boolean isRead)
+  @CsvSource({"15, BY_DEFAULT", "off, ON_REQUEST"})
+  void anSrpDiskWithoutAShortPortTimeoutIsNotRead(String fastFailSeconds, Read expected)
       throws IOException {
     String port = "sys/devices/host4/port-4:1/srp_remote_ports/port-4:1/";
-    node.write(port + "fast_io_fail_tmo", fastFail);
+    node.write(port + "fast_io_fail_tmo", fastFailSeconds);
     node.write(port + "dev_loss_tmo", "off");
-    assertIsRead(mount("9:9", "host4/target4/block/sda"), "9:9", isRead);
+    assertIsRead(mount("9:9", "host4/target4/block/sda"), "9:9", expected);
   }
 
   @Test
@@ -197,18 +235,23 @@ class QueuingDevicesTest {
     assertThat(text(mounts.check(volume))).contains("state of sda").doesNotContain("reading");
   }
 
+  /**
+   * Keeps 64 requests in flight on sda (the ninth counter), and completes one (the first) in each
+   * wait.
+   */
   private void keepLoaded() throws IOException {
     var completed = new AtomicInteger();
     node.write("sys/devices/sda/stat", "0 0 0 0 0 0 0 0 64");
-    node.inEachWait =
-        () -> node.write("sys/devices/sda/stat", completed.incrementAndGet() + " 0 0 0 0 0 0 0 64");
+    node.inEachWait(
+        () ->
+            node.write("sys/devices/sda/stat", completed.incrementAndGet() + " 0 0 0 0 0 0 0 64"));
   }
 
   @Test
   void aBusyDiskIsNotRead() throws IOException {
     Path volume = mount("9:9", "sda");
     keepLoaded();
-    assertIsRead(volume, "9:9", false);
+    assertIsRead(volume, "9:9", Read.ON_REQUEST);
   }
 
   @Test
@@ -218,29 +261,30 @@ class QueuingDevicesTest {
     Path slaves = Files.createDirectory(node.root.resolve("sys/devices/dm-0/slaves"));
     Files.createSymbolicLink(slaves.resolve("sda"), Path.of("../../sda"));
     keepLoaded();
-    assertIsRead(volume, "9:9", true);
+    assertIsRead(volume, "9:9", Read.BY_DEFAULT);
   }
 
   @Test
   void aBusyDiskIsStillReadAfterAFailedRead() throws IOException {
     Path volume = mount("9:9", "sda");
-    assertIsRead(volume, "9:9", true);
+    assertIsRead(volume, "9:9", Read.BY_DEFAULT);
     keepLoaded();
-    assertIsRead(volume, "9:9", true);
+    assertIsRead(volume, "9:9", Read.BY_DEFAULT);
   }
 
   /** Opening a named pipe blocks, as a read does in a long queue. */
   @ParameterizedTest
   @CsvSource({"0, MountUnresponsive", "1, Healthy"})
-  void aReadThatWaitsIsNoFaultWhileOtherRequestsComplete(int perLook, String result)
+  void aReadThatWaitsIsNoFaultWhileOtherRequestsComplete(int completionsPerStep, String result)
       throws Exception {
     Path volume = mount("9:9", "sda");
     node.write("sys/devices/sda/dev", "0:0");
     Path pipe = Files.createDirectories(node.root.resolve("dev")).resolve("sda");
-    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    createNamedPipe(pipe);
     var completed = new AtomicInteger();
-    node.atEachReadOfTheClock =
-        () -> node.replace("sys/devices/sda/stat", "" + completed.addAndGet(perLook));
+    // The counter of completed requests grows whenever the check reads the clock.
+    node.atEachReadOfTheClock(
+        () -> node.replace("sys/devices/sda/stat", "" + completed.addAndGet(completionsPerStep)));
     node.callsThatTimeOut = Set.of(Watchdog.Kind.DEVICE);
     try {
       assertThat(text(mounts.check(volume))).contains(result);
@@ -260,7 +304,7 @@ class QueuingDevicesTest {
     var unused = mount("7:1", "loop1");
     addImage("loop0", node.root.resolve(folderOfFirst));
     addImage("loop1", node.root.resolve(folderOfSecond));
-    assertIsRead(volume, "7:0", false);
+    assertIsRead(volume, "7:0", Read.ON_REQUEST);
   }
 
   @Test
@@ -271,7 +315,7 @@ class QueuingDevicesTest {
       addDisk(loop);
       addImage(loop, shared);
     }
-    assertIsRead(mount("9:9", "dm-0"), "9:9", true);
+    assertIsRead(mount("9:9", "dm-0"), "9:9", Read.BY_DEFAULT);
   }
 
   private void addImage(String loop, Path folder) throws IOException {
@@ -287,19 +331,21 @@ class QueuingDevicesTest {
     node.write("sys/devices/loop0/loop/backing_file", image.toString());
     Path volume = mount("9:9", "loop0");
     Files.writeString(mountinfo, "\n99 2 0:11 / " + folder + " rw - tmpfs a rw", APPEND);
-    assertIsRead(volume, "9:9", false);
+    assertIsRead(volume, "9:9", Read.ON_REQUEST);
   }
 
+  /** The backing storage is a filesystem type or a disk. Only the file "image" exists on it. */
   @ParameterizedTest
   @CsvSource({
-    "tmpfs, image, true",
-    "tmpfs, elsewhere, false",
-    "nfs4, image, false",
-    "sda, image, true",
-    "sda, elsewhere, false",
-    "rbd0, image, false"
+    // backing, file, expected
+    "tmpfs, image, BY_DEFAULT",
+    "tmpfs, elsewhere, ON_REQUEST",
+    "nfs4, image, ON_REQUEST",
+    "sda, image, BY_DEFAULT",
+    "sda, elsewhere, ON_REQUEST",
+    "rbd0, image, ON_REQUEST"
   })
-  void aLoopDeviceIsNotReadIfItsBackingStorageMayQueue(String backing, String file, boolean isRead)
+  void aLoopDeviceIsNotReadIfItsBackingStorageMayQueue(String backing, String file, Read expected)
       throws IOException {
     Path folder =
         backing.contains("fs")
@@ -307,6 +353,6 @@ class QueuingDevicesTest {
             : mount("8:8", backing);
     Files.createFile(folder.resolve("image"));
     node.write("sys/devices/loop0/loop/backing_file", folder.resolve(file).toString());
-    assertIsRead(mount("9:9", "loop0"), "9:9", isRead);
+    assertIsRead(mount("9:9", "loop0"), "9:9", expected);
   }
 }

@@ -1,14 +1,19 @@
 package io.github.csihealth.csi.mount;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.model.HealthReport;
+import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,31 +30,36 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /**
- * A node whose sysfs was recorded by {@code tests/kernel/run --record}. The first line of a
- * recording describes the mount; the others are {@code DIRECTORY/}, {@code FILE = TEXT} or {@code
- * LINK -> TARGET}.
+ * A node in a folder, with a mount table and a sysfs that the test writes, and a virtual clock.
+ * {@link #stage} loads a sysfs that {@code tests/kernel/run --record} has recorded.
+ *
+ * <p>A line for {@link #mount} is the end of one in {@code /proc/self/mountinfo}: {@code DEVICE
+ * ROOT @ OPTIONS - TYPE SOURCE SUPERBLOCK_OPTIONS}, where "@" stands for the mount point.
  */
 final class RecordedNode implements AutoCloseable {
 
   private record Timer(long due, Supplier<CompletableFuture<?>> task) {}
 
-  volatile ThrowingCallable inEachWait = () -> {};
-  volatile ThrowingCallable atEachReadOfTheClock = () -> {};
+  private static final String ROOT_MOUNT = "1 1 0:1 / / rw - rootfs none rw";
 
   /** The calls of these kinds time out at once. Other calls never time out. */
   volatile Set<Watchdog.Kind> callsThatTimeOut = Set.of();
 
+  private volatile ThrowingCallable inEachWait = () -> {};
+  private volatile ThrowingCallable atEachReadOfTheClock = () -> {};
+
   final Path root;
+  private final Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
   private final AtomicLong nanos = new AtomicLong();
   private final Queue<Timer> timers = new ConcurrentLinkedQueue<>();
   private final Map<Path, Integer> ids = new HashMap<>();
-  private final List<String> mounts = new ArrayList<>(List.of("1 1 0:1 / / rw - rootfs none rw"));
+  private final List<String> mounts = new ArrayList<>();
   private boolean isClosed;
 
   RecordedNode(Path folder) throws IOException {
     root = folder.toRealPath();
     write("sys/dev/block/1:0/size", "8"); // Every node has some other device.
-    write("proc/self/mountinfo", mounts.get(0));
+    writeMountTable("");
   }
 
   /** Returns mount checks for this node, whose waits take no real time. */
@@ -59,6 +69,20 @@ final class RecordedNode implements AutoCloseable {
 
   /** Returns such checks with the default timeout. */
   MountHealth checks() {
+    return checksWith(
+        (delay, kind, result) -> {
+          if (callsThatTimeOut.contains(kind)) {
+            result.completeExceptionally(new TimeoutException());
+          }
+        });
+  }
+
+  /** Returns such checks, except that any system call times out after this much real time. */
+  MountHealth checksWithRealTimeout(Duration timeout) {
+    return checksWith(Watchdog.REAL_TIMER).withTimeout(timeout);
+  }
+
+  private MountHealth checksWith(Watchdog.Timer callTimer) {
     var time =
         new Time() {
           @Override
@@ -75,11 +99,12 @@ final class RecordedNode implements AutoCloseable {
 
           @Override
           Watchdog.Timer callTimer() {
-            return (delay, kind, result) -> {
-              if (callsThatTimeOut.contains(kind)) {
-                result.completeExceptionally(new TimeoutException());
-              }
-            };
+            return callTimer;
+          }
+
+          @Override
+          Instant now() {
+            return wallClock();
           }
 
           @Override
@@ -88,6 +113,15 @@ final class RecordedNode implements AutoCloseable {
           }
         };
     return MountHealth.defaultsFor(root, time);
+  }
+
+  /** Sets what happens whenever a check waits between two samples of a device. */
+  void inEachWait(ThrowingCallable hook) {
+    inEachWait = hook;
+  }
+
+  void atEachReadOfTheClock(ThrowingCallable hook) {
+    atEachReadOfTheClock = hook;
   }
 
   private synchronized void runHook(ThrowingCallable hook) {
@@ -109,6 +143,10 @@ final class RecordedNode implements AutoCloseable {
     return Duration.ofNanos(nanos.get());
   }
 
+  Instant wallClock() {
+    return start.plus(elapsed());
+  }
+
   /**
    * Stages the recorded volume for a driver. An ext4 volume is mounted as XFS, which needs no
    * further files in sysfs.
@@ -118,31 +156,44 @@ final class RecordedNode implements AutoCloseable {
     List<String> lines =
         Files.readAllLines(Path.of("src/test/resources/sysfs", recording + ".txt"));
     for (String line : lines.subList(1, lines.size())) {
-      if (line.contains(" -> ")) {
-        Path link = root.resolve("sys/" + line.replaceAll(" -> .*", ""));
-        Files.createDirectories(link.getParent());
-        Files.deleteIfExists(link);
-        Files.createSymbolicLink(link, Path.of(line.replaceAll(".* -> ", "")));
-      } else if (line.endsWith("/")) {
-        Files.createDirectories(root.resolve("sys/" + line));
-      } else {
-        write("sys/" + line.replaceAll(" =.*", ""), line.replaceAll(".* = ?", "") + "\n");
-      }
+      addToSysfs(line);
     }
+    // The first line reads "# KERNEL: DEVICE TYPE SOURCE".
     List<String> mount = List.of(lines.get(0).replaceAll(".*: ", "").split(" ", -1));
+    String type = mount.get(1).replace("ext4", "xfs");
     return mount(
         "plugins/kubernetes.io/csi/" + driver + "/" + recording + "/globalmount",
-        mount.get(0)
-            + " / @ rw - "
-            + mount.get(1).replace("ext4", "xfs")
-            + " "
-            + mount.get(2)
-            + " rw");
+        "%s / @ rw - %s %s rw".formatted(mount.get(0), type, mount.get(2)));
   }
 
   /**
-   * Adds a mount. Its line of the mount table starts at the device number, and has "@" for the
-   * directory.
+   * Applies a line of a recording: {@code LINK -> TARGET}, {@code DIRECTORY/} or {@code FILE =
+   * TEXT}.
+   */
+  private void addToSysfs(String line) throws IOException {
+    if (line.contains(" -> ")) {
+      Path link = root.resolve("sys/" + line.replaceAll(" -> .*", ""));
+      Files.createDirectories(link.getParent());
+      Files.deleteIfExists(link);
+      Files.createSymbolicLink(link, Path.of(line.replaceAll(".* -> ", "")));
+    } else if (line.endsWith("/")) {
+      Files.createDirectories(root.resolve("sys/" + line));
+    } else {
+      write("sys/" + line.replaceAll(" =.*", ""), line.replaceAll(".* = ?", "") + "\n");
+    }
+  }
+
+  /** Adds the device 253:3 with an ext4 that has had no errors, and returns its error counter. */
+  @CanIgnoreReturnValue
+  Path addExt4Device() throws IOException {
+    write("sys/dev/dm-3/size", "8");
+    Files.createSymbolicLink(root.resolve("sys/dev/block/253:3"), Path.of("../dm-3"));
+    return write("sys/fs/ext4/dm-3/errors_count", "0");
+  }
+
+  /**
+   * Adds or replaces the mount at a directory, which is created. The class comment explains the
+   * line.
    */
   @CanIgnoreReturnValue
   Path mount(String directory, String line) throws IOException {
@@ -152,13 +203,18 @@ final class RecordedNode implements AutoCloseable {
         ids.computeIfAbsent(point, unused -> ids.size() + 2)
             + " 1 "
             + line.replace(" @ ", " " + point + " "));
-    write("proc/self/mountinfo", String.join("\n", mounts));
+    writeMountTable(String.join("\n", mounts));
     return point;
   }
 
   void unmount(Path point) throws IOException {
     mounts.removeIf(mount -> mount.contains(" " + point + " "));
-    write("proc/self/mountinfo", String.join("\n", mounts));
+    writeMountTable(String.join("\n", mounts));
+  }
+
+  /** Writes a mount table that has the root filesystem and these complete lines. */
+  void writeMountTable(String lines) throws IOException {
+    write("proc/self/mountinfo", lines.isEmpty() ? ROOT_MOUNT : ROOT_MOUNT + "\n" + lines);
   }
 
   /**
@@ -167,9 +223,9 @@ final class RecordedNode implements AutoCloseable {
    */
   void change(String changes) throws IOException {
     for (String change : changes.split("; ", -1)) {
-      String pattern = ".*/" + change.replaceAll("=.*", "");
+      String ending = change.replaceAll("=.*", "");
       try (Stream<Path> all = Files.walk(root.resolve("sys"))) {
-        List<Path> files = all.filter(file -> file.toString().matches(pattern)).toList();
+        List<Path> files = all.filter(file -> file.endsWith(ending)).toList();
         if (files.isEmpty()) {
           throw new IllegalArgumentException("no file matches " + change);
         }
@@ -181,8 +237,12 @@ final class RecordedNode implements AutoCloseable {
   }
 
   /** Lets time pass between two checks, and runs what was scheduled for it. */
-  void advance(int seconds) {
-    long end = nanos.get() + Duration.ofSeconds(seconds).toNanos();
+  void advanceSeconds(int seconds) {
+    advance(Duration.ofSeconds(seconds));
+  }
+
+  void advance(Duration duration) {
+    long end = nanos.get() + duration.toNanos();
     while (!timers.isEmpty() && timers.element().due() <= end) {
       Timer next = timers.remove();
       nanos.accumulateAndGet(next.due(), Math::max);
@@ -192,7 +252,7 @@ final class RecordedNode implements AutoCloseable {
   }
 
   /** Lets time pass in which the process does not run. */
-  void freeze(int seconds) {
+  void freezeSeconds(int seconds) {
     nanos.addAndGet(Duration.ofSeconds(seconds).toNanos());
   }
 
@@ -200,12 +260,26 @@ final class RecordedNode implements AutoCloseable {
     return timers.size();
   }
 
+  /** Returns "Healthy", or all conditions of a report, joined by " + ". */
   static String text(HealthReport<?> report) {
     return report.isHealthy()
         ? "Healthy"
         : Stream.concat(report.conditions().stream(), report.unknownConditions().stream())
             .map(Object::toString)
             .collect(Collectors.joining(" + "));
+  }
+
+  /** Like {@link #text}, but with only the reason of each condition. */
+  static String reasons(VolumeHealthReport report) {
+    return report.isHealthy()
+        ? "Healthy"
+        : Stream.concat(report.conditions().stream(), report.unknownConditions().stream())
+            .map(VolumeHealthCondition::reason)
+            .collect(Collectors.joining(" + "));
+  }
+
+  static void createNamedPipe(Path file) throws IOException, InterruptedException {
+    assertThat(new ProcessBuilder("mkfifo", file.toString()).start().waitFor()).isZero();
   }
 
   @CanIgnoreReturnValue

@@ -31,6 +31,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StuckIoTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  // The directories in sysfs of the logical volume, the device below it, and its two disks.
   private static final String TOP = "sys/devices/virtual/block/dm-1/";
   private static final String MULTIPATH = "sys/devices/virtual/block/dm-0/";
   private static final String PATHS = MULTIPATH + "slaves/";
@@ -38,15 +40,15 @@ class StuckIoTest {
   private RecordedNode node;
   private MountHealth mounts;
   private Path volume;
-  private int count;
+  private int waits;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     node = new RecordedNode(folder);
     mounts = node.checks(TIMEOUT);
     volume = node.stage("driver", "multipath-under-lvm");
-    node.change("0:0:0:0/state=running; session2./state=LOGGED_IN");
-    requests(0, 0, 0);
+    node.change("0:0:0:0/state=running; session20/state=LOGGED_IN");
+    setRequests(completed(0));
     node.write(TOP + "queue/iostats", "1");
     assertThat(check()).isEqualTo("Healthy");
     assertThat(node.elapsed()).isZero();
@@ -57,24 +59,44 @@ class StuckIoTest {
     node.close();
   }
 
+  /** The requests that a device has completed so far, and those that are in flight. */
+  private record Requests(long completed, int reads, int writes) {
+    Requests reading(int inFlight) {
+      return new Requests(completed, inFlight, writes);
+    }
+
+    Requests writing(int inFlight) {
+      return new Requests(completed, reads, inFlight);
+    }
+  }
+
+  private static Requests completed(long count) {
+    return new Requests(count, 0, 0);
+  }
+
   /** Sets the requests of the volume, which have gone down to its multipath device. */
-  private void requests(long completed, int reads, int writes) throws IOException {
-    requests(TOP, completed, reads, writes);
-    requests(MULTIPATH, completed, reads, writes);
+  private void setRequests(Requests requests) throws IOException {
+    setRequests(TOP, requests);
+    setRequests(MULTIPATH, requests);
   }
 
   /**
    * Writes a device's counters in the formats of the kernel's part_stat_show and
-   * part_inflight_show.
+   * part_inflight_show. The other counters have arbitrary, constant values.
    */
-  private void requests(String device, long completed, int reads, int writes) throws IOException {
-    long[] stat = {7, 0, 56, 1, completed, 0, 8, 1, reads + writes, 9, 9, 0, 0, 0, 0, 0, 0};
+  private void setRequests(String device, Requests requests) throws IOException {
+    int inFlight = requests.reads() + requests.writes();
+    long[] stat = {7, 0, 56, 1, requests.completed(), 0, 8, 1, inFlight, 9, 9, 0, 0, 0, 0, 0, 0};
     node.write(
         device + "stat",
         LongStream.of(stat)
             .mapToObj(number -> "%8s".formatted(Long.toUnsignedString(number)))
             .collect(Collectors.joining(" ", "", "\n")));
-    node.write(device + "inflight", "%8s %8s\n".formatted(reads, writes));
+    node.write(device + "inflight", "%8s %8s\n".formatted(requests.reads(), requests.writes()));
+  }
+
+  private void setBothPaths(String state) throws IOException {
+    node.change("0:0:0:0/state=" + state + "; 1:0:0:0/state=" + state);
   }
 
   @CanIgnoreReturnValue
@@ -82,17 +104,20 @@ class StuckIoTest {
     return text(mounts.check(volume));
   }
 
+  /**
+   * The first check waits for the timeout of 30 seconds. After a minute in all, the volume is hung.
+   */
   @Test
   void requestsThatDoNotCompleteAreUnresponsiveAndThenHung() throws IOException {
-    requests(5, 1, 2);
+    setRequests(completed(5).reading(1).writing(2));
     assertThat(check()).matches("Degraded/MountUnresponsive: requests to .*-lv are in flight.*");
     assertThat(node.elapsed()).isBetween(TIMEOUT, TIMEOUT.plusSeconds(1));
-    node.advance(28);
+    node.advanceSeconds(28);
     assertThat(check()).contains("MountUnresponsive");
-    node.advance(2);
+    node.advanceSeconds(2);
     assertThat(check()).startsWith("Inaccessible/MountHung");
     assertThat(mounts.inspectAll(List.of(volume)).get(volume).isStuck()).isFalse();
-    requests(8, 0, 0);
+    setRequests(completed(8));
     assertThat(check()).isEqualTo("Healthy");
   }
 
@@ -100,81 +125,82 @@ class StuckIoTest {
   @CsvSource({"4900, Healthy", "5300, MountUnresponsive"})
   void byDefaultAReadMayTakeFiveSeconds(int millis, String result) throws IOException {
     mounts = node.checks();
-    requests(5, 1, 0);
-    node.inEachWait =
+    setRequests(completed(5).reading(1));
+    node.inEachWait(
         () -> {
           if (node.elapsed().toMillis() >= millis) {
-            requests(6, 0, 0);
+            setRequests(completed(6));
           }
-        };
+        });
     assertThat(check()).contains(result);
   }
 
   @Test
   void writesAloneAreHealthyForAMinuteAndThenDegraded() throws IOException {
-    requests(5, 0, 2);
+    setRequests(completed(5).writing(2));
     assertThat(check()).isEqualTo("Healthy");
     assertThat(node.elapsed()).isLessThan(Duration.ofSeconds(1));
-    node.advance(58);
+    node.advanceSeconds(58);
     assertThat(check()).isEqualTo("Healthy");
-    node.advance(2);
+    node.advanceSeconds(2);
     assertThat(check()).startsWith("Degraded/MountUnresponsive: writes");
-    node.advance(600);
+    node.advanceSeconds(600);
     assertThat(check()).startsWith("Degraded/MountUnresponsive: writes");
   }
 
   @Test
   void aReadBehindStuckWritesIsTimedFromItsOwnStart() throws IOException {
-    requests(5, 0, 2);
+    setRequests(completed(5).writing(2));
     check();
-    node.advance(600);
-    requests(5, 1, 2);
+    node.advanceSeconds(600);
+    setRequests(completed(5).reading(1).writing(2));
     assertThat(check()).startsWith("Degraded/MountUnresponsive: requests");
-    node.advance(30);
+    node.advanceSeconds(30);
     assertThat(check()).contains("MountHung");
   }
 
   @Test
   void aReadThatHasReachedNoDiskIsHealthyForAMinuteAndThenDegraded() throws IOException {
-    requests(TOP, 5, 1, 0);
+    setRequests(TOP, completed(5).reading(1));
     assertThat(check()).isEqualTo("Healthy");
-    node.advance(58);
+    node.advanceSeconds(58);
     assertThat(check()).isEqualTo("Healthy");
-    node.advance(2);
+    node.advanceSeconds(2);
     assertThat(check()).startsWith("Degraded/MountUnresponsive: requests");
-    node.advance(600);
+    node.advanceSeconds(600);
     assertThat(check()).startsWith("Degraded/MountUnresponsive: requests");
   }
 
   @Test
   void aThrottledReadHasTheWholeTimeoutOnceItReachesADisk() throws IOException {
-    requests(TOP, 5, 1, 0);
+    setRequests(TOP, completed(5).reading(1));
     check();
-    node.advance(40);
-    requests(PATHS + "sda/", 0, 1, 0);
-    node.inEachWait = () -> requests(TOP, 6, 0, 0);
+    node.advanceSeconds(40);
+    setRequests(PATHS + "sda/", completed(0).reading(1));
+    node.inEachWait(() -> setRequests(TOP, completed(6)));
     assertThat(check()).isEqualTo("Healthy");
   }
 
   @Test
   void requestsThatAreCountedAtTheirStartAreNoProgress() throws IOException {
-    requests(0, 1, 0);
-    node.inEachWait = () -> requests(++count, 1 + count, 0);
+    setRequests(completed(0).reading(1));
+    node.inEachWait(() -> setRequests(completed(++waits).reading(1 + waits)));
     assertThat(check()).contains("MountUnresponsive");
   }
 
   @Test
   void anIncreaseInTotalRequestTimeCountsAsProgress() throws IOException {
-    requests(5, 1, 0);
+    setRequests(completed(5).reading(1));
+    // The count of reads stays at 12, but their total time grows from 0 ms to 1,000 ms.
     node.write(TOP + "stat", "12 0 96 0 0 0 0 0 12 9 9");
-    node.inEachWait = () -> node.write(TOP + "stat", "12 0 96 1000 0 0 0 0 11 9 9");
+    node.inEachWait(() -> node.write(TOP + "stat", "12 0 96 1000 0 0 0 0 11 9 9"));
     assertThat(check()).isEqualTo("Healthy");
   }
 
   @Test
   void countersAreUnsignedAndWrapAround() throws IOException {
-    requests(-1, 1, 0);
-    node.inEachWait = () -> requests(0, 1, 0);
+    setRequests(completed(-1).reading(1));
+    node.inEachWait(() -> setRequests(completed(0).reading(1)));
     assertThat(check()).isEqualTo("Healthy");
   }
 
@@ -182,16 +208,17 @@ class StuckIoTest {
   @CsvSource({"0, Healthy", "1, MountUnresponsive"})
   void aRequestThatIsSplitIsHealthyUnlessADiskIsStuck(int onOtherDisk, String result)
       throws IOException {
-    requests(TOP, 5, 1, 0);
-    requests(PATHS + "sda/", 0, 1, 0);
-    requests(PATHS + "sdb/", 0, onOtherDisk, 0);
-    node.inEachWait = () -> requests(PATHS + "sda/", node.elapsed().toSeconds(), 1, 0);
+    setRequests(TOP, completed(5).reading(1));
+    setRequests(PATHS + "sda/", completed(0).reading(1));
+    setRequests(PATHS + "sdb/", completed(0).reading(onOtherDisk));
+    node.inEachWait(
+        () -> setRequests(PATHS + "sda/", completed(node.elapsed().toSeconds()).reading(1)));
     assertThat(check()).contains(result);
   }
 
   @Test
   void theStuckDiskOfAnIdleVolumeIsNotWaitedFor() throws IOException {
-    requests(MULTIPATH, 5, 1, 0);
+    setRequests(MULTIPATH, completed(5).reading(1));
     assertThat(check()).isEqualTo("Healthy");
     assertThat(node.elapsed()).isZero();
   }
@@ -201,15 +228,16 @@ class StuckIoTest {
   void aDeviceWithoutStatisticsIsJudgedByThoseBelowIt(String change) throws IOException {
     node.change("dm-1/" + change);
     node.write(MULTIPATH + "queue/iostats", "0");
-    requests(PATHS + "sda/", 5, 1, 0);
+    setRequests(PATHS + "sda/", completed(5).reading(1));
     assertThat(check()).contains("MountUnresponsive");
-    node.advance(30);
+    node.advanceSeconds(30);
     assertThat(check()).contains("MountHung");
-    requests(PATHS + "sdb/", 1, 0, 0);
-    node.inEachWait = () -> requests(PATHS + "sdb/", 2, 0, 0);
+    setRequests(PATHS + "sdb/", completed(1));
+    node.inEachWait(() -> setRequests(PATHS + "sdb/", completed(2)));
     assertThat(check()).isEqualTo("Healthy");
   }
 
+  /** A device has hardware queues if it has the directory "mq". */
   @ParameterizedTest
   @CsvSource({"mq/0, Healthy", "other, MountUnresponsive"})
   void requestsInAHardwareQueueWithoutStatisticsAreNoStall(String file, String result)
@@ -218,7 +246,7 @@ class StuckIoTest {
       node.write(device + "queue/iostats", "0");
       node.write(device + file, "");
     }
-    requests(5, 1, 0);
+    setRequests(completed(5).reading(1));
     assertThat(check()).contains(result);
   }
 
@@ -229,40 +257,41 @@ class StuckIoTest {
     node.change("0:0:1:0/state=running");
     node.write(home + "/../queue/iostats", "0");
     node.write(home + "/../mq/0", "");
-    requests(home + "/", 5, 1, 0);
+    setRequests(home + "/", completed(5).reading(1));
     assertThat(text(mounts.check(partition))).isEqualTo("Healthy");
-    node.advance(600);
+    node.advanceSeconds(600);
     assertThat(text(mounts.check(partition))).isEqualTo("Healthy");
   }
 
   @Test
   void aBusyDiskIsHealthyAtItsFirstCompletion() throws IOException {
-    requests(0, 64, 64);
-    node.inEachWait = () -> requests(++count, 64, 64);
+    setRequests(completed(0).reading(64).writing(64));
+    node.inEachWait(() -> setRequests(completed(++waits).reading(64).writing(64)));
     assertThat(check()).isEqualTo("Healthy");
-    assertThat(count).isOne();
+    assertThat(waits).isOne();
   }
 
   @Test
   void stuckRequestsDoNotHideALostPath() throws IOException {
     node.change("0:0:0:0/state=transport-offline");
-    requests(5, 1, 0);
+    setRequests(completed(5).reading(1));
     assertThat(check()).contains("MountUnresponsive", "StoragePathDown");
   }
 
+  /** It completes one request every 29 seconds, just within the timeout. */
   @Test
   void aSlowDiskIsHealthy() throws IOException {
-    requests(0, 1, 0);
-    node.inEachWait = () -> requests(node.elapsed().toSeconds() / 29, 1, 0);
+    setRequests(completed(0).reading(1));
+    node.inEachWait(() -> setRequests(completed(node.elapsed().toSeconds() / 29).reading(1)));
     for (int i = 0; i < 4; i++) {
       assertThat(check()).isEqualTo("Healthy");
     }
   }
 
   @Test
-  void timeWithoutRequestsIsNoStall() throws IOException {
-    node.advance(600);
-    requests(0, 1, 0);
+  void idleTimeDoesNotCountTowardAHang() throws IOException {
+    node.advanceSeconds(600);
+    setRequests(completed(0).reading(1));
     assertThat(check()).contains("MountUnresponsive");
   }
 
@@ -271,21 +300,24 @@ class StuckIoTest {
   void progressBetweenTwoSuspensionsEndsTheFirst(int completed, String reason) throws IOException {
     node.change("dm-1/dm/suspended=1");
     assertThat(check()).contains("MountUnresponsive", "is suspended");
-    node.advance(60);
-    requests(completed, 0, 0);
+    node.advanceSeconds(60);
+    setRequests(completed(completed));
     assertThat(check()).contains(reason);
   }
 
   @ParameterizedTest
-  @CsvSource({"dm-1/dm/suspended=, 1, 0", "[01]:0:0:0/state=, blocked, running"})
-  void twoPausesOfAnIdleVolumeAreNoHang(String file, String paused, String resumed)
-      throws IOException {
-    node.change(file + paused);
+  @CsvSource({
+    // pause, resume
+    "dm-1/dm/suspended=1, dm-1/dm/suspended=0",
+    "0:0:0:0/state=blocked; 1:0:0:0/state=blocked, 0:0:0:0/state=running; 1:0:0:0/state=running"
+  })
+  void twoPausesOfAnIdleVolumeAreNoHang(String pause, String resume) throws IOException {
+    node.change(pause);
     assertThat(check()).contains("MountUnresponsive");
-    node.change(file + resumed);
-    node.advance(120);
+    node.change(resume);
+    node.advanceSeconds(120);
     assertThat(node.scheduledTasks()).isZero();
-    node.change(file + paused);
+    node.change(pause);
     assertThat(check()).contains("MountUnresponsive");
   }
 
@@ -294,9 +326,9 @@ class StuckIoTest {
   void aGapBetweenSamplesCountsOnlyIfARequestStayedInFlight(int reads, String reason)
       throws IOException {
     node.change("dm-1/dm/suspended=1");
-    requests(5, reads, 0);
+    setRequests(completed(5).reading(reads));
     check();
-    node.freeze(120);
+    node.freezeSeconds(120);
     assertThat(check()).contains(reason);
   }
 
@@ -304,10 +336,10 @@ class StuckIoTest {
   @CsvSource({"15, MountHung", "16, MountUnresponsive"})
   void aGapOfMoreThan15SecondsBetweenSamplesRestartsTheMinute(int gap, String reason)
       throws IOException {
-    node.change("[01]:0:0:0/state=blocked");
+    setBothPaths("blocked");
     check();
-    node.freeze(gap);
-    node.advance(60 - gap);
+    node.freezeSeconds(gap);
+    node.advanceSeconds(60 - gap);
     assertThat(check()).contains(reason);
   }
 
@@ -315,12 +347,12 @@ class StuckIoTest {
   @CsvSource({"4, MountHung", "5, MountUnresponsive"})
   void aRecoveryBetweenChecksIsSeenIfItLastsFiveSeconds(int recovery, String reason)
       throws IOException {
-    node.change("[01]:0:0:0/state=blocked");
+    setBothPaths("blocked");
     check();
-    node.change("[01]:0:0:0/state=running");
-    node.advance(recovery);
-    node.change("[01]:0:0:0/state=blocked");
-    node.advance(60 - recovery);
+    setBothPaths("running");
+    node.advanceSeconds(recovery);
+    setBothPaths("blocked");
+    node.advanceSeconds(60 - recovery);
     assertThat(check()).contains(reason);
   }
 
@@ -328,12 +360,12 @@ class StuckIoTest {
   @CsvSource({"249, Healthy", "251, StoragePathDown"})
   void aNewFaultIsReportedIfItLastsAQuarterOfASecond(int millis, String result) throws IOException {
     node.change("0:0:0:0/state=offline");
-    node.inEachWait =
+    node.inEachWait(
         () -> {
           if (node.elapsed().toMillis() >= millis) {
             node.change("0:0:0:0/state=running");
           }
-        };
+        });
     assertThat(check()).contains(result);
   }
 
@@ -341,52 +373,52 @@ class StuckIoTest {
   void aNewRequestAfterAGapBetweenSamplesDoesNotProveAHang() throws IOException {
     node.change("dm-1/dm/suspended=1");
     check();
-    node.freeze(120);
-    requests(0, 1, 0);
+    node.freezeSeconds(120);
+    setRequests(completed(0).reading(1));
     assertThat(check()).contains("MountUnresponsive");
   }
 
   @Test
   void theRequestsOfOtherVolumesDoNotEndASuspension() throws IOException {
     node.change("dm-1/dm/suspended=1");
-    node.inEachWait = () -> requests(PATHS + "sda/", ++count, 0, 0);
+    node.inEachWait(() -> setRequests(PATHS + "sda/", completed(++waits)));
     assertThat(check()).contains("MountUnresponsive");
   }
 
   /** Linux 6.12 counts queued requests in stat, but not in inflight. */
   @Test
   void requestsThatAMultipathDeviceQueuesMayBeReads() throws IOException {
-    requests(5, 1, 0);
+    setRequests(completed(5).reading(1));
     node.change("inflight=0 0");
     assertThat(check()).contains("MountUnresponsive");
   }
 
   @Test
   void aQueuingDeviceIsSampledByOneTimerForAnHour() throws IOException {
-    node.change("[01]:0:0:0/state=blocked");
+    setBothPaths("blocked");
     check();
     check();
-    node.advance(3590);
+    node.advanceSeconds(3590);
     assertThat(node.scheduledTasks()).isOne();
-    node.advance(20);
+    node.advanceSeconds(20);
     assertThat(node.scheduledTasks()).isZero();
   }
 
   @Test
   void aSuspensionThatEndsWithinTheTimeoutIsHealthy() throws IOException {
     node.change("dm-0/dm/suspended=1");
-    node.inEachWait = () -> node.change("dm-0/dm/suspended=" + (++count < 100 ? 1 : 0));
+    node.inEachWait(() -> node.change("dm-0/dm/suspended=" + (++waits < 100 ? 1 : 0)));
     assertThat(check()).isEqualTo("Healthy");
   }
 
   @ParameterizedTest
-  @CsvSource({"'', MountHung", "sda/, MountUnresponsive"})
-  void whileAllPathsAreDownOnlyACompletionOnAPathIsProgress(String path, String reason)
+  @CsvSource({TOP + ", MountHung", PATHS + "sda/, MountUnresponsive"})
+  void whileAllPathsAreDownOnlyACompletionOnAPathIsProgress(String device, String reason)
       throws IOException {
-    node.change("[01]:0:0:0/state=blocked");
+    setBothPaths("blocked");
     assertThat(check()).contains("MountUnresponsive", "2 of 2 paths");
-    node.advance(60);
-    node.write(path.isEmpty() ? TOP + "stat" : PATHS + path + "stat", "99");
+    node.advanceSeconds(60);
+    node.write(device + "stat", "99"); // The first counter is that of completed reads.
     assertThat(check()).contains(reason);
   }
 
@@ -400,7 +432,7 @@ class StuckIoTest {
 
   @Test
   void aDiskWhoseCounterCannotBeReadHidesNoStall() throws IOException {
-    requests(5, 1, 0);
+    setRequests(completed(5).reading(1));
     node.write(PATHS + "sda/stat", "many");
     assertThat(check()).contains("Degraded/MountUnresponsive", "MountCheckFailed");
   }

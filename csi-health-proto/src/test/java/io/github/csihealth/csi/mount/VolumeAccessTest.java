@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class VolumeAccessTest {
 
   private static final String POD = "pods/a/volumes/v";
+  private static final FileTime LONG_AGO = FileTime.fromMillis(0);
 
   private RecordedNode node;
   private MountHealth mounts;
@@ -32,8 +33,13 @@ class VolumeAccessTest {
     mounts = node.checks(Duration.ofDays(1));
   }
 
+  /**
+   * A line has the mount's options, and after the dash its type, its source and the options of its
+   * superblock.
+   */
   @ParameterizedTest
   @CsvSource({
+    // line, access, isReadOnlyFault, isProbed
     "rw - tmpfs a rw, AS_MOUNTED, false, true",
     "rw - tmpfs a rw, READ_WRITE, false, true",
     "rw - tmpfs a rw, READ_ONLY, false, false",
@@ -48,12 +54,19 @@ class VolumeAccessTest {
     "rw - tmpfs rclone rw, AS_MOUNTED, false, true"
   })
   void accessAndMountDecideTheReadOnlyFaultAndTheWriteProbe(
-      String line, VolumeAccess access, boolean isFault, boolean isProbed) throws IOException {
-    Path volume =
-        Files.setLastModifiedTime(node.mount(POD, "0:9 / @ " + line), FileTime.fromMillis(0));
+      String line, VolumeAccess access, boolean isReadOnlyFault, boolean isProbed)
+      throws IOException {
+    Path volume = node.mount(POD, "0:9 / @ " + line);
+    Files.setLastModifiedTime(volume, LONG_AGO);
     assertThat(mounts.withAccess(path -> access).withWriteProbe().unprivileged().check(volume))
-        .matches(report -> isFault ? MountFault.READ_ONLY.isIn(report) : report.isHealthy());
-    assertThat(Files.getLastModifiedTime(volume).toMillis() != 0).isEqualTo(isProbed);
+        .matches(
+            report -> isReadOnlyFault ? MountFault.READ_ONLY.isIn(report) : report.isHealthy());
+    assertThat(wasProbed(volume)).isEqualTo(isProbed);
+  }
+
+  /** The probe deletes its file, but that changes the modification time of the directory. */
+  private static boolean wasProbed(Path volume) throws IOException {
+    return !Files.getLastModifiedTime(volume).equals(LONG_AGO);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Ticker;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.github.csihealth.csi.FakeTicker;
 import io.github.csihealth.csi.mount.Watchdog.Kind;
 import io.github.csihealth.csi.mount.internal.table.MountTable;
 import io.github.csihealth.model.VolumeHealthReport;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,18 +30,10 @@ class WatchdogTest {
 
   private static final Duration TIMEOUT = Duration.ofMillis(1);
 
-  private final AtomicLong nanos = new AtomicLong();
+  private final FakeTicker ticker = new FakeTicker();
   private final AtomicInteger calls = new AtomicInteger();
   private final Semaphore returns = new Semaphore(0);
-  private final Watchdog watchdog =
-      new Watchdog(
-          TIMEOUT,
-          new Ticker() {
-            @Override
-            public long read() {
-              return nanos.get();
-            }
-          });
+  private final Watchdog watchdog = new Watchdog(TIMEOUT, ticker);
   private MountTable table;
 
   @BeforeEach
@@ -51,14 +43,14 @@ class WatchdogTest {
 
   @AfterEach
   void endCalls() {
-    returns.release(100);
+    returns.release(100); // More than any test has calls.
   }
 
   @Test
   void aLateFailureCountsWhileTheNextCallTimesOut() {
     VolumeHealthReport failure = MountFault.DISCONNECTED.report("Host is down");
-    assertThat(run(Kind.READ, failure).report()).matches(MountFault.UNRESPONSIVE::isIn);
-    Finding next = afterLateReturn(failure);
+    assertThat(runUntilTimeout(Kind.READ, failure).report()).matches(MountFault.UNRESPONSIVE::isIn);
+    Finding next = endFirstCallAndRunAgain(failure);
     assertThat(next.report()).isEqualTo(failure);
     assertThat(next.isStuck()).isTrue();
   }
@@ -66,14 +58,14 @@ class WatchdogTest {
   @Test
   void aLateFailureCountsForTenMinutes() {
     VolumeHealthReport failure = MountFault.DISCONNECTED.report("Host is down");
-    run(Kind.READ, failure);
-    afterLateReturn(failure);
+    runUntilTimeout(Kind.READ, failure);
+    endFirstCallAndRunAgain(failure);
 
-    nanos.set(Duration.ofSeconds(599).toNanos());
-    assertThat(run(Kind.READ, failure).report()).isEqualTo(failure);
+    ticker.advance(Duration.ofSeconds(599));
+    assertThat(runUntilTimeout(Kind.READ, failure).report()).isEqualTo(failure);
 
-    nanos.set(Duration.ofSeconds(600).toNanos());
-    assertThat(run(Kind.READ, failure).report().conditions())
+    ticker.advance(Duration.ofSeconds(1));
+    assertThat(runUntilTimeout(Kind.READ, failure).report().conditions())
         .extracting("reason")
         .containsExactly("MountHung");
   }
@@ -81,9 +73,9 @@ class WatchdogTest {
   @Test
   void aMountThatRespondsLateIsUnresponsiveButNotHung() {
     VolumeHealthReport errors = MountFault.ERRORS.report("");
-    run(Kind.READ, errors);
-    nanos.addAndGet(Duration.ofMinutes(2).toNanos());
-    assertThat(afterLateReturn(errors).report().conditions())
+    runUntilTimeout(Kind.READ, errors);
+    ticker.advance(Duration.ofMinutes(2));
+    assertThat(endFirstCallAndRunAgain(errors).report().conditions())
         .extracting("reason")
         .containsExactly("FilesystemErrors", "MountUnresponsive");
   }
@@ -91,15 +83,15 @@ class WatchdogTest {
   @ParameterizedTest
   @CsvSource({"READ, MountHung", "WRITE, WriteProbeFailed"})
   void aCallIsOnlyUnresponsiveUntilAMinuteAfterItsTimeout(Kind kind, String laterReason) {
-    run(kind, VolumeHealthReport.HEALTHY);
+    runUntilTimeout(kind, VolumeHealthReport.HEALTHY);
 
-    nanos.set(TIMEOUT.plusSeconds(60).toNanos() - 1);
-    assertThat(run(kind, VolumeHealthReport.HEALTHY).report().conditions())
+    ticker.advance(TIMEOUT.plusSeconds(60).minusNanos(1));
+    assertThat(runUntilTimeout(kind, VolumeHealthReport.HEALTHY).report().conditions())
         .extracting("reason")
         .containsExactly("MountUnresponsive");
 
-    nanos.incrementAndGet();
-    assertThat(run(kind, VolumeHealthReport.HEALTHY).report().conditions())
+    ticker.advance(Duration.ofNanos(1));
+    assertThat(runUntilTimeout(kind, VolumeHealthReport.HEALTHY).report().conditions())
         .extracting("reason")
         .containsExactly(laterReason);
   }
@@ -119,16 +111,16 @@ class WatchdogTest {
 
   @Test
   void aHungWriteIsNeverInaccessible() {
-    assertThat(run(Kind.WRITE, VolumeHealthReport.HEALTHY).report())
+    assertThat(runUntilTimeout(Kind.WRITE, VolumeHealthReport.HEALTHY).report())
         .matches(MountFault.UNRESPONSIVE::isIn);
-    nanos.addAndGet(Duration.ofHours(1).toNanos());
-    assertThat(run(Kind.WRITE, VolumeHealthReport.HEALTHY).report())
+    ticker.advance(Duration.ofHours(1));
+    assertThat(runUntilTimeout(Kind.WRITE, VolumeHealthReport.HEALTHY).report())
         .isEqualTo(MountFault.WRITE_FAILED.report("no response to a write for more than a minute"));
   }
 
   @Test
   void aCallBehindAHungCallTimesOutWithoutStarting() {
-    run(Kind.READ, VolumeHealthReport.HEALTHY);
+    runUntilTimeout(Kind.READ, VolumeHealthReport.HEALTHY);
     var other = new Watchdog.Step(Kind.READ, "mount", "other directory", null);
     Finding found = watchdog.run(other, table, () -> completedFuture(Finding.NOTHING)).join();
     assertThat(found.report()).matches(MountFault.UNRESPONSIVE::isIn);
@@ -158,17 +150,22 @@ class WatchdogTest {
     assertThat(second.join()).isEqualTo(Finding.NOTHING);
   }
 
+  /**
+   * Lets the first call return, checks until a second call has started and hangs, and returns the
+   * next finding.
+   */
   @CanIgnoreReturnValue
-  private Finding afterLateReturn(VolumeHealthReport result) {
+  private Finding endFirstCallAndRunAgain(VolumeHealthReport result) {
     returns.release();
     while (calls.get() < 2) {
-      run(Kind.READ, result);
+      runUntilTimeout(Kind.READ, result);
     }
-    return run(Kind.READ, result);
+    return runUntilTimeout(Kind.READ, result);
   }
 
+  /** Runs a step whose system call hangs, and has this result once the test lets it return. */
   @CanIgnoreReturnValue
-  private Finding run(Kind kind, VolumeHealthReport result) {
+  private Finding runUntilTimeout(Kind kind, VolumeHealthReport result) {
     return watchdog
         .run(
             new Watchdog.Step(kind, "mount", "directory", null),

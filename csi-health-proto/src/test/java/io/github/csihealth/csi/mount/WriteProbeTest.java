@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import com.google.common.hash.Hashing;
 import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import io.github.csihealth.csi.mount.internal.table.Mount;
+import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
@@ -28,11 +29,22 @@ class WriteProbeTest {
 
   private WriteProbe probeOf(Path directory, String type) {
     var mount =
-        new Mount("2", "1", "0:9", "/", point.toString(), false, false, type, "a", Set.of());
+        new Mount(
+            /* id= */ "2",
+            /* parent= */ "1",
+            /* device= */ "0:9",
+            /* root= */ "/",
+            /* point= */ point.toString(),
+            /* isReadOnly= */ false,
+            /* isPropagated= */ false,
+            type,
+            /* source= */ "a",
+            /* flags= */ Set.of());
     DirectoryHistory history = new HistoryStore().getOrCreateForDirectory(mount, directory);
     return new WriteProbe(directory, mount, history, VolumeAccess.AS_MOUNTED);
   }
 
+  /** The name is spelled out here, because it must stay the same from release to release. */
   @Test
   void aProbeBelowTheMountPointRemovesTheFileOfAnEarlierRelease() throws IOException {
     Path directory = Files.createDirectory(point.resolve("data"));
@@ -43,6 +55,20 @@ class WriteProbeTest {
 
     assertThat(probeOf(directory, "xfs").run().isHealthy()).isTrue();
     assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void aProbeRemovesWhatAnEarlierProcessLeftAndFollowsNoLink() throws IOException {
+    var node = new RecordedNode(point);
+    node.write("sys/dev/block/8:1/size", "8");
+    Path volume = node.mount("pod/volume", "8:1 / @ rw - xfs /dev/sda1 rw");
+    Path data = node.write("data", "kept");
+    Files.createSymbolicLink(
+        volume.resolve(WriteProbe.fileNameFor(new Mount.Place("8:1", "xfs", "/dev/sda1", "/"))),
+        data);
+    assertThat(node.checks().withWriteProbe().check(volume)).isEqualTo(VolumeHealthReport.HEALTHY);
+    assertThat(volume).isEmptyDirectory();
+    assertThat(data).hasContent("kept");
   }
 
   @ParameterizedTest
@@ -60,21 +86,23 @@ class WriteProbeTest {
 
   @Test
   void aWriteThatKeepsGettingEagainFailsAfterASecond() {
-    var millis = new AtomicLong();
+    var sleptMillis = new AtomicLong();
     assertThatIOException()
         .isThrownBy(
             () ->
                 WriteProbe.writeFully(
-                    new BusyFile(1000), ByteBuffer.allocate(100), millis::addAndGet))
+                    new BusyFile(/* rejections= */ 1000),
+                    ByteBuffer.allocate(100),
+                    sleptMillis::addAndGet))
         .extracting(SystemError::of)
         .isEqualTo(SystemError.AMBIGUOUS);
-    assertThat(millis).hasValue(1000);
+    assertThat(sleptMillis).hasValue(1000);
   }
 
   @Test
   void aBriefEagainAndShortWritesAreRetried() throws IOException {
     ByteBuffer data = ByteBuffer.allocate(100);
-    WriteProbe.writeFully(new BusyFile(2), data, millis -> {});
+    WriteProbe.writeFully(new BusyFile(/* rejections= */ 2), data, millis -> {});
     assertThat(data.remaining()).isZero();
   }
 

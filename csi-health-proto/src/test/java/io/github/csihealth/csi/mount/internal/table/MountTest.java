@@ -12,8 +12,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 @EnabledOnOs(OS.LINUX)
 class MountTest {
 
+  /**
+   * A path in a mount has the same place in the filesystem as a bind mount of that path would have.
+   */
   @ParameterizedTest
   @CsvSource({
+    // root, point, path, rootOfBind
     "/, /mnt, /mnt, /",
     "/, /mnt, /mnt/a/b, /a/b",
     "/, /, /, /",

@@ -1,0 +1,71 @@
+package io.github.csihealth.csi.mount;
+
+import static io.github.csihealth.csi.mount.RecordedNode.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.github.csihealth.csi.driver.HealthRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The storage health of a driver, which follows from the paths to its volumes' devices. */
+@EnabledOnOs(OS.LINUX)
+class StoragePathsTest {
+  private RecordedNode node;
+  private MountHealth mounts;
+
+  @BeforeEach
+  void start(@TempDir Path folder) throws IOException {
+    node = new RecordedNode(folder);
+    mounts = node.checks(Duration.ofSeconds(50));
+  }
+
+  @Test
+  void theStorageIsUnreachableOnceAllPathsHaveBeenDownForAMinute() throws Exception {
+    assertThat(checkStorageOf("driver")).isEqualTo("Healthy");
+    node.stage("driver", "nvme-reconnecting");
+    node.stage("other", "multipath-under-lvm");
+    node.advanceSeconds(1); // The cached mount table expires.
+    assertThat(checkStorageOf("driver"))
+        .matches("StorageDegraded/StoragePathDown: 1 of 1 path is down .*");
+    node.advanceSeconds(60);
+    assertThat(checkStorageOf("driver")).startsWith("StorageUnreachable/AllStoragePathsDown");
+    assertThat(checkStorageOf("other"))
+        .isEqualTo("StorageDegraded/StoragePathDown: 1 of 2 paths is down (sda)");
+    node.stage("driver", "nvme-one-path-down");
+    node.change("nvme1/state=live");
+    node.advanceSeconds(1); // The cached mount table expires.
+    assertThat(checkStorageOf("driver"))
+        .isEqualTo("StorageDegraded/StoragePathDown: 1 of 2 paths is down (nvme0)");
+  }
+
+  @Test
+  void aBlankDriverNameIsRejected() {
+    assertThatThrownBy(() -> mounts.storageOf(" ")).hasMessage("the driver name is empty");
+  }
+
+  @Test
+  void storageHealthIgnoresVolumeFaultsButIsUnknownIfADeviceVanishes() throws Exception {
+    node.stage("driver", "md-degraded");
+    node.stage("driver", "partition-offline");
+    node.mount(
+        "plugins/kubernetes.io/csi/driver/a/globalmount", "0:9 /a//deleted @ rw - fuse a rw");
+    assertThat(checkStorageOf("driver")).isEqualTo("Healthy");
+    Path volume =
+        node.mount("pods/a/volumes/kubernetes.io~csi/pv/mount", "8:96 / @ rw - xfs /dev/sdg rw");
+    node.write(volume.resolveSibling("vol_data.json").toString(), "{\"driverName\": \"driver\"}");
+    node.advanceSeconds(1); // The cached mount table expires.
+    assertThat(checkStorageOf("driver")).contains("StoragePathsUnknown", "device sdg is detached");
+  }
+
+  private String checkStorageOf(String driver) throws Exception {
+    return text(mounts.storageOf(driver).get(new HealthRequest("", "", "", Map.of())));
+  }
+}
