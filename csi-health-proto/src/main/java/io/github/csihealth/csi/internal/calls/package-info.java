@@ -1,6 +1,9 @@
 /**
  * Runs a driver's code, which may hang, on a limited number of threads and for a limited time. Not
  * API; may change in any release.
+ *
+ * <p>Tests: {@code SharedCallsTest}, {@code HungSourceTest}, {@code HealthServiceTest} and {@code
+ * CombinedSourceExecutorTest}.
  */
 @NullMarked
 package io.github.csihealth.csi.internal.calls;

@@ -1,4 +1,8 @@
-/** Reads the causes of exceptions that a user's code may have thrown. Not API. */
+/**
+ * Reads the causes of exceptions that a user's code may have thrown. Not API.
+ *
+ * <p>Tests: {@code LoopOfCausesTest}.
+ */
 @NullMarked
 package io.github.csihealth.csi.internal.causes;
 

@@ -1,4 +1,8 @@
-/** Explains why an application's libraries cannot work. Not API. */
+/**
+ * Explains why an application's libraries cannot work. Not API.
+ *
+ * <p>Tests: {@code TransportsTest} and {@code LoopOfCausesTest}.
+ */
 @NullMarked
 package io.github.csihealth.csi.internal.libraries;
 

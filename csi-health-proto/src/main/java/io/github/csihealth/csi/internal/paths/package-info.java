@@ -1,4 +1,8 @@
-/** The rule on absolute paths, which endpoints and volume paths share. Not API. */
+/**
+ * The rule on absolute paths, which endpoints and volume paths share. Not API.
+ *
+ * <p>Tests: {@code UnixEndpointTest}, {@code HealthServiceTest} and {@code HealthResponsesTest}.
+ */
 @NullMarked
 package io.github.csihealth.csi.internal.paths;
 

@@ -1,4 +1,9 @@
-/** Finds secrets in texts, and masks them. Not API; may change in any release. */
+/**
+ * Finds secrets in texts, and masks them. Not API; may change in any release.
+ *
+ * <p>Tests: {@code RedactedTextSearchTest}, {@code HealthPollerSecretsTest} and {@code
+ * DriverSecretsTest}.
+ */
 @NullMarked
 package io.github.csihealth.csi.internal.redact;
 
