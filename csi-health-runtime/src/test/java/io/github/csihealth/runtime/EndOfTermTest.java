@@ -1,7 +1,7 @@
 package io.github.csihealth.runtime;
 
-import static io.github.csihealth.runtime.testing.MonitorRig.SLOW;
-import static io.github.csihealth.testkit.driver.CsiMethods.GET_PLUGIN_INFO;
+import static io.github.csihealth.runtime.MonitorFixture.DISK_SLOW;
+import static io.github.csihealth.runtime.MonitorFixture.LEASE;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
@@ -11,195 +11,135 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ControllerSnapshot;
 import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
-import io.github.csihealth.runtime.testing.MonitorRig;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ClientInterceptors;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
+import io.github.csihealth.runtime.testing.Leases;
+import io.github.csihealth.runtime.testing.RecordingLogger;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a leader leaves behind, for each way in which its term can end. */
 @Timeout(600)
 class EndOfTermTest {
-  private static final LeaderElection ELECTION =
-      LeaderElection.in("storage").withLeaseName("lease");
 
-  @AutoClose private final MonitorRig rig = new MonitorRig();
+  @AutoClose private final MonitorFixture fixture = new MonitorFixture();
+  private final InMemoryApiServer server = fixture.server();
+  private final RecordingLogger log = fixture.log();
+  private final FakeDriver driver = fixture.driver();
 
-  private void compete(Duration leaseDuration) {
-    rig.election =
-        Optional.of(
-            ELECTION.withTiming(
-                leaseDuration, leaseDuration.minusMillis(1), Duration.ofMillis(20)));
-    rig.claim("data", SLOW);
-    rig.launch("");
+  @BeforeEach
+  void prepare() {
+    fixture.enableElection();
+    fixture.addClaim("data", DISK_SLOW);
   }
 
-  private void lead(Duration leaseDuration) {
-    compete(leaseDuration);
-    rig.awaitHealth("data", "Degraded/DiskSlow");
-    eventually("the heartbeat covers the PVC", this::isHeartbeatCovering);
-  }
-
-  private boolean isHeartbeatCovering() {
-    return rig.server.list("leases").toString().matches("(?s).*claims-up-to\":\"\\d.*");
+  /** Starts the monitor, and waits until it has stored a fault and its heartbeat covers the PVC. */
+  private void lead() {
+    fixture.start();
+    fixture.awaitHealth("data", "Degraded/DiskSlow");
+    eventually("the heartbeat covers the PVC", () -> Leases.isHeartbeatCovering(server));
   }
 
   private String lease() {
-    return rig.server.get("leases", "storage", "lease").orElseThrow();
+    return server.get("leases", "storage", LEASE).orElseThrow();
   }
 
   @Test
   void aReplacedDriverStopsTheMonitorAndFreesTheLease() {
-    lead(Duration.ofHours(1));
+    lead();
 
-    rig.fake.named("other.example.com");
+    driver.named("other.example.com");
 
-    assertThat(rig.end().reason()).isEqualTo(MonitorException.Reason.OTHER_DRIVER);
+    assertThat(fixture.awaitFailure().reason()).isEqualTo(MonitorException.Reason.OTHER_DRIVER);
     assertThat(lease()).doesNotContain("holderIdentity");
   }
 
   @Test
   void closingWithdrawsTheHeartbeatAndFreesTheLease() {
-    lead(Duration.ofHours(1));
+    lead();
 
-    eventuallyReturns("the monitor closes", rig.monitor()::close);
+    eventuallyReturns("the monitor closes", fixture.monitor()::close);
 
-    assertThat(rig.log.has("leaving 1 unhealthy PVCs")).isTrue();
+    assertThat(log.has("leaving 1 unhealthy PVCs")).isTrue();
     assertThat(lease()).doesNotContain("holderIdentity");
-    eventually("the heartbeat is withdrawn", () -> !isHeartbeatCovering());
+    eventually("the heartbeat is withdrawn", () -> !Leases.isHeartbeatCovering(server));
   }
 
   @Test
   void aLostLeaseEndsTheTermUntilItIsFreeAgain() {
-    lead(Duration.ofHours(1));
+    lead();
 
-    takeLease();
-    eventually("the term has ended", () -> rig.log.has("leaving 1 unhealthy PVCs"));
-    eventually("it stands by", () -> rig.monitor().readiness().message().endsWith("standing by"));
-    assertThat(rig.monitor().isLeader()).isFalse();
-    assertThat(lease()).contains("\"holderIdentity\":\"x\"");
-
-    rig.fake.healthy("data");
-    rig.server.delete("leases", "storage", "lease");
-    rig.awaitHealth("data");
-  }
-
-  @Test
-  void aLeaderWhoseDriverDoesNotRespondStaysOutOfTheElection() {
-    lead(Duration.ofSeconds(1));
-
-    rig.fake.fail(GET_PLUGIN_INFO, Status.UNAVAILABLE);
+    Leases.giveToAnotherReplica(server, LEASE);
+    eventually("the term has ended", () -> log.has("leaving 1 unhealthy PVCs"));
     eventually(
-        "it says why",
-        () -> rig.monitor().readiness().message().startsWith("waiting for the driver"));
-    eventually("it has yielded", () -> !rig.monitor().isLeader());
-    int checks = rig.fake.calls(GET_PLUGIN_INFO);
-    eventually("more checks", () -> rig.fake.calls(GET_PLUGIN_INFO) > checks + 6);
-    assertThat(rig.monitor().isLeader()).isFalse();
+        "it stands by", () -> fixture.monitor().readiness().message().endsWith("standing by"));
+    assertThat(fixture.monitor().isLeader()).isFalse();
+    assertThat(lease()).contains("\"holderIdentity\":\"other\"");
 
-    rig.fake.healthy("data").recover(GET_PLUGIN_INFO);
-    rig.awaitHealth("data");
-    eventually("it is ready", () -> rig.monitor().readiness().isOk());
-  }
-
-  @ParameterizedTest
-  @EnumSource(names = {"INTERNAL", "UNKNOWN", "FAILED_PRECONDITION", "UNIMPLEMENTED"})
-  void aDriverThatRespondsWithItsOwnErrorIsPolled(Status.Code code) {
-    rig.fake.fail(GET_PLUGIN_INFO, code.toStatus());
-
-    lead(Duration.ofHours(1));
-
-    assertThat(rig.log.has("waiting for the driver")).isFalse();
-  }
-
-  @Test
-  void anErrorOfTheChannelIsNoResponseOfTheDriver() {
-    Status broken = Status.INTERNAL.withCause(new IOException("not HTTP/2"));
-    ClientInterceptor failEachCall =
-        new ClientInterceptor() {
-          @Override
-          public <Q, R> ClientCall<Q, R> interceptCall(
-              MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-            throw broken.asRuntimeException();
-          }
-        };
-    rig.source = CsiSource.of(ClientInterceptors.intercept(rig.fake.channel(), failEachCall));
-
-    compete(Duration.ofSeconds(1));
-
-    eventually("it is logged", () -> rig.log.has("WARNING waiting for the driver"));
+    driver.healthy("data");
+    server.delete("leases", "storage", LEASE);
+    fixture.awaitHealthy("data");
   }
 
   @Test
   void aReplicaIsNoLeaderWhileItsCallbackForTheLostLeaseRuns() {
-    var seen = new CompletableFuture<List<Object>>();
-    rig.onLeadershipLost =
-        () -> seen.complete(List.of(rig.monitor().isLeader(), rig.monitor().snapshot()));
+    var wasLeader = new CompletableFuture<Boolean>();
+    var snapshot = new CompletableFuture<ControllerSnapshot>();
+    Runnable recordState =
+        () -> {
+          wasLeader.complete(fixture.monitor().isLeader());
+          snapshot.complete(fixture.monitor().snapshot());
+        };
     // The term itself ends only after the callback, or after this retry period.
     Duration retryPeriod = Duration.ofSeconds(1);
-    rig.election = Optional.of(ELECTION.withTiming(NEVER.multipliedBy(2), NEVER, retryPeriod));
-    rig.claim("data", SLOW);
-    rig.start();
-    rig.awaitHealth("data", "Degraded/DiskSlow");
+    var election =
+        LeaderElection.in("storage")
+            .withLeaseName(LEASE)
+            .withTiming(NEVER.multipliedBy(2), NEVER, retryPeriod);
+    fixture.configure(monitor -> monitor.leaderElection(election).onLeadershipLost(recordState));
+    fixture.start();
+    fixture.awaitHealth("data", "Degraded/DiskSlow");
 
-    takeLease();
+    Leases.giveToAnotherReplica(server, LEASE);
 
-    eventually("the callback runs", seen::isDone);
-    assertThat(seen.join()).containsExactly(false, ControllerSnapshot.EMPTY);
-  }
-
-  @Test
-  void aReplicaWhoseDriverHasNeverRespondedSaysSo() {
-    rig.fake.fail(GET_PLUGIN_INFO, Status.UNAVAILABLE);
-
-    compete(Duration.ofSeconds(1));
-
-    eventually("it is logged", () -> rig.log.has("WARNING waiting for the driver"));
-    assertThat(rig.monitor().readiness().message()).startsWith("waiting for the driver");
-    assertThat(rig.server.list("leases")).isEmpty();
+    eventually("the callback runs", snapshot::isDone);
+    assertThat(wasLeader.join()).isFalse();
+    assertThat(snapshot.join()).isEqualTo(ControllerSnapshot.EMPTY);
   }
 
   @Test
   void anExceptionAtTheStartOfATermStopsTheMonitor() {
     var bug = new IllegalStateException("in the user's options");
-    rig.pollerOptions =
+    fixture.setPollerOptions(
         poller -> {
           throw bug;
-        };
+        });
 
-    compete(Duration.ofHours(1));
+    fixture.startWithoutWaiting();
 
-    assertThat(rig.end()).hasRootCause(bug);
+    assertThat(fixture.awaitFailure()).hasRootCause(bug);
   }
 
   @Test
   void aLostTermClosesItsWatches() {
     Set<String> open = ConcurrentHashMap.newKeySet();
-    KubernetesApi api = rig.api;
-    rig.api =
+    KubernetesApi api = Clients.plain(server.url());
+    fixture.setApi(
         new StreamInterceptor(
             api,
             path -> {
               var response = api.stream(path);
-              if (!path.contains("allowWatchBookmarks")) {
+              if (!StreamInterceptor.isInformerWatch(path)) {
                 return response;
               }
               open.add(path);
@@ -211,12 +151,13 @@ class EndOfTermTest {
                       super.close();
                     }
                   };
-              return new StreamingResponse(200, Map.of(), body, response.abort(), true);
-            });
-    lead(Duration.ofHours(1));
+              return new StreamingResponse(
+                  200, Map.of(), body, response.abort(), /* isPinged= */ true);
+            }));
+    lead();
     eventually("it watches PVCs and PVs", () -> open.size() == 2);
 
-    takeLease();
+    Leases.giveToAnotherReplica(server, LEASE);
 
     eventually("both watches are closed", open::isEmpty);
   }
@@ -226,9 +167,8 @@ class EndOfTermTest {
   void theLeaseIsHeldUntilAWriteInFlightHasEnded() {
     var isWriting = new AtomicBoolean();
     var leaseAfterTheWrite = new CompletableFuture<String>();
-    KubernetesApi api = rig.api;
-    rig.api =
-        new StreamInterceptor(api, api::stream) {
+    fixture.setApi(
+        new StreamInterceptor(Clients.plain(server.url())) {
           @Override
           public ApiAnswer send(String method, String path, String type, String body)
               throws IOException, InterruptedException {
@@ -239,16 +179,12 @@ class EndOfTermTest {
             }
             return super.send(method, path, type, body);
           }
-        };
-    compete(Duration.ofHours(1));
+        });
+    fixture.startWithoutWaiting();
     eventually("a write begins", isWriting::get);
 
-    eventuallyReturns("the monitor closes", rig.monitor()::close);
+    eventuallyReturns("the monitor closes", fixture.monitor()::close);
 
     assertThat(leaseAfterTheWrite.join()).contains("holderIdentity");
-  }
-
-  private void takeLease() {
-    rig.server.patch("leases", "storage", "lease", "{\"spec\": {\"holderIdentity\": \"x\"}}");
   }
 }

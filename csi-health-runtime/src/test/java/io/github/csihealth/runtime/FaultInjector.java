@@ -1,17 +1,18 @@
 package io.github.csihealth.runtime;
 
+import static io.github.csihealth.testkit.support.Eventually.eventually;
+
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
 import io.github.csihealth.runtime.testing.RecordingLogger;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Map;
+import java.lang.System.Logger.Level;
 import java.util.ResourceBundle;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Makes a user's code fail at one place, on one of the runtime's threads. */
+/** Makes a user's code throw or hang at one place. The test's callbacks call {@link #reach}. */
 final class FaultInjector {
   enum Kind {
     EXCEPTION,
@@ -19,68 +20,115 @@ final class FaultInjector {
     HANG
   }
 
-  private record Fault(String place, String thread, Kind kind) {}
+  /** The code that a user passes to the runtime. */
+  enum Callback {
+    SOURCE,
+    CHANNEL,
+    CLIENT,
+    LOGGER,
+    OBSERVER,
+    ON_LEADERSHIP_LOST,
+    POD_LISTENER,
+    OWNER_LISTENER,
+    CLAIM_LISTENER
+  }
 
-  final AtomicInteger hits = new AtomicInteger();
-  final RecordingLogger lines = new RecordingLogger();
+  /** A callback, and the runtime's thread that calls it. */
+  enum Place {
+    SOURCE(Callback.SOURCE, "source"),
+    CHANNEL_ON_MONITOR_THREAD(Callback.CHANNEL, "monitor"),
+    CLIENT_IN_WRITE(Callback.CLIENT, "sender"),
+    CLIENT_IN_RENEWAL(Callback.CLIENT, "leader-election"),
+    CLIENT_IN_PV_WATCH(Callback.CLIENT, "informer-persistentvolumes"),
+    CLIENT_IN_PVC_WATCH(Callback.CLIENT, "informer-persistentvolumeclaims"),
+    LOGGER_ON_MONITOR_THREAD(Callback.LOGGER, "monitor"),
+    LOGGER_IN_POLL(Callback.LOGGER, "leader"),
+    LOGGER_IN_DISPATCHER(Callback.LOGGER, "dispatcher"),
+    OBSERVER_ON_MONITOR_THREAD(Callback.OBSERVER, "monitor"),
+    OBSERVER_IN_POLL(Callback.OBSERVER, "leader"),
+    ON_LEADERSHIP_LOST(Callback.ON_LEADERSHIP_LOST, "leader-election"),
+    POD_LISTENER(Callback.POD_LISTENER, "watcher"),
+    OWNER_LISTENER(Callback.OWNER_LISTENER, "watcher"),
+    CLAIM_LISTENER(Callback.CLAIM_LISTENER, "informer-persistentvolumeclaims");
+
+    private final Callback callback;
+    private final String threadName;
+
+    Place(Callback callback, String thread) {
+      this.callback = callback;
+      threadName = "csi-health-" + thread;
+    }
+
+    private boolean isReachedBy(Callback running) {
+      return running == callback && Thread.currentThread().getName().equals(threadName);
+    }
+  }
+
+  private record Fault(Place place, Kind kind) {}
+
+  private final AtomicInteger hits = new AtomicInteger();
+  private final RecordingLogger log = new RecordingLogger();
   private final CountDownLatch repaired = new CountDownLatch(1);
+
+  // Each is null unless it is injected.
   private volatile Fault fault;
   private volatile String hangingLine;
 
-  /** What each new watch sends before it ends; null for a real watch. */
-  volatile String watchContent;
-
-  volatile boolean losesLeaseResponses;
-
-  /** One that throws does so once. A hang ignores interrupts, and lasts until the repair. */
-  void inject(String place, String thread, Kind kind) {
-    fault = new Fault(place, "csi-health-" + thread, kind);
+  /** A fault that throws does so once. A hang ignores interrupts, and lasts until the repair. */
+  void inject(Place place, Kind kind) {
+    hits.set(0);
+    fault = new Fault(place, kind);
   }
 
   /** Hangs the logger until the repair, in each line that contains this text. */
   void hangLoggerAt(String text) {
+    hits.set(0);
     hangingLine = text;
   }
 
+  /** How often the latest fault was reached. */
+  int hits() {
+    return hits.get();
+  }
+
+  void awaitHit() {
+    eventually("the fault is reached", () -> hits() > 0);
+  }
+
+  /** Removes the faults, and ends all hangs for good. */
   void repair() {
     fault = null;
     hangingLine = null;
-    watchContent = null;
-    losesLeaseResponses = false;
     repaired.countDown();
   }
 
-  void reach(String place) {
-    Fault now = fault;
-    if (now == null
-        || !now.place.equals(place)
-        || !Thread.currentThread().getName().equals(now.thread)) {
+  /** Throws or hangs if a fault is injected for this callback on the current thread. */
+  void reach(Callback callback) {
+    Fault current = fault;
+    if (current == null || !current.place.isReachedBy(callback)) {
       return;
     }
-    if (now.kind != Kind.HANG) {
+    if (current.kind != Kind.HANG) {
       fault = null;
     }
     hits.incrementAndGet();
-    switch (now.kind) {
+    switch (current.kind) {
       case EXCEPTION -> throw new IllegalStateException("injected");
       case ERROR -> throw new NoClassDefFoundError("injected");
-      case HANG -> hang();
+      case HANG -> hangUntilRepair();
     }
   }
 
-  private void reachLogger(String line) {
-    String text = hangingLine;
-    if (text != null && line.contains(text)) {
-      hits.incrementAndGet();
-      hang();
-    }
-    reach("logger");
-  }
-
-  void hang() {
+  void hangUntilRepair() {
     Uninterruptibles.awaitUninterruptibly(repaired);
   }
 
+  /** The lines of all levels that got through {@link #logger}. */
+  RecordingLogger log() {
+    return log;
+  }
+
+  /** Returns a logger that the faults apply to. */
   System.Logger logger() {
     return new System.Logger() {
       @Override
@@ -96,45 +144,40 @@ final class FaultInjector {
       @Override
       public void log(Level level, ResourceBundle bundle, String message, Throwable thrown) {
         reachLogger(message);
-        lines.log(level, bundle, message, thrown);
+        log.log(level, bundle, message, thrown);
       }
 
       @Override
       public void log(Level level, ResourceBundle bundle, String format, Object... parameters) {
         reachLogger(format);
-        lines.log(level, bundle, format, parameters);
+        log.log(level, bundle, format, parameters);
       }
     };
   }
 
-  KubernetesApi api(String url) {
-    KubernetesApi real = Clients.plain(url);
-    return new KubernetesApi() {
-      @Override
-      public String server() {
-        return real.server();
-      }
+  private void reachLogger(String line) {
+    String text = hangingLine;
+    if (text != null && line.contains(text)) {
+      hits.incrementAndGet();
+      hangUntilRepair();
+    }
+    reach(Callback.LOGGER);
+  }
 
+  /** Returns a client that the faults apply to. */
+  KubernetesApi client(KubernetesApi api) {
+    return new StreamInterceptor(api) {
       @Override
       public ApiAnswer send(String method, String path, String type, String body)
           throws IOException, InterruptedException {
-        reach("client");
-        ApiAnswer response = real.send(method, path, type, body);
-        if (losesLeaseResponses && method.equals("PUT") && path.contains("leader")) {
-          throw new IOException("no response");
-        }
-        return response;
+        reach(Callback.CLIENT);
+        return super.send(method, path, type, body);
       }
 
       @Override
       public StreamingResponse stream(String path) throws IOException, InterruptedException {
-        reach("client");
-        String content = watchContent;
-        if (content == null || !path.contains("allowWatchBookmarks")) {
-          return real.stream(path);
-        }
-        var body = new ByteArrayInputStream(content.getBytes(StandardCharsets.UTF_8));
-        return new StreamingResponse(200, Map.of(), body, () -> {}, false);
+        reach(Callback.CLIENT);
+        return super.stream(path);
       }
     };
   }

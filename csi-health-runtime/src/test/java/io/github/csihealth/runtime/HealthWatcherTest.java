@@ -369,9 +369,14 @@ class HealthWatcherTest {
   @Test
   void aMissingHeartbeatOrPermissionCanBeWaived() {
     failForFiveMinutes();
-    server.failNext(999, ApiRequest.matching("list", "leases", ""), Fault.status(403, "Forbidden"));
     server.failNext(
-        999, ApiRequest.matching("list", "csinodes", ""), Fault.status(403, "Forbidden"));
+        Integer.MAX_VALUE,
+        ApiRequest.matching("list", "leases", ""),
+        Fault.status(403, "Forbidden"));
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("list", "csinodes", ""),
+        Fault.status(403, "Forbidden"));
     assertThat(decide().reason()).isEqualTo(Reason.NO_HEARTBEAT);
     ReplacementPolicy policy = POLICY.allowingMissingHeartbeat();
     server.clearRequests();

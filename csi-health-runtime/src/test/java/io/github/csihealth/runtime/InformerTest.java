@@ -270,7 +270,8 @@ class InformerTest {
   @CsvSource({"0, 10", "61, 1"})
   void aSingleListGivesUpOnAServerThatStaysBusy(int retryAfter, int attempts) {
     Fault busy = Fault.status(429, "Busy");
-    server.failNext(99, LIST_VOLUMES, retryAfter == 0 ? busy : busy.withRetryAfter(retryAfter));
+    server.failNext(
+        Integer.MAX_VALUE, LIST_VOLUMES, retryAfter == 0 ? busy : busy.withRetryAfter(retryAfter));
     assertThatThrownBy(informer(ApiPaths.VOLUMES).build()::list).hasMessageStartingWith("429 ");
     assertThat(server.requests()).filteredOn(LIST_VOLUMES).hasSize(attempts);
   }
@@ -289,7 +290,7 @@ class InformerTest {
             });
     new Thread(list).start();
 
-    eventually("the response is read", () -> list.isDone() || !volumesLog.lines.isEmpty());
+    eventually("the response is read", () -> list.isDone() || !volumesLog.lines().isEmpty());
     list.cancel(/* mayInterruptIfRunning= */ true);
 
     assertThat(volumesLog.has("throttles requests for persistentvolumes; retrying"))
@@ -304,7 +305,7 @@ class InformerTest {
       eventually("new watches", () -> server.requestCount("watch", "persistentvolumes", "") > 4);
     }
     assertThat(server.requests()).filteredOn(LIST_VOLUMES).hasSize(1);
-    assertThat(volumesLog.lines).isEmpty();
+    assertThat(volumesLog.lines()).isEmpty();
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.github.csihealth.runtime;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
-import static io.github.csihealth.runtime.testing.MonitorRig.SLOW;
+import static io.github.csihealth.runtime.MonitorFixture.DISK_SLOW;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
@@ -11,12 +11,13 @@ import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.runtime.internal.client.ApiPaths;
-import io.github.csihealth.runtime.testing.MonitorRig;
+import io.github.csihealth.runtime.testing.RecordingLogger;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -33,7 +34,11 @@ class LongestDurationTest {
   private static final VolumeHealthCondition OFFLINE =
       new VolumeHealthCondition(INACCESSIBLE, "Offline", "");
 
-  @AutoClose private final MonitorRig rig = new MonitorRig();
+  @AutoClose private final MonitorFixture fixture = new MonitorFixture();
+  private final InMemoryApiServer server = fixture.server();
+  private final RecordingLogger log = fixture.log();
+  private final FakeDriver driver = fixture.driver();
+  private final KubernetesApi api = Clients.plain(server.url());
 
   static Stream<Named<ThrowingConsumer<LongestDurationTest>>> uses() {
     return Stream.of(
@@ -50,82 +55,82 @@ class LongestDurationTest {
   @ParameterizedTest
   @MethodSource("uses")
   void nothingOverflows(ThrowingConsumer<LongestDurationTest> use) throws Throwable {
-    rig.claim("data", SLOW);
+    fixture.addClaim("data", DISK_SLOW);
     use.accept(this);
   }
 
-  private void assertMonitors() {
-    rig.launch("");
-    assertStores(rig.monitor());
+  private void startAndAssertMonitorWorks() {
+    fixture.startWithoutWaiting();
+    assertWorks(fixture.monitor());
   }
 
-  private void assertStores(HealthMonitor monitor) {
+  private void assertWorks(HealthMonitor monitor) {
     eventually(
         "it has stored the fault and logged its first poll, or has stopped",
         () ->
-            (!rig.conditions("data").isEmpty() && rig.log.has("monitoring "))
+            (!fixture.conditions("data").isEmpty() && log.has("monitoring "))
                 || !monitor.liveness().isOk());
     assertThat(monitor.liveness().message()).isEqualTo("ok");
-    assertThat(rig.log.lines).noneMatch(line -> line.contains("health poll failed"));
+    assertThat(log.lines()).noneMatch(line -> line.contains("health poll failed"));
   }
 
   private void interval() {
-    rig.interval = FOREVER;
-    assertMonitors();
+    fixture.configure(monitor -> monitor.interval(FOREVER));
+    startAndAssertMonitorWorks();
   }
 
   private void timeout() {
-    rig.timeout = FOREVER;
-    assertMonitors();
+    fixture.configure(monitor -> monitor.timeout(FOREVER));
+    startAndAssertMonitorWorks();
   }
 
   private void callbackSource() {
     try (var monitor =
-        HealthMonitor.builder(rig.api, rig.fake.name())
+        HealthMonitor.builder(api, driver.name())
             .source(() -> Map.of("data", VolumeHealthReport.of(OFFLINE)))
             .interval(FOREVER)
             .timeout(FOREVER)
             .heartbeat("storage")
-            .logger(rig.log)
+            .logger(log)
             .start()) {
-      assertStores(monitor);
+      assertWorks(monitor);
     }
   }
 
   private void perVolumeInterval() {
-    rig.fake.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
-    rig.source = rig.source.withPerVolumeInterval(FOREVER);
-    assertMonitors();
+    driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
+    fixture.setSource(fixture.source().withPerVolumeInterval(FOREVER));
+    startAndAssertMonitorWorks();
   }
 
   private void electionTiming() {
-    rig.election =
-        Optional.of(
-            LeaderElection.in("storage")
-                .withTiming(FOREVER, FOREVER.minusSeconds(1), FOREVER.dividedBy(2)));
-    assertMonitors();
+    var election =
+        LeaderElection.in("storage")
+            .withTiming(FOREVER, FOREVER.minusSeconds(1), FOREVER.dividedBy(2));
+    fixture.configure(monitor -> monitor.leaderElection(election));
+    startAndAssertMonitorWorks();
   }
 
   private void clientTimeouts() {
-    rig.api = OkHttp.api(new okhttp3.OkHttpClient(), rig.server.url(), FOREVER, FOREVER);
-    assertMonitors();
+    fixture.setApi(OkHttp.api(new okhttp3.OkHttpClient(), server.url(), FOREVER, FOREVER));
+    startAndAssertMonitorWorks();
   }
 
   @SuppressWarnings("deprecation") // Deprecated methods must work too.
   private void watcher() throws Exception {
-    rig.server.setHealth("shop", "data", Instant.now(), OFFLINE);
-    try (var watcher = HealthWatcher.builder(rig.api).settleTime(FOREVER).logger(rig.log).start()) {
+    server.setHealth("shop", "data", Instant.now(), OFFLINE);
+    try (var watcher = HealthWatcher.builder(api).settleTime(FOREVER).logger(log).start()) {
       assertThat(watcher.mayReplace("shop", "data", Set.of(INACCESSIBLE), FOREVER).reason())
           .isEqualTo(Decision.Reason.TOO_EARLY);
 
-      rig.deleteClaim("data");
+      fixture.deleteClaim("data");
       eventually("it is gone", () -> watcher.claim("shop", "data").isEmpty());
-      assertThat(rig.log.lines).isEmpty();
+      assertThat(log.lines()).isEmpty();
     }
   }
 
   private void informer() throws Exception {
-    try (var informer = Informer.builder(rig.api, ApiPaths.CLAIMS).build()) {
+    try (var informer = Informer.builder(api, ApiPaths.CLAIMS).build()) {
       informer.start();
       assertThat(informer.isWatched(FOREVER)).isTrue();
     }

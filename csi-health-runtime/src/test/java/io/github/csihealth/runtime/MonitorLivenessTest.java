@@ -1,6 +1,7 @@
 package io.github.csihealth.runtime;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
+import static io.github.csihealth.runtime.MonitorFixture.DISK_SLOW;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
@@ -10,25 +11,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.Maps;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.FaultInjector.Callback;
 import io.github.csihealth.runtime.FaultInjector.Kind;
+import io.github.csihealth.runtime.FaultInjector.Place;
+import io.github.csihealth.runtime.testing.Channels;
+import io.github.csihealth.runtime.testing.Gateway;
+import io.github.csihealth.runtime.testing.Leases;
 import io.github.csihealth.runtime.testing.ManualTicker;
-import io.github.csihealth.runtime.testing.MonitorRig;
 import io.github.csihealth.runtime.testing.Provisioned;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
-import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ClientInterceptors;
-import io.grpc.MethodDescriptor;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(600)
 class MonitorLivenessTest {
   private static final String DRIVER = "csi.vendor.com";
+  private static final String LEASE_NAME = LeaderElection.defaultLeaseName(DRIVER);
   private static final Duration SHORT_STALL_TIMEOUT = Duration.ofSeconds(1);
 
   /** No test waits for this Lease to expire, so a handover shows that it was released. */
@@ -55,26 +59,29 @@ class MonitorLivenessTest {
       "{\"type\": \"ERROR\", \"object\": {\"code\": 500, \"message\": \"cannot convert\"}}";
 
   private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Gateway gateway = new Gateway(server.url());
   private final FaultInjector faults = new FaultInjector();
   private final List<HealthMonitor> monitors = new ArrayList<>();
   private final AtomicInteger volumes = new AtomicInteger();
 
   @BeforeEach
-  void bind() {
+  void addFirstVolume() {
     addFailedVolume();
   }
 
   @AfterEach
   void close() {
     faults.repair();
+    gateway.forwardAll();
     server.clearFaults();
     monitors.forEach(monitor -> eventuallyReturns("the monitor closes", monitor::close));
     server.close();
   }
 
+  /** Adds the next of the PVCs data-1, data-2 and so on, and returns its name. */
   private String addFailedVolume() {
     String name = "data-" + volumes.incrementAndGet();
-    Provisioned.claim(server, "shop", name, DRIVER, name);
+    Provisioned.createClaim(server, "shop", name, DRIVER, name);
     return name;
   }
 
@@ -83,11 +90,16 @@ class MonitorLivenessTest {
     return Maps.toMap(handles, handle -> report);
   }
 
+  /** A monitor whose client, source and logger can get faults. */
   private HealthMonitor.Builder faulty() {
-    return HealthMonitor.builder(faults.api(server.url()), DRIVER)
+    return faulty(gateway);
+  }
+
+  private HealthMonitor.Builder faulty(KubernetesApi api) {
+    return HealthMonitor.builder(faults.client(api), DRIVER)
         .source(
             handles -> {
-              faults.reach("source");
+              faults.reach(Callback.SOURCE);
               return degraded(handles);
             })
         .interval(Duration.ofMillis(20))
@@ -99,7 +111,7 @@ class MonitorLivenessTest {
   private HealthMonitor start(HealthMonitor.Builder builder) {
     HealthMonitor monitor = builder.start();
     monitors.add(monitor);
-    monitor.onObservation(sample -> faults.reach("observer"));
+    monitor.onObservation(sample -> faults.reach(Callback.OBSERVER));
     return monitor;
   }
 
@@ -109,49 +121,50 @@ class MonitorLivenessTest {
     return leader;
   }
 
-  private HealthMonitor startStandby(LeaderElection election) {
-    monitors.add(
+  private HealthMonitor startStandby() {
+    HealthMonitor standby =
         HealthMonitor.builder(Clients.plain(server.url()), DRIVER)
             .source(MonitorLivenessTest::degraded)
             .interval(Duration.ofMillis(20))
-            .leaderElection(election)
+            .leaderElection(LONG_LEASE)
             .stallTimeout(NEVER)
             .logger(new RecordingLogger())
-            .start());
-    return monitors.get(monitors.size() - 1);
+            .start();
+    monitors.add(standby);
+    return standby;
   }
 
   private void awaitStored(String claim) {
     eventually(claim + " is stored", () -> server.claim("shop", claim).health().has(DEGRADED));
   }
 
-  /** Gives every thread something to do. */
-  private void provoke(String thread) {
-    if (thread.startsWith("informer")) {
-      server.closeWatches();
+  /** Injects a fault, and gives the monitor work until a thread has reached it. */
+  private void injectAndProvoke(Place place, Kind kind) {
+    faults.inject(place, kind);
+    if (place == Place.CLIENT_IN_PV_WATCH || place == Place.CLIENT_IN_PVC_WATCH) {
+      server.closeWatches(); // An informer calls the client only to open a new watch.
     }
     addFailedVolume();
-    eventually("the fault is reached", () -> faults.hits.get() > 0);
+    faults.awaitHit();
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "source, source",
-    "observer, leader",
-    "logger, leader",
-    "logger, dispatcher",
-    "client, sender",
-    "client, leader-election",
-    "client, informer-persistentvolumes",
-    "client, informer-persistentvolumeclaims"
-  })
+  @EnumSource(
+      names = {
+        "SOURCE",
+        "OBSERVER_IN_POLL",
+        "LOGGER_IN_POLL",
+        "LOGGER_IN_DISPATCHER",
+        "CLIENT_IN_WRITE",
+        "CLIENT_IN_RENEWAL",
+        "CLIENT_IN_PV_WATCH",
+        "CLIENT_IN_PVC_WATCH"
+      })
   @Tag("slow")
-  void whatUserCodeThrowsStopsNothing(String place, String thread) {
+  void whatUserCodeThrowsStopsNothing(Place place) {
     HealthMonitor leader = startLeader(faulty());
     for (Kind kind : List.of(Kind.EXCEPTION, Kind.ERROR)) {
-      faults.hits.set(0);
-      faults.inject(place, thread, kind);
-      provoke(thread);
+      injectAndProvoke(place, kind);
       awaitStored("data-" + volumes.get());
       assertThat(leader.liveness().message()).isEqualTo("ok");
       assertThat(leader.isLeader()).isTrue();
@@ -160,23 +173,22 @@ class MonitorLivenessTest {
 
   @ParameterizedTest
   @CsvSource({
-    "source, source, 8 earlier calls of the source still hang",
-    "observer, leader, an observer of the metrics",
-    "logger, leader, the logger",
-    "logger, dispatcher, the dispatcher",
-    "client, sender, a request of the Kubernetes client",
-    "client, leader-election, a request of the Kubernetes client",
-    "client, informer-persistentvolumes, a request of the Kubernetes client"
+    "SOURCE, 8 earlier calls of the source still hang",
+    "OBSERVER_IN_POLL, an observer of the metrics",
+    "LOGGER_IN_POLL, the logger",
+    "LOGGER_IN_DISPATCHER, the dispatcher",
+    "CLIENT_IN_WRITE, a request of the Kubernetes client",
+    "CLIENT_IN_RENEWAL, a request of the Kubernetes client",
+    "CLIENT_IN_PV_WATCH, a request of the Kubernetes client"
   })
   @Tag("slow")
-  void aLeaderWhoseUserCodeHangsYieldsUntilItReturns(String place, String thread, String cause) {
+  void aLeaderWhoseUserCodeHangsYieldsUntilItReturns(Place place, String cause) {
     HealthMonitor leader =
         startLeader(faulty().stallTimeout(SHORT_STALL_TIMEOUT).timeout(Duration.ofMillis(100)));
-    faults.inject(place, thread, Kind.HANG);
-    provoke(thread);
+    injectAndProvoke(place, Kind.HANG);
     eventually("it says so", () -> leader.liveness().message().contains(cause));
     assertThat(leader.readiness().isOk()).isFalse();
-    HealthMonitor standby = startStandby(LONG_LEASE);
+    HealthMonitor standby = startStandby();
     eventually("the standby leads", standby::isLeader);
     assertThat(leader.isLeader()).isFalse();
     awaitStored(addFailedVolume());
@@ -190,12 +202,12 @@ class MonitorLivenessTest {
   @Test
   void aRequestThatHangsWithoutATimeoutHoldsUpNoOther() {
     startLeader(faulty());
-    faults.inject("client", "sender", Kind.HANG);
+    faults.inject(Place.CLIENT_IN_WRITE, Kind.HANG);
 
     for (int request = 0; request < 3; request++) {
-      int hung = faults.hits.get();
+      int hung = faults.hits();
       addFailedVolume();
-      eventually("another request is sent", () -> faults.hits.get() > hung);
+      eventually("another request is sent", () -> faults.hits() > hung);
     }
   }
 
@@ -203,19 +215,20 @@ class MonitorLivenessTest {
   void aTermThatWasLeftBehindWritesNothingWhenItWakesUp() {
     var ticker = new ManualTicker();
     HealthMonitor leader = startLeader(faulty().probeTicker(ticker));
-    faults.hangLoggerAt(
-        "data-2: WRITE"); // The dispatcher logs this just before it sends the patch.
-    provoke("dispatcher");
-    ticker.advance(NEVER.multipliedBy(2));
-    HealthMonitor standby = startStandby(LONG_LEASE);
+    // The dispatcher logs this just before it sends the patch.
+    faults.hangLoggerAt("data-2: WRITE");
+    addFailedVolume();
+    faults.awaitHit();
+    ticker.advance(NEVER.multipliedBy(2)); // Past the stall timeout, so the leader yields.
+    HealthMonitor standby = startStandby();
     eventually("the standby leads", standby::isLeader);
     eventuallyReturns("the leader closes", leader::close);
     eventuallyReturns("the standby closes", standby::close);
     server.clearRequests();
     faults.repair();
-    eventually("the term has ended", () -> faults.lines.has("leaving"));
+    eventually("the term has ended", () -> faults.log().has("leaving"));
     assertThat(server.requests()).noneMatch(request -> request.verb().matches("patch|create"));
-    assertThat(faults.lines.lines)
+    assertThat(faults.log().lines())
         .anyMatch(
             line -> line.contains("data-2") && line.contains("another replica may be leader"));
   }
@@ -223,59 +236,45 @@ class MonitorLivenessTest {
   @Test
   void noWriteBeginsBetweenTheLossOfTheLeaseAndTheEndOfTheTerm() {
     var losses = new AtomicInteger();
-    try (var driver = FakeDriver.start().named(DRIVER).setHealth("data-1", MonitorRig.SLOW)) {
+    try (var driver = FakeDriver.start().named(DRIVER).setHealth("data-1", DISK_SLOW)) {
       Channel channel =
-          ClientInterceptors.intercept(
-              driver.channel(),
-              new ClientInterceptor() {
-                @Override
-                public <Q, R> ClientCall<Q, R> interceptCall(
-                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-                  faults.reach("channel");
-                  return next.newCall(method, options);
-                }
-              });
-      Runnable lost =
+          Channels.beforeEachCall(driver.channel(), method -> faults.reach(Callback.CHANNEL));
+      Runnable hangOnLoss =
           () -> {
             losses.incrementAndGet();
-            faults.hang();
+            faults.hangUntilRepair();
           };
       HealthMonitor leader =
-          startLeader(faulty().source(CsiSource.of(channel)).onLeadershipLost(lost));
-      // Neither thread that would end the term can do so.
-      faults.inject("channel", "monitor", Kind.HANG);
-      eventually("the monitor's thread hangs", () -> faults.hits.get() > 0);
-      takeLease();
+          startLeader(faulty().source(CsiSource.of(channel)).onLeadershipLost(hangOnLoss));
+      // The monitor's thread and the callback both hang, so nothing ends the term.
+      faults.inject(Place.CHANNEL_ON_MONITOR_THREAD, Kind.HANG);
+      faults.awaitHit();
+      Leases.giveToAnotherReplica(server, LEASE_NAME);
       eventually("the loss is noticed", () -> losses.get() > 0);
 
       String name = addFailedVolume();
-      driver.setHealth(name, MonitorRig.SLOW);
-      eventually("a write is held back", () -> faults.lines.has("another replica may be leader"));
+      driver.setHealth(name, DISK_SLOW);
+      eventually("a write is held back", () -> faults.log().has("another replica may be leader"));
       assertThat(server.claim("shop", name).health().isHealthy()).isTrue();
       faults.repair();
       eventuallyReturns("the leader closes", leader::close);
     }
   }
 
-  private void takeLease() {
-    String name = LeaderElection.defaultLeaseName(DRIVER);
-    server.patch("leases", "storage", name, "{\"spec\": {\"holderIdentity\": \"other\"}}");
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {WATCH_ERROR, "{\"type\": \"ERROR\", \"object\": {\"code\": 410}}", ""})
   @Tag("slow")
   void aLeaderWhoseWatchesOpenOnlyToFailYields(String content) {
-    faults.watchContent = content;
+    gateway.respondTo(Gateway.INFORMER_WATCHES, 200, content);
     HealthMonitor leader = startLeader(faulty().stallTimeout(Duration.ofSeconds(2)));
 
     // Until a standby runs, the leader wins again after each release.
     String release = ".*because this replica cannot work: .* cannot be watched.*";
     eventually(
-        "it yields", () -> faults.lines.lines.stream().anyMatch(line -> line.matches(release)));
+        "it yields", () -> faults.log().lines().stream().anyMatch(line -> line.matches(release)));
     eventually("it says so", () -> leader.liveness().message().contains("cannot be watched"));
 
-    HealthMonitor standby = startStandby(LONG_LEASE);
+    HealthMonitor standby = startStandby();
     eventually("the standby leads", standby::isLeader);
   }
 
@@ -286,7 +285,7 @@ class MonitorLivenessTest {
         Integer.MAX_VALUE,
         request ->
             request.resource().equals("persistentvolumeclaims")
-                && request.query().contains("allowWatchBookmarks"),
+                && StreamInterceptor.isInformerWatch(request.query()),
         Fault.status(500, "InternalError"));
     HealthMonitor leader = start(faulty().stallTimeout(Duration.ofSeconds(2)));
     eventually(
@@ -297,16 +296,17 @@ class MonitorLivenessTest {
   @Test
   @Tag("slow")
   void withoutAnElectionBrokenWatchesFailTheLivenessUntilTheyWork() {
-    faults.watchContent = WATCH_ERROR;
+    gateway.respondTo(Gateway.INFORMER_WATCHES, 200, WATCH_ERROR);
     HealthMonitor monitor =
         startLeader(
-            HealthMonitor.builder(faults.api(server.url()), DRIVER)
+            HealthMonitor.builder(faults.client(gateway), DRIVER)
                 .source(MonitorLivenessTest::degraded)
                 .interval(Duration.ofMillis(20))
                 .logger(faults.logger())
                 .stallTimeout(SHORT_STALL_TIMEOUT));
     eventually("it says so", () -> monitor.liveness().message().endsWith("500 cannot convert"));
-    faults.repair();
+
+    gateway.forwardAll();
     awaitStored(addFailedVolume());
     eventually("it is live", () -> monitor.liveness().isOk());
   }
@@ -314,14 +314,28 @@ class MonitorLivenessTest {
   @Test
   @Tag("slow")
   void aLeaderWhoseRenewalsLoseTheirResponsesLetsAStandbyLead() {
+    var areResponsesLost = new AtomicBoolean();
+    var lossy =
+        new StreamInterceptor(gateway) {
+          @Override
+          public ApiAnswer send(String method, String path, String type, String body)
+              throws IOException, InterruptedException {
+            ApiAnswer response = super.send(method, path, type, body);
+            if (areResponsesLost.get() && method.equals("PUT") && path.endsWith(LEASE_NAME)) {
+              throw new IOException("no response");
+            }
+            return response;
+          }
+        };
+    Duration renewDeadline = Duration.ofSeconds(2);
     var election =
-        LONG_LEASE.withTiming(Duration.ofMinutes(10), Duration.ofSeconds(2), Duration.ofMillis(50));
-    HealthMonitor leader = startLeader(faulty().leaderElection(election));
-    HealthMonitor standby = startStandby(LONG_LEASE);
-    faults.losesLeaseResponses = true;
+        LONG_LEASE.withTiming(Duration.ofMinutes(10), renewDeadline, Duration.ofMillis(50));
+    HealthMonitor leader = startLeader(faulty(lossy).leaderElection(election));
+    HealthMonitor standby = startStandby();
+    areResponsesLost.set(true);
     eventually("the standby leads", standby::isLeader);
     assertThat(leader.isLeader()).isFalse();
-    eventually("it says why", () -> faults.lines.has("the responses are lost or late"));
+    eventually("it says why", () -> faults.log().has("the responses are lost or late"));
   }
 
   @ParameterizedTest
@@ -329,11 +343,11 @@ class MonitorLivenessTest {
   @Tag("slow")
   void aFailingOnLeadershipLostDoesNotKeepTheMonitorFromCompeting(Kind kind) {
     HealthMonitor leader =
-        startLeader(faulty().onLeadershipLost(() -> faults.reach("onLeadershipLost")));
-    faults.inject("onLeadershipLost", "leader-election", kind);
-    takeLease();
-    eventually("it stands by", () -> faults.hits.get() > 0 && !leader.isLeader());
-    server.delete("leases", "storage", LeaderElection.defaultLeaseName(DRIVER));
+        startLeader(faulty().onLeadershipLost(() -> faults.reach(Callback.ON_LEADERSHIP_LOST)));
+    faults.inject(Place.ON_LEADERSHIP_LOST, kind);
+    Leases.giveToAnotherReplica(server, LEASE_NAME);
+    eventually("it stands by", () -> faults.hits() > 0 && !leader.isLeader());
+    server.delete("leases", "storage", LEASE_NAME);
     awaitStored(addFailedVolume());
   }
 
@@ -341,7 +355,7 @@ class MonitorLivenessTest {
   @Tag("slow")
   void aRejectedListAtTakeoverIsRetried() {
     HealthMonitor leader = startLeader(faulty());
-    HealthMonitor standby = startStandby(LONG_LEASE);
+    HealthMonitor standby = startStandby();
     eventually("it stands by", () -> standby.readiness().isOk());
     server.failNext(
         1, ApiRequest.matching("list", "persistentvolumes", ""), Fault.status(403, "Forbidden"));
@@ -351,9 +365,9 @@ class MonitorLivenessTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @CsvSource({"true, onFailure failed", "false, has stopped"})
   @Tag("slow")
-  void aCrashedThreadStopsTheMonitorAndFreesItsLease(boolean failsInOnFailure) {
+  void aCrashedThreadStopsTheMonitorAndFreesItsLease(boolean failsInOnFailure, String logLine) {
     HealthMonitor.Builder builder = faulty();
     if (failsInOnFailure) {
       builder.onFailure(
@@ -362,19 +376,20 @@ class MonitorLivenessTest {
           });
     }
     HealthMonitor leader = startLeader(builder);
-    HealthMonitor standby = startStandby(LONG_LEASE);
-    leader
-        .supervisor
-        .crashOnThrowable(
-            () -> {
-              throw new OutOfMemoryError("injected");
-            })
-        .run();
+    HealthMonitor standby = startStandby();
+    crashAThreadOf(leader);
     assertThatThrownBy(leader::awaitTermination).hasCauseInstanceOf(OutOfMemoryError.class);
     assertThat(leader.liveness().message()).startsWith("stopped: ").contains("injected");
     eventually("the standby leads", standby::isLeader);
-    eventually(
-        "it is logged",
-        () -> faults.lines.has(failsInOnFailure ? "onFailure failed" : "has stopped"));
+    eventually("it is logged", () -> faults.log().has(logLine));
+  }
+
+  /** Runs a task that crashes, in the wrapper that each of the monitor's threads has. */
+  private static void crashAThreadOf(HealthMonitor monitor) {
+    Runnable crash =
+        () -> {
+          throw new OutOfMemoryError("injected");
+        };
+    monitor.supervisor.crashOnThrowable(crash).run();
   }
 }

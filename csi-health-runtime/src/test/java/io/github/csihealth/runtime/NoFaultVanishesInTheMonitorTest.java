@@ -90,7 +90,7 @@ class NoFaultVanishesInTheMonitorTest {
     for (VolumeHealthCondition fault : lost) {
       // A log line may have only the start of a long reason.
       String note = fault.isKnown() ? "only the worst 16" : Ascii.truncate(fault.reason(), 20, "");
-      assertThat(log.lines).anySatisfy(line -> assertThat(line).contains("shop/data", note));
+      assertThat(log.lines()).anySatisfy(line -> assertThat(line).contains("shop/data", note));
       if (fault.isKnown()) {
         assertThat(stored).allMatch(kept -> kept.status().compareTo(fault.status()) <= 0);
       }

@@ -5,7 +5,10 @@ import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.runtime.FaultInjector.Callback;
 import io.github.csihealth.runtime.FaultInjector.Kind;
+import io.github.csihealth.runtime.FaultInjector.Place;
+import io.github.csihealth.runtime.testing.Leases;
 import io.github.csihealth.runtime.testing.ManualTicker;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -64,7 +67,7 @@ class ProbeTimingTest {
 
   private HealthMonitor startLeader(HealthMonitor.Builder builder) {
     HealthMonitor leader = startReady(builder);
-    eventually("it polls", () -> faults.lines.has("with a poll every"));
+    eventually("it polls", () -> faults.log().has("with a poll every"));
     return leader;
   }
 
@@ -84,7 +87,7 @@ class ProbeTimingTest {
         "a watch fails",
         () -> {
           server.closeWatches();
-          return faults.lines.has(resource + " cannot be watched: 503");
+          return faults.log().has(resource + " cannot be watched: 503");
         });
   }
 
@@ -120,9 +123,9 @@ class ProbeTimingTest {
   @Test
   void aMonitorStaysLiveForTwoMinutesOfAStall() {
     HealthMonitor monitor = startLeader(monitor());
-    faults.inject("observer", "monitor", Kind.HANG);
-    monitor.onObservation(sample -> faults.reach("observer"));
-    eventually("the observer hangs", () -> faults.hits.get() > 0);
+    faults.inject(Place.OBSERVER_ON_MONITOR_THREAD, Kind.HANG);
+    monitor.onObservation(sample -> faults.reach(Callback.OBSERVER));
+    faults.awaitHit();
 
     passSeconds(119);
     assertThat(monitor.liveness().isOk()).isTrue();
@@ -143,15 +146,11 @@ class ProbeTimingTest {
     // A hung logger keeps the replica from rejoining the election once it has released the Lease.
     faults.hangLoggerAt("because this replica cannot work");
     passSeconds(1);
-    eventually("it has released the Lease", () -> faults.hits.get() > 0);
+    faults.awaitHit();
     String lease = LeaderElection.defaultLeaseName("csi.vendor.com");
     assertThat(server.get("leases", "storage", lease).orElseThrow())
         .doesNotContain("holderIdentity");
-    server.patch(
-        "leases",
-        "storage",
-        lease,
-        "{\"spec\": {\"holderIdentity\": \"other\", \"leaseDurationSeconds\": 86400}}");
+    Leases.giveToAnotherReplica(server, lease);
     faults.repair();
 
     // A request that is in flight while time passes counts as stalled until it ends.
@@ -180,7 +179,10 @@ class ProbeTimingTest {
   }
 
   private static String conditionReason(HealthWatcher watcher) {
-    return watcher.ofPods("shop", "").toCondition("StorageHealthy", 1, null).reason();
+    return watcher
+        .ofPods("shop", "")
+        .toCondition("StorageHealthy", /* generation= */ 1, /* previous= */ null)
+        .reason();
   }
 
   @Test
@@ -198,10 +200,10 @@ class ProbeTimingTest {
   @Test
   void aWatcherStaysLiveForTwoMinutesOfAStall() throws Exception {
     HealthWatcher watcher = start(watcher());
-    faults.inject("listener", "informer-persistentvolumeclaims", Kind.HANG);
-    watcher.onClaimChange(claim -> faults.reach("listener"));
+    faults.inject(Place.CLAIM_LISTENER, Kind.HANG);
+    watcher.onClaimChange(claim -> faults.reach(Callback.CLAIM_LISTENER));
     server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
-    eventually("the listener hangs", () -> faults.hits.get() > 0);
+    faults.awaitHit();
 
     passSeconds(119);
     assertThat(watcher.liveness().isOk()).isTrue();

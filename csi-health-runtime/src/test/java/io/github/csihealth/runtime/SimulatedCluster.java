@@ -108,9 +108,9 @@ final class SimulatedCluster implements AutoCloseable {
     this.kind = kind;
     replicas = new ArrayList<>(Stream.generate(Replica::new).limit(count).toList());
     wanted = count;
-    Provisioned.claim(server, "bank", "data", FakeCluster.DRIVER, "of-bank");
+    Provisioned.createClaim(server, "bank", "data", FakeCluster.DRIVER, "of-bank");
     for (int i = 0; i < count; i++) {
-      Provisioned.claim(server, "shop", claim(i), FakeCluster.DRIVER, "vol-" + i);
+      Provisioned.createClaim(server, "shop", claim(i), FakeCluster.DRIVER, "vol-" + i);
     }
     show();
   }
@@ -170,7 +170,7 @@ final class SimulatedCluster implements AutoCloseable {
   void recreateEmpty(int index) {
     setFinalizers(CLAIMS, claim(index), "null");
     server.delete(CLAIMS, "shop", claim(index));
-    Provisioned.claim(
+    Provisioned.createClaim(
         server, "shop", claim(index), FakeCluster.DRIVER, UUID.randomUUID().toString());
     var empty = new Replica();
     empty.isEmpty = true;
@@ -232,7 +232,8 @@ final class SimulatedCluster implements AutoCloseable {
       server.delete(CLAIMS, "shop", claim(i));
     } else if (wasTerminating && !replica.isClaimTerminating) {
       setFinalizers(CLAIMS, claim(i), "null");
-      Provisioned.claim(server, "shop", claim(i), FakeCluster.DRIVER, UUID.randomUUID().toString());
+      Provisioned.createClaim(
+          server, "shop", claim(i), FakeCluster.DRIVER, UUID.randomUUID().toString());
     }
     report("shop", claim(i), replica);
     String owner =

@@ -1,5 +1,6 @@
 package io.github.csihealth.runtime;
 
+import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
 import io.github.csihealth.runtime.internal.client.ApiPaths;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -8,10 +9,11 @@ import java.util.concurrent.CountDownLatch;
 
 /** Lets a test stall the watch of PVCs silently, as a dead connection does. */
 final class StallingApi extends StreamInterceptor {
+  /** Reads of the watch return only while this latch is open. */
   private volatile CountDownLatch stall = new CountDownLatch(0);
 
   StallingApi(KubernetesApi api) {
-    super(api, api::stream);
+    super(api);
   }
 
   synchronized void setStalled(boolean isStalled) {
@@ -29,7 +31,7 @@ final class StallingApi extends StreamInterceptor {
   @Override
   public StreamingResponse stream(String path) throws IOException, InterruptedException {
     StreamingResponse response = super.stream(path);
-    if (!path.startsWith(ApiPaths.CLAIMS) || !path.contains("allowWatchBookmarks")) {
+    if (!path.startsWith(ApiPaths.CLAIMS) || !isInformerWatch(path)) {
       return response;
     }
     var body =
@@ -46,6 +48,6 @@ final class StallingApi extends StreamInterceptor {
           }
         };
     return new StreamingResponse(
-        response.status(), response.headers(), body, response.abort(), false);
+        response.status(), response.headers(), body, response.abort(), /* isPinged= */ false);
   }
 }

@@ -5,6 +5,7 @@ import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.github.csihealth.runtime.FaultInjector.Place;
 import io.github.csihealth.runtime.testing.Gateway;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
@@ -31,7 +32,7 @@ class StoppingTest {
 
   private HealthMonitor failWithAHungLogger(Duration stallTimeout) {
     gateway.respondTo(".*", 401, "");
-    faults.inject("logger", "monitor", FaultInjector.Kind.HANG);
+    faults.inject(Place.LOGGER_ON_MONITOR_THREAD, FaultInjector.Kind.HANG);
     return HealthMonitor.builder(gateway, "csi.vendor.com")
         .source(() -> Map.of())
         .stallTimeout(stallTimeout)
@@ -46,9 +47,9 @@ class StoppingTest {
           new FutureTask<>(
               () -> {
                 assertThatThrownBy(monitor::awaitTermination).isInstanceOf(MonitorException.class);
-                return faults.lines.has("the health monitor has stopped");
+                return faults.log().has("the health monitor has stopped");
               });
-      eventually("it logs", () -> faults.hits.get() > 0);
+      faults.awaitHit();
       var waiter = new Thread(isLoggedByThen);
       waiter.start();
       eventually(

@@ -1,7 +1,12 @@
 package io.github.csihealth.runtime;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.Map;
 
 /** Forwards requests, and lets a test open the streams of lists and watches. */
 class StreamInterceptor implements KubernetesApi {
@@ -12,9 +17,36 @@ class StreamInterceptor implements KubernetesApi {
   private final KubernetesApi api;
   private final Streams streams;
 
+  /** For a subclass, which overrides what it does not want to forward. */
+  StreamInterceptor(KubernetesApi api) {
+    this(api, api::stream);
+  }
+
   StreamInterceptor(KubernetesApi api, Streams streams) {
     this.api = api;
     this.streams = streams;
+  }
+
+  /** Returns a client for a test that makes up all lists and watches, and sends nothing else. */
+  static KubernetesApi withoutServer(Streams streams) {
+    return new StreamInterceptor(Clients.plain("http://127.0.0.1"), streams);
+  }
+
+  static StreamingResponse response(int status, String body) {
+    var stream = new ByteArrayInputStream(body.getBytes(UTF_8));
+    return new StreamingResponse(
+        status, Map.of(), stream, /* abort= */ () -> {}, /* isPinged= */ false);
+  }
+
+  static boolean isWatch(String path) {
+    return path.contains("watch=true");
+  }
+
+  /**
+   * Whether an informer opens this watch. The trial watch of a permission check has no bookmarks.
+   */
+  static boolean isInformerWatch(String path) {
+    return path.contains("allowWatchBookmarks");
   }
 
   /** Returns a client whose watches may be silent for at least five minutes. */
@@ -24,7 +56,7 @@ class StreamInterceptor implements KubernetesApi {
         path -> {
           var plain = api.stream(path);
           return new StreamingResponse(
-              plain.status(), plain.headers(), plain.body(), plain.abort(), true);
+              plain.status(), plain.headers(), plain.body(), plain.abort(), /* isPinged= */ true);
         });
   }
 

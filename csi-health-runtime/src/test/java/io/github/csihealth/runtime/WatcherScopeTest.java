@@ -16,7 +16,10 @@ import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.PodOwner;
 import io.github.csihealth.reconcile.ReplacementPolicy;
+import io.github.csihealth.runtime.FaultInjector.Callback;
 import io.github.csihealth.runtime.FaultInjector.Kind;
+import io.github.csihealth.runtime.FaultInjector.Place;
+import io.github.csihealth.runtime.testing.Gateway;
 import io.github.csihealth.runtime.testing.Provisioned;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
@@ -40,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which PVCs a watcher counts, what it trusts, and how it fails. */
@@ -56,6 +59,7 @@ class WatcherScopeTest {
   private final ManualClock clock = new ManualClock(Instant.parse("2026-03-01T10:00:00Z"));
   private final InMemoryApiServer server = InMemoryApiServer.start(clock);
   private final FakeCluster cluster = FakeCluster.on(server);
+  private final Gateway gateway = new Gateway(server.url());
   private final FaultInjector faults = new FaultInjector();
   private HealthWatcher watcher;
 
@@ -74,7 +78,7 @@ class WatcherScopeTest {
     if (watcher != null) {
       watcher.close();
     }
-    var builder = HealthWatcher.builder(faults.api(server.url())).clock(clock);
+    var builder = HealthWatcher.builder(gateway).clock(clock);
     watcher = options.apply(builder.logger(faults.logger())).start();
   }
 
@@ -84,7 +88,7 @@ class WatcherScopeTest {
   }
 
   private void claim(String namespace, String name) {
-    Provisioned.claim(server, namespace, name, FakeCluster.DRIVER, namespace + "-" + name);
+    Provisioned.createClaim(server, namespace, name, FakeCluster.DRIVER, namespace + "-" + name);
   }
 
   /** A Ready pod of the database, with the new PVC data-NAME and these others. */
@@ -153,7 +157,10 @@ class WatcherScopeTest {
   }
 
   private void forbid(String resource) {
-    server.failNext(999, ApiRequest.matching("list", resource, ""), Fault.status(403, "Forbidden"));
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("list", resource, ""),
+        Fault.status(403, "Forbidden"));
   }
 
   // ---- The PVCs of a workload
@@ -383,8 +390,8 @@ class WatcherScopeTest {
     forbid("csinodes");
     assertThatThrownBy(() -> startWithMonitor(builder -> builder)).hasMessageStartingWith("403");
     startWithMonitor(builder -> builder.inNamespaces("shop"));
-    assertThat(faults.lines.has("so no volume can be replaced")).isTrue();
-    assertThat(faults.lines.has("so a condition misses the faults")).isTrue();
+    assertThat(faults.log().has("so no volume can be replaced")).isTrue();
+    assertThat(faults.log().has("so a condition misses the faults")).isTrue();
     assertThat(watcher.readiness().isOk()).isTrue();
     awaitPods("Unknown/DriverUnknown");
 
@@ -441,24 +448,23 @@ class WatcherScopeTest {
   // ---- Probes
 
   @ParameterizedTest
-  @CsvSource({"pod, watcher", "owner, watcher", "claim, informer-persistentvolumeclaims"})
+  @EnumSource(names = {"POD_LISTENER", "OWNER_LISTENER", "CLAIM_LISTENER"})
   @Tag("slow")
-  void aListenerThatThrowsStopsNothingAndOneThatHangsFailsTheProbes(String listener, String thread)
+  void aListenerThatThrowsStopsNothingAndOneThatHangsFailsTheProbes(Place listener)
       throws Exception {
     replica("db-0");
     startWithMonitor(builder -> builder.stallTimeout(Duration.ofSeconds(1)));
-    watcher.onChange(pod -> faults.reach("pod"));
-    watcher.onOwnerChange(owner -> faults.reach("owner"));
-    watcher.onClaimChange(claim -> faults.reach("claim"));
-    for (Kind kind : Kind.values()) {
-      int before = faults.hits.get();
-      faults.inject(listener, thread, kind);
+    watcher.onChange(pod -> faults.reach(Callback.POD_LISTENER));
+    watcher.onOwnerChange(owner -> faults.reach(Callback.OWNER_LISTENER));
+    watcher.onClaimChange(claim -> faults.reach(Callback.CLAIM_LISTENER));
+    for (Kind kind : List.of(Kind.EXCEPTION, Kind.ERROR, Kind.HANG)) {
+      faults.inject(listener, kind);
       cluster.monitor().report("shop", "data-db-0", DEGRADED, kind.name());
-      eventually("the listener runs", () -> faults.hits.get() > before);
+      faults.awaitHit();
     }
     eventually("it says so", () -> watcher.liveness().message().contains("a listener"));
     assertThat(watcher.readiness().isOk()).isFalse();
-    assertThat(faults.lines.has("a listener of the health watcher failed")).isTrue();
+    assertThat(faults.log().has("a listener of the health watcher failed")).isTrue();
     faults.repair();
     eventually("it is ready", () -> watcher.readiness().isOk());
     watcher.close();
@@ -467,7 +473,8 @@ class WatcherScopeTest {
 
   @Test
   void watchesThatOpenOnlyToFailEndTheLiveness() throws Exception {
-    faults.watchContent = "{\"type\": \"ERROR\", \"object\": {\"code\": 500, \"message\": \"no\"}}";
+    String error = "{\"type\": \"ERROR\", \"object\": {\"code\": 500, \"message\": \"no\"}}";
+    gateway.respondTo(Gateway.INFORMER_WATCHES, 200, error);
     start(builder -> builder.stallTimeout(Duration.ofSeconds(1)));
     eventually("it says so", () -> watcher.liveness().message().endsWith("watched: 500 no"));
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.runtime.Clients;
 import io.github.csihealth.runtime.KubernetesApi;
+import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Map;
@@ -13,14 +14,19 @@ import java.util.stream.Stream;
 
 /** Forwards requests to an API server, and responds to some of them itself. */
 public final class Gateway implements KubernetesApi {
+  /** A web page, as a gateway sends with its errors. */
   public static final String PAGE = "\n<html><body>nginx</body></html>";
+
+  /** Selects the watches of informers, which ask for bookmarks, unlike a permission check. */
+  public static final String INFORMER_WATCHES = "GET .*allowWatchBookmarks.*";
 
   private record Route(String requests, ApiAnswer response) {}
 
-  /** The number of its own responses. */
-  public final AtomicInteger responses = new AtomicInteger();
+  private final AtomicInteger ownResponses = new AtomicInteger();
 
   private final KubernetesApi api;
+
+  /** Null while all requests are forwarded. */
   private volatile Route route;
 
   public Gateway(String url) {
@@ -38,7 +44,10 @@ public final class Gateway implements KubernetesApi {
         "{\"kind\": \"Status\", \"metadata\": {}, \"status\": \"Success\"}");
   }
 
-  /** Responds to each request whose method and path, as in {@code GET /api/v1/pods}, match. */
+  /**
+   * Responds to each request that matches this regular expression, such as {@code GET .*pods}, and
+   * forwards all others. It replaces the previous rule.
+   */
   public void respondTo(String requests, int status, String body) {
     route = new Route(requests, new ApiAnswer(status, Map.of(), body));
   }
@@ -47,12 +56,18 @@ public final class Gateway implements KubernetesApi {
     route = null;
   }
 
+  /** How many requests it has responded to itself. */
+  public int ownResponses() {
+    return ownResponses.get();
+  }
+
+  /** Returns null for a request that is to be forwarded. */
   private ApiAnswer ownResponse(String method, String path) {
     Route current = route;
     if (current == null || !(method + " " + path).matches(current.requests)) {
       return null;
     }
-    responses.incrementAndGet();
+    ownResponses.incrementAndGet();
     return current.response;
   }
 
@@ -75,6 +90,7 @@ public final class Gateway implements KubernetesApi {
       return api.stream(path);
     }
     var body = new ByteArrayInputStream(own.body().getBytes(UTF_8));
-    return new StreamingResponse(own.status(), Map.of(), body, () -> {}, false);
+    return new StreamingResponse(
+        own.status(), Map.of(), body, /* abort= */ () -> {}, /* isPinged= */ false);
   }
 }

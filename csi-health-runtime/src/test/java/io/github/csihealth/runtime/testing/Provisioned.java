@@ -1,12 +1,15 @@
 package io.github.csihealth.runtime.testing;
 
+import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 
 /** Bound PVCs and PVs with the annotations and finalizers of provisioned ones. */
 public final class Provisioned {
   private Provisioned() {}
 
-  public static void claim(
+  /** Creates a PVC and its PV. */
+  public static void createClaim(
       InMemoryApiServer server, String namespace, String name, String driver, String handle) {
     String volume = server.boundClaim(namespace, name, driver, handle).volumeName();
     server.patch(
@@ -38,5 +41,10 @@ public final class Provisioned {
     server.patch(
         "persistentvolumeclaims", namespace, name, "{\"metadata\": {\"finalizers\": null}}");
     server.delete("persistentvolumeclaims", namespace, name);
+  }
+
+  public static PersistentVolume volumeOf(InMemoryApiServer server, Claim claim) {
+    return PersistentVolume.parse(
+        server.get("persistentvolumes", "", claim.volumeName()).orElseThrow());
   }
 }

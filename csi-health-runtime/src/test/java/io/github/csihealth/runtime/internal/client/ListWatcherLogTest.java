@@ -33,6 +33,6 @@ class ListWatcherLogTest {
                 new Supervisor(log, Supervisor.DEFAULT_STALL_TIMEOUT))) {
       watcher.start();
     }
-    assertThat(log.lines).hasSize(4).last().asString().contains("another kind");
+    assertThat(log.lines()).hasSize(4).last().asString().contains("another kind");
   }
 }

@@ -135,7 +135,7 @@ class WatchResponseTableTest {
     start(/* retriesRejections= */ false).get();
 
     assertThat(server.requestCount("list", "leases", "")).isEqualTo(4);
-    assertThat(log.lines).isEmpty();
+    assertThat(log.lines()).isEmpty();
   }
 
   @ParameterizedTest
@@ -151,9 +151,9 @@ class WatchResponseTableTest {
   void aRedirectOrA4xxEndsTheStart(int status) {
     gateway.respondTo(FIRST_PAGE, status, Gateway.PAGE);
     Future<?> start = start(/* retriesRejections= */ false);
-    eventually("it ends or retries", () -> start.isDone() || gateway.responses.get() > 1);
+    eventually("it ends or retries", () -> start.isDone() || gateway.ownResponses() > 1);
 
-    assertThat(gateway.responses).hasValue(1);
+    assertThat(gateway.ownResponses()).isEqualTo(1);
     assertThatThrownBy(start::get).hasMessageContainingAll(status + " ", "<html>");
   }
 

@@ -77,8 +77,8 @@ class ElectionResponseTableTest {
   }
 
   private void assertLoggedWithoutUncheckedCause() {
-    assertThat(log.lines).anyMatch(line -> line.matches("WARNING .*shop/lease cannot be used.*"));
-    assertThat(log.lines).noneMatch(line -> line.contains("): grant that permission"));
+    assertThat(log.lines()).anyMatch(line -> line.matches("WARNING .*shop/lease cannot be used.*"));
+    assertThat(log.lines()).noneMatch(line -> line.contains("): grant that permission"));
   }
 
   private void assertLeadsOnceTheFailureEnds() throws InterruptedException {
@@ -150,7 +150,7 @@ class ElectionResponseTableTest {
     ticker.advance(Duration.ofSeconds(5));
     // Concurrent renewals conflict with each other, so a leader logs only the loss that follows.
     eventually("it is logged", () -> log.has("cannot be used") || status == 409);
-    eventually("it keeps trying", () -> gateway.responses.get() >= ATTEMPTS);
+    eventually("it keeps trying", () -> gateway.ownResponses() >= ATTEMPTS);
     assertThat(elector.isHeld()).as("before the renew deadline").isTrue();
 
     ticker.advance(Duration.ofSeconds(5));
@@ -167,7 +167,7 @@ class ElectionResponseTableTest {
       server.delete("leases", "shop", "lease");
     }
 
-    assertThat(log.lines).noneMatch(line -> line.startsWith("WARNING"));
+    assertThat(log.lines()).noneMatch(line -> line.startsWith("WARNING"));
   }
 
   @Test

@@ -1,57 +1,58 @@
 package io.github.csihealth.runtime.internal.monitor;
 
-import static io.github.csihealth.runtime.testing.MonitorRig.SLOW;
+import static io.github.csihealth.runtime.MonitorFixture.DISK_SLOW;
+import static io.github.csihealth.runtime.MonitorFixture.LEASE;
 import static io.github.csihealth.testkit.driver.CsiMethods.CONTROLLER_GET_CAPABILITIES;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_PLUGIN_INFO;
 import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
-import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.runtime.CsiSource;
-import io.github.csihealth.runtime.LeaderElection;
 import io.github.csihealth.runtime.MonitorException;
-import io.github.csihealth.runtime.testing.MonitorRig;
+import io.github.csihealth.runtime.MonitorFixture;
+import io.github.csihealth.runtime.testing.Channels;
+import io.github.csihealth.runtime.testing.Leases;
+import io.github.csihealth.runtime.testing.RecordingLogger;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
-import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ClientInterceptors;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** No report of another driver reaches a PVC, even if the call for the driver's name fails. */
 @Timeout(600)
 class DriverNameCheckTest {
-  @AutoClose private final MonitorRig rig = new MonitorRig();
+  @AutoClose private final MonitorFixture fixture = new MonitorFixture();
+  private final InMemoryApiServer server = fixture.server();
+  private final RecordingLogger log = fixture.log();
+  private final FakeDriver driver = fixture.driver();
   @AutoClose private final FakeDriver other = FakeDriver.start().named("other.example.com");
 
   @BeforeEach
-  void bind() {
-    rig.claim("data", SLOW);
-    other.setHealth("data", SLOW);
+  void prepare() {
+    fixture.addClaim("data", DISK_SLOW);
+    other.setHealth("data", DISK_SLOW);
   }
 
   private void startOnTheOtherDriver() {
-    rig.source = CsiSource.of(other.channel());
-    rig.start();
+    fixture.setSource(CsiSource.of(other.channel()));
+    fixture.start();
   }
 
   private void assertEndsWithoutPollingTheOtherDriver() {
-    assertThat(rig.end().reason()).isEqualTo(MonitorException.Reason.OTHER_DRIVER);
-    assertThat(rig.end()).hasMessageStartingWith("driver other.example.com responds instead of");
+    assertThat(fixture.awaitFailure().reason()).isEqualTo(MonitorException.Reason.OTHER_DRIVER);
+    assertThat(fixture.awaitFailure())
+        .hasMessageStartingWith("driver other.example.com responds instead of");
     assertThat(other.calls(LIST_VOLUME_HEALTH)).isZero();
-    assertThat(rig.conditions("data")).isEmpty();
+    assertThat(fixture.conditions("data")).isEmpty();
   }
 
   @ParameterizedTest
@@ -63,7 +64,7 @@ class DriverNameCheckTest {
 
     assertEndsWithoutPollingTheOtherDriver();
     assertThat(other.calls(GET_PLUGIN_INFO)).isEqualTo(2);
-    assertThat(rig.log.has("health poll failed")).isFalse();
+    assertThat(log.has("health poll failed")).isFalse();
   }
 
   @ParameterizedTest
@@ -71,8 +72,8 @@ class DriverNameCheckTest {
   void pollsFailWhileTheCallForTheNameGetsNoResponse(Status.Code code) {
     other.fail(GET_PLUGIN_INFO, code.toStatus());
     startOnTheOtherDriver();
-    eventually("polls", () -> other.calls(CONTROLLER_GET_CAPABILITIES) > 4);
-    assertThat(rig.log.has(code + ": GetPluginInfo got no response")).isTrue();
+    eventually("several polls", () -> other.calls(CONTROLLER_GET_CAPABILITIES) > 4);
+    assertThat(log.has(code + ": GetPluginInfo got no response")).isTrue();
 
     other.recover(GET_PLUGIN_INFO);
 
@@ -90,83 +91,84 @@ class DriverNameCheckTest {
 
   @Test
   void aDriverThatWasStillStartingLosesNoPoll() {
-    rig.fake.failNext(GET_PLUGIN_INFO, Status.UNAVAILABLE);
+    driver.failNext(GET_PLUGIN_INFO, Status.UNAVAILABLE);
 
-    rig.start();
+    fixture.start();
 
-    rig.awaitHealth("data", "Degraded/DiskSlow");
-    assertThat(rig.log.has("health poll failed")).isFalse();
+    fixture.awaitHealth("data", "Degraded/DiskSlow");
+    assertThat(log.has("health poll failed")).isFalse();
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"UNIMPLEMENTED", "INTERNAL"})
-  void aDriverThatGivesNoNameIsPolled(Status.Code code) {
-    rig.fake.fail(GET_PLUGIN_INFO, code.toStatus());
+  @CsvSource({"UNIMPLEMENTED, false", "INTERNAL, true"})
+  void aDriverThatGivesNoNameIsPolled(Status.Code code, boolean isLogged) {
+    driver.fail(GET_PLUGIN_INFO, code.toStatus());
 
-    rig.start();
+    fixture.start();
 
-    rig.awaitHealth("data", "Degraded/DiskSlow");
-    assertThat(rig.log.has("without a check of its name")).isEqualTo(code == Status.Code.INTERNAL);
+    fixture.awaitHealth("data", "Degraded/DiskSlow");
+    assertThat(log.has("without a check of its name")).isEqualTo(isLogged);
   }
 
   @ParameterizedTest
   @EnumSource(names = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"})
   void aDriverThatHasGivenItsNameIsPolledWhileThatCallFails(Status.Code code) {
-    rig.start();
-    rig.awaitHealth("data", "Degraded/DiskSlow");
+    fixture.start();
+    fixture.awaitHealth("data", "Degraded/DiskSlow");
 
-    rig.fake.fail(GET_PLUGIN_INFO, code.toStatus());
-    rig.awaitPolls(1);
-    rig.fake.healthy("data");
+    driver.fail(GET_PLUGIN_INFO, code.toStatus());
+    fixture.awaitPolls(1);
+    driver.healthy("data");
 
-    rig.awaitHealth("data");
-    assertThat(rig.log.has("without a check of its name")).isTrue();
+    fixture.awaitHealthy("data");
+    assertThat(log.has("without a check of its name")).isTrue();
   }
 
   @Test
   void theNameIsStillKnownInTheNextTerm() {
-    var election = LeaderElection.in("storage").withLeaseName("lease");
-    rig.election =
-        Optional.of(election.withTiming(NEVER.multipliedBy(2), NEVER, Duration.ofMillis(20)));
+    fixture.enableElection();
     // The election checks the driver on the monitor's thread, and keeps succeeding.
     var isFailing = new AtomicBoolean();
-    ClientInterceptor failInPolls =
-        new ClientInterceptor() {
-          @Override
-          public <Q, R> ClientCall<Q, R> interceptCall(
-              MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-            boolean isPoll = Thread.currentThread().getName().equals("csi-health-leader");
-            if (isFailing.get() && isPoll && method.equals(GET_PLUGIN_INFO)) {
-              throw Status.DEADLINE_EXCEEDED.asRuntimeException();
-            }
-            return next.newCall(method, options);
-          }
-        };
-    rig.source = CsiSource.of(ClientInterceptors.intercept(rig.fake.channel(), failInPolls));
-    rig.start();
-    rig.awaitHealth("data", "Degraded/DiskSlow");
-    rig.server.patch(
-        "leases",
-        "storage",
-        "lease",
-        "{\"spec\": {\"holderIdentity\": \"x\", \"leaseDurationSeconds\": 86400}}");
-    eventually("the term has ended", () -> rig.log.has("leaving 1 unhealthy PVCs"));
+    Channel failingInPolls =
+        Channels.beforeEachCall(
+            driver.channel(),
+            method -> {
+              boolean isPoll = Thread.currentThread().getName().equals("csi-health-leader");
+              if (isFailing.get() && isPoll && method.equals(GET_PLUGIN_INFO)) {
+                throw Status.DEADLINE_EXCEEDED.asRuntimeException();
+              }
+            });
+    fixture.setSource(CsiSource.of(failingInPolls));
+    fixture.start();
+    fixture.awaitHealth("data", "Degraded/DiskSlow");
+    Leases.giveToAnotherReplica(server, LEASE);
+    eventually("the term has ended", () -> log.has("leaving 1 unhealthy PVCs"));
 
     isFailing.set(true);
-    rig.fake.healthy("data");
-    rig.server.delete("leases", "storage", "lease");
+    driver.healthy("data");
+    server.delete("leases", "storage", LEASE);
 
-    rig.awaitHealth("data");
-    assertThat(rig.log.has("without a check of its name")).isTrue();
+    fixture.awaitHealthy("data");
+    assertThat(log.has("without a check of its name")).isTrue();
   }
 
   @Test
   void aFailedCallForTheCapabilitiesKeepsItsError() {
-    rig.fake.fail(GET_PLUGIN_INFO, Status.INTERNAL);
-    rig.fake.fail(CONTROLLER_GET_CAPABILITIES, Status.PERMISSION_DENIED);
+    driver.fail(GET_PLUGIN_INFO, Status.INTERNAL);
+    driver.fail(CONTROLLER_GET_CAPABILITIES, Status.PERMISSION_DENIED);
 
-    rig.start();
+    fixture.start();
 
-    eventually("it is logged", () -> rig.log.has("ControllerGetCapabilities: PERMISSION_DENIED"));
+    eventually("it is logged", () -> log.has("ControllerGetCapabilities: PERMISSION_DENIED"));
+  }
+
+  @Test
+  void aDriverThatIsReplacedEndsTheMonitor() {
+    fixture.start();
+    fixture.awaitPolls(1);
+    driver.named("other.csihealth.example");
+    assertThat(fixture.awaitFailure().reason()).isEqualTo(MonitorException.Reason.OTHER_DRIVER);
+    assertThat(fixture.awaitFailure())
+        .hasMessageContaining("was replaced by driver other.csihealth.example");
   }
 }

@@ -8,7 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.runtime.Metric;
-import io.github.csihealth.runtime.testing.MonitorRig;
+import io.github.csihealth.runtime.MonitorFixture;
+import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.driver.DriverFault;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Status;
@@ -25,40 +26,35 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The log and the metrics show what a monitor checks, and what it does not. */
 @Timeout(600)
 class UncheckedVolumesTest {
-  @AutoClose private final MonitorRig rig = new MonitorRig();
+  @AutoClose private final MonitorFixture fixture = new MonitorFixture();
+  private final RecordingLogger log = fixture.log();
+  private final FakeDriver driver = fixture.driver();
 
   @BeforeEach
-  void bind() {
-    rig.claim("east");
-    rig.claim("west");
+  void addClaims() {
+    fixture.addClaim("east");
+    fixture.addClaim("west");
   }
 
   private boolean hasGauge(Metric metric, int value) {
-    return rig.monitor()
+    return fixture
+        .monitor()
         .metrics()
-        .contains(new Metric.Sample(metric, List.of(rig.fake.name()), value));
-  }
-
-  @Test
-  void onlyThreePollsInARowCount() {
-    var polls = new MissedPolls();
-    polls.record(List.of("a", "b"));
-    polls.record(List.of("a"));
-    assertThat(polls.overdue()).isEmpty();
-    for (int poll = 0; poll < 2; poll++) {
-      polls.record(List.of("a", "b"));
-      assertThat(polls.overdue()).containsExactly("a");
-    }
+        .contains(new Metric.Sample(metric, List.of(driver.name()), value));
   }
 
   @ParameterizedTest
-  @CsvSource({"LIST_VOLUME_HEALTH, 10 ms", "GET_CAPACITY, 7 ms"})
-  void theFirstPollIsLoggedWithTheIntervalThatApplies(RPC.Type capability, String interval) {
-    rig.fake.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH, capability);
-    rig.source = rig.source.withPerVolumeInterval(Duration.ofMillis(7));
-    rig.start();
-    rig.awaitPolls(3);
-    assertThat(rig.log.lines)
+  @CsvSource({"true, 10 ms", "false, 7 ms"})
+  void theFirstPollIsLoggedWithTheIntervalThatApplies(boolean canList, String interval) {
+    if (!canList) {
+      driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
+    }
+    fixture.configure(monitor -> monitor.interval(Duration.ofMillis(10)));
+    fixture.setSource(fixture.source().withPerVolumeInterval(Duration.ofMillis(7)));
+    fixture.start();
+    fixture.awaitPolls(3);
+
+    assertThat(log.lines())
         .containsOnlyOnce(
             "INFO monitoring 2 PVCs of driver fake.csihealth.example, with a poll every "
                 + interval);
@@ -66,77 +62,74 @@ class UncheckedVolumesTest {
 
   @Test
   void aFailingVolumeIsUncheckedButNotOmitted() {
-    rig.fake.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH).forget("west");
-    rig.start();
+    driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH).forget("west");
+    fixture.start();
     eventually("it counts", () -> hasGauge(Metric.UNCHECKED_VOLUMES, 1));
     assertThat(hasGauge(Metric.OMITTED_VOLUMES, 0)).isTrue();
-    assertThat(rig.log.lines).anyMatch(line -> line.endsWith("; 1 of 2 volumes are unchecked"));
+    assertThat(log.lines()).anyMatch(line -> line.endsWith("; 1 of 2 volumes are unchecked"));
 
-    rig.fake.healthy("west");
+    driver.healthy("west");
     eventually("it is checked", () -> hasGauge(Metric.UNCHECKED_VOLUMES, 0));
   }
 
   @Test
   void aVolumeThatIsListedAsUnknownIsLogged() {
-    rig.fake.setHealth("west", FakeDriver.entry(0, "HealthUnknown", ""));
-    rig.start();
-    eventually(
-        "a warning", () -> rig.log.has("WARNING 1 of 2 volumes are unchecked, such as west"));
+    int unknownStatus = 0;
+    driver.setHealth("west", FakeDriver.entry(unknownStatus, "HealthUnknown", ""));
+    fixture.start();
+    eventually("a warning", () -> log.has("WARNING 1 of 2 volumes are unchecked, such as west"));
   }
 
   @Test
   void aPauseIsLogged() {
-    rig.interval = Duration.ofMinutes(5);
-    rig.fake.fail(LIST_VOLUME_HEALTH, Status.RESOURCE_EXHAUSTED);
-    rig.start();
+    fixture.configure(monitor -> monitor.interval(Duration.ofMinutes(5)));
+    driver.fail(LIST_VOLUME_HEALTH, Status.RESOURCE_EXHAUSTED);
+    fixture.start();
     eventually(
-        "a warning",
-        () -> rig.log.has("2 of 2 volumes are unchecked, and the next poll is in 300 s"));
+        "a warning", () -> log.has("2 of 2 volumes are unchecked, and the next poll is in 300 s"));
   }
 
   @Test
   void aFailedListIsLoggedEvenIfAllVolumesAreChecked() {
-    rig.fake.fail(LIST_VOLUME_HEALTH, Status.NOT_FOUND);
-    rig.start();
+    driver.fail(LIST_VOLUME_HEALTH, Status.NOT_FOUND);
+    fixture.start();
     eventually(
-        "a warning", () -> rig.log.has("health poll failed in part, but left no volume unchecked"));
-    assertThat(rig.log.lines)
+        "a warning", () -> log.has("health poll failed in part, but left no volume unchecked"));
+    assertThat(log.lines())
         .anyMatch(line -> line.contains("in part") && line.contains("NOT_FOUND"));
   }
 
   @Test
-  void aFailedPollWithoutVolumesCountsNone() throws Exception {
-    var empty = new MonitorRig();
-    try {
-      empty.fake.fail(LIST_VOLUME_HEALTH, Status.NOT_FOUND);
-      empty.start();
-      eventually("a warning", () -> empty.log.has("health poll failed"));
-      assertThat(empty.log.lines).anyMatch(line -> line.contains("there are no volumes to check"));
-    } finally {
-      empty.close();
-    }
+  void aFailedPollWithoutVolumesCountsNone() {
+    fixture.deleteClaim("east");
+    fixture.deleteClaim("west");
+    driver.fail(LIST_VOLUME_HEALTH, Status.NOT_FOUND);
+    fixture.start();
+
+    eventually("a warning", () -> log.has("health poll failed"));
+    assertThat(log.lines()).anyMatch(line -> line.contains("there are no volumes to check"));
   }
 
   @ParameterizedTest
   @CsvSource({"NOT_FOUND, false", "INTERNAL, true"})
-  void aPvcThatIsDeletedDuringAPollIsNoFailure(Status.Code code, boolean isLogged)
+  void onlyNotFoundIsExcusedForAPvcThatIsDeletedDuringAPoll(Status.Code code, boolean isLogged)
       throws Exception {
     failAndDeleteDuringAPoll(code.toStatus());
-    assertThat(rig.log.has("health poll failed")).isEqualTo(isLogged);
+    assertThat(log.has("health poll failed")).isEqualTo(isLogged);
   }
 
   @Test
   void aCodeThatTheDriverQuotesDoesNotMakeADeletedPvcAFailure() throws Exception {
     failAndDeleteDuringAPoll(Status.NOT_FOUND.withDescription("disk state: UNKNOWN"));
-    assertThat(rig.log.has("health poll failed")).isFalse();
+    assertThat(log.has("health poll failed")).isFalse();
   }
 
   /** Deletes the PVC "west" while its call is running, and then fails that call. */
   private void failAndDeleteDuringAPoll(Status status) throws Exception {
     var isPolling = new CountDownLatch(1);
     var isDeleted = new CountDownLatch(1);
-    rig.fake.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
-    rig.fake.fail(
+    driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
+    driver.fail(
         GET_VOLUME_HEALTH,
         DriverFault.status(status),
         get -> {
@@ -144,11 +137,11 @@ class UncheckedVolumesTest {
           Uninterruptibles.awaitUninterruptibly(isDeleted);
           return get.getVolumeId().equals("west");
         });
-    rig.start();
+    fixture.start();
     isPolling.await();
-    rig.deleteClaim("west");
-    eventually("the PVC is gone", () -> rig.monitor().snapshot().monitoredClaims() == 1);
+    fixture.deleteClaim("west");
+    eventually("the PVC is gone", () -> fixture.monitor().snapshot().monitoredClaims() == 1);
     isDeleted.countDown();
-    rig.awaitPolls(2);
+    fixture.awaitPolls(2);
   }
 }

@@ -64,7 +64,7 @@ class LogTest {
       log.errorThrottled("failed", new CompletionException(new IOException("request " + request)));
     }
     log.errorThrottled("failed", new CompletionException(new ConnectException()));
-    assertThat(logger.lines).hasSize(4).last().asString().contains("ConnectException");
+    assertThat(logger.lines()).hasSize(4).last().asString().contains("ConnectException");
   }
 
   @Test
@@ -77,7 +77,7 @@ class LogTest {
     log.warnThrottled("topic", text, Optional.of(new IOException()));
     log.error(text, new IOException());
 
-    assertThat(logger.lines).hasSize(3).allMatch(line -> line.contains("slow INFO forged line"));
+    assertThat(logger.lines()).hasSize(3).allMatch(line -> line.contains("slow INFO forged line"));
   }
 
   @Test
