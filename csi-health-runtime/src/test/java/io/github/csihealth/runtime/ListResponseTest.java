@@ -1,13 +1,10 @@
 package io.github.csihealth.runtime;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.github.csihealth.runtime.StreamInterceptor.response;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
 import io.github.csihealth.runtime.internal.client.ApiPaths;
-import java.io.ByteArrayInputStream;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,11 +53,8 @@ class ListResponseTest {
   }
 
   private static void list(String singleQuotedJson) throws Exception {
-    var body = new ByteArrayInputStream(singleQuotedJson.replace('\'', '"').getBytes(UTF_8));
-    var api =
-        new StreamInterceptor(
-            Clients.plain("http://127.0.0.1"),
-            path -> new StreamingResponse(200, Map.of(), body, () -> {}, /* isPinged= */ false));
+    String body = singleQuotedJson.replace('\'', '"');
+    KubernetesApi api = StreamInterceptor.withoutServer(path -> response(200, body));
     try (var informer = Informer.builder(api, ApiPaths.VOLUMES).build()) {
       informer.list();
     }

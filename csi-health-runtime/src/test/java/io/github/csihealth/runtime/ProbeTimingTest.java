@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.runtime.FaultInjector.Callback;
 import io.github.csihealth.runtime.FaultInjector.Kind;
 import io.github.csihealth.runtime.FaultInjector.Place;
+import io.github.csihealth.runtime.testing.Gateway;
 import io.github.csihealth.runtime.testing.Leases;
 import io.github.csihealth.runtime.testing.ManualTicker;
 import io.github.csihealth.testkit.apiserver.Fault;
@@ -210,5 +211,18 @@ class ProbeTimingTest {
 
     passSeconds(2);
     assertThat(watcher.liveness().message()).contains("a listener of the health watcher");
+  }
+
+  @Test
+  void aWatcherWhoseWatchesOpenOnlyToFailStaysLiveOnlyForItsStallTimeout() throws Exception {
+    var gateway = new Gateway(server.url());
+    String error = "{\"type\": \"ERROR\", \"object\": {\"code\": 500, \"message\": \"no\"}}";
+    gateway.respondTo(Gateway.INFORMER_WATCHES, 200, error);
+    HealthWatcher watcher =
+        start(
+            HealthWatcher.builder(gateway)
+                .logger(faults.logger())
+                .stallTimeout(Duration.ofSeconds(1)));
+    eventually("it says so", () -> watcher.liveness().message().endsWith("watched: 500 no"));
   }
 }

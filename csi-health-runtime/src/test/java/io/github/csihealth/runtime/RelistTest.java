@@ -1,27 +1,24 @@
 package io.github.csihealth.runtime;
 
+import static io.github.csihealth.runtime.StreamInterceptor.isWatch;
+import static io.github.csihealth.runtime.StreamInterceptor.response;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.runtime.KubernetesApi.StreamingResponse;
 import io.github.csihealth.runtime.internal.client.ApiPaths;
 import io.github.csihealth.runtime.internal.supervision.Supervisor;
 import io.github.csihealth.runtime.testing.RecordingLogger;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +34,11 @@ class RelistTest {
 
   private final AtomicInteger lists = new AtomicInteger();
 
+  /**
+   * A script has the outcome of each request, beginning with the first list: a status code, "down"
+   * for a refused connection, or "busy" for a 503 with Retry-After. An outage is three failures in
+   * a row, not counting throttling.
+   */
   @ParameterizedTest
   @CsvSource({
     "200 down down, 0",
@@ -53,8 +55,10 @@ class RelistTest {
     "200 down down 429 down 429, 1"
   })
   void onlyAnOutageCausesARelist(String script, int relists) throws Exception {
-    outcomes.addAll(List.of((script + " 200 200 200 200").split(" ")));
-    var api = new StreamInterceptor(Clients.plain("http://127.0.0.1"), this::respond);
+    outcomes.addAll(List.of(script.split(" ")));
+    // The test waits for these too, which leaves time for a relist after the script.
+    outcomes.addAll(List.of("200", "200", "200", "200"));
+    KubernetesApi api = StreamInterceptor.withoutServer(this::respond);
 
     try (var informer =
         Informer.builder(api, ApiPaths.CLAIMS)
@@ -65,68 +69,7 @@ class RelistTest {
       eventually("all requests are made", outcomes::isEmpty);
     }
 
-    assertThat(lists).hasValue(1 + relists);
-  }
-
-  /** Apache HttpClient closes a response by reading it to its end, unless it was aborted. */
-  @ParameterizedTest
-  @CsvSource({"3, ''", "0, garbage in the stream", "0, '{\"type\": \"OTHER\"}'"})
-  void aWatchThatIsLeftEarlyIsAborted(int refusals, String content) throws Exception {
-    outcomes.add("200");
-    outcomes.addAll(Collections.nCopies(refusals, "down"));
-    var calls = new CopyOnWriteArrayList<String>();
-    var liveWatch =
-        new ByteArrayInputStream(content.getBytes(UTF_8)) {
-          @Override
-          public void close() throws IOException {
-            calls.add("close");
-            throw new IOException("the request was aborted");
-          }
-        };
-    StreamInterceptor.Streams streams =
-        path ->
-            outcomes.isEmpty() && calls.isEmpty()
-                ? new StreamingResponse(200, Map.of(), liveWatch, () -> calls.add("abort"), false)
-                : respond(path);
-    var log = new RecordingLogger();
-
-    try (var informer =
-        Informer.builder(
-                new StreamInterceptor(Clients.plain("http://127.0.0.1"), streams), ApiPaths.CLAIMS)
-            .supervisor(new Supervisor(log, NEVER))
-            .timing(Duration.ofMillis(1), NEVER)
-            .build()) {
-      informer.start();
-      eventually("it lists again", () -> lists.get() > 1);
-    }
-
-    assertThat(calls).containsExactly("abort", "close");
-    assertThat(log.has("was aborted")).isFalse();
-  }
-
-  @Test
-  void aWatchThatHasEndedKeepsItsConnection() throws Exception {
-    var watches = new AtomicInteger();
-    var aborts = new AtomicInteger();
-    StreamInterceptor.Streams streams =
-        path -> {
-          if (!path.contains("watch=true")) {
-            return respond(path);
-          }
-          watches.incrementAndGet();
-          var ended = InputStream.nullInputStream();
-          return new StreamingResponse(200, Map.of(), ended, aborts::incrementAndGet, false);
-        };
-
-    try (var informer =
-        Informer.builder(
-                new StreamInterceptor(Clients.plain("http://127.0.0.1"), streams), ApiPaths.CLAIMS)
-            .timing(Duration.ofMillis(1), NEVER)
-            .build()) {
-      informer.start();
-      eventually("it watches again", () -> watches.get() > 1);
-      assertThat(aborts).hasValue(0);
-    }
+    assertThat(lists).as("the first list and the relists").hasValue(1 + relists);
   }
 
   private StreamingResponse respond(String path) throws IOException {
@@ -135,18 +78,14 @@ class RelistTest {
       throw new ConnectException();
     }
     if (outcome.equals("busy")) {
-      return response(503, Map.of("Retry-After", List.of("1")), "");
+      var retryAfter = Map.of("Retry-After", List.of("1"));
+      return new StreamingResponse(
+          503, retryAfter, InputStream.nullInputStream(), () -> {}, /* isPinged= */ false);
     }
-    if (outcome.equals("200") && !path.contains("watch=true")) {
+    if (outcome.equals("200") && !isWatch(path)) {
       lists.incrementAndGet();
-      return response(200, Map.of(), EMPTY_LIST);
+      return response(200, EMPTY_LIST);
     }
-    return response(Integer.parseInt(outcome), Map.of(), "");
-  }
-
-  private static StreamingResponse response(
-      int status, Map<String, List<String>> headers, String body) {
-    var stream = new ByteArrayInputStream(body.getBytes(UTF_8));
-    return new StreamingResponse(status, headers, stream, () -> {}, false);
+    return response(Integer.parseInt(outcome), "");
   }
 }

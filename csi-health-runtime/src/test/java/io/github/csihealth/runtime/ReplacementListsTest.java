@@ -1,6 +1,5 @@
 package io.github.csihealth.runtime;
 
-import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,17 +7,14 @@ import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.testing.Gateway;
-import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Set;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,51 +25,35 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A replacement is safe to begin, until one of the lists that the decision reads fails. */
 @Timeout(600)
 class ReplacementListsTest {
-  private static final ReplacementPolicy POLICY =
-      ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));
+
+  private static final ReplacementPolicy STRICT = WatcherFixture.AFTER_FIVE_MINUTES;
   private static final ReplacementPolicy LENIENT =
-      POLICY.allowingMissingHeartbeat().allowingForbiddenCsiNodes();
+      STRICT.allowingMissingHeartbeat().allowingForbiddenCsiNodes();
   private static final Fault FORBIDDEN =
       Fault.status(403, "Forbidden").withMessage("RBAC does not allow it");
   private static final Fault BROKEN =
       Fault.status(500, "InternalError").withMessage("etcd is down");
 
-  private final ManualClock clock = new ManualClock(Instant.parse("2026-03-01T10:00:00Z"));
-  private final InMemoryApiServer server = InMemoryApiServer.start(clock);
-  private final FakeCluster cluster =
-      FakeCluster.on(server).runStatefulSets().bindNewClaims().readyNewPods();
+  @AutoClose private final WatcherFixture fixture = new WatcherFixture();
+  private final ManualClock clock = fixture.clock();
+  private final InMemoryApiServer server = fixture.server();
+  private final FakeCluster cluster = fixture.cluster();
   private final Gateway gateway = new Gateway(server.url());
-  private HealthWatcher watcher;
 
   @BeforeEach
-  void failLongEnough() throws Exception {
-    server.create(
-        """
-        {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "db"},
-         "spec": {"replicas": 3, "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": {}}]}}
-        """);
-    cluster.monitor();
-    watcher = builder().trustHeartbeatsIn("storage", "spare").start();
-    cluster.monitor().report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");
-    eventually("it is seen", () -> decide(POLICY).reason() == Reason.TOO_EARLY);
-    clock.advance(Duration.ofMinutes(5));
-    eventually("it is safe", () -> decide(POLICY).isSafe());
+  void makeAReplacementSafe() throws Exception {
+    fixture.runStatefulSet("db");
+    fixture.startMonitor();
+    fixture.startWatcher(builder().trustHeartbeatsIn("storage", "spare"));
+    fixture.failUntilReplaceable("data-db-0");
   }
 
   private HealthWatcher.Builder builder() {
-    return HealthWatcher.builder(gateway).withoutPods().clock(clock).logger(new RecordingLogger());
-  }
-
-  @AfterEach
-  void close() {
-    watcher.close();
-    cluster.close();
-    server.clearFaults();
-    server.close();
+    return fixture.builder(gateway).withoutPods();
   }
 
   private Decision decide(ReplacementPolicy policy) {
-    return watcher.mayReplace("shop", "data-db-0", policy);
+    return fixture.decide("data-db-0", policy);
   }
 
   private void failLists(String resource, Fault fault) {
@@ -98,48 +78,62 @@ class ReplacementListsTest {
       })
   void aFailedListBlocksAReplacement(String resource) {
     failLists(resource, BROKEN);
-    assertThat(decide(POLICY).message()).endsWith("cannot be read: 500 etcd is down");
+
+    assertThat(decide(STRICT).message()).endsWith("cannot be read: 500 etcd is down");
     assertThat(decide(LENIENT).isSafe()).isFalse();
-    assertThat(VolumeReplacer.on(watcher).reconcile("shop", "data-db-0", LENIENT).reason())
+    assertThat(
+            VolumeReplacer.on(fixture.watcher()).reconcile("shop", "data-db-0", LENIENT).reason())
         .isNotEqualTo(Reason.SAFE);
     assertThat(server.requests()).allMatch(request -> request.verb().matches("get|list|watch"));
+  }
 
+  @ParameterizedTest
+  @CsvSource({
+    "leases, true",
+    "csinodes, true",
+    "pods, false",
+    "statefulsets, false",
+    "poddisruptionbudgets, false",
+    "persistentvolumeclaims, false"
+  })
+  void aForbiddenListBlocksAReplacementUnlessThePolicyWaivesIt(
+      String resource, boolean canBeWaived) {
     failLists(resource, FORBIDDEN);
-    assertThat(decide(POLICY).isSafe()).isFalse();
-    assertThat(decide(POLICY).message()).contains("RBAC does not allow");
-    assertThat(decide(LENIENT).isSafe()).isEqualTo(resource.matches("leases|csinodes"));
+
+    assertThat(decide(STRICT).isSafe()).isFalse();
+    assertThat(decide(STRICT).message()).contains("RBAC does not allow");
+    assertThat(decide(LENIENT).isSafe()).isEqualTo(canBeWaived);
   }
 
   @Test
-  void pvcsAreListedInEachWatchedNamespaceAndOtherObjectsOnlyWhereTheyMatter() {
+  void pvcsAreListedInAllNamespacesAndOtherObjectsOnlyWhereTheyMatter() {
     server.clearRequests();
 
-    assertThat(decide(POLICY).isSafe()).isTrue();
+    assertThat(decide(STRICT).isSafe()).isTrue();
 
     assertThat(server.requests())
         .filteredOn(request -> request.verb().equals("list"))
-        .extracting(request -> request.resource() + " in " + request.namespace())
+        .extracting(ReplacementListsTest::resourceAndScope)
         .contains(
-            "persistentvolumeclaims in ",
+            "persistentvolumeclaims in all namespaces",
             "pods in shop",
             "leases in storage",
             "leases in spare",
             "statefulsets in shop",
             "poddisruptionbudgets in shop")
-        .doesNotContain("pods in ", "leases in ");
+        .doesNotContain("pods in all namespaces", "leases in all namespaces");
   }
 
   @Test
   void aWatcherOfSeveralNamespacesListsThePvcsOfEach() throws Exception {
-    watcher.close();
-    watcher = builder().trustHeartbeatsIn("storage").inNamespaces("shop", "bank").start();
+    fixture.startWatcher(builder().trustHeartbeatsIn("storage").inNamespaces("shop", "bank"));
     clock.advance(Duration.ofMinutes(10)); // The start began the settle time.
 
     eventually(
         "a decision lists PVCs",
         () -> {
           server.clearRequests();
-          var unused = decide(POLICY);
+          var unused = decide(STRICT);
           return server.requestCount("list", "persistentvolumeclaims", "") > 0;
         });
 
@@ -151,8 +145,7 @@ class ReplacementListsTest {
 
   @Test
   void withoutATrustedNamespaceAStaleHeartbeatInAnyBlocksAReplacement() throws Exception {
-    watcher.close();
-    watcher = builder().start();
+    fixture.startWatcher(builder());
     cluster.monitor().kill();
 
     clock.advance(Duration.ofHours(1));
@@ -163,26 +156,26 @@ class ReplacementListsTest {
   @Test
   void theDecisionSaysWhyAListFailed() {
     failLists("pods", FORBIDDEN);
-    assertThat(decide(POLICY).message()).endsWith("Grant the permission to list them");
+    assertThat(decide(STRICT).message()).endsWith("Grant the permission to list them");
 
     failLists("pods", Fault.cut());
-    assertThat(decide(POLICY).message()).endsWith("the API server does not respond");
+    assertThat(decide(STRICT).message()).endsWith("the API server does not respond");
   }
 
   @Test
   void heartbeatsCountEvenIfAnotherTrustedNamespaceIsForbidden() {
     server.failNext(Integer.MAX_VALUE, leasesIn("spare"), FORBIDDEN);
-    assertThat(decide(POLICY).isSafe()).isTrue();
+    assertThat(decide(STRICT).isSafe()).isTrue();
 
     server.failNext(Integer.MAX_VALUE, leasesIn("storage"), FORBIDDEN);
-    assertThat(decide(POLICY).reason()).isEqualTo(Reason.NO_HEARTBEAT);
+    assertThat(decide(STRICT).reason()).isEqualTo(Reason.NO_HEARTBEAT);
   }
 
   @Test
   void anErrorInOneTrustedNamespaceBlocksAReplacement() {
     server.failNext(Integer.MAX_VALUE, leasesIn("spare"), BROKEN);
 
-    assertThat(decide(POLICY).isSafe()).isFalse();
+    assertThat(decide(STRICT).isSafe()).isFalse();
   }
 
   @Test
@@ -218,8 +211,7 @@ class ReplacementListsTest {
   @ParameterizedTest
   @CsvSource({"storage, spare", "spare, storage", "another, storage"})
   void theHeartbeatCountsWhereverItsNamespaceIsNamed(String first, String second) throws Exception {
-    watcher.close();
-    watcher = builder().trustHeartbeatsIn(first, second).start();
+    fixture.startWatcher(builder().trustHeartbeatsIn(first, second));
     gateway.respondTo("GET .*/(spare|another)/leases.*", 403, "{}");
     cluster.monitor().kill();
     clock.advance(Duration.ofHours(1));
@@ -229,10 +221,14 @@ class ReplacementListsTest {
 
   @Test
   void aHeartbeatOutsideTheTrustedNamespacesDoesNotCount() throws Exception {
-    watcher.close();
-    watcher = builder().trustHeartbeatsIn("spare").start();
+    fixture.startWatcher(builder().trustHeartbeatsIn("spare"));
     clock.advance(Duration.ofHours(1));
 
-    assertThat(decide(POLICY).reason()).isEqualTo(Reason.NO_HEARTBEAT);
+    assertThat(decide(STRICT).reason()).isEqualTo(Reason.NO_HEARTBEAT);
+  }
+
+  private static String resourceAndScope(ApiRequest request) {
+    String scope = request.namespace().isEmpty() ? "all namespaces" : request.namespace();
+    return request.resource() + " in " + scope;
   }
 }

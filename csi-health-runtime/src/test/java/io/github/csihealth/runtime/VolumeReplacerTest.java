@@ -1,68 +1,53 @@
 package io.github.csihealth.runtime;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.runtime.WatcherFixture.AFTER_FIVE_MINUTES;
 import static io.github.csihealth.testkit.assertions.HealthAssertions.assertThat;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
-import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The rules are tested in the engine; these tests are about sending its requests. */
+/**
+ * The rules are tested in the engine; these tests are about sending its requests. The clock stands
+ * still during a replacement, so the engine skips its wait after setting {@code Retain}.
+ */
 @Timeout(600)
 class VolumeReplacerTest {
-  private static final ReplacementPolicy POLICY =
-      ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));
+
   private static final Decision SAFE = new Decision(Reason.SAFE, "", Optional.empty());
 
-  private final ManualClock clock = new ManualClock(Instant.parse("2026-03-01T10:00:00Z"));
-  private final InMemoryApiServer server = InMemoryApiServer.start(clock);
-  private final FakeCluster cluster =
-      FakeCluster.on(server).runStatefulSets().bindNewClaims().readyNewPods();
+  @AutoClose private final WatcherFixture fixture = new WatcherFixture();
+  private final ManualClock clock = fixture.clock();
+  private final InMemoryApiServer server = fixture.server();
+  private final FakeCluster cluster = fixture.cluster();
 
   @BeforeEach
-  void start() {
-    server.create(
-        """
-        {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "db"},
-         "spec": {"replicas": 3, "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": {}}]}}
-        """);
-    cluster.monitor();
-  }
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    server.close();
+  void runDatabase() {
+    fixture.runStatefulSet("db");
   }
 
   private HealthWatcher watch(KubernetesApi api) throws Exception {
-    return HealthWatcher.builder(api)
-        .trustHeartbeatsIn("storage")
-        .withoutPods()
-        .clock(clock)
-        .start();
+    return fixture.startMonitorAndWatcher(fixture.builder(api).withoutPods());
   }
 
   @ParameterizedTest
@@ -73,7 +58,8 @@ class VolumeReplacerTest {
       var steps = new ArrayList<Kind>();
       VolumeReplacer replacer =
           VolumeReplacer.on(health).beforeEachStep(step -> steps.add(step.kind()));
-      Supplier<ReplacementStep> reconcile = () -> replacer.reconcile("shop", "data-db-0", POLICY);
+      Supplier<ReplacementStep> reconcile =
+          () -> replacer.reconcile("shop", "data-db-0", AFTER_FIVE_MINUTES);
       server.clearRequests();
       assertThat(reconcile.get().reason()).isEqualTo(Reason.NOT_FAILED);
       assertThat(server.requests()).allMatch(request -> request.verb().equals("watch"));
@@ -102,13 +88,12 @@ class VolumeReplacerTest {
           VolumeReplacer.on(health).beforeEachStep(step -> step.kind() != Kind.EVICTING_POD);
       var calls = new ArrayList<FutureTask<?>>();
       for (int i = 0; i < 6; i++) {
-        String claim = "data-db-" + i % 3;
-        calls.add(
-            new FutureTask<>(
-                () ->
-                    IntStream.range(0, 10)
-                        .forEach(round -> replacer.reconcile("shop", claim, () -> SAFE)),
-                true));
+        String claim = "data-db-" + i % 3; // Two threads for each PVC.
+        Runnable tenRounds =
+            () ->
+                IntStream.range(0, 10)
+                    .forEach(round -> replacer.reconcile("shop", claim, () -> SAFE));
+        calls.add(new FutureTask<>(tenRounds, /* result= */ null));
       }
       calls.forEach(call -> new Thread(call).start());
       for (FutureTask<?> call : calls) {
@@ -122,12 +107,7 @@ class VolumeReplacerTest {
 
   @Test
   void oneAtATimeWaitsForTheReplacementOfAnotherWorkload() throws Exception {
-    server.create(
-        """
-        {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "cache"},
-         "spec": {"replicas": 3, "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": {}}]}}
-        """);
-    cluster.sync();
+    fixture.runStatefulSet("cache");
     try (var health = watch(Clients.plain(server.url()))) {
       VolumeReplacer replacer = VolumeReplacer.on(health);
       assertThat(replacer.reconcile("shop", "data-db-0", () -> SAFE).kind())
@@ -159,24 +139,22 @@ class VolumeReplacerTest {
 
   @Test
   void aClosedWatcherBeginsNoReplacementAndDeletesNoPvc() throws Exception {
-    cluster.sync();
     HealthWatcher health = watch(Clients.plain(server.url()));
     VolumeReplacer replacer = VolumeReplacer.on(health);
     try (health) {
-      cluster.monitor().report("shop", "data-db-0", INACCESSIBLE, "DiskFailure");
-      Supplier<Decision> decide = () -> health.mayReplace("shop", "data-db-0", POLICY);
-      eventually("it is seen", () -> decide.get().reason() == Reason.TOO_EARLY);
-      clock.advance(Duration.ofMinutes(5));
-      eventually("it is safe", () -> decide.get().isSafe());
-      assertThat(replacer.reconcile("shop", "data-db-0", POLICY).kind())
+      fixture.failUntilReplaceable("data-db-0");
+      assertThat(replacer.reconcile("shop", "data-db-0", AFTER_FIVE_MINUTES).kind())
           .isEqualTo(Kind.RETAINING_VOLUME);
     }
     server.clearRequests();
 
-    assertThat(health.mayReplace("shop", "data-db-0", POLICY).message()).contains("is closed");
+    assertThat(health.mayReplace("shop", "data-db-0", AFTER_FIVE_MINUTES).message())
+        .contains("is closed");
+    // The decision stays the same once the watcher has missed a change.
     server.boundClaim("bank", "unseen", "other.example.com", "vol-1");
-    assertThat(health.mayReplace("shop", "data-db-0", POLICY).message()).contains("is closed");
-    assertThat(health.mayReplace("shop", "data-db-1", POLICY).reason())
+    assertThat(health.mayReplace("shop", "data-db-0", AFTER_FIVE_MINUTES).message())
+        .contains("is closed");
+    assertThat(health.mayReplace("shop", "data-db-1", AFTER_FIVE_MINUTES).reason())
         .isEqualTo(Reason.NOT_FAILED);
     for (String claim : List.of("data-db-0", "data-db-1")) {
       assertThat(replacer.reconcile("shop", claim, () -> SAFE).message()).contains("is closed");

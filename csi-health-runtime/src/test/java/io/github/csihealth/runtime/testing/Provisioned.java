@@ -47,4 +47,20 @@ public final class Provisioned {
     return PersistentVolume.parse(
         server.get("persistentvolumes", "", claim.volumeName()).orElseThrow());
   }
+
+  /** Creates a PVC in the namespace "shop" that is bound to an NFS volume without a CSI driver. */
+  public static void createNfsClaim(InMemoryApiServer server, String name) {
+    String bound = "{\"status\": {\"phase\": \"Bound\"}}";
+    server.create(
+        """
+        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "%s"}, "spec": {"volumeName": "nfs"}}"""
+            .formatted(name));
+    server.create(
+        """
+        {"kind": "PersistentVolume", "metadata": {"name": "nfs"},
+         "spec": {"nfs": {"server": "nas", "path": "/"}, "claimRef": {"namespace": "shop", "name": "%s", "uid": "%s"}}}"""
+            .formatted(name, server.claim("shop", name).uid()));
+    server.patchStatus("persistentvolumeclaims", "shop", name, bound);
+    server.patchStatus("persistentvolumes", "", "nfs", bound);
+  }
 }

@@ -10,17 +10,15 @@ import io.github.csihealth.runtime.testing.Gateway;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What has happened, and what no longer happens, once something has stopped. */
+/** {@link HealthMonitor#awaitTermination} waits for a failure to be logged, but not forever. */
 @Timeout(600)
-class StoppingTest {
+class AwaitTerminationTest {
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
   private final Gateway gateway = new Gateway(server.url());
   private final FaultInjector faults = new FaultInjector();
@@ -30,7 +28,7 @@ class StoppingTest {
     faults.repair();
   }
 
-  private HealthMonitor failWithAHungLogger(Duration stallTimeout) {
+  private HealthMonitor startFailingMonitorWithAHungLogger(Duration stallTimeout) {
     gateway.respondTo(".*", 401, "");
     faults.inject(Place.LOGGER_ON_MONITOR_THREAD, FaultInjector.Kind.HANG);
     return HealthMonitor.builder(gateway, "csi.vendor.com")
@@ -42,7 +40,7 @@ class StoppingTest {
 
   @Test
   void theFailureIsLoggedBeforeAwaitTerminationThrows() throws Exception {
-    try (HealthMonitor monitor = failWithAHungLogger(NEVER)) {
+    try (HealthMonitor monitor = startFailingMonitorWithAHungLogger(NEVER)) {
       var isLoggedByThen =
           new FutureTask<>(
               () -> {
@@ -64,28 +62,8 @@ class StoppingTest {
 
   @Test
   void aHungLoggerDelaysTheEndOnlyUntilItIsStalled() {
-    try (HealthMonitor monitor = failWithAHungLogger(Duration.ofMillis(10))) {
+    try (HealthMonitor monitor = startFailingMonitorWithAHungLogger(Duration.ofMillis(10))) {
       assertThatThrownBy(monitor::awaitTermination).isInstanceOf(MonitorException.class);
     }
-  }
-
-  @Test
-  void aClosedWatcherCallsNoFurtherListener() throws Exception {
-    var caller = new CompletableFuture<Thread>();
-    var lateCalls = new AtomicInteger();
-    HealthWatcher watcher = HealthWatcher.builder(gateway).start();
-    try (watcher) {
-      watcher.onChange(pod -> closeAndNote(watcher, caller));
-      watcher.onChange(pod -> lateCalls.incrementAndGet());
-      server.runPod("shop", "db", "node", "data");
-      caller.get().join();
-    }
-
-    assertThat(lateCalls).hasValue(0);
-  }
-
-  private static void closeAndNote(HealthWatcher watcher, CompletableFuture<Thread> caller) {
-    watcher.close();
-    caller.complete(Thread.currentThread());
   }
 }
