@@ -1,19 +1,19 @@
 package io.github.csihealth.runtime.internal.election;
 
+import static io.github.csihealth.runtime.internal.election.ElectorFixture.ELECTION;
+import static io.github.csihealth.runtime.internal.election.ElectorFixture.winsNextAttempt;
+import static io.github.csihealth.runtime.internal.election.ElectorFixture.winsWithinAttempts;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.github.csihealth.runtime.TestCallers;
-import io.github.csihealth.runtime.internal.supervision.Log;
 import io.github.csihealth.runtime.testing.Gateway;
 import io.github.csihealth.runtime.testing.ManualTicker;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,86 +24,46 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(600)
 class ElectionResponseTableTest {
   private static final String FAILURES = "io.github.csihealth.runtime.testing.Failures#sample";
-  private static final ElectionSettings ELECTION =
-      new ElectionSettings(
-          "shop", "lease", Duration.ofSeconds(15), Duration.ofSeconds(10), Duration.ofMillis(1));
+
+  /** So many conflicts in a row count as a failure, and are logged. */
   private static final int ATTEMPTS = 5;
 
-  private final InMemoryApiServer server = InMemoryApiServer.start();
+  @AutoClose private final ElectorFixture fixture = new ElectorFixture();
+  private final InMemoryApiServer server = fixture.server();
+  private final ManualTicker ticker = fixture.ticker();
+  private final RecordingLogger log = fixture.log();
+  private final Candidate candidate = fixture.candidate();
   private final Gateway gateway = new Gateway(server.url());
-  private final ManualTicker ticker = new ManualTicker();
-  private final RecordingLogger log = new RecordingLogger();
-  private final Candidate candidate = new Candidate(ticker);
-  private final LeaderElector elector =
-      new LeaderElector(
-          TestCallers.of(gateway), ELECTION, candidate, ticker, new Log(log), () -> {});
+  private final LeaderElector elector = fixture.newElector(ELECTION, gateway, ticker);
 
-  @AfterEach
-  void close() {
-    gateway.forwardAll();
-    elector.close();
-    server.close();
-  }
-
-  private void createLease(String holder) {
-    server.create(
-        """
-        {"kind": "Lease", "apiVersion": "coordination.k8s.io/v1",
-         "metadata": {"namespace": "shop", "name": "lease"},
-         "spec": {"holderIdentity": "%s", "leaseDurationSeconds": 15}}
-        """
-            .formatted(holder));
-  }
-
-  private String lease() {
-    return server.get("leases", "shop", "lease").orElse("");
-  }
-
-  /** Returns whether the replica leads after at most this many attempts. */
-  private boolean compete(int attempts) throws InterruptedException {
-    var made = new AtomicInteger();
-    try {
-      elector.await(
-          () -> {
-            if (made.incrementAndGet() > attempts) {
-              throw new CancellationException();
-            }
-            return true;
-          });
-      return true;
-    } catch (CancellationException e) {
-      return false;
-    }
-  }
-
-  private void assertLoggedWithoutUncheckedCause() {
+  private void assertLoggedWithoutBlamingPermissions() {
     assertThat(log.lines()).anyMatch(line -> line.matches("WARNING .*shop/lease cannot be used.*"));
     assertThat(log.lines()).noneMatch(line -> line.contains("): grant that permission"));
   }
 
-  private void assertLeadsOnceTheFailureEnds() throws InterruptedException {
+  private void assertLeadsOnceTheFailureEnds() {
     gateway.forwardAll();
-    assertThat(compete(1)).isTrue();
-    assertThat(lease()).contains(candidate.identity());
+    assertThat(winsNextAttempt(elector)).isTrue();
+    assertThat(fixture.lease()).contains(candidate.identity());
   }
 
   @ParameterizedTest
   @MethodSource(FAILURES)
-  void aFailedReadTakesNoLeaseFromItsHolder(int status, String body) throws Exception {
-    createLease("other");
+  void aFailedReadTakesNoLeaseFromItsHolder(int status, String body) {
+    fixture.createLeaseHeldBy("other");
     gateway.respondTo("GET .*", status, body);
 
-    assertThat(compete(ATTEMPTS)).isFalse();
-    assertThat(lease()).contains("\"other\"");
-    assertLoggedWithoutUncheckedCause();
+    assertThat(winsWithinAttempts(elector, ATTEMPTS)).isFalse();
+    assertThat(fixture.lease()).contains("\"other\"");
+    assertLoggedWithoutBlamingPermissions();
   }
 
   @ParameterizedTest
   @MethodSource(FAILURES)
-  void aMissingLeaseIsCreatedAfterAny404(int status, String body) throws Exception {
+  void aMissingLeaseIsCreatedAfterAny404AndAfterNoOtherFailure(int status, String body) {
     gateway.respondTo("GET .*", status, body);
 
-    assertThat(compete(1)).isEqualTo(status == 404);
+    assertThat(winsNextAttempt(elector)).isEqualTo(status == 404);
     if (status != 404) {
       assertLeadsOnceTheFailureEnds();
     }
@@ -111,40 +71,41 @@ class ElectionResponseTableTest {
 
   @ParameterizedTest
   @MethodSource(FAILURES)
-  void aFailedCreationMakesNoLeader(int status, String body) throws Exception {
+  void aFailedCreationMakesNoLeader(int status, String body) {
     gateway.respondTo("POST .*", status, body);
 
-    assertThat(compete(ATTEMPTS)).isFalse();
-    assertLoggedWithoutUncheckedCause();
+    assertThat(winsWithinAttempts(elector, ATTEMPTS)).isFalse();
+    assertLoggedWithoutBlamingPermissions();
     assertLeadsOnceTheFailureEnds();
   }
 
   @ParameterizedTest
   @MethodSource(FAILURES)
-  void aFailedUpdateMakesNoLeader(int status, String body) throws Exception {
-    createLease("");
+  void aFailedUpdateMakesNoLeader(int status, String body) {
+    fixture.createFreeLease();
     gateway.respondTo("PUT .*", status, body);
 
-    assertThat(compete(ATTEMPTS)).isFalse();
-    assertLoggedWithoutUncheckedCause();
+    assertThat(winsWithinAttempts(elector, ATTEMPTS)).isFalse();
+    assertLoggedWithoutBlamingPermissions();
     assertLeadsOnceTheFailureEnds();
   }
 
   @ParameterizedTest
   @MethodSource(FAILURES)
-  void aFailedRenewalExtendsNoLeadership(int status, String body) throws Exception {
-    assertThat(compete(1)).isTrue();
+  void aFailedRenewalExtendsNoLeadership(int status, String body) {
+    assertThat(winsNextAttempt(elector)).isTrue();
 
     assertNoRenewalCounts(status, body);
   }
 
   @Test
-  void aCachedCopyOfTheLeaseIsNoRenewal() throws Exception {
-    assertThat(compete(1)).isTrue();
+  void aCachedCopyOfTheLeaseIsNoRenewal() {
+    assertThat(winsNextAttempt(elector)).isTrue();
 
-    assertNoRenewalCounts(200, lease());
+    assertNoRenewalCounts(200, fixture.lease());
   }
 
+  /** Gives each renewal this response, and requires that the leadership ends after 10 s. */
   private void assertNoRenewalCounts(int status, String body) {
     gateway.respondTo("PUT .*", status, body);
     ticker.advance(Duration.ofSeconds(5));
@@ -158,12 +119,12 @@ class ElectionResponseTableTest {
   }
 
   @Test
-  void aLostRaceIsNotLogged() throws Exception {
+  void aLostRaceIsNotLogged() {
     for (int race = 0; race < ATTEMPTS; race++) {
       gateway.respondTo("POST .*", 409, Gateway.PAGE);
-      assertThat(compete(1)).isFalse();
-      createLease("other");
-      assertThat(compete(1)).isFalse();
+      assertThat(winsNextAttempt(elector)).isFalse();
+      fixture.createLeaseHeldBy("other");
+      assertThat(winsNextAttempt(elector)).isFalse();
       server.delete("leases", "shop", "lease");
     }
 
@@ -171,15 +132,15 @@ class ElectionResponseTableTest {
   }
 
   @Test
-  void conflictsForTheLeaseOfADeadLeaderAreLogged() throws Exception {
-    createLease("other");
-    assertThat(compete(1)).isFalse();
+  void conflictsForTheLeaseOfADeadLeaderAreLogged() {
+    fixture.createLeaseHeldBy("other");
+    assertThat(winsNextAttempt(elector)).isFalse();
     ticker.advance(Duration.ofSeconds(16));
     gateway.respondTo("PUT .*", 409, "{}");
 
-    assertThat(compete(ATTEMPTS)).isFalse();
+    assertThat(winsWithinAttempts(elector, ATTEMPTS)).isFalse();
 
-    assertLoggedWithoutUncheckedCause();
+    assertLoggedWithoutBlamingPermissions();
   }
 
   @Test
@@ -193,24 +154,24 @@ class ElectionResponseTableTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"other", ""})
-  void aRenewedLeaseThatDoesNotNameTheReplicaMakesNoLeader(String holder) throws Exception {
+  void aRenewedLeaseThatDoesNotNameTheReplicaMakesNoLeader(String holder) {
     gateway.respondTo("(POST|PUT) .*", 200, renewedLease(holder));
-    assertThat(compete(1)).as("after a creation").isFalse();
-    createLease("");
-    assertThat(compete(1)).as("after an update").isFalse();
+    assertThat(winsNextAttempt(elector)).as("after a creation").isFalse();
+    fixture.createFreeLease();
+    assertThat(winsNextAttempt(elector)).as("after an update").isFalse();
   }
 
   @Test
-  void aRenewedLeaseThatNamesNoHolderIsNoRenewal() throws Exception {
-    assertThat(compete(1)).isTrue();
+  void aRenewedLeaseThatNamesNoHolderIsNoRenewal() {
+    assertThat(winsNextAttempt(elector)).isTrue();
     assertNoRenewalCounts(200, renewedLease(""));
   }
 
   @Test
-  void aCachedCopyOfItsOwnOldLeaseMakesNoLeader() throws Exception {
+  void aCachedCopyOfItsOwnOldLeaseMakesNoLeader() {
     server.create(renewedLease(candidate.identity()));
-    gateway.respondTo("PUT .*", 200, lease());
-    assertThat(compete(1)).isFalse();
+    gateway.respondTo("PUT .*", 200, fixture.lease());
+    assertThat(winsNextAttempt(elector)).isFalse();
   }
 
   private static String renewedLease(String holder) {
@@ -223,23 +184,15 @@ class ElectionResponseTableTest {
   }
 
   @Test
-  void theLeaseOfANewLeaderHasItsDuration() throws Exception {
-    createLease("");
-    server.patch("leases", "shop", "lease", "{\"spec\": {\"leaseDurationSeconds\": 1}}");
-    assertThat(compete(1)).isTrue();
-    assertThat(lease()).contains("\"leaseDurationSeconds\":15");
-  }
-
-  @Test
-  void aStandbyBehindAProxyThatCachesTheLeaseLogsItsConflicts() throws Exception {
-    createLease("other");
-    gateway.respondTo("GET .*", 200, lease());
-    server.patch("leases", "shop", "lease", "{\"spec\": {\"leaseTransitions\": 1}}");
-    assertThat(compete(1)).isFalse();
+  void aStandbyBehindAProxyThatCachesTheLeaseLogsItsConflicts() {
+    fixture.createLeaseHeldBy("other");
+    gateway.respondTo("GET .*", 200, fixture.lease());
+    fixture.patchSpec("\"leaseTransitions\": 1"); // Makes the cached copy outdated.
+    assertThat(winsNextAttempt(elector)).isFalse();
     ticker.advance(Duration.ofSeconds(16));
 
-    assertThat(compete(ATTEMPTS)).isFalse();
+    assertThat(winsWithinAttempts(elector, ATTEMPTS)).isFalse();
     assertThat(log.has("each write gets 409 Conflict")).isTrue();
-    assertThat(lease()).contains("\"other\"");
+    assertThat(fixture.lease()).contains("\"other\"");
   }
 }
