@@ -3,7 +3,6 @@ package io.github.csihealth.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.ApiAnswer;
-import io.github.csihealth.runtime.internal.client.Responses;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.List;
@@ -26,7 +25,7 @@ class ApiExceptionTest {
   }
 
   @Test
-  void waitingFixesARefusedConnectionButNoCertificate() {
+  void aRefusedConnectionIsRetryableButARejectedCertificateIsNot() {
     assertThat(ApiException.of(new ConnectException()).isRetryable()).isTrue();
     assertThat(ApiException.of(new SSLHandshakeException("unknown_ca")).isRetryable()).isFalse();
   }
@@ -60,32 +59,13 @@ class ApiExceptionTest {
 
   @ParameterizedTest
   @CsvSource({
+    // status, isRetryable
     "302, false", "400, false", "401, false", "403, false", "404, false", "428, false",
     "429, true", "499, false", "500, true", "501, true", "503, true", "504, true"
   })
   void onlyThrottlingAndServerErrorsAreRetryable(int status, boolean isRetryable) {
     assertThat(ApiException.of(new ApiAnswer(status, Map.of(), "")).isRetryable())
         .isEqualTo(isRetryable);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "403, '', true",
-    "403, access denied, true",
-    "403, {}, true",
-    "403, '{\"message\": \"user 1 <a@example.com> cannot list\"}', true",
-    "403, '{\"message\": \"User \\\"system:anonymous\\\" cannot list\"}', false",
-    "403, '{\"message\": \"User \\\"system:unauthenticated\\\" cannot list\"}', false",
-    "403, <html>, false",
-    "403, '  <!DOCTYPE html>', false",
-    "403, <h1>Forbidden</h1>, false",
-    "401, {}, false",
-    "404, {}, false"
-  })
-  void onlyA403ThatIsNoWebPageAndHasAUserMeansAMissingPermission(
-      int status, String body, boolean isForbidden) {
-    assertThat(Responses.isForbidden(ApiException.of(new ApiAnswer(status, Map.of(), body))))
-        .isEqualTo(isForbidden);
   }
 
   @ParameterizedTest

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An API server that ends the watches and then answers lists with nonsense, for some time. */
+/** An informer whose watch expires, and whose relists then get broken responses for some time. */
 @Timeout(600)
 class BrokenListTest {
 
@@ -41,13 +41,16 @@ class BrokenListTest {
       {"type": "ERROR", "object": {"kind": "Status", "apiVersion": "v1", "code": 410}}\
       """;
 
-  private record Answer(int code, String body) {}
+  /** The length that tells {@code HttpExchange} that there is no body. */
+  private static final int NO_BODY = -1;
+
+  private record Response(int code, String body) {}
 
   private final AtomicInteger lists = new AtomicInteger();
   private final Queue<HttpExchange> watches = new ConcurrentLinkedQueue<>();
-  private volatile Answer listed = new Answer(200, GOOD);
+  private volatile Response listResponse = new Response(200, GOOD);
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void handle(HttpExchange exchange) throws IOException {
     exchange.getResponseHeaders().set("Content-Type", "application/json");
     if (String.valueOf(exchange.getRequestURI().getQuery()).contains("watch=true")) {
       exchange.sendResponseHeaders(200, 0);
@@ -55,10 +58,10 @@ class BrokenListTest {
       watches.add(exchange);
       return;
     }
-    Answer answer = listed;
+    Response response = listResponse;
     lists.incrementAndGet();
-    byte[] body = answer.body.getBytes(UTF_8);
-    exchange.sendResponseHeaders(answer.code, body.length == 0 ? -1 : body.length);
+    byte[] body = response.body.getBytes(UTF_8);
+    exchange.sendResponseHeaders(response.code, body.length == 0 ? NO_BODY : body.length);
     exchange.getResponseBody().write(body);
     exchange.close();
   }
@@ -72,6 +75,7 @@ class BrokenListTest {
   @CsvSource(
       delimiter = '|',
       value = {
+        // code | body
         "200 | {\"kind\": \"List\", \"items\": [",
         "200 | ''",
         "200 | null",
@@ -81,29 +85,29 @@ class BrokenListTest {
       })
   void aBrokenListIsRetriedAndDoesNotCountAsWatched(int code, String body) throws Exception {
     var server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/", this::answer);
+    server.createContext("/", this::handle);
     ExecutorService threads = Executors.newCachedThreadPool();
     server.setExecutor(threads);
     server.start();
     KubernetesApi api = Clients.plain("http://127.0.0.1:" + server.getAddress().getPort());
-    Queue<Object> seen = new ConcurrentLinkedQueue<>();
+    Queue<Object> changesAndDeletions = new ConcurrentLinkedQueue<>();
     try (var informer =
         Informer.builder(api, ApiPaths.VOLUMES)
-            .timing(Duration.ofMillis(20), Duration.ofMinutes(5))
+            .timing(/* firstRetry= */ Duration.ofMillis(20), /* idleLimit= */ Duration.ofMinutes(5))
             .supervisor(new Supervisor(new RecordingLogger(), Supervisor.DEFAULT_STALL_TIMEOUT))
-            .onChange(seen::add)
-            .onDelete(seen::add)
+            .onChange(changesAndDeletions::add)
+            .onDelete(changesAndDeletions::add)
             .build()) {
       informer.start();
       eventually("it watches", () -> informer.isWatched(Duration.ZERO) && !watches.isEmpty());
-      listed = new Answer(code, body);
+      listResponse = new Response(code, body);
       int before = lists.get();
       send(watches.remove(), EXPIRED);
-      eventually("the list is retried", () -> lists.get() >= before + 3);
+      eventually("the list is retried twice", () -> lists.get() >= before + 3);
       assertThat(informer.isWatched(Duration.ZERO)).isFalse();
-      listed = new Answer(200, GOOD);
+      listResponse = new Response(200, GOOD);
       eventually("it watches again", () -> informer.isWatched(Duration.ZERO));
-      assertThat(seen).as("neither deleted nor repeated").hasSize(1);
+      assertThat(changesAndDeletions).as("neither deleted nor repeated").hasSize(1);
     } finally {
       server.stop(0);
       threads.shutdownNow();

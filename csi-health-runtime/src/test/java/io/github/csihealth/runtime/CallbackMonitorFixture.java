@@ -79,6 +79,11 @@ public final class CallbackMonitorFixture implements AutoCloseable {
         .logger(log);
   }
 
+  /** A builder for a monitor that competes for {@link #LONG_LEASE}. */
+  public HealthMonitor.Builder candidate() {
+    return builder().leaderElection(LONG_LEASE);
+  }
+
   /** Starts a monitor, which is closed with the fixture. */
   public HealthMonitor start(HealthMonitor.Builder builder) {
     HealthMonitor monitor = builder.start();

@@ -28,7 +28,7 @@ class DeadConnectionRealTest {
   @EnumSource
   void aWatcherSeesNewPvcsAgain(Clients.Kind kind) throws Exception {
     try (var server = new KubeApiServer()) {
-      Rest admin = server.start(true);
+      Rest admin = server.start(/* volumeHealth= */ true);
       admin.post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
       try (var relay = new Relay(server.url());
           var client = open(kind, server.kubeconfig().replace(server.url(), relay.url()));
@@ -47,6 +47,7 @@ class DeadConnectionRealTest {
     if (kind != Clients.Kind.FABRIC8_JDK) {
       return Clients.open(kind, kubeconfig);
     }
+    // The JDK's client does not notice a dead HTTP/2 connection, so users are told to disable it.
     Config config = Config.fromKubeconfig(kubeconfig);
     config.setHttp2Disable(true);
     return Clients.open(kind, config);

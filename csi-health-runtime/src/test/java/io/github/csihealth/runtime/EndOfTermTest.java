@@ -44,7 +44,7 @@ class EndOfTermTest {
   }
 
   /** Starts the monitor, and waits until it has stored a fault and its heartbeat covers the PVC. */
-  private void lead() {
+  private void startAndAwaitFirstPoll() {
     fixture.start();
     fixture.awaitHealth("data", "Degraded/DiskSlow");
     eventually("the heartbeat covers the PVC", () -> Leases.isHeartbeatCovering(server));
@@ -56,7 +56,7 @@ class EndOfTermTest {
 
   @Test
   void aReplacedDriverStopsTheMonitorAndFreesTheLease() {
-    lead();
+    startAndAwaitFirstPoll();
 
     driver.named("other.example.com");
 
@@ -66,7 +66,7 @@ class EndOfTermTest {
 
   @Test
   void closingWithdrawsTheHeartbeatAndFreesTheLease() {
-    lead();
+    startAndAwaitFirstPoll();
 
     eventuallyReturns("the monitor closes", fixture.monitor()::close);
 
@@ -77,7 +77,7 @@ class EndOfTermTest {
 
   @Test
   void aLostLeaseEndsTheTermUntilItIsFreeAgain() {
-    lead();
+    startAndAwaitFirstPoll();
 
     Leases.giveToAnotherReplica(server, LEASE);
     eventually("the term has ended", () -> log.has("leaving 1 unhealthy PVCs"));
@@ -154,7 +154,7 @@ class EndOfTermTest {
               return new StreamingResponse(
                   200, Map.of(), body, response.abort(), /* isPinged= */ true);
             }));
-    lead();
+    startAndAwaitFirstPoll();
     eventually("it watches PVCs and PVs", () -> open.size() == 2);
 
     Leases.giveToAnotherReplica(server, LEASE);

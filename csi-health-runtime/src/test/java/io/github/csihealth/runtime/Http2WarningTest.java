@@ -19,6 +19,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** {@link Fabric8#api} warns about the JDK's HTTP client if that may use HTTP/2. */
 @Isolated
 class Http2WarningTest {
   private final Logger logger = Logger.getLogger(Fabric8.class.getName());
@@ -48,7 +49,8 @@ class Http2WarningTest {
   @Test
   void theJdkClientGetsOneWarningThatNamesTheSetting() {
     var builder = new KubernetesClientBuilder().withHttpClientFactory(new JdkHttpClientFactory());
-    try (var client = builder.withConfig(config("https", false)).build()) {
+    try (var client = builder.withConfig(config("https", /* isHttp2Disabled= */ false)).build()) {
+      // Two adapters for one client.
       assertThat(Fabric8.api(client).server()).isEqualTo(Fabric8.api(client).server());
     }
 
@@ -60,6 +62,7 @@ class Http2WarningTest {
 
   @ParameterizedTest
   @CsvSource({
+    // kind, scheme, isHttp2Disabled
     "FABRIC8_JDK, https, true",
     "FABRIC8_JDK, http, false",
     "FABRIC8_DEFAULT, https, false",
@@ -75,7 +78,7 @@ class Http2WarningTest {
   @Test
   void theUrlOfAnotherClientIsNotInspected() {
     var builder = new KubernetesClientBuilder().withHttpClientFactory(new OkHttpClientFactory());
-    try (var client = builder.withConfig(config("https", false)).build()) {
+    try (var client = builder.withConfig(config("https", /* isHttp2Disabled= */ false)).build()) {
       var calls = new ArrayList<String>();
       Object spy =
           Proxy.newProxyInstance(

@@ -45,7 +45,13 @@ class InformerRetryTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"list, 429", "list, 503", "watch, 429", "watch, 503"})
+  @CsvSource({
+    // verb, status
+    "list, 429",
+    "list, 503",
+    "watch, 429",
+    "watch, 503"
+  })
   void retryAfterIsWaitedFor(String verb, int status) throws Exception {
     var times = new CopyOnWriteArrayList<Long>();
     KubernetesApi api = Clients.plain(server.url());
@@ -101,7 +107,11 @@ class InformerRetryTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"60, true", "61, false"})
+  @CsvSource({
+    // seconds, waits
+    "60, true",
+    "61, false"
+  })
   void aSingleListWaitsForARetryAfterOfUpToAMinute(int seconds, boolean waits) {
     server.failNext(1, LIST_VOLUMES, Fault.status(429, "Busy").withRetryAfter(seconds));
     Informer volumes = fixture.builder(ApiPaths.VOLUMES).build();

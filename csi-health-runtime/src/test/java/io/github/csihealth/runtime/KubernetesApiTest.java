@@ -47,17 +47,27 @@ class KubernetesApiTest {
   /** The timeout of each adapter's requests, which a test cannot change. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
+  private static final int CONCURRENT_REQUESTS = 25;
+  private static final int MAX_ROUNDS = 6;
+  private static final String TOKEN = "secret-token";
+
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private String token = "secret-token";
+
   private HttpServer server;
   private Clients.Client client;
 
+  /** Starts a server with this handler, and returns a client for it. */
   private KubernetesApi serve(Clients.Kind kind, HttpHandler handler) throws Exception {
+    return serve(kind, TOKEN, handler);
+  }
+
+  private KubernetesApi serve(Clients.Kind kind, String token, HttpHandler handler)
+      throws Exception {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", handler);
     server.setExecutor(threads);
     server.start();
-    client = Clients.open(kind, kubeconfig());
+    client = Clients.open(kind, kubeconfig(token));
     warmUp();
     return client.api();
   }
@@ -72,7 +82,7 @@ class KubernetesApiTest {
     }
   }
 
-  private String kubeconfig() {
+  private String kubeconfig(String token) {
     String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/prefix";
     String kubeconfig =
         """
@@ -104,19 +114,21 @@ class KubernetesApiTest {
     for (int round = 1; ; round++) {
       long start = System.nanoTime();
       try {
-        assertConcurrentRequestsSucceed(api, "/round-" + round);
+        assertConcurrentRequestsAreEchoedOnce(api, "/round-" + round);
         return;
       } catch (ExecutionException e) {
         boolean hasTimedOut = System.nanoTime() - start >= REQUEST_TIMEOUT.toNanos();
-        if (!hasTimedOut || round == 6) {
+        if (!hasTimedOut || round == MAX_ROUNDS) {
           throw e;
         }
       }
     }
   }
 
-  private void assertConcurrentRequestsSucceed(KubernetesApi api, String path) throws Exception {
-    var arrived = new CountDownLatch(25);
+  /** The server waits for all requests, and echoes each in a 429, which a client might retry. */
+  private void assertConcurrentRequestsAreEchoedOnce(KubernetesApi api, String path)
+      throws Exception {
+    var arrived = new CountDownLatch(CONCURRENT_REQUESTS);
     var requests = new AtomicInteger();
     server.createContext(
         "/prefix" + path,
@@ -142,7 +154,7 @@ class KubernetesApiTest {
           exchange.close();
         });
     var responses =
-        IntStream.range(0, 25)
+        IntStream.range(0, CONCURRENT_REQUESTS)
             .mapToObj(
                 i -> threads.submit(() -> api.send("PATCH", path + "?i=%2F" + i, "a/b", "Größe 大")))
             .toList();
@@ -153,13 +165,13 @@ class KubernetesApiTest {
       assertThat(response.body())
           .isEqualTo("PATCH /prefix" + path + "?i=%2F" + i + " [Bearer secret-token] a/b Größe 大");
     }
-    assertThat(requests).hasValue(25);
+    assertThat(requests).hasValue(CONCURRENT_REQUESTS);
   }
 
   @ParameterizedTest
   @EnumSource
   void aStreamDeliversEachPartAtOnceAndALargeBodyWhole(Clients.Kind kind) throws Exception {
-    byte[] large = new byte[5 << 20];
+    byte[] large = new byte[5 * 1024 * 1024];
     new Random(1).nextBytes(large);
     var firstIsRead = new CountDownLatch(1);
     KubernetesApi api =
@@ -167,14 +179,14 @@ class KubernetesApiTest {
             kind,
             exchange -> {
               exchange.sendResponseHeaders(200, 0);
-              exchange.getResponseBody().write(7);
+              exchange.getResponseBody().write('x');
               exchange.getResponseBody().flush();
               Uninterruptibles.awaitUninterruptibly(firstIsRead);
               exchange.getResponseBody().write(large);
               exchange.close();
             });
     try (InputStream body = api.stream("/").body()) {
-      assertThat(body.read()).isEqualTo(7);
+      assertThat(body.read()).isEqualTo('x');
       firstIsRead.countDown();
       assertThat(Arrays.equals(body.readAllBytes(), large)).isTrue();
     }
@@ -267,7 +279,7 @@ class KubernetesApiTest {
   @ParameterizedTest
   @EnumSource(names = "FABRIC8.*", mode = EnumSource.Mode.MATCH_ALL)
   void fabric8RenewsARejectedToken(Clients.Kind kind, @TempDir Path folder) throws Exception {
-    var valid = new AtomicReference<>(token);
+    var valid = new AtomicReference<>(TOKEN);
     serve(
         kind,
         exchange -> {
@@ -275,23 +287,22 @@ class KubernetesApiTest {
           exchange.sendResponseHeaders(header.equals("Bearer " + valid.get()) ? 200 : 401, -1);
           exchange.close();
         });
-    client.close();
-    Path file = Files.writeString(folder.resolve("kubeconfig"), kubeconfig());
+    client.close(); // Only a client that was configured from a file can read it again.
+    Path file = Files.writeString(folder.resolve("kubeconfig"), kubeconfig(TOKEN));
     client = Clients.open(kind, Config.fromKubeconfig(file.toFile()));
     assertThat(client.api().send("GET", "/", "", "").status()).isEqualTo(200);
 
-    token = "successor";
-    valid.set(token);
+    valid.set("successor");
     assertThat(client.api().send("GET", "/", "", "").status()).isEqualTo(401);
-    Files.writeString(file, kubeconfig());
+    Files.writeString(file, kubeconfig("successor"));
     assertThat(client.api().send("PUT", "/", "a/b", "{}").status()).isEqualTo(200);
   }
 
   @ParameterizedTest
   @EnumSource
   void anErrorQuotesNoCredentials(Clients.Kind kind) throws Exception {
-    token = "hunter2\\nx\\u0001";
-    KubernetesApi api = serve(kind, HttpExchange::close);
+    String tokenWithControlCharacters = "hunter2\\nx\\u0001";
+    KubernetesApi api = serve(kind, tokenWithControlCharacters, HttpExchange::close);
     assertThat(ApiException.of(catchThrowable(() -> api.send("GET", "/", "", ""))))
         .hasMessage("the credentials cannot be sent")
         .satisfies(e -> assertThat(Throwables.getStackTraceAsString(e)).doesNotContain("hunter2"));

@@ -128,6 +128,7 @@ class MayReplaceTest {
 
   @ParameterizedTest
   @CsvSource({
+    // isClaimOwned, policyNamesOwners, expected
     "false, false, SAFE",
     "true, false, UNKNOWN_WORKLOAD",
     "false, true, UNKNOWN_WORKLOAD"
@@ -144,11 +145,10 @@ class MayReplaceTest {
     cluster.sync();
     server.runPod("shop", "solo", "node-1", "solo");
     monitor.report("shop", "solo", INACCESSIBLE, "DiskFailure");
-    var policy =
-        (policyNamesOwners
-                ? AFTER_FIVE_MINUTES.withReplicaOwners("Database"::equals)
-                : AFTER_FIVE_MINUTES)
-            .allowingOnlyCopy();
+    ReplacementPolicy policy = AFTER_FIVE_MINUTES.allowingOnlyCopy();
+    if (policyNamesOwners) {
+      policy = policy.withReplicaOwners("Database"::equals);
+    }
     fixture.awaitDecision("solo", policy, Reason.TOO_EARLY);
     clock.advance(Duration.ofMinutes(5));
     fixture.awaitDecision("solo", policy, expected);
@@ -207,14 +207,8 @@ class MayReplaceTest {
   @Test
   void aMissingHeartbeatOrPermissionCanBeWaived() {
     fixture.failUntilReplaceable("data-db-0");
-    server.failNext(
-        Integer.MAX_VALUE,
-        ApiRequest.matching("list", "leases", ""),
-        Fault.status(403, "Forbidden"));
-    server.failNext(
-        Integer.MAX_VALUE,
-        ApiRequest.matching("list", "csinodes", ""),
-        Fault.status(403, "Forbidden"));
+    fixture.forbidListing("leases");
+    fixture.forbidListing("csinodes");
     assertThat(decide().reason()).isEqualTo(Reason.NO_HEARTBEAT);
     ReplacementPolicy policy = AFTER_FIVE_MINUTES.allowingMissingHeartbeat();
     server.clearRequests();
@@ -230,7 +224,7 @@ class MayReplaceTest {
   }
 
   @Test
-  void noDecisionCausesARequestDuringARelist() throws Exception {
+  void noDecisionCausesARequestDuringARelist() {
     monitor.report("shop", "data-db-0", INACCESSIBLE, "Gone");
     awaitReason(Reason.TOO_EARLY);
     server.failNext(1, ApiRequest.matching("list", "persistentvolumeclaims", ""), Fault.hang());

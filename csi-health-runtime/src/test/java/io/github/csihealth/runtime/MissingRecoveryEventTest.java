@@ -2,7 +2,6 @@ package io.github.csihealth.runtime;
 
 import static io.github.csihealth.runtime.CallbackMonitorFixture.DRIVER;
 import static io.github.csihealth.runtime.CallbackMonitorFixture.HEALTHY;
-import static io.github.csihealth.runtime.CallbackMonitorFixture.LONG_LEASE;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 
 import io.github.csihealth.runtime.testing.Leases;
@@ -38,11 +37,7 @@ class MissingRecoveryEventTest {
   @Test
   void theNextTermEmitsTheMissingRecoveryWithoutReadingEvents() {
     HealthMonitor monitor =
-        fixture.start(
-            fixture
-                .builder()
-                .leaderElection(LONG_LEASE)
-                .controller(options -> options.eventHistory(false)));
+        fixture.start(fixture.candidate().controller(options -> options.eventHistory(false)));
     eventually(
         "it is reported", () -> !fixture.isClaimHealthy() && monitor.snapshot().eventsTotal() > 0);
     String lease = LeaderElection.defaultLeaseName(DRIVER);

@@ -118,6 +118,7 @@ class MonitorBehindGatewayTest {
 
   @ParameterizedTest
   @CsvSource({
+    // resource, status, body, advice
     "persistentvolumeclaims, 400, {}, check the PVC label selector",
     "persistentvolumeclaims, 400, <html>, that page is from a gateway or proxy",
     "persistentvolumeclaims, 404, {}, check the namespace",

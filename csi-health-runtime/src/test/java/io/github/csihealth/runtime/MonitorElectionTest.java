@@ -1,7 +1,6 @@
 package io.github.csihealth.runtime;
 
 import static io.github.csihealth.runtime.CallbackMonitorFixture.HEALTHY;
-import static io.github.csihealth.runtime.CallbackMonitorFixture.LONG_LEASE;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,6 +31,15 @@ class MonitorElectionTest {
   @AutoClose private final CallbackMonitorFixture fixture = new CallbackMonitorFixture();
   private final InMemoryApiServer server = fixture.server();
   private final RecordingLogger log = fixture.log();
+  private final RecordingLogger standbyLog = new RecordingLogger();
+
+  private HealthMonitor startLeaderAndReturnStandby() {
+    HealthMonitor leader = fixture.start(fixture.candidate());
+    eventually("it leads", leader::isLeader);
+    HealthMonitor standby = fixture.start(fixture.candidate().logger(standbyLog));
+    awaitStandby(standby);
+    return standby;
+  }
 
   private static void awaitStandby(HealthMonitor monitor) {
     eventually(
@@ -40,10 +48,9 @@ class MonitorElectionTest {
 
   @Test
   void aClosedLeaderHandsOverAtOnce() throws Exception {
-    HealthMonitor first = fixture.start(fixture.builder().leaderElection(LONG_LEASE));
+    HealthMonitor first = fixture.start(fixture.candidate());
     fixture.awaitFreshFault();
-    HealthMonitor second =
-        fixture.start(fixture.builder().leaderElection(LONG_LEASE).source(() -> HEALTHY));
+    HealthMonitor second = fixture.start(fixture.candidate().source(() -> HEALTHY));
     awaitStandby(second);
     assertThat(second.isLeader()).isFalse();
     assertThat(fixture.isClaimHealthy()).isFalse();
@@ -62,11 +69,7 @@ class MonitorElectionTest {
     var ticker = new ManualTicker();
     HealthMonitor monitor =
         fixture.start(
-            fixture
-                .builder()
-                .leaderElection(LONG_LEASE)
-                .leaseTicker(ticker)
-                .onLeadershipLost(losses::incrementAndGet));
+            fixture.candidate().leaseTicker(ticker).onLeadershipLost(losses::incrementAndGet));
     fixture.awaitFault();
     server.failNext(Integer.MAX_VALUE, ELECTION_REQUEST, Fault.status(503, "Unavailable"));
     ticker.advance(Duration.ofMinutes(8));
@@ -90,26 +93,20 @@ class MonitorElectionTest {
 
   @Test
   void monitorsWithDifferentSelectorsBothLead() {
-    HealthMonitor gold =
-        fixture.start(fixture.builder().leaderElection(LONG_LEASE).claimSelector("tier=gold"));
-    HealthMonitor rest =
-        fixture.start(fixture.builder().leaderElection(LONG_LEASE).claimSelector("tier!=gold"));
+    HealthMonitor gold = fixture.start(fixture.candidate().claimSelector("tier=gold"));
+    HealthMonitor rest = fixture.start(fixture.candidate().claimSelector("tier!=gold"));
     eventually("both lead", () -> gold.isLeader() && rest.isLeader() && !fixture.isClaimHealthy());
   }
 
   @ParameterizedTest
   @CsvSource({
+    // status, message, advice
     "401, Unauthorized, check the client's credentials",
     "403, 'User \"system:anonymous\" cannot get', check the client's credentials",
     "403, 'User \"me\" cannot get', grant that permission"
   })
   void aReplicaThatMayNotUseTheLeaseIsNoStandby(int status, String message, String advice) {
-    HealthMonitor leader = fixture.start(fixture.builder().leaderElection(LONG_LEASE));
-    eventually("it leads", leader::isLeader);
-    var standbyLog = new RecordingLogger();
-    HealthMonitor standby =
-        fixture.start(fixture.builder().leaderElection(LONG_LEASE).logger(standbyLog));
-    awaitStandby(standby);
+    HealthMonitor standby = startLeaderAndReturnStandby();
     server.failNext(
         Integer.MAX_VALUE, ELECTION_REQUEST, Fault.status(status, "No").withMessage(message));
     eventually("a warning", () -> standbyLog.has("cannot be used"));
@@ -121,12 +118,7 @@ class MonitorElectionTest {
 
   @Test
   void aStandbyStaysReadyThroughAShortOutage() {
-    HealthMonitor leader = fixture.start(fixture.builder().leaderElection(LONG_LEASE));
-    eventually("it leads", leader::isLeader);
-    var standbyLog = new RecordingLogger();
-    HealthMonitor standby =
-        fixture.start(fixture.builder().leaderElection(LONG_LEASE).logger(standbyLog));
-    awaitStandby(standby);
+    HealthMonitor standby = startLeaderAndReturnStandby();
     server.failNext(Integer.MAX_VALUE, ELECTION_REQUEST, Fault.status(503, "Unavailable"));
     eventually("a warning", () -> standbyLog.has("cannot be used (503"));
     assertThat(standby.readiness().isOk()).isTrue();
@@ -134,7 +126,7 @@ class MonitorElectionTest {
 
   @Test
   void varyingErrorsOfTheLeaseAreAFewLines() {
-    fixture.start(fixture.builder().leaderElection(LONG_LEASE));
+    fixture.start(fixture.candidate());
     fixture.awaitFault();
     for (int request = 0; request < 10; request++) {
       server.failNext(

@@ -173,6 +173,7 @@ class MonitorLivenessTest {
 
   @ParameterizedTest
   @CsvSource({
+    // place, cause
     "SOURCE, 8 earlier calls of the source still hang",
     "OBSERVER_IN_POLL, an observer of the metrics",
     "LOGGER_IN_POLL, the logger",
@@ -365,7 +366,11 @@ class MonitorLivenessTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, onFailure failed", "false, has stopped"})
+  @CsvSource({
+    // failsInOnFailure, logLine
+    "true, onFailure failed",
+    "false, has stopped"
+  })
   @Tag("slow")
   void aCrashedThreadStopsTheMonitorAndFreesItsLease(boolean failsInOnFailure, String logLine) {
     HealthMonitor.Builder builder = faulty();

@@ -1,7 +1,6 @@
 package io.github.csihealth.runtime;
 
 import static io.github.csihealth.runtime.CallbackMonitorFixture.DRIVER;
-import static io.github.csihealth.runtime.CallbackMonitorFixture.LONG_LEASE;
 import static io.github.csihealth.runtime.MonitorFixture.DISK_SLOW;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,6 +32,7 @@ class MonitorStartupTest {
 
   @ParameterizedTest
   @CsvSource({
+    // hasElection, verb, resource
     "true, list, persistentvolumes",
     "true, watch, persistentvolumeclaims",
     "false, list, persistentvolumeclaims"
@@ -42,9 +42,7 @@ class MonitorStartupTest {
         Integer.MAX_VALUE,
         ApiRequest.matching(verb, resource, ""),
         Fault.status(403, "Forbidden").withMessage("cannot " + verb));
-    HealthMonitor monitor =
-        fixture.start(
-            hasElection ? fixture.builder().leaderElection(LONG_LEASE) : fixture.builder());
+    HealthMonitor monitor = fixture.start(hasElection ? fixture.candidate() : fixture.builder());
     assertThatThrownBy(monitor::awaitTermination)
         .hasMessageContainingAll(server.url(), "403 cannot " + verb, "grant that permission")
         .isInstanceOfSatisfying(
@@ -58,7 +56,7 @@ class MonitorStartupTest {
   @Test
   void anApiServerThatIsDownAtStartupIsWaitedFor() {
     server.failNext(Integer.MAX_VALUE, request -> true, Fault.cut());
-    HealthMonitor monitor = fixture.start(fixture.builder().leaderElection(LONG_LEASE));
+    HealthMonitor monitor = fixture.start(fixture.candidate());
     eventually(
         "it says so",
         () -> monitor.readiness().message().startsWith("waiting for the API server: "));
@@ -73,9 +71,7 @@ class MonitorStartupTest {
   void anApiServerThatIsStillLoadingItsRbacIsWaitedFor(boolean hasElection) {
     server.failNext(1, request -> true, Fault.cut());
     server.failNext(3, request -> true, Fault.status(403, "Forbidden"));
-    HealthMonitor monitor =
-        fixture.start(
-            hasElection ? fixture.builder().leaderElection(LONG_LEASE) : fixture.builder());
+    HealthMonitor monitor = fixture.start(hasElection ? fixture.candidate() : fixture.builder());
     eventually("it is stored", () -> !fixture.isClaimHealthy() && monitor.readiness().isOk());
   }
 
@@ -93,7 +89,7 @@ class MonitorStartupTest {
     server.failNext(
         1, ApiRequest.matching("list", "persistentvolumes", ""), Fault.status(429, "Busy"));
 
-    fixture.start(fixture.builder().leaderElection(LONG_LEASE));
+    fixture.start(fixture.candidate());
 
     fixture.awaitFault();
     assertThat(log.has("throttles requests for persistentvolumes")).isTrue();

@@ -31,6 +31,8 @@ import net.jqwik.api.statistics.Statistics;
 /** Each fault that a monitor gets is stored on the PVC, or the monitor logs its loss. */
 class NoFaultVanishesInTheMonitorTest {
   private static final String DRIVER = FakeDriver.DEFAULT_NAME;
+
+  /** A status that the CSI specification does not define yet. */
   private static final int FUTURE_STATUS = 99;
 
   @Property(tries = 30, seed = "1", shrinking = ShrinkingMode.OFF)
@@ -45,10 +47,10 @@ class NoFaultVanishesInTheMonitorTest {
   @Property(tries = 30, seed = "1", shrinking = ShrinkingMode.OFF)
   void fromADriver(
       @ForAll KubernetesVersion version,
-      @ForAll boolean lists,
+      @ForAll boolean canList,
       @ForAll("faults") List<VolumeHealthCondition> faults) {
     try (var driver = FakeDriver.start()) {
-      if (!lists) {
+      if (!canList) {
         driver.controllerCapabilities(Type.GET_VOLUME_HEALTH);
       }
       driver.setHealth(
@@ -88,16 +90,24 @@ class NoFaultVanishesInTheMonitorTest {
     List<VolumeHealthCondition> lost =
         faults.stream().filter(fault -> !isAmong(fault, stored)).toList();
     for (VolumeHealthCondition fault : lost) {
-      // A log line may have only the start of a long reason.
-      String note = fault.isKnown() ? "only the worst 16" : Ascii.truncate(fault.reason(), 20, "");
-      assertThat(log.lines()).anySatisfy(line -> assertThat(line).contains("shop/data", note));
       if (fault.isKnown()) {
-        assertThat(stored).allMatch(kept -> kept.status().compareTo(fault.status()) <= 0);
+        assertLogged(log, "only the worst 16");
+        assertThat(stored)
+            .as("each stored fault is at least as severe")
+            .allMatch(kept -> kept.status().compareTo(fault.status()) <= 0);
+      } else {
+        // A log line may have only the start of a long reason.
+        assertLogged(log, Ascii.truncate(fault.reason(), 20, ""));
       }
     }
+    // At least one try must exceed the limit of 16 conditions.
     Statistics.label("over the limit")
         .collect(lost.stream().anyMatch(VolumeHealthCondition::isKnown))
         .coverage(isOver -> isOver.check(true).count(count -> count > 0));
+  }
+
+  private static void assertLogged(RecordingLogger log, String text) {
+    assertThat(log.lines()).anySatisfy(line -> assertThat(line).contains("shop/data", text));
   }
 
   private static List<VolumeHealthCondition> storedFaults(InMemoryApiServer server) {

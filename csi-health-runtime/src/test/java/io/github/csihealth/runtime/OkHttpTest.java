@@ -16,9 +16,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OkHttpTest {
 
-  /** The watch of a pinged stream may be silent for minutes, so a wrong claim hides a dead one. */
+  /** The watch of a pinged stream may be silent for minutes, so a wrong flag hides a dead one. */
   @ParameterizedTest
-  @CsvSource({"HTTP_2, 10, true", "HTTP_2, 0, false", "HTTP_1_1, 10, false"})
+  @CsvSource({
+    // protocol, pingSeconds, isPinged
+    "HTTP_2, 10, true",
+    "HTTP_2, 0, false",
+    "HTTP_1_1, 10, false"
+  })
   void onlyHttp2WithPingsCountsAsPinged(Protocol protocol, int pingSeconds, boolean isPinged)
       throws Exception {
     OkHttpClient client =
@@ -49,7 +54,7 @@ class OkHttpTest {
     try (var server = InMemoryApiServer.start()) {
       var response = Clients.plain(server.url()).send(method, "/api/v1/nodes/none", "", "");
 
-      assertThat(response.status()).isBetween(400, 499);
+      assertThat(response.status()).as("the server has responded").isBetween(400, 499);
     }
   }
 }

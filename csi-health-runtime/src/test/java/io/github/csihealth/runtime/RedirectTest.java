@@ -82,9 +82,7 @@ class RedirectTest {
           ApiAnswer response =
               client.api().send(method, "/redirect/" + status, "application/json", "{}");
 
-          assertThat(response.status() + " " + response.body())
-              .as(method + " with " + status)
-              .isIn("200 " + method, status + " ");
+          assertReachedTargetOrReturned(response, method, status);
         }
       }
     }
@@ -96,7 +94,7 @@ class RedirectTest {
     try (Clients.Client client = open(kind)) {
       ApiAnswer response = client.api().send("PATCH", "/twice", "application/json", "{}");
 
-      assertThat(response.status() + " " + response.body()).isIn("200 PATCH", "302 ");
+      assertReachedTargetOrReturned(response, "PATCH", 302);
     }
   }
 
@@ -106,5 +104,14 @@ class RedirectTest {
     try (Clients.Client client = open(kind)) {
       assertThat(client.api().send("GET", "/redirect/302", "", "").body()).isEqualTo("GET");
     }
+  }
+
+  private static void assertReachedTargetOrReturned(
+      ApiAnswer response, String method, int redirect) {
+    String echoOfTarget = "200 " + method;
+    String redirectWithoutBody = redirect + " ";
+    assertThat(response.status() + " " + response.body())
+        .as(method + " with " + redirect)
+        .isIn(echoOfTarget, redirectWithoutBody);
   }
 }

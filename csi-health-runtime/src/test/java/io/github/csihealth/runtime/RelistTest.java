@@ -41,6 +41,7 @@ class RelistTest {
    */
   @ParameterizedTest
   @CsvSource({
+    // script, relists
     "200 down down, 0",
     "200 down down down, 1",
     "200 502 503 500, 1",

@@ -89,6 +89,7 @@ class ReplacementListsTest {
 
   @ParameterizedTest
   @CsvSource({
+    // resource, canBeWaived
     "leases, true",
     "csinodes, true",
     "pods, false",
@@ -190,6 +191,7 @@ class ReplacementListsTest {
 
   @ParameterizedTest
   @CsvSource({
+    // resource, status, body
     "leases, 403, <html>",
     "leases, 404, {}",
     "leases, 200, {}",
@@ -209,7 +211,12 @@ class ReplacementListsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"storage, spare", "spare, storage", "another, storage"})
+  @CsvSource({
+    // first, second
+    "storage, spare",
+    "spare, storage",
+    "another, storage"
+  })
   void theHeartbeatCountsWhereverItsNamespaceIsNamed(String first, String second) throws Exception {
     fixture.startWatcher(builder().trustHeartbeatsIn(first, second));
     gateway.respondTo("GET .*/(spare|another)/leases.*", 403, "{}");

@@ -41,7 +41,12 @@ class WatchAbortTest {
    * The informer leaves a watch in order to list again: after an outage, or an unreadable event.
    */
   @ParameterizedTest
-  @CsvSource({"3, ''", "0, garbage in the stream", "0, '{\"type\": \"OTHER\"}'"})
+  @CsvSource({
+    // refusedWatches, content
+    "3, ''",
+    "0, garbage in the stream",
+    "0, '{\"type\": \"OTHER\"}'"
+  })
   void aWatchThatIsLeftEarlyIsAborted(int refusedWatches, String content) throws Exception {
     var calls = new CopyOnWriteArrayList<String>();
     var body =

@@ -71,7 +71,12 @@ class WatcherBehindGatewayTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"persistentvolumes, 401", "persistentvolumes, 404", "csinodes, 404"})
+  @CsvSource({
+    // resource, status
+    "persistentvolumes, 401",
+    "persistentvolumes, 404",
+    "csinodes, 404"
+  })
   void anyOtherRejectionFailsTheStart(String resource, int status) {
     gateway.respondTo("GET .*/" + resource + "\\?.*", status, "{}");
     assertThatThrownBy(this::startAndCloseWatcher).hasMessageStartingWith(String.valueOf(status));

@@ -12,7 +12,9 @@ import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.testing.Provisioned;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.ManualClock;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
+import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.time.Instant;
@@ -101,6 +103,13 @@ final class WatcherFixture implements AutoCloseable {
         """
             .formatted(name));
     cluster.runStatefulSets().bindNewClaims().readyNewPods();
+  }
+
+  void forbidListing(String resource) {
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("list", resource, ""),
+        Fault.status(403, "Forbidden"));
   }
 
   void addClaim(String namespace, String name) {

@@ -14,11 +14,9 @@ import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
-import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -35,13 +33,6 @@ class WatcherNamespacesTest {
   private final InMemoryApiServer server = fixture.server();
   private final FakeCluster cluster = fixture.cluster();
   private final RecordingLogger log = fixture.log();
-
-  private void forbidListing(String resource) {
-    server.failNext(
-        Integer.MAX_VALUE,
-        ApiRequest.matching("list", resource, ""),
-        Fault.status(403, "Forbidden"));
-  }
 
   @Test
   void aWatcherReadsNoOtherNamespaceButLearnsOfAnOutageThereFromTheHeartbeat() throws Exception {
@@ -60,6 +51,7 @@ class WatcherNamespacesTest {
     fixture.awaitDecision("data-db-0", AFTER_TEN_MINUTES, Reason.SETTLING);
     clock.advance(Duration.ofMinutes(10));
     fixture.awaitDecision("data-db-0", AFTER_TEN_MINUTES, Reason.SAFE);
+    // PVs and CSINodes have no namespace, and "storage" has the heartbeat.
     assertThat(server.requests())
         .filteredOn(request -> request.verb().matches("list|watch"))
         .filteredOn(request -> !request.resource().matches("persistentvolumes|csinodes"))
@@ -108,9 +100,9 @@ class WatcherNamespacesTest {
     // Without PVs, only an annotation of the PVC can name its driver.
     server.patch(
         "persistentvolumeclaims", "shop", "data-db-0", "{\"metadata\": {\"annotations\": null}}");
-    forbidListing("persistentvolumes");
-    forbidListing("csinodes");
-    assertThatThrownBy(() -> fixture.startMonitorAndWatcher()).hasMessageStartingWith("403");
+    fixture.forbidListing("persistentvolumes");
+    fixture.forbidListing("csinodes");
+    assertThatThrownBy(fixture::startMonitorAndWatcher).hasMessageStartingWith("403");
     fixture.startMonitorAndWatcher(fixture.builder().inNamespaces("shop"));
     assertThat(log.has("so no volume can be replaced")).isTrue();
     assertThat(log.has("so a condition misses the faults")).isTrue();
@@ -139,18 +131,17 @@ class WatcherNamespacesTest {
 
   @Test
   void aQueryAboutAnotherNamespaceIsRejected() throws Exception {
-    fixture.startWatcher(fixture.builder().inNamespaces("bank"));
-    for (ThrowingCallable query :
-        List.<ThrowingCallable>of(
-            () -> fixture.decide("data-db-0", AFTER_TEN_MINUTES),
-            () -> fixture.watcher().ofPods("shop", ""),
-            () -> fixture.watcher().ofClaims("shop", ""),
-            () ->
-                VolumeReplacer.on(fixture.watcher())
-                    .reconcile("shop", "data", AFTER_TEN_MINUTES))) {
-      assertThatIllegalArgumentException()
-          .isThrownBy(query)
-          .withMessageStartingWith("namespace \"shop\" is not watched");
-    }
+    HealthWatcher watcher = fixture.startWatcher(fixture.builder().inNamespaces("bank"));
+
+    assertRejected(() -> watcher.mayReplace("shop", "data", AFTER_TEN_MINUTES));
+    assertRejected(() -> watcher.ofPods("shop", ""));
+    assertRejected(() -> watcher.ofClaims("shop", ""));
+    assertRejected(() -> VolumeReplacer.on(watcher).reconcile("shop", "data", AFTER_TEN_MINUTES));
+  }
+
+  private static void assertRejected(ThrowingCallable query) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(query)
+        .withMessageStartingWith("namespace \"shop\" is not watched");
   }
 }

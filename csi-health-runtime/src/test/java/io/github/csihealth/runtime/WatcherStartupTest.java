@@ -20,7 +20,11 @@ class WatcherStartupTest {
   private final InMemoryApiServer server = fixture.server();
 
   @ParameterizedTest
-  @CsvSource({"list, csinodes", "watch, csinodes?watch=true"})
+  @CsvSource({
+    // verb, path
+    "list, csinodes",
+    "watch, csinodes?watch=true"
+  })
   void aMissingPermissionFailsTheStart(String verb, String path) {
     server.failNext(
         1,

@@ -9,7 +9,7 @@ public final class Failures {
 
   private Failures() {}
 
-  /** The status code and the body of each. */
+  /** Each row is a status code and a body. */
   public static Stream<Arguments> sample() {
     return Stream.of(
         Arguments.of(200, Gateway.PAGE),

@@ -27,12 +27,17 @@ class ListWatcherLogTest {
     var log = new RecordingLogger();
     try (ListWatcher watcher =
         ListWatcher.builder(ApiPaths.CLAIMS)
-            .timing(Duration.ofMillis(1), Duration.ofMinutes(1))
+            .timing(/* firstRetry= */ Duration.ofMillis(1), /* idleLimit= */ Duration.ofMinutes(1))
             .build(
                 TestCallers.of(server.url()),
                 new Supervisor(log, Supervisor.DEFAULT_STALL_TIMEOUT))) {
       watcher.start();
     }
-    assertThat(log.lines()).hasSize(4).last().asString().contains("another kind");
+    assertThat(log.lines())
+        .as("a burst of three, and the other kind")
+        .hasSize(4)
+        .last()
+        .asString()
+        .contains("another kind");
   }
 }

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** The library's own watches skip {@code managedFields}, but the public informer keeps them. */
 @Timeout(600)
 class ManagedFieldsTest {
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
@@ -22,7 +23,7 @@ class ManagedFieldsTest {
   private final BlockingQueue<JsonNode> delivered = new LinkedBlockingQueue<>();
 
   @Test
-  void theyCanBeSkippedInListsAndWatches() throws Exception {
+  void aListWatcherCanSkipManagedFieldsInListsAndWatches() throws Exception {
     apply("listed");
     try (ListWatcher watcher =
         ListWatcher.builder(ApiPaths.CLAIMS)
@@ -41,7 +42,7 @@ class ManagedFieldsTest {
   }
 
   @Test
-  void theCallbackOfAnInformerGetsThem() throws Exception {
+  void theCallbackOfAnInformerGetsManagedFields() throws Exception {
     apply("listed");
     try (var informer = Informer.builder(api, ApiPaths.CLAIMS).onChange(delivered::add).build()) {
       informer.start();
@@ -54,6 +55,7 @@ class ManagedFieldsTest {
     }
   }
 
+  /** Creates a PVC by server-side apply, which gives it managed fields. */
   private void apply(String name) throws Exception {
     String claim =
         """

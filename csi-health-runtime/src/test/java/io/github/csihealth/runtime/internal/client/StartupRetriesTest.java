@@ -11,10 +11,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StartupRetriesTest {
 
   @ParameterizedTest
-  @CsvSource({"503, 401", "503, 404", "503, 302", "429, 403", "403, 403"})
-  void aRejectionIsFinalUnlessItIsA403AfterAnOutage(int earlier, int status) {
+  @CsvSource({
+    // earlierStatus, status
+    "503, 401",
+    "503, 404",
+    "503, 302",
+    "429, 403",
+    "403, 403"
+  })
+  void aRejectionIsFinalUnlessItIsA403AfterAnOutage(int earlierStatus, int status) {
     var retries = new StartupRetries();
-    var unused = retries.tryAcquireRetry(error(earlier));
+    var unused = retries.tryAcquireRetry(error(earlierStatus));
 
     assertThat(retries.tryAcquireRetry(error(status))).isFalse();
   }

@@ -59,13 +59,14 @@ class WatchResponseTableTest {
             .formatted(name));
   }
 
-  /** One more than a page holds. */
+  /** Creates one Lease more than the 500 that a page holds. */
   private void createTwoPages() {
     for (int i = 0; i <= 500; i++) {
       createLease("lease-" + i);
     }
   }
 
+  /** Starts the watcher on another thread. The result completes with its first list. */
   private Future<?> start(boolean retriesRejections) {
     watcher =
         ListWatcher.builder(ApiPaths.leases("shop"))
@@ -81,7 +82,7 @@ class WatchResponseTableTest {
         });
   }
 
-  private void assertIsLoggedAndCatchesUp(Future<?> start) throws Exception {
+  private void assertLoggedThenRepairAndCatchUp(Future<?> start) throws Exception {
     eventually("it is logged", () -> log.has("leases cannot be watched") || log.has("throttles"));
     createLease("later");
     gateway.forwardAll();
@@ -93,29 +94,29 @@ class WatchResponseTableTest {
 
   @ParameterizedTest
   @MethodSource(FAILURES)
-  void aFailedFirstPage(int status, String body) throws Exception {
+  void aFailedFirstPageIsLoggedAndRetried(int status, String body) throws Exception {
     createLease("first");
     gateway.respondTo(FIRST_PAGE, status, body);
 
-    assertIsLoggedAndCatchesUp(start(/* retriesRejections= */ true));
+    assertLoggedThenRepairAndCatchUp(start(/* retriesRejections= */ true));
   }
 
   @ParameterizedTest
   @MethodSource(FAILURES)
-  void aFailedSecondPage(int status, String body) throws Exception {
+  void aFailedSecondPageIsLoggedAndRetried(int status, String body) throws Exception {
     createTwoPages();
     gateway.respondTo(SECOND_PAGE, status, body);
 
-    assertIsLoggedAndCatchesUp(start(/* retriesRejections= */ true));
+    assertLoggedThenRepairAndCatchUp(start(/* retriesRejections= */ true));
   }
 
   @ParameterizedTest
   @MethodSource(FAILURES)
-  void aFailedWatch(int status, String body) throws Exception {
+  void aFailedWatchIsLoggedAndRetried(int status, String body) throws Exception {
     createLease("first");
     gateway.respondTo(WATCH, status, body);
 
-    assertIsLoggedAndCatchesUp(start(/* retriesRejections= */ false));
+    assertLoggedThenRepairAndCatchUp(start(/* retriesRejections= */ false));
   }
 
   @Test
@@ -123,7 +124,7 @@ class WatchResponseTableTest {
     createTwoPages();
     gateway.respondTo(SECOND_PAGE, 410, "");
 
-    assertIsLoggedAndCatchesUp(start(/* retriesRejections= */ false));
+    assertLoggedThenRepairAndCatchUp(start(/* retriesRejections= */ false));
   }
 
   @Test
@@ -134,16 +135,24 @@ class WatchResponseTableTest {
 
     start(/* retriesRejections= */ false).get();
 
-    assertThat(server.requestCount("list", "leases", "")).isEqualTo(4);
+    assertThat(server.requestCount("list", "leases", "")).as("both pages twice").isEqualTo(4);
     assertThat(log.lines()).isEmpty();
   }
 
   @ParameterizedTest
-  @CsvSource({"200, <html>", "200, {}", "429, ''", "500, ''", "502, <html>", "504, {}"})
+  @CsvSource({
+    // status, body
+    "200, <html>",
+    "200, {}",
+    "429, ''",
+    "500, ''",
+    "502, <html>",
+    "504, {}"
+  })
   void anOutageDoesNotEndTheStart(int status, String body) throws Exception {
     createLease("first");
     gateway.respondTo(FIRST_PAGE, status, body);
-    assertIsLoggedAndCatchesUp(start(/* retriesRejections= */ false));
+    assertLoggedThenRepairAndCatchUp(start(/* retriesRejections= */ false));
   }
 
   @ParameterizedTest

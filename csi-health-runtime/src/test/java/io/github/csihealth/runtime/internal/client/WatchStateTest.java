@@ -7,16 +7,24 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class WatchStateTest {
+  private static final Duration SHORTEST_WATCH = Duration.ofSeconds(1);
+  private static final Duration IDLE_LIMIT = Duration.ofSeconds(70);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private final ManualTicker ticker = new ManualTicker();
   private final WatchState state =
-      new WatchState(ticker, Duration.ofSeconds(1), Duration.ofSeconds(70));
+      new WatchState(ticker, SHORTEST_WATCH, /* longestProbation= */ IDLE_LIMIT);
 
-  private void watch(int seconds, boolean isRejected) {
+  private void watchUntilItEnds(Duration time) {
     state.recordOpen();
-    ticker.advance(Duration.ofSeconds(seconds));
-    state.recordEnd(isRejected);
+    ticker.advance(time);
+    state.recordEnd(/* wasRejected= */ false);
+  }
+
+  private void watchUntilAnError(Duration time) {
+    state.recordOpen();
+    ticker.advance(time);
+    state.recordEnd(/* wasRejected= */ true);
   }
 
   @Test
@@ -26,8 +34,8 @@ class WatchStateTest {
 
   @Test
   void silentWatchesWork() {
-    watch(70, false);
-    watch(70, false);
+    watchUntilItEnds(IDLE_LIMIT);
+    watchUntilItEnds(IDLE_LIMIT);
     assertThat(state.isWatched(Duration.ofSeconds(1))).isTrue();
     state.recordOpen();
     assertThat(state.isWatched(Duration.ZERO)).isTrue();
@@ -35,33 +43,36 @@ class WatchStateTest {
 
   @Test
   void watchesThatOnlySendALateErrorDoNotWork() {
-    for (int i = 0; i < 4; i++) {
-      watch(20, true);
+    Duration untilError = Duration.ofSeconds(20);
+    watchUntilAnError(untilError); // The grace period begins with the first error.
+    for (int i = 0; i < 3; i++) { // These fill that minute.
+      watchUntilAnError(untilError);
     }
     state.recordOpen();
     assertThat(state.isOutOfSyncFor(MINUTE)).isTrue();
-    ticker.advance(Duration.ofSeconds(40));
+    // The probation lasts twice as long as the failed watch, plus the shortest watch.
+    ticker.advance(untilError.multipliedBy(2));
     assertThat(state.isWatched(MINUTE)).isFalse();
-    ticker.advance(Duration.ofSeconds(1));
+    ticker.advance(SHORTEST_WATCH);
     assertThat(state.isWatched(Duration.ZERO)).isTrue();
   }
 
   @Test
   void aWatchAfterARejectedOneCountsOnceItDeliversAnEvent() {
-    watch(20, true);
+    watchUntilAnError(Duration.ofSeconds(20));
     state.recordOpen();
     assertThat(state.isWatched(Duration.ZERO)).isFalse();
     state.recordEvent();
     assertThat(state.isWatched(Duration.ZERO)).isTrue();
     ticker.advance(MINUTE);
-    state.recordEnd(true);
+    state.recordEnd(/* wasRejected= */ true);
     assertThat(state.areAcceptedWatchesFailing()).isFalse();
     assertThat(state.isWatched(Duration.ofSeconds(1))).isTrue();
   }
 
   @Test
   void aServerThatEndsAWatchAtOnceAndThenStopsIsAnOutage() {
-    watch(0, false);
+    watchUntilItEnds(Duration.ZERO);
     assertThat(state.areAcceptedWatchesFailing()).isTrue();
     state.recordRefusal();
     assertThat(state.areAcceptedWatchesFailing()).isFalse();

@@ -163,7 +163,7 @@ final class ElectorFixture implements AutoCloseable {
   }
 
   /** Runs the action in the API server, before each such request. Call it before adding faults. */
-  void beforeEach(Predicate<ApiRequest> requests, Runnable action) {
+  void beforeEachRequest(Predicate<ApiRequest> requests, Runnable action) {
     // The server's only hook is the predicate of a fault, so this one never selects a request.
     server.failNext(
         1,

@@ -64,7 +64,9 @@ class LeaseAcquisitionTest {
     ticker.advance(Duration.ofSeconds(16));
     win(elector);
 
-    assertThat(fixture.lease()).contains(candidate.identity(), "\"leaseTransitions\":5");
+    assertThat(fixture.lease())
+        .as("with one transition more")
+        .contains(candidate.identity(), "\"leaseTransitions\":5");
   }
 
   /** The time in the Lease is by another machine's clock. */
@@ -105,7 +107,7 @@ class LeaseAcquisitionTest {
 
   @Test
   void aResponseThatComesAfterTheRenewDeadlineMakesNoLeader() {
-    fixture.beforeEach(CREATE, () -> ticker.advance(ELECTION.renewDeadline()));
+    fixture.beforeEachRequest(CREATE, () -> ticker.advance(ELECTION.renewDeadline()));
 
     assertThat(winsNextAttempt(elector)).isFalse();
   }

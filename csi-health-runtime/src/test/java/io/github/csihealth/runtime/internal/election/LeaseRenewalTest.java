@@ -147,8 +147,9 @@ class LeaseRenewalTest {
   void aLeaderReadsAtOnceAfterAConflict(int conflicts) {
     Duration retryPeriod = Duration.ofHours(1);
     var updates = new AtomicInteger();
-    fixture.beforeEach(CREATE, () -> ticker.advance(retryPeriod)); // A renewal is then due at once.
-    fixture.beforeEach(
+    fixture.beforeEachRequest(
+        CREATE, () -> ticker.advance(retryPeriod)); // A renewal is then due at once.
+    fixture.beforeEachRequest(
         UPDATE,
         () -> {
           if (updates.incrementAndGet() == conflicts) {
@@ -193,8 +194,8 @@ class LeaseRenewalTest {
         timing(Duration.ofHours(11), renewDeadline, /* retryPeriod= */ Duration.ofHours(1));
     var mayRespond = new CountDownLatch(1);
     // The creation takes half of the deadline, so a renewal is due at once. That takes the rest.
-    fixture.beforeEach(CREATE, () -> ticker.advance(renewDeadline.dividedBy(2)));
-    fixture.beforeEach(
+    fixture.beforeEachRequest(CREATE, () -> ticker.advance(renewDeadline.dividedBy(2)));
+    fixture.beforeEachRequest(
         UPDATE,
         () -> {
           Uninterruptibles.awaitUninterruptibly(mayRespond);

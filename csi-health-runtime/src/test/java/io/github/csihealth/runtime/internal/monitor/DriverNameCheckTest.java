@@ -100,7 +100,11 @@ class DriverNameCheckTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"UNIMPLEMENTED, false", "INTERNAL, true"})
+  @CsvSource({
+    // code, isLogged
+    "UNIMPLEMENTED, false",
+    "INTERNAL, true"
+  })
   void aDriverThatGivesNoNameIsPolled(Status.Code code, boolean isLogged) {
     driver.fail(GET_PLUGIN_INFO, code.toStatus());
 

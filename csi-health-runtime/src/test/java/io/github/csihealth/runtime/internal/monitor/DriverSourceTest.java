@@ -137,7 +137,11 @@ class DriverSourceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, PT1H, PT0.01S", "true, PT0.01S, PT1H"})
+  @CsvSource({
+    // canList, listInterval, perVolumeInterval
+    "false, PT1H, PT0.01S",
+    "true, PT0.01S, PT1H"
+  })
   void onlyTheIntervalForTheKindOfPollApplies(
       boolean canList, Duration listInterval, Duration perVolumeInterval) {
     if (canList) {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.KubernetesVersion;
+import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.runtime.MonitorFixture;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -26,15 +28,9 @@ class ExplicitHealthTest {
 
   private void prepare(KubernetesVersion version, int healthyClaims, int writesPerSecond) {
     fixture = new MonitorFixture(version);
-    fixture.configure(
-        monitor ->
-            monitor
-                .interval(Duration.ofMillis(100))
-                .controller(
-                    options ->
-                        options
-                            .explicitHealth(true)
-                            .rateLimit(writesPerSecond, /* burst= */ writesPerSecond)));
+    Consumer<ClaimHealthController.Builder> options =
+        controller -> controller.explicitHealth(true).rateLimit(writesPerSecond, writesPerSecond);
+    fixture.configure(monitor -> monitor.interval(Duration.ofMillis(100)).controller(options));
     IntStream.range(0, healthyClaims).forEach(i -> fixture.addClaim("data-" + i));
   }
 

@@ -29,7 +29,7 @@ class SecretNameTest {
           .build();
 
   @Test
-  void theSecretToExpandAVolumeComesFirstAndThatToDeleteItLast() {
+  void theExpandSecretIsPreferredThenThePublishSecretThenTheDeletionSecret() {
     assertThat(secret()).hasToString("Optional[storage/expand]");
     volume.getSpec().getCsi().setControllerExpandSecretRef(null);
     assertThat(secret()).hasToString("Optional[storage/publish]");

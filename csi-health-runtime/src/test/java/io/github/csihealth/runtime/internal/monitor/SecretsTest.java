@@ -37,11 +37,17 @@ class SecretsTest {
   private final Secrets secrets =
       new Secrets(TestCallers.of(gateway), ticker, (topic, problem) -> problems.add(problem));
 
-  private void later() {
+  private void createAndRead(String value) {
+    TestSecrets.secret(server, NAME.name(), "key", value);
+    secrets.get(NAME, "volume vol-1");
+  }
+
+  private void expireCache() {
     ticker.advance(Duration.ofSeconds(61));
   }
 
-  private void isRefused(String... reasons) {
+  /** Gets the Secret three times within 59 s: each call must fail, and only one be logged. */
+  private void assertRefusedAndLoggedOnce(String... reasons) {
     problems.clear();
     for (int seconds : List.of(0, 0, 59)) {
       ticker.advance(Duration.ofSeconds(seconds));
@@ -66,60 +72,59 @@ class SecretsTest {
     assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "new"));
     assertThat(server.requests())
         .hasSize(2)
-        .allMatch(ApiRequest.matching("get", "secrets", "")); // More needs more rights.
+        .allMatch(ApiRequest.matching("get", "secrets", "")); // Other verbs need more permissions.
   }
 
   @Test
   void anUnreadableSecretIsReportedOnceAMinuteWithARemedy() {
-    isRefused("it does not exist: create it");
-    later();
+    assertRefusedAndLoggedOnce("it does not exist: create it");
+    expireCache();
     server.failNext(1, request -> true, Fault.status(403, "Forbidden").withMessage("may not get"));
-    isRefused("403 may not get: allow get on this Secret");
-    later();
+    assertRefusedAndLoggedOnce("403 may not get: allow get on this Secret");
+    expireCache();
     server.failNext(1, request -> true, Fault.status(500, "InternalError"));
-    isRefused("500");
-    later();
+    assertRefusedAndLoggedOnce("500");
+    expireCache();
     server.failNext(9, request -> true, Fault.cut()); // The client tries more than once.
-    isRefused("Exception");
+    assertRefusedAndLoggedOnce("Exception");
     server.clearFaults();
-    later();
+    expireCache();
     TestSecrets.secret(server, NAME.name(), "key", "good");
     assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "good"));
   }
 
   @Test
   void aBinarySecretIsRejectedAndNotQuoted() {
+    // The value is U+00FF and half of another character.
     server.create(
         "{\"kind\":\"Secret\",\"metadata\":{\"namespace\":\"storage\",\"name\":\"backend\"},\"data\":{\"key\":\"w7/D\"}}");
-    isRefused("not all text");
+    assertRefusedAndLoggedOnce("not all text");
     assertThat(problems.get(0)).doesNotContain("w7/D", "\u00ff");
   }
 
   @Test
   void theLastContentIsUsedForAnHourOfAnOutage() {
-    TestSecrets.secret(server, NAME.name(), "key", "old");
-    secrets.get(NAME, "volume vol-1");
+    createAndRead("old");
     server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(500, "InternalError"));
-    for (int minutes : List.of(11, 12, 12, 12, 12)) {
+    for (int minutes : List.of(11, 12, 12, 12, 12)) { // 59 in all.
       ticker.advance(Duration.ofMinutes(minutes));
       assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "old"));
     }
     assertThat(problems).isNotEmpty().allMatch(line -> line.contains("using its last content"));
     ticker.advance(Duration.ofMinutes(1));
-    isRefused("500");
+    assertRefusedAndLoggedOnce("500");
     server.clearFaults();
-    later();
+    expireCache();
     assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "old"));
   }
 
   @Test
   void aSecretThatWasForbiddenIsNotUsedInALaterOutage() {
-    TestSecrets.secret(server, NAME.name(), "key", "old");
-    secrets.get(NAME, "volume vol-1");
+    createAndRead("old");
     for (int status : List.of(403, 500)) {
-      later();
+      expireCache();
       server.failNext(1, request -> true, Fault.status(status, "Injected"));
-      isRefused(String.valueOf(status));
+      assertRefusedAndLoggedOnce(String.valueOf(status));
     }
   }
 
@@ -130,13 +135,13 @@ class SecretsTest {
     List.of(NAME, known, added)
         .forEach(name -> TestSecrets.secret(server, name.name(), "key", "value"));
     List.of(NAME, known).forEach(name -> secrets.get(name, "lists"));
-    later();
+    expireCache();
     server.failNext(Integer.MAX_VALUE, request -> request.name().equals(NAME.name()), Fault.cut());
     for (SecretName name : List.of(NAME, known, added)) {
       assertThat(secrets.get(name, "lists")).isEqualTo(Map.of("key", "value"));
     }
     assertThat(server.requests()).filteredOn(request -> request.name().equals("known")).hasSize(1);
-    later();
+    expireCache();
     secrets.get(known, "lists");
     assertThat(server.requests()).filteredOn(request -> request.name().equals("known")).hasSize(2);
   }
@@ -144,10 +149,9 @@ class SecretsTest {
   @ParameterizedTest
   @MethodSource("io.github.csihealth.runtime.testing.Gateway#bodies")
   void theLastContentIsUsedWhileAGatewayResponds(String body) {
-    TestSecrets.secret(server, NAME.name(), "key", "old");
-    secrets.get(NAME, "volume vol-1");
+    createAndRead("old");
     for (int status : List.of(200, 404)) {
-      later();
+      expireCache();
       gateway.respondTo(".*", status, body);
       assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "old"));
     }
@@ -155,39 +159,40 @@ class SecretsTest {
 
     gateway.forwardAll();
     server.delete("secrets", "storage", "backend");
-    later();
-    isRefused("it does not exist");
+    expireCache();
+    assertRefusedAndLoggedOnce("it does not exist");
   }
 
   @ParameterizedTest
   @MethodSource("io.github.csihealth.runtime.testing.Gateway#bodies")
   void aGatewaysSuccessIsNoEmptySecret(String body) {
     gateway.respondTo(".*", 200, body);
-    isRefused("not a Secret");
+    assertRefusedAndLoggedOnce("not a Secret");
   }
 
   @Test
   void aMockMaySendABare404OrASecretWithoutMetadata() {
     gateway.respondTo(".*", 404, "");
-    isRefused("it does not exist");
-    later();
-    gateway.respondTo(".*", 200, "{\"data\": {\"key\": \"bmV3\"}}");
+    assertRefusedAndLoggedOnce("it does not exist");
+    expireCache();
+    gateway.respondTo(".*", 200, "{\"data\": {\"key\": \"bmV3\"}}"); // Base64 for "new".
     assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "new"));
   }
 
   @ParameterizedTest
   @CsvSource({
-    "200, <html>",
-    "403, <html>",
-    "404, <html>",
-    "404, default backend",
-    "404, '{\"kind\": \"Status\", \"details\": {\"name\": \"another\"}}'",
-    "429, slow down",
-    "502, ''"
+    // status, body, reason
+    "200, <html>, not a Secret",
+    "403, <html>, storage/backend",
+    "404, <html>, storage/backend",
+    "404, default backend, storage/backend",
+    "404, '{\"kind\": \"Status\", \"details\": {\"name\": \"another\"}}', storage/backend",
+    "429, slow down, storage/backend",
+    "502, '', storage/backend"
   })
-  void theLastContentIsUsedForOnlyAnHourWhileAGatewayResponds(int status, String body) {
-    TestSecrets.secret(server, NAME.name(), "key", "old");
-    secrets.get(NAME, "lists");
+  void theLastContentIsUsedForOnlyAnHourWhileAGatewayResponds(
+      int status, String body, String reason) {
+    createAndRead("old");
     gateway.respondTo(".*", status, body);
 
     for (int minute = 1; minute < 60; minute++) {
@@ -195,28 +200,27 @@ class SecretsTest {
       assertThat(secrets.get(NAME, "lists")).isEqualTo(Map.of("key", "old"));
     }
     ticker.advance(Duration.ofMinutes(1));
-    isRefused(status == 200 ? "not a Secret" : "storage/backend");
+    assertRefusedAndLoggedOnce(reason);
   }
 
   @Test
   void aPausedReadDoesNotExtendTheHour() {
-    TestSecrets.secret(server, NAME.name(), "key", "old");
-    secrets.get(NAME, "lists");
+    createAndRead("old");
     gateway.respondTo(".*", 200, Gateway.PAGE);
     ticker.advance(Duration.ofMinutes(59));
+    // The failed read of another Secret pauses the reads of known ones.
     assertThatThrownBy(() -> secrets.get(new SecretName("storage", "other"), "lists"))
         .isInstanceOf(IllegalStateException.class);
     assertThat(secrets.get(NAME, "lists")).isEqualTo(Map.of("key", "old"));
 
     ticker.advance(Duration.ofMinutes(1));
-    isRefused("not a Secret");
+    assertRefusedAndLoggedOnce("not a Secret");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"old", "new"})
   void theHourCountsFromTheLatestRead(String latest) {
-    TestSecrets.secret(server, NAME.name(), "key", "old");
-    secrets.get(NAME, "lists");
+    createAndRead("old");
     server.delete("secrets", "storage", "backend");
     TestSecrets.secret(server, NAME.name(), "key", latest);
     ticker.advance(Duration.ofMinutes(30));
@@ -229,21 +233,21 @@ class SecretsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "403, ''",
-    "403, access denied",
-    "403, {}",
-    "404, '{\"kind\": \"Status\", \"details\": {\"name\": \"backend\"}}'"
+    // status, body, reason
+    "403, '', allow get",
+    "403, access denied, allow get",
+    "403, {}, allow get",
+    "404, '{\"kind\": \"Status\", \"details\": {\"name\": \"backend\"}}', does not exist"
   })
-  void aForbiddenOrDeletedSecretIsDroppedAtOnceAndForGood(int status, String body) {
-    TestSecrets.secret(server, NAME.name(), "key", "old");
-    secrets.get(NAME, "lists");
+  void aForbiddenOrDeletedSecretIsDroppedAtOnceAndForGood(int status, String body, String reason) {
+    createAndRead("old");
 
-    later();
+    expireCache();
     gateway.respondTo(".*", status, body);
-    isRefused(status == 403 ? "allow get" : "does not exist");
-    later();
+    assertRefusedAndLoggedOnce(reason);
+    expireCache();
     gateway.respondTo(".*", 503, "");
-    isRefused("503");
+    assertRefusedAndLoggedOnce("503");
   }
 
   @Test
@@ -253,7 +257,7 @@ class SecretsTest {
     secrets.get(other, "lists");
     server.delete("secrets", "storage", "other");
     TestSecrets.secret(server, other.name(), "key", "new");
-    later();
+    expireCache();
     gateway.respondTo(".*/backend", 503, "");
     assertThatThrownBy(() -> secrets.get(NAME, "lists")).isInstanceOf(IllegalStateException.class);
 
@@ -277,7 +281,7 @@ class SecretsTest {
   @Test
   void aTruncatedSecretIsNotQuoted() {
     gateway.respondTo(".*", 200, "{\"data\": {\"key\": \"czNjcmV0");
-    isRefused("not a Secret");
+    assertRefusedAndLoggedOnce("not a Secret");
     assertThat(problems.get(0)).doesNotContain("czNjcmV0");
   }
 }

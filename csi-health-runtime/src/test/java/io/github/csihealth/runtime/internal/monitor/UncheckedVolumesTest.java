@@ -44,7 +44,11 @@ class UncheckedVolumesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 10 ms", "false, 7 ms"})
+  @CsvSource({
+    // canList, interval
+    "true, 10 ms",
+    "false, 7 ms"
+  })
   void theFirstPollIsLoggedWithTheIntervalThatApplies(boolean canList, String interval) {
     if (!canList) {
       driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
@@ -111,7 +115,11 @@ class UncheckedVolumesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"NOT_FOUND, false", "INTERNAL, true"})
+  @CsvSource({
+    // code, isLogged
+    "NOT_FOUND, false",
+    "INTERNAL, true"
+  })
   void onlyNotFoundIsExcusedForAPvcThatIsDeletedDuringAPoll(Status.Code code, boolean isLogged)
       throws Exception {
     failAndDeleteDuringAPoll(code.toStatus());

@@ -1,11 +1,11 @@
-package io.github.csihealth.runtime;
+package io.github.csihealth.runtime.internal.client;
 
 import static io.github.csihealth.testkit.support.Eventually.eventuallyReturns;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.csihealth.runtime.internal.client.ApiCaller;
-import io.github.csihealth.runtime.internal.client.ApiPaths;
+import io.github.csihealth.runtime.ApiException;
+import io.github.csihealth.runtime.TestCallers;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.InputStream;
@@ -26,16 +26,22 @@ class ApiCallerTest {
   void aRejectedStreamThrowsWithItsRetryAfter() {
     server.failNext(1, request -> true, Fault.status(429, "Busy").withRetryAfter(7));
     assertThatThrownBy(() -> api.stream(WATCH, Duration.ofMinutes(1), Duration.ofMinutes(1)))
-        .isInstanceOfSatisfying(ApiException.class, e -> assertThat(e.retryAfter()).hasSeconds(7));
+        .isInstanceOfSatisfying(
+            ApiException.class, e -> assertThat(api.retryAfter(e)).hasSeconds(7));
   }
 
   @Test
   void aSilentStreamTimesOut() throws Exception {
-    try (var body = api.stream(WATCH, Duration.ofMillis(100), Duration.ofHours(1))) {
+    try (var body =
+        api.stream(
+            WATCH,
+            /* idleLimit= */ Duration.ofMillis(100),
+            /* pingedIdleLimit= */ Duration.ofHours(1))) {
       assertThatThrownBy(body::read).isInstanceOf(SocketTimeoutException.class);
     }
   }
 
+  /** A stream's idle check must stay scheduled if it runs while nobody reads that stream. */
   @Test
   void aStreamThatTurnsSilentTimesOutAfterAPauseBetweenTwoReads() throws Exception {
     Duration limit = Duration.ofMillis(100);
