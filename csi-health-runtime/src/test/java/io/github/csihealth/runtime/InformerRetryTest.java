@@ -72,7 +72,7 @@ class InformerRetryTest {
     try (var volumes =
         fixture
             .builder(timed, ApiPaths.VOLUMES)
-            .timing(Duration.ofMillis(1), Duration.ofMinutes(5))
+            .timing(/* firstRetry= */ Duration.ofMillis(1), /* idleLimit= */ Duration.ofMinutes(5))
             .build()) {
       volumes.start();
       eventually("a retry", () -> times.size() == 2);

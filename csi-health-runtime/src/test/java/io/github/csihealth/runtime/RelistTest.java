@@ -64,7 +64,7 @@ class RelistTest {
     try (var informer =
         Informer.builder(api, ApiPaths.CLAIMS)
             .supervisor(new Supervisor(new RecordingLogger(), NEVER))
-            .timing(Duration.ofMillis(1), NEVER)
+            .timing(/* firstRetry= */ Duration.ofMillis(1), /* idleLimit= */ NEVER)
             .build()) {
       informer.start();
       eventually("all requests are made", outcomes::isEmpty);

@@ -86,6 +86,13 @@ class WatcherConditionTest {
 
     clock.advance(Duration.ofSeconds(10));
     assertThat(conditionAfter(degraded)).isEqualTo(degraded);
+  }
+
+  @Test
+  void aSelectorThatMatchesNoPodHasNoHealth() {
+    monitor.report("shop", "data-db-1", DEGRADED, "Slow");
+    fixture.awaitCondition("False/Slow");
+
     assertThat(watcher.ofPods("shop", "app=web").state()).isEqualTo(HealthState.NOT_REPORTED);
     assertThat(watcher.ofPods("bank", "").pods()).isEmpty();
   }

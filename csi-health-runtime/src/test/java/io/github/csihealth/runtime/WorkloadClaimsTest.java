@@ -63,14 +63,14 @@ class WorkloadClaimsTest {
     fixture.awaitPodIsGone("db-1");
     fixture.awaitCondition("True/Healthy");
     var owners = new CopyOnWriteArrayList<PodOwner>();
-    fixture
-        .watcher()
-        .onOwnerChange(
-            owner -> {
-              if (fixture.watcher().ofPods("shop", "app=db").pods().containsKey("pvc/data-db-1")) {
-                owners.add(owner);
-              }
-            });
+    HealthWatcher watcher = fixture.watcher();
+    watcher.onOwnerChange(
+        owner -> {
+          // Only a callback counts that can already see the fault.
+          if (watcher.ofPods("shop", "app=db").pods().containsKey("pvc/data-db-1")) {
+            owners.add(owner);
+          }
+        });
 
     cluster.monitor().report("shop", "data-db-1", DATA_LOSS, "Corrupt");
     assertThat(fixture.awaitCondition("False/Corrupt").message())
@@ -78,7 +78,7 @@ class WorkloadClaimsTest {
     eventually(
         "a callback",
         () -> owners.contains(new PodOwner("Database", "shop", "db", /* uid= */ "u")));
-    assertThat(fixture.watcher().ofPods("shop", "app=web").pods()).isEmpty();
+    assertThat(watcher.ofPods("shop", "app=web").pods()).isEmpty();
     Provisioned.deleteClaim(server, "shop", "data-db-1");
     fixture.awaitCondition("True/Healthy");
   }
@@ -178,6 +178,7 @@ class WorkloadClaimsTest {
     fixture.awaitCondition(
         () -> fixture.watcher().ofPods("shop", "app=backup"), "Unknown/NoVolumes");
     var stale = new VolumeHealthCondition(INACCESSIBLE, "StaleMount", "");
+    // A fault that the node reports for the ignored volume still counts.
     server.setPodHealth("shop", "db-0", "v1", clock.instant(), stale);
     fixture.awaitCondition("False/StaleMount");
   }

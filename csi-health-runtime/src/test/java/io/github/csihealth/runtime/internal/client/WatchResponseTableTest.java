@@ -73,7 +73,7 @@ class WatchResponseTableTest {
             .onChange(lease -> seen.add(lease.at("/metadata/name").asText()))
             .onDelete(deleted::add)
             .retriesRejections(retriesRejections)
-            .timing(Duration.ofMillis(5), NEVER)
+            .timing(/* firstRetry= */ Duration.ofMillis(5), /* idleLimit= */ NEVER)
             .build(TestCallers.of(gateway), new Supervisor(log, NEVER));
     return thread.submit(
         () -> {

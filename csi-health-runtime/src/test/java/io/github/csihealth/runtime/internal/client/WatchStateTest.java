@@ -44,8 +44,8 @@ class WatchStateTest {
   @Test
   void watchesThatOnlySendALateErrorDoNotWork() {
     Duration untilError = Duration.ofSeconds(20);
-    watchUntilAnError(untilError); // The grace period begins with the first error.
-    for (int i = 0; i < 3; i++) { // These fill that minute.
+    watchUntilAnError(untilError); // The grace period of a minute begins with this error.
+    for (int i = 0; i < 3; i++) { // These use it up.
       watchUntilAnError(untilError);
     }
     state.recordOpen();
