@@ -1,6 +1,5 @@
 package io.github.csihealth.runtime;
 
-
 import com.google.common.collect.Maps;
 import java.time.Duration;
 import java.time.Instant;
