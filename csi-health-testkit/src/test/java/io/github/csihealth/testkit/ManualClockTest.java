@@ -76,8 +76,9 @@ class ManualClockTest {
     var once = clock.scheduler().scheduleAtFixedRate(() -> {}, 0, Long.MAX_VALUE, unit);
     var due = clock.scheduler().schedule(() -> {}, Long.MIN_VALUE, unit);
     clock.advance(Duration.ofDays(365));
-    assertThat(List.of(never.isDone(), once.isDone(), due.isDone()))
-        .containsExactly(false, false, true);
+    assertThat(never.isDone()).isFalse();
+    assertThat(once.isDone()).as("it still waits for its second run").isFalse();
+    assertThat(due.isDone()).isTrue();
   }
 
   @Test
@@ -94,7 +95,9 @@ class ManualClockTest {
     scheduler.schedule(task("next"), 5, MINUTES);
     clock.advance(Duration.ofMinutes(5));
     assertThat(runs).containsExactly("late 12:02", "next 12:05");
-    assertThat(clock.instant()).isEqualTo("2026-01-01T12:08:00Z");
+    assertThat(clock.instant())
+        .as("the test's 5 minutes and the task's 3")
+        .isEqualTo("2026-01-01T12:08:00Z");
   }
 
   @Test
@@ -102,7 +105,8 @@ class ManualClockTest {
     var count = new AtomicInteger();
     scheduler.scheduleAtFixedRate(count::incrementAndGet, 1, 1, SECONDS);
     IntStream.range(0, 10_000).parallel().forEach(i -> clock.advance(Duration.ofSeconds(1)));
-    assertThat(clock.instant()).isEqualTo("2026-01-01T14:46:40Z");
+    assertThat(clock.instant())
+        .isEqualTo(Instant.parse("2026-01-01T12:00:00Z").plusSeconds(10_000));
     assertThat(count).hasPositiveValue();
   }
 
@@ -110,14 +114,14 @@ class ManualClockTest {
   void noTimePassesWhenTheClockIsSet() {
     scheduler.schedule(task("task"), 10, MINUTES);
     clock.set(Instant.parse("2026-01-01T18:00:00Z"));
-    clock.advance(Duration.ofHours(-1));
+    clock.advance(Duration.ofHours(-1)); // Going back does not count for tasks either.
     clock.advance(Duration.ofMinutes(9));
     assertThat(runs).isEmpty();
     clock.advance(Duration.ofMinutes(1));
     assertThat(runs).containsExactly("task 17:10");
   }
 
-  /** As with any other scheduler, which has surprised many. */
+  /** Any other ScheduledExecutorService does the same. */
   @Test
   void aTaskThatFailsIsNotRepeated() {
     Runnable failing =
@@ -132,11 +136,12 @@ class ManualClockTest {
   }
 
   @Test
-  void nothingRunsAfterACancellationOrTheEnd() {
+  void noTaskRunsAfterItsCancellationOrTheShutdownOfItsScheduler() {
     scheduler.scheduleAtFixedRate(task("cancelled"), 1, 1, MINUTES).cancel(false);
     scheduler.scheduleAtFixedRate(task("ended"), 1, 1, MINUTES);
     scheduler.schedule(scheduler::shutdown, 90, SECONDS);
-    clock.scheduler().schedule(task("other"), 5, MINUTES);
+    ScheduledExecutorService anotherScheduler = clock.scheduler();
+    anotherScheduler.schedule(task("other"), 5, MINUTES);
     clock.advance(Duration.ofMinutes(5));
     assertThat(runs).containsExactly("ended 12:01", "other 12:05");
     assertThat(scheduler.isTerminated()).isTrue();

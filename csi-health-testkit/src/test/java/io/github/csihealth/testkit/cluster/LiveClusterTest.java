@@ -1,15 +1,13 @@
 package io.github.csihealth.testkit.cluster;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
+import io.github.csihealth.testkit.support.StandardErrorCapture;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,15 +43,10 @@ class LiveClusterTest {
   }
 
   private String warningsOfAMinute() {
-    var text = new ByteArrayOutputStream();
-    PrintStream original = System.err;
-    System.setErr(new PrintStream(text, true, UTF_8));
-    try {
+    try (var stderr = new StandardErrorCapture()) {
       cluster.finishStep();
-    } finally {
-      System.setErr(original);
+      return stderr.text();
     }
-    return text.toString(UTF_8);
   }
 
   @ParameterizedTest

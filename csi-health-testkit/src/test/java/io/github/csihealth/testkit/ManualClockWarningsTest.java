@@ -1,11 +1,9 @@
 package io.github.csihealth.testkit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
+import io.github.csihealth.testkit.support.StandardErrorCapture;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
@@ -13,7 +11,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** What a {@link ManualClock} prints about a task that throws. */
 @Isolated("It replaces System.err")
-class CrashedTaskTest {
+class ManualClockWarningsTest {
   private final ManualClock clock = new ManualClock(Instant.EPOCH);
 
   private static void crash() {
@@ -21,29 +19,25 @@ class CrashedTaskTest {
   }
 
   private String warningsOfAnHour() {
-    var text = new ByteArrayOutputStream();
-    PrintStream original = System.err;
-    System.setErr(new PrintStream(text, true, UTF_8));
-    try {
+    try (var stderr = new StandardErrorCapture()) {
       clock.advance(Duration.ofHours(1));
-    } finally {
-      System.setErr(original);
+      return stderr.text();
     }
-    return text.toString(UTF_8);
   }
 
   @Test
   void aRepeatingTaskCausesOneWarningWithItsStackTrace() {
-    var unused = clock.scheduler().scheduleWithFixedDelay(CrashedTaskTest::crash, 1, 1, MINUTES);
+    var unused =
+        clock.scheduler().scheduleWithFixedDelay(ManualClockWarningsTest::crash, 1, 1, MINUTES);
 
     assertThat(warningsOfAnHour())
         .containsOnlyOnce("WARNING: a repeating task")
-        .contains("AssertionError: 100% wrong", "CrashedTaskTest.crash");
+        .contains("AssertionError: 100% wrong", "ManualClockWarningsTest.crash");
   }
 
   @Test
   void aSingleTaskLeavesItsExceptionToItsFuture() {
-    var unused = clock.scheduler().schedule(CrashedTaskTest::crash, 1, MINUTES);
+    var unused = clock.scheduler().schedule(ManualClockWarningsTest::crash, 1, MINUTES);
 
     assertThat(warningsOfAnHour()).doesNotContain("100% wrong");
   }
