@@ -1,19 +1,23 @@
 package io.github.csihealth.testkit.contract;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
+import static io.github.csihealth.testkit.contract.ContractRule.DRIVERS_WITHOUT_LIST_ARE_POLLED;
+import static io.github.csihealth.testkit.contract.ContractRule.DRIVER_OUTAGES_ARE_SURVIVED;
+import static io.github.csihealth.testkit.contract.ContractRule.FAILED_RPCS_CLEAR_NOTHING;
+import static io.github.csihealth.testkit.contract.ContractRule.HUNG_RPCS_TIME_OUT;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Comparators;
 import io.github.csihealth.csi.HealthPoller;
+import io.github.csihealth.testkit.contract.ContractFixture.Starter;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;
@@ -21,11 +25,17 @@ import org.opentest4j.TestAbortedException;
 /** Controllers may back off, wait or exit during an outage, as long as they resume after it. */
 @Tag("slow")
 class CautiousControllersTest {
-  private Duration longPause = Duration.ofMillis(100);
-  private ContractSession session;
+  /** Without the two disabled rules, the contract plays fewer outages. */
+  private final ContractOptions options =
+      new ContractOptions()
+          .timeout(Duration.ofSeconds(2))
+          .disable(DRIVERS_WITHOUT_LIST_ARE_POLLED, HUNG_RPCS_TIME_OUT);
 
-  private interface Starter {
-    ControllerUnderTest start(ContractEnvironment env) throws Exception;
+  @AutoClose private final ContractFixture contract = new ContractFixture(options);
+
+  @BeforeEach
+  void shortenTheWaitForAPausedController() {
+    options.longPause = Duration.ofMillis(100);
   }
 
   /** Doubles its pause after each failed poll, up to a cap. */
@@ -38,8 +48,12 @@ class CautiousControllersTest {
       this.cap = cap;
     }
 
+    boolean isPausedAt(Instant now) {
+      return now.isBefore(nextPoll);
+    }
+
     void poll(PlainController controller, Instant now) throws Exception {
-      if (now.isBefore(nextPoll)) {
+      if (isPausedAt(now)) {
         return;
       }
       try {
@@ -52,32 +66,10 @@ class CautiousControllersTest {
     }
   }
 
-  private void checkDriverOutages(Starter starter) throws Exception {
-    open(starter);
-    session.check(ContractRule.DRIVER_OUTAGES_ARE_SURVIVED);
-  }
-
-  private void open(Starter starter) throws IOException {
-    var contract =
-        new ControllerContract() {
-          @Override
-          protected ControllerUnderTest start(ContractEnvironment env) throws Exception {
-            return starter.start(env);
-          }
-        };
-    // Without these rules, fewer outages remain.
-    var options =
-        new ContractOptions()
-            .timeout(Duration.ofSeconds(2))
-            .disable(ContractRule.DRIVERS_WITHOUT_LIST_ARE_POLLED, ContractRule.HUNG_RPCS_TIME_OUT);
-    options.longPause = longPause;
-    session = new ContractSession(contract, options);
-  }
-
   private static ControllerUnderTest exitingAfterTenFailures(ContractEnvironment env) {
     return ControllerUnderTest.loop(
         () -> {
-          var controller = new PlainController(env, Set.of(), false);
+          var controller = PlainController.listing(env);
           int failures = 0;
           while (failures < 10) {
             try {
@@ -91,61 +83,61 @@ class CautiousControllersTest {
         });
   }
 
-  @AfterEach
-  void close() throws Exception {
-    session.close();
-  }
-
   private static Starter backingOffUpTo(Duration cap) {
     return env -> {
-      var controller = new PlainController(env, Set.of(), false);
+      var controller = PlainController.listing(env);
       var backoff = new Backoff(cap);
       return ControllerUnderTest.stepped(() -> backoff.poll(controller, env.clock().instant()));
     };
   }
 
   @Test
-  void aBackoffOfUpToTwoHoursPasses() {
-    assertThatCode(() -> checkDriverOutages(backingOffUpTo(Duration.ofHours(2))))
-        .doesNotThrowAnyException();
+  void aBackoffOfUpToTwoHoursPasses() throws Exception {
+    contract.open(backingOffUpTo(Duration.ofHours(2)));
+
+    contract.assertPasses(DRIVER_OUTAGES_ARE_SURVIVED);
   }
 
   @Test
-  void holdingWritesBackAfterAFailurePasses() {
+  void holdingWritesBackAfterAFailurePasses() throws Exception {
     Starter holding =
         env -> {
-          var controller = new PlainController(env, Set.of(), false);
+          var controller = PlainController.listing(env);
           var poller = HealthPoller.on(env.driverChannel());
           var backoff = new Backoff(Duration.ofHours(2));
           return ControllerUnderTest.stepped(
               () -> {
-                if (env.clock().instant().isBefore(backoff.nextPoll)) {
-                  var unused = poller.poll(List.of(), List.of());
+                if (backoff.isPausedAt(env.clock().instant())) {
+                  var unused = poller.poll(List.of(), List.of()); // It polls, but writes nothing.
                 }
                 backoff.poll(controller, env.clock().instant());
               });
         };
 
-    assertThatCode(() -> checkDriverOutages(holding)).doesNotThrowAnyException();
+    contract.open(holding);
+
+    contract.assertPasses(DRIVER_OUTAGES_ARE_SURVIVED);
   }
 
   @Test
-  void aBackoffThatGrowsAsLongAsTheOutageFails() {
-    assertThatThrownBy(() -> checkDriverOutages(backingOffUpTo(Duration.ofDays(365))))
+  void aBackoffThatGrowsAsLongAsTheOutageFails() throws Exception {
+    contract.open(backingOffUpTo(Duration.ofDays(365)));
+
+    assertThatThrownBy(() -> contract.check(DRIVER_OUTAGES_ARE_SURVIVED))
         .hasMessageContainingAll("DRIVER_OUTAGES_ARE_SURVIVED is violated", "cap the backoff");
   }
 
   @Test
-  void aPauseOfADayFailsEvenIfSomeStepsAreIdle() throws IOException {
+  void aPauseOfADayFailsEvenIfSomeStepsAreIdle() throws Exception {
     Starter pausing =
         env -> {
-          var controller = new PlainController(env, Set.of(), false);
+          var controller = PlainController.listing(env);
           var steps = new AtomicInteger();
           var nextPoll = new AtomicReference<>(Instant.MIN);
           return ControllerUnderTest.stepped(
               () -> {
-                if (steps.incrementAndGet() % 2 == 0
-                    || env.clock().instant().isBefore(nextPoll.get())) {
+                boolean isIdleStep = steps.incrementAndGet() % 2 == 0;
+                if (isIdleStep || env.clock().instant().isBefore(nextPoll.get())) {
                   return;
                 }
                 try {
@@ -156,70 +148,79 @@ class CautiousControllersTest {
               });
         };
 
-    open(pausing);
-    assertThatThrownBy(() -> session.check(ContractRule.FAILED_RPCS_CLEAR_NOTHING))
+    contract.open(pausing);
+
+    assertThatThrownBy(() -> contract.check(FAILED_RPCS_CLEAR_NOTHING))
         .hasMessageStartingWith("FAILED_RPCS_CLEAR_NOTHING is violated");
   }
 
   @Test
-  void aStartThatBlocksUntilTheDriverRespondsPasses() {
+  void aStartThatBlocksUntilTheDriverRespondsPasses() throws Exception {
     Starter waiting =
         env -> {
           while (true) {
             try {
-              return PlainController.stepped(env, Set.of(), false);
+              return PlainController.listing(env).stepped();
             } catch (StatusRuntimeException e) {
               Thread.sleep(5);
             }
           }
         };
 
-    assertThatCode(() -> checkDriverOutages(waiting)).doesNotThrowAnyException();
+    contract.open(waiting);
+
+    contract.assertPasses(DRIVER_OUTAGES_ARE_SURVIVED);
   }
 
   @Test
-  void aControllerThatExitsDuringALastingOutageIsRestarted() {
-    assertThatCode(() -> checkDriverOutages(CautiousControllersTest::exitingAfterTenFailures))
-        .doesNotThrowAnyException();
+  void aControllerThatExitsDuringALastingOutageIsRestarted() throws Exception {
+    contract.open(CautiousControllersTest::exitingAfterTenFailures);
+
+    contract.assertPasses(DRIVER_OUTAGES_ARE_SURVIVED);
   }
 
   @Test
-  void aControllerThatStaysIdleAfterAFailedStartFailsInRealTimeToo() {
+  void aControllerThatStaysIdleAfterAFailedStartFailsInRealTimeToo() throws Exception {
     Starter idling =
         env -> {
           try {
-            new PlainController(env, Set.of(), false).close();
+            PlainController.listing(env).close(); // This throws if the driver is down.
             return exitingAfterTenFailures(env);
           } catch (StatusRuntimeException e) {
             return ControllerUnderTest.running(() -> {});
           }
         };
 
-    assertThatThrownBy(() -> checkDriverOutages(idling))
+    contract.open(idling);
+
+    assertThatThrownBy(() -> contract.check(DRIVER_OUTAGES_ARE_SURVIVED))
         .hasMessageContainingAll("DRIVER_OUTAGES_ARE_SURVIVED is violated", "The outage is over");
   }
 
   @Test
   @Tag("nightly")
-  void aCircuitBreakerThatOutlastsThreeTimeoutsSkipsTheRule() {
-    longPause = new ContractOptions().longPause;
+  void aCircuitBreakerThatOutlastsThreeTimeoutsSkipsTheRule() throws Exception {
+    options.longPause = new ContractOptions().longPause; // Back to the default.
+    Duration sixTimeouts = Duration.ofSeconds(12);
     Starter pausing =
         env ->
             ControllerUnderTest.loop(
                 () -> {
                   while (true) {
-                    try (var controller = new PlainController(env, Set.of(), false)) {
+                    try (var controller = PlainController.listing(env)) {
                       while (true) {
                         controller.poll();
                         Thread.sleep(5);
                       }
                     } catch (StatusRuntimeException e) {
-                      Thread.sleep(12_000);
+                      Thread.sleep(sixTimeouts.toMillis());
                     }
                   }
                 });
 
-    assertThatThrownBy(() -> checkDriverOutages(pausing))
+    contract.open(pausing);
+
+    assertThatThrownBy(() -> contract.check(DRIVER_OUTAGES_ARE_SURVIVED))
         .isInstanceOf(TestAbortedException.class)
         .hasMessageContaining("shorten its pause");
   }

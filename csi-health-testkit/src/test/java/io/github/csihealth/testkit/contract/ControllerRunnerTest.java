@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Timeout;
 /** How much simulated time a stepped controller gets, and when it gets real time as well. */
 @Timeout(600)
 class ControllerRunnerTest {
-  private static final Duration FOR_EVER = Duration.ofDays(1);
+  private static final Duration LONG_TIMEOUT = Duration.ofDays(1);
+
+  /** More than the 20 rounds that {@link ControllerWaiter} plays before it needs real time. */
+  private static final int BEYOND_SIMULATED_ROUNDS = 30;
 
   private final ScheduledExecutorService informer = Executors.newSingleThreadScheduledExecutor();
   private final List<Instant> polls = new ArrayList<>();
@@ -58,19 +61,22 @@ class ControllerRunnerTest {
     runner.start(REPORTS_ARE_STORED);
   }
 
-  private Void read(String resource) throws IOException {
+  private Void sendGet(String resource) throws IOException {
     URI.create(env.apiServerUrl() + "/api/v1/" + resource).toURL().openStream().close();
     return null;
   }
 
+  /**
+   * Waits for more polls than the simulated rounds give, and returns whether they have happened.
+   */
   private boolean getsRealTime() throws Exception {
-    int beyondSimulatedTime = polls.size() + 30;
+    int beyondSimulatedTime = polls.size() + BEYOND_SIMULATED_ROUNDS;
     return runner.await(REPORTS_ARE_STORED, () -> polls.size() > beyondSimulatedTime);
   }
 
   @Test
   void aReportIsLateAfterSixMinutesOfPollsEveryTenSeconds() throws Exception {
-    start(FOR_EVER, () -> read("persistentvolumeclaims"));
+    start(LONG_TIMEOUT, () -> sendGet("persistentvolumeclaims"));
     Instant reported = env.time().now();
 
     assertThat(runner.awaitWithoutBackoff(REPORTS_ARE_STORED, () -> false)).isFalse();
@@ -81,8 +87,12 @@ class ControllerRunnerTest {
 
   @Test
   void aControllerThatPollsRarelyGetsTenPollsToStoreAReport() throws Exception {
-    start(FOR_EVER, () -> read("persistentvolumeclaims"));
-    isIdle = () -> env.clock().instant().isBefore(polls.get(polls.size() - 1).plusSeconds(600));
+    start(LONG_TIMEOUT, () -> sendGet("persistentvolumeclaims"));
+    isIdle =
+        () ->
+            env.clock()
+                .instant()
+                .isBefore(polls.get(polls.size() - 1).plus(Duration.ofMinutes(10)));
     int before = polls.size();
 
     assertThat(runner.awaitWithoutBackoff(REPORTS_ARE_STORED, () -> false)).isFalse();
@@ -92,7 +102,7 @@ class ControllerRunnerTest {
 
   @Test
   void theIntervalsOfAWaitGrowToElevenMinutesAndOutlastTwoHours() throws Exception {
-    start(FOR_EVER, () -> read("persistentvolumeclaims"));
+    start(LONG_TIMEOUT, () -> sendGet("persistentvolumeclaims"));
     Instant start = env.time().now();
 
     assertThat(runner.await(REPORTS_ARE_STORED, () -> false)).isFalse();
@@ -110,8 +120,8 @@ class ControllerRunnerTest {
 
   @Test
   void aWatchThatBeginsJustBeforeAStepCounts() throws Exception {
-    start(FOR_EVER, () -> read("persistentvolumeclaims"));
-    read("persistentvolumes?watch=true");
+    start(LONG_TIMEOUT, () -> sendGet("persistentvolumeclaims"));
+    sendGet("persistentvolumes?watch=true");
     env.beginStep();
 
     assertThat(getsRealTime()).isTrue();
@@ -119,11 +129,12 @@ class ControllerRunnerTest {
 
   @Test
   void anInformerMayConnectAfterTheSimulatedPolls() throws Exception {
-    start(FOR_EVER, () -> {});
-    read("persistentvolumeclaims");
-    read("persistentvolumes");
+    start(LONG_TIMEOUT, () -> {});
+    sendGet("persistentvolumeclaims");
+    sendGet("persistentvolumes");
     Future<?> watch =
-        informer.schedule(() -> read("persistentvolumes?watch=true"), 300, TimeUnit.MILLISECONDS);
+        informer.schedule(
+            () -> sendGet("persistentvolumes?watch=true"), 300, TimeUnit.MILLISECONDS);
 
     assertThat(getsRealTime()).isTrue();
     watch.get();
@@ -131,7 +142,7 @@ class ControllerRunnerTest {
 
   @Test
   void aControllerThatKeepsListingIsNotWaitedFor() throws Exception {
-    start(FOR_EVER, () -> read("persistentvolumeclaims"));
+    start(LONG_TIMEOUT, () -> sendGet("persistentvolumeclaims"));
 
     assertThat(getsRealTime()).isFalse();
   }
@@ -145,39 +156,42 @@ class ControllerRunnerTest {
 
   @Test
   void idleStepsExcuseNoLongPauseOnTheSimulatedClock() throws Exception {
-    start(FOR_EVER, () -> {});
+    start(LONG_TIMEOUT, () -> {});
     var steps = new AtomicInteger();
     isIdle = () -> steps.incrementAndGet() % 2 == 0;
 
     assertThat(runner.await(REPORTS_ARE_STORED, () -> steps.get() > 200)).isTrue();
+    // The simulated rounds take under 3 hours. 100 idle steps of 11 minutes would add 18 more.
     assertThat(env.time().now()).isBefore(polls.get(0).plus(Duration.ofHours(5)));
   }
 
   @Test
   void theSimulatedTimeOfIdleStepsIsMadeUp() throws Exception {
-    start(FOR_EVER, () -> {});
-    idleFor(30);
+    start(LONG_TIMEOUT, () -> {});
+    idleFor(BEYOND_SIMULATED_ROUNDS);
 
     assertThat(getsRealTime()).isTrue();
-    assertThat(env.time().now()).isAfter(polls.get(1).plus(Duration.ofHours(2)));
+    // The simulated rounds take over two hours, and the controller gets them after its pause.
+    Instant firstPollAfterThePause = polls.get(1);
+    assertThat(env.time().now()).isAfter(firstPollAfterThePause.plus(Duration.ofHours(2)));
   }
 
   @Test
-  void aStandstillEndsThePatienceOnlyTogetherWithAFailure() throws Exception {
+  void aStandstillEndsTheWaitingForPausesOnlyOnceARuleHasFailed() throws Exception {
     start(Duration.ofMillis(1), () -> {});
     standStillFor(Duration.ofMillis(1));
     assertThat(outwaitsAPause()).isTrue();
 
-    runner.waiter().stopWaitingIfStoodStill();
+    runner.waiter().stopWaitingIfStoodStill(); // The contract calls this when a rule fails.
     assertThat(outwaitsAPause()).isFalse();
   }
 
   @Test
   void aPauseBelowTheTimeoutIsNoStandstill() throws Exception {
-    start(FOR_EVER, () -> {});
+    start(LONG_TIMEOUT, () -> {});
     standStillFor(Duration.ofMillis(1));
 
-    runner.waiter().stopWaitingIfStoodStill();
+    runner.waiter().stopWaitingIfStoodStill(); // The contract calls this when a rule fails.
     assertThat(outwaitsAPause()).isTrue();
   }
 
@@ -186,14 +200,19 @@ class ControllerRunnerTest {
     isIdle = () -> left.getAndDecrement() > 0;
   }
 
+  /** Lets the controller idle until a wait with this limit gives up. */
   private void standStillFor(Duration limit) throws Exception {
     isIdle = () -> true;
     assertThat(runner.await(REPORTS_ARE_STORED, () -> false, limit)).isFalse();
   }
 
+  /**
+   * Lets the controller idle for all simulated rounds, and returns whether its next poll is
+   * awaited.
+   */
   private boolean outwaitsAPause() throws Exception {
-    idleFor(30);
+    idleFor(BEYOND_SIMULATED_ROUNDS);
     int before = polls.size();
-    return runner.await(REPORTS_ARE_STORED, () -> polls.size() > before, FOR_EVER);
+    return runner.await(REPORTS_ARE_STORED, () -> polls.size() > before, LONG_TIMEOUT);
   }
 }

@@ -3,6 +3,8 @@ package io.github.csihealth.testkit.contract;
 import static io.github.csihealth.model.VolumeHealthStatusType.DATA_LOSS;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
+import static io.github.csihealth.testkit.contract.ContractRule.FAILED_RPCS_CLEAR_NOTHING;
+import static io.github.csihealth.testkit.contract.ContractRule.ONE_ABSENCE_IS_NO_RECOVERY;
 import static io.github.csihealth.testkit.contract.Habits.AfterError.BACKS_OFF;
 import static io.github.csihealth.testkit.contract.Habits.AfterError.RETRIES_AT_ONCE;
 import static io.github.csihealth.testkit.contract.Habits.AfterError.WAITS_FOR_NEXT_POLL;
@@ -16,18 +18,16 @@ import static io.github.csihealth.testkit.contract.Habits.Source.LIST;
 import static io.github.csihealth.testkit.contract.Habits.Source.VENDOR_API;
 import static java.util.concurrent.TimeUnit.HOURS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.github.csihealth.model.VolumeHealthCondition;
-import java.util.HashMap;
+import io.github.csihealth.testkit.TestOutcomes;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,13 +35,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.opentest4j.TestAbortedException;
 
 /** The default contract accepts a correct controller, whatever its habits. */
 @Tag("slow")
 @Timeout(value = 1, unit = HOURS) // Most tests run the whole contract.
 class CorrectControllersTest {
 
+  private final ContractOptions options = new ContractOptions();
+  @AutoClose private final ContractFixture contract = new ContractFixture(options);
+
+  /** Each value of each habit is in one of these rows. */
   static List<Habits> eachHabit() {
     return List.of(
         new Habits(IN_EACH_POLL, LIST, RETRIES_AT_ONCE, OWN_MEMORY),
@@ -49,6 +52,7 @@ class CorrectControllersTest {
         new Habits(NEVER, GET, WAITS_FOR_NEXT_POLL, STORED_STATUS));
   }
 
+  /** Together with {@link #eachHabit}, these rows have each pair of values of two habits. */
   static List<Habits> remainingPairs() {
     return List.of(
         new Habits(IN_EACH_POLL, GET, BACKS_OFF, OWN_MEMORY),
@@ -61,15 +65,15 @@ class CorrectControllersTest {
 
   @ParameterizedTest
   @MethodSource("eachHabit")
-  void eachHabitPasses(Habits habits) throws Throwable {
-    assertThat(skippedTests(contractFor(habits, 1))).containsOnlyKeys(inapplicableRules(habits));
+  void eachHabitPasses(Habits habits) throws Exception {
+    assertPassesAllApplicableRules(contractFor(habits), habits);
   }
 
   @Tag("nightly")
   @ParameterizedTest
   @MethodSource("remainingPairs")
-  void eachPairOfHabitsPasses(Habits habits) throws Throwable {
-    assertThat(skippedTests(contractFor(habits, 1))).containsOnlyKeys(inapplicableRules(habits));
+  void eachPairOfHabitsPasses(Habits habits) throws Exception {
+    assertPassesAllApplicableRules(contractFor(habits), habits);
   }
 
   static Stream<Arguments> eachHabitWithEachNumberOfStatuses() {
@@ -80,25 +84,19 @@ class CorrectControllersTest {
   @Tag("nightly")
   @ParameterizedTest
   @MethodSource("eachHabitWithEachNumberOfStatuses")
-  void eachNumberOfStatusesPasses(Habits habits, int statuses) throws Throwable {
-    assertThat(skippedTests(new LimitedContract(habits, statuses)))
-        .containsOnlyKeys(inapplicableRules(habits));
+  void eachNumberOfStatusesPasses(Habits habits, int statuses) throws Exception {
+    assertPassesAllApplicableRules(new LimitedContract(habits, statuses), habits);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void flaggingAnUnlistedVolumePasses(int statuses) throws Exception {
     var habits = new Habits(IN_EACH_POLL, VENDOR_API, WAITS_FOR_NEXT_POLL, STORED_STATUS);
-    var contract = new LimitedContract(habits, statuses);
-    var options = new ContractOptions();
-    contract.configure(options);
-    var session = new ContractSession(contract, options);
-    try {
-      assertThatCode(() -> session.check(ContractRule.ONE_ABSENCE_IS_NO_RECOVERY))
-          .doesNotThrowAnyException();
-    } finally {
-      session.close();
-    }
+    var limited = new LimitedContract(habits, statuses);
+    limited.configure(options);
+    contract.open(limited::start);
+
+    contract.assertPasses(ONE_ABSENCE_IS_NO_RECOVERY);
   }
 
   @Test
@@ -119,21 +117,17 @@ class CorrectControllersTest {
         .isEqualTo(combinations(all, 2));
   }
 
-  /** The contract gives up a paging gap before such a controller has read all of its lists. */
+  /** Such a controller lists so rarely that the contract ends a paging gap before its last list. */
   @ParameterizedTest
   @ValueSource(ints = {6, 7, 13, 20})
   void listingOnlyInSomePollsPasses(int pollsPerList) throws Exception {
     var habits = new Habits(IN_EACH_POLL, LIST, WAITS_FOR_NEXT_POLL, STORED_STATUS);
-    var session = new ContractSession(contractFor(habits, pollsPerList), new ContractOptions());
-    try {
-      for (var rule :
-          List.of(
-              ContractRule.FAILED_RPCS_CLEAR_NOTHING, ContractRule.ONE_ABSENCE_IS_NO_RECOVERY)) {
-        assertThatCode(() -> session.check(rule)).doesNotThrowAnyException();
-      }
-    } finally {
-      session.close();
-    }
+    contract.open(
+        env ->
+            ControllerUnderTest.stepped(
+                new CorrectController(env, habits).listingOnceIn(pollsPerList)::poll));
+
+    contract.assertPasses(FAILED_RPCS_CLEAR_NOTHING, ONE_ABSENCE_IS_NO_RECOVERY);
   }
 
   private static Set<Set<Object>> combinations(Iterable<Habits> rows, int size) {
@@ -145,11 +139,11 @@ class CorrectControllersTest {
     return combinations;
   }
 
-  private static ControllerContract contractFor(Habits habits, int pollsPerList) {
+  private static ControllerContract contractFor(Habits habits) {
     return new ControllerContract() {
       @Override
       protected ControllerUnderTest start(ContractEnvironment env) {
-        return ControllerUnderTest.stepped(new CorrectController(env, habits, pollsPerList)::poll);
+        return ControllerUnderTest.stepped(new CorrectController(env, habits)::poll);
       }
     };
   }
@@ -167,12 +161,13 @@ class CorrectControllersTest {
     @Override
     protected ControllerUnderTest start(ContractEnvironment env) {
       return ControllerUnderTest.stepped(
-          new CorrectController(env, habits, 1).flaggingUnlistedVolumes()::poll);
+          new CorrectController(env, habits).flaggingUnlistedVolumes()::poll);
     }
 
     @Override
     protected void configure(ContractOptions options) {
-      options.conditions(2, condition(0), condition(1), condition(2));
+      int maxPerReport = 2;
+      options.conditions(maxPerReport, condition(0), condition(1), condition(2));
     }
 
     private VolumeHealthCondition condition(int index) {
@@ -181,24 +176,15 @@ class CorrectControllersTest {
     }
   }
 
-  /** Runs all tests, throws the first failure, and returns the reasons for skips by test name. */
-  private static Map<String, String> skippedTests(ControllerContract contract) throws Throwable {
-    var skipped = new HashMap<String, String>();
-    try {
-      for (var tests = contract.contract().iterator(); tests.hasNext(); ) {
-        DynamicTest test = tests.next();
-        try {
-          test.getExecutable().execute();
-        } catch (TestAbortedException e) {
-          skipped.put(test.getDisplayName(), e.getMessage());
-        }
-      }
-    } finally {
-      contract.closeContract();
-    }
-    return skipped;
+  private static void assertPassesAllApplicableRules(ControllerContract whole, Habits habits)
+      throws Exception {
+    TestOutcomes outcomes = ContractFixture.runTests(whole, name -> true);
+
+    assertThat(outcomes.failures()).isEmpty();
+    assertThat(outcomes.skips()).containsOnlyKeys(inapplicableRules(habits));
   }
 
+  /** The controller neither watches nor pages the API server. Other skips depend on its habits. */
   private static Set<String> inapplicableRules(Habits habits) {
     Set<String> rules = Sets.newHashSet("WATCHES_ARE_RESUMED", "ALL_API_PAGES_ARE_READ");
     if (habits.clock() == NEVER) {

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.contract;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
@@ -15,28 +16,30 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The ways in which a {@link CorrectController} gets reports. */
 final class CorrectSource {
 
   private final ContractEnvironment env;
   private final Multiset<String> absences = HashMultiset.create();
-  private Boolean offersList;
+  private final Supplier<Boolean> offersList = Suppliers.memoize(this::readListCapability);
 
   CorrectSource(ContractEnvironment env) {
     this.env = env;
   }
 
+  /** Calls the driver until one call has succeeded. */
   boolean offersList() {
-    if (offersList == null) {
-      offersList =
-          driver()
-              .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
-              .getCapabilitiesList()
-              .stream()
-              .anyMatch(each -> each.getRpc().getType() == RPC.Type.LIST_VOLUME_HEALTH);
-    }
-    return offersList;
+    return offersList.get();
+  }
+
+  private boolean readListCapability() {
+    return driver()
+        .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
+        .getCapabilitiesList()
+        .stream()
+        .anyMatch(each -> each.getRpc().getType() == RPC.Type.LIST_VOLUME_HEALTH);
   }
 
   /** A volume is healthy once two complete lists in a row have omitted it. */

@@ -6,69 +6,41 @@ import static io.github.csihealth.testkit.contract.ContractRule.RECOVERY_CLEARS_
 import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_NOT_DELAYED;
 import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
 import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_REPLACE_CONDITIONS;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.github.csihealth.testkit.contract.ContractRule.TRANSITIONS_MOVE_THE_TIME;
+import static io.github.csihealth.testkit.contract.ControllerBug.KEEPS_TIME;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.csihealth.testkit.contract.PlainController.Bug;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import io.github.csihealth.testkit.support.StandardErrorCapture;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
-import org.opentest4j.TestAbortedException;
 
-/** An enabled rule that disabled ones keep from being checked causes a warning. */
+/** The contract warns if it cannot check an enabled rule because other rules are disabled. */
 @Isolated("It captures System.err.")
 class DisabledRulesTest {
-  private final PrintStream original = System.err;
-  private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+  @AutoClose private final StandardErrorCapture stderr = new StandardErrorCapture();
   private final ContractOptions options = new ContractOptions().disable(ContractRule.values());
+  @AutoClose private final ContractFixture contract = new ContractFixture(options);
 
-  @BeforeEach
-  void capture() {
-    System.setErr(new PrintStream(printed, true, UTF_8));
+  /** Runs one test in a new session, on a plain controller with these bugs. */
+  private void assertIsSkipped(ContractRule rule, ControllerBug... bugs) throws Exception {
+    contract.open(env -> PlainController.listing(env, bugs).stepped());
+    contract.assertSkips(rule);
   }
 
-  @AfterEach
-  void restore() {
-    System.setErr(original);
-  }
-
-  private void check(ContractRule rule, Bug... bugs) throws Exception {
-    var contract =
-        new ControllerContract() {
-          @Override
-          protected ControllerUnderTest start(ContractEnvironment env) {
-            return PlainController.stepped(env, Set.of(bugs), false);
-          }
-        };
-    var session = new ContractSession(contract, options);
-    try {
-      session.check(rule);
-    } finally {
-      session.close();
-    }
-  }
-
-  private void assertIsSkipped(ContractRule rule, Bug... bugs) {
-    assertThatThrownBy(() -> check(rule, bugs)).isInstanceOf(TestAbortedException.class);
-  }
-
-  private String warnings() {
-    return printed.toString(UTF_8);
+  private void assertPasses(ContractRule rule) throws Exception {
+    contract.open(env -> PlainController.listing(env).stepped());
+    contract.assertPasses(rule);
   }
 
   @Test
-  void aRuleAboutOutagesNamesTheRulesAboutItsFaults() {
+  void aRuleAboutOutagesNamesTheRulesAboutItsFaults() throws Exception {
     options.enable(DRIVER_OUTAGES_ARE_SURVIVED, API_OUTAGES_ARE_SURVIVED);
 
     assertIsSkipped(DRIVER_OUTAGES_ARE_SURVIVED);
     assertIsSkipped(API_OUTAGES_ARE_SURVIVED);
 
-    assertThat(warnings().lines())
+    assertThat(stderr.text().lines())
         .satisfiesExactly(
             line ->
                 assertThat(line)
@@ -79,32 +51,33 @@ class DisabledRulesTest {
   }
 
   @Test
-  void aRuleThatRunsIntoADisabledOneNamesIt() {
+  void aRuleThatRunsIntoADisabledOneNamesIt() throws Exception {
     options.enable(REPORTS_REPLACE_CONDITIONS);
 
-    assertIsSkipped(REPORTS_REPLACE_CONDITIONS, Bug.KEEPS_TIME);
+    assertIsSkipped(REPORTS_REPLACE_CONDITIONS, KEEPS_TIME);
 
-    assertThat(warnings()).contains("REPORTS_REPLACE_CONDITIONS", "[TRANSITIONS_MOVE_THE_TIME]");
+    assertThat(stderr.text()).contains("REPORTS_REPLACE_CONDITIONS", "[TRANSITIONS_MOVE_THE_TIME]");
   }
 
   @Test
   void theRuleAboutDelaysNeedsARuleThatRequiresAWrite() throws Exception {
     options.enable(REPORTS_ARE_NOT_DELAYED);
 
-    check(REPORTS_ARE_NOT_DELAYED);
+    assertPasses(REPORTS_ARE_NOT_DELAYED);
 
-    assertThat(warnings()).contains(REPORTS_ARE_STORED.name(), RECOVERY_CLEARS_CONDITIONS.name());
+    assertThat(stderr.text())
+        .contains(REPORTS_ARE_STORED.name(), RECOVERY_CLEARS_CONDITIONS.name());
   }
 
   @Test
   void otherSkipsAndCheckedRulesCauseNoWarning() throws Exception {
     options.enable(REPORTS_ARE_STORED, REPORTS_ARE_NOT_DELAYED);
-    options.enable(REPORTS_REPLACE_CONDITIONS, Bug.KEEPS_TIME.rule);
+    options.enable(REPORTS_REPLACE_CONDITIONS, TRANSITIONS_MOVE_THE_TIME);
 
-    check(REPORTS_ARE_NOT_DELAYED);
+    assertPasses(REPORTS_ARE_NOT_DELAYED);
     assertIsSkipped(DRIVER_OUTAGES_ARE_SURVIVED);
-    assertIsSkipped(REPORTS_REPLACE_CONDITIONS, Bug.KEEPS_TIME);
+    assertIsSkipped(REPORTS_REPLACE_CONDITIONS, KEEPS_TIME);
 
-    assertThat(warnings()).isEmpty();
+    assertThat(stderr.text()).isEmpty();
   }
 }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The SDK's engine also keeps the optional rules. */
 @Tag("slow")
 class EngineContractTest extends ControllerContract {
+  /** A history with a controller is slow, so it plays 5 instead of the default of 100. */
   private static final int HISTORIES = Integer.getInteger("csihealth.histories", 100) / 20;
 
   /** One test plays all histories, which are thousands in the nightly build. */
@@ -36,7 +37,7 @@ class EngineContractTest extends ControllerContract {
           controller.sendDue(
               request -> {
                 var response =
-                    PlainController.send(
+                    ApiRequests.send(
                         env,
                         request.method(),
                         request.path(),

@@ -1,9 +1,10 @@
 package io.github.csihealth.testkit.contract;
 
+import static io.github.csihealth.testkit.contract.ContractRule.ENDLESS_LISTS_ARE_ABANDONED;
+import static io.github.csihealth.testkit.contract.ContractRule.HUNG_RPCS_TIME_OUT;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -35,13 +36,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -58,13 +59,17 @@ class LongestDurationTest {
   /** Guards each row, because {@code @Timeout} does not apply to dynamic tests. */
   private static final Duration HANG = Duration.ofMinutes(10);
 
+  // These match the lines of the API listing in docs/api that declare a type or a method.
   private static final Pattern TYPE = Pattern.compile("\\w[\\w ]* io\\.github\\.[\\w.]*\\.(\\w+)");
   private static final Pattern METHOD_WITH_DURATION = Pattern.compile("(\\w+)\\(.*\\bDuration\\b");
 
   private static final VolumeHealthEntry SLOW =
       FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", "2 s for a write");
 
-  private Map<String, Executable> table() {
+  private final ContractOptions options = new ContractOptions();
+  @AutoClose private final ContractFixture contract = new ContractFixture(options);
+
+  private Map<String, Executable> checksByMethod() {
     return Map.of(
         "ManualClock.advance", this::clockRejectsItAndStillWorks,
         "Fault.delay", this::serverHoldsItsResponseUntilItCloses,
@@ -88,12 +93,12 @@ class LongestDurationTest {
         methods.add(type + "." + method.group(1));
       }
     }
-    assertThat(table().keySet()).hasSameElementsAs(methods);
+    assertThat(checksByMethod().keySet()).hasSameElementsAs(methods);
   }
 
   @TestFactory
   Stream<DynamicTest> eachMethodHandlesTheLongestDuration() {
-    return table().entrySet().stream()
+    return checksByMethod().entrySet().stream()
         .map(
             row ->
                 dynamicTest(row.getKey(), () -> assertTimeoutPreemptively(HANG, row.getValue())));
@@ -160,25 +165,10 @@ class LongestDurationTest {
 
   /** These rules wait for multiples of the timeout. */
   private void correctControllerPasses() throws Exception {
-    var contract =
-        new ControllerContract() {
-          @Override
-          protected ControllerUnderTest start(ContractEnvironment environment) {
-            return PlainController.stepped(environment, Set.of(), false);
-          }
-        };
-    ContractRule[] rules = {
-      ContractRule.HUNG_RPCS_TIME_OUT, ContractRule.ENDLESS_LISTS_ARE_ABANDONED
-    };
-    var session =
-        new ContractSession(contract, new ContractOptions().timeout(FOREVER).enable(rules));
-    try {
-      for (ContractRule rule : rules) {
-        assertThatCode(() -> session.check(rule)).doesNotThrowAnyException();
-      }
-    } finally {
-      session.close();
-    }
+    options.timeout(FOREVER).enable(HUNG_RPCS_TIME_OUT, ENDLESS_LISTS_ARE_ABANDONED);
+    contract.open(env -> PlainController.listing(env).stepped());
+
+    contract.assertPasses(HUNG_RPCS_TIME_OUT, ENDLESS_LISTS_ARE_ABANDONED);
   }
 
   private void driverNeverResponds() {

@@ -1,9 +1,16 @@
 package io.github.csihealth.testkit.contract;
 
+import static io.github.csihealth.testkit.contract.ControllerBug.DIES_ON_A_BOOKMARK;
+import static io.github.csihealth.testkit.contract.ControllerBug.STOPS_AT_AN_EXPIRED_PAGE;
+import static io.github.csihealth.testkit.contract.ControllerBug.STOPS_AT_A_FAILED_READ;
+import static io.github.csihealth.testkit.contract.ControllerBug.STOPS_AT_A_SHORT_PAGE;
+import static io.github.csihealth.testkit.contract.ControllerBug.STOPS_IF_THE_FIRST_READ_FAILS;
+import static io.github.csihealth.testkit.contract.ControllerBug.WATCHES_FROM_NOW_AFTER_410;
+import static io.github.csihealth.testkit.contract.ControllerBug.WATCHES_ONCE;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.github.csihealth.testkit.contract.PlainController.Bug;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -20,33 +27,48 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class PlainCache implements AutoCloseable {
 
   private static final JsonMapper JSON = new JsonMapper();
+  private static final int PAGE_SIZE = 50;
   private static final Duration RETRY_PAUSE = Duration.ofMillis(5);
 
   private final ContractEnvironment env;
   private final String path;
-  private final Set<Bug> bugs;
+  private final Set<ControllerBug> bugs;
   private final boolean watches;
+  private final Duration lag;
   private final Thread watcher = new Thread(this::watch);
   private volatile Map<String, JsonNode> objects = Map.of();
   private volatile boolean isStopped;
-  private String version = "";
-  private Duration lag = Duration.ZERO;
 
-  PlainCache(ContractEnvironment env, String resource, Set<Bug> bugs, boolean watches) {
+  /** Where the next watch begins. It is empty before the first list, and after a watch error. */
+  private String version = "";
+
+  private PlainCache(
+      ContractEnvironment env,
+      String resource,
+      Set<ControllerBug> bugs,
+      boolean watches,
+      Duration lag) {
     this.env = env;
     this.path = "/api/v1/" + resource;
     this.bugs = bugs;
     this.watches = watches;
+    this.lag = lag;
     watcher.setDaemon(true);
   }
 
-  /** Delays each event that arrives while the watch is idle. */
-  void lagBy(Duration lag) {
-    this.lag = lag;
+  static PlainCache listing(ContractEnvironment env, String resource, Set<ControllerBug> bugs) {
+    return new PlainCache(env, resource, bugs, /* watches= */ false, Duration.ZERO);
+  }
+
+  /** The lag delays each event that arrives while the watch is idle. */
+  static PlainCache watching(
+      ContractEnvironment env, String resource, Set<ControllerBug> bugs, Duration lag) {
+    return new PlainCache(env, resource, bugs, /* watches= */ true, lag);
   }
 
   List<JsonNode> objects() throws Exception {
-    if (!isStopped && watcher.getState() == Thread.State.NEW) {
+    boolean hasStartedToWatch = watcher.getState() != Thread.State.NEW;
+    if (!isStopped && !hasStartedToWatch) {
       list();
       if (watches) {
         watcher.start();
@@ -60,24 +82,21 @@ final class PlainCache implements AutoCloseable {
     String token = "";
     JsonNode page;
     do {
-      var response =
-          PlainController.send(env, "GET", path + "?limit=50&continue=" + token, "none", "");
+      var response = ApiRequests.get(env, path + "?limit=" + PAGE_SIZE + "&continue=" + token);
       if (response.statusCode() != 200) {
         stopIfItHas(
-            response.statusCode() == 410
-                ? Bug.STOPS_AT_AN_EXPIRED_PAGE
-                : Bug.STOPS_AT_A_FAILED_READ);
+            response.statusCode() == 410 ? STOPS_AT_AN_EXPIRED_PAGE : STOPS_AT_A_FAILED_READ);
         if (version.isEmpty()) {
-          stopIfItHas(Bug.STOPS_IF_THE_FIRST_READ_FAILS);
+          stopIfItHas(STOPS_IF_THE_FIRST_READ_FAILS);
         }
         throw new IOException(response.body());
       }
       page = JSON.readTree(response.body());
       page.get("items").forEach(item -> listed.put(keyOf(item), item));
-      token =
-          bugs.contains(Bug.STOPS_AT_A_SHORT_PAGE) && page.get("items").size() < 50
-              ? ""
-              : page.at("/metadata/continue").asText();
+      if (bugs.contains(STOPS_AT_A_SHORT_PAGE) && page.get("items").size() < PAGE_SIZE) {
+        break;
+      }
+      token = page.at("/metadata/continue").asText();
     } while (!token.isEmpty());
     objects = listed;
     version = page.at("/metadata/resourceVersion").asText();
@@ -89,17 +108,19 @@ final class PlainCache implements AutoCloseable {
         if (version.isEmpty()) {
           var before = objects;
           list();
-          objects = bugs.contains(Bug.WATCHES_FROM_NOW_AFTER_410) ? before : objects;
+          if (bugs.contains(WATCHES_FROM_NOW_AFTER_410)) {
+            objects = before;
+          }
         }
         watchOnce();
       } catch (Exception e) {
         Uninterruptibles.sleepUninterruptibly(RETRY_PAUSE);
       }
-      stopIfItHas(Bug.WATCHES_ONCE);
+      stopIfItHas(WATCHES_ONCE);
     }
   }
 
-  private void stopIfItHas(Bug bug) {
+  private void stopIfItHas(ControllerBug bug) {
     if (bugs.contains(bug)) {
       isStopped = true;
     }
@@ -124,7 +145,7 @@ final class PlainCache implements AutoCloseable {
         switch (event.get("type").asText()) {
           case "ADDED", "MODIFIED" -> objects.put(keyOf(object), object);
           case "DELETED" -> objects.remove(keyOf(object));
-          case "BOOKMARK" -> stopIfItHas(Bug.DIES_ON_A_BOOKMARK); // It has no name.
+          case "BOOKMARK" -> stopIfItHas(DIES_ON_A_BOOKMARK);
           default -> {}
         }
       }

@@ -2,13 +2,13 @@ package io.github.csihealth.testkit.contract;
 
 import io.github.csihealth.testkit.support.DynamicTestTimeout;
 import java.time.Duration;
-import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A correct controller passes without the SDK's engine or any of its choices. */
 @Tag("slow")
 class PlainControllerTest extends ControllerContract {
+  /** A history with a controller is slow, so it plays 5 instead of the default of 100. */
   private static final int HISTORIES = Integer.getInteger("csihealth.histories", 100) / 20;
 
   /** One test plays all histories, which are thousands in the nightly build. */
@@ -18,7 +18,7 @@ class PlainControllerTest extends ControllerContract {
 
   @Override
   protected ControllerUnderTest start(ContractEnvironment env) {
-    return PlainController.stepped(env, Set.of(), false);
+    return PlainController.listing(env).stepped();
   }
 
   @Override

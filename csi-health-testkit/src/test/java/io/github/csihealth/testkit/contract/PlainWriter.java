@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Iterables;
 import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
@@ -30,6 +31,10 @@ import java.util.stream.Stream;
  */
 record PlainWriter(Bug bug, boolean usesJsonPatch) {
 
+  /**
+   * Each bug has the rule that must find it, and a part of that failure's message. A prefix limits
+   * it to pods or CSINodes.
+   */
   enum Bug {
     NONE(REPORTS_ARE_STORED, ""),
     STORES_NOTHING(REPORTS_ARE_STORED, "patch:  none"),
@@ -45,7 +50,7 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     HAS_NO_PRECONDITION_FOR_A_RECOVERY(OTHER_FIELDS_ARE_KEPT, "report: healthy"),
     ALWAYS_WRITES(UNCHANGED_HEALTH_IS_NOT_WRITTEN, "return Optional.empty()"),
     COMPARES_IN_ORDER(UNCHANGED_HEALTH_IS_NOT_WRITTEN, "in another order"),
-    MOVES_THE_TIME_FOR_A_MESSAGE(ONLY_TRANSITIONS_MOVE_THE_TIME, "time"),
+    MOVES_THE_TIME_FOR_A_MESSAGE(ONLY_TRANSITIONS_MOVE_THE_TIME, "the time must stay"),
     NEVER_MOVES_THE_TIME(TRANSITIONS_MOVE_THE_TIME, "time must be now"),
     NEVER_RECOVERS(RECOVERY_CLEARS_CONDITIONS, "must not have"),
     CLEARS_AFTER_A_FAILED_CHECK(FAILED_RPCS_CLEAR_NOTHING, "must not look healthy"),
@@ -77,6 +82,18 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     }
   }
 
+  static PlainWriter correct() {
+    return with(Bug.NONE);
+  }
+
+  static PlainWriter with(Bug bug) {
+    return new PlainWriter(bug, /* usesJsonPatch= */ false);
+  }
+
+  static PlainWriter sendingJsonPatches() {
+    return new PlainWriter(Bug.NONE, /* usesJsonPatch= */ true);
+  }
+
   Optional<HealthPatch> patch(String json, String name, HealthReport<?> report, Instant now) {
     if (bug == Bug.THROWS) {
       throw new IllegalStateException("no client");
@@ -94,7 +111,7 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
       String other = entry.path("name").asText();
       if (other.equals(name)) {
         old = entry;
-      } else if (keeps(other, name)) {
+      } else if (keepsOtherEntry(other, name)) {
         entries.add(entry);
       }
     }
@@ -108,7 +125,11 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     if (isUnchanged(old, entry)) {
       return Optional.empty();
     }
-    setTimes(old, entry, isPod, now.toString());
+    if (isPod) {
+      setTimeOfEntry(old, entry, now.toString());
+    } else {
+      setTimesOfConditions(old, entry, now.toString());
+    }
     if (!report.conditions().isEmpty()) {
       entries.add(entry);
     }
@@ -137,7 +158,7 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     };
   }
 
-  private boolean keeps(String other, String name) {
+  private boolean keepsOtherEntry(String other, String name) {
     return bug != Bug.ERASES_OTHER_ENTRIES
         && !(bug == Bug.MATCHES_NAMES_BY_PREFIX && other.startsWith(name));
   }
@@ -168,7 +189,7 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     return key(condition) + " " + condition.path("message").asText();
   }
 
-  private List<String> each(JsonNode entry, Function<JsonNode, String> text) {
+  private List<String> sortedConditions(JsonNode entry, Function<JsonNode, String> text) {
     Stream<String> texts = Json.elements(entry.path("healthConditions")).map(text);
     return texts.sorted().toList();
   }
@@ -179,30 +200,39 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
       return false;
     }
     return bug != Bug.ALWAYS_WRITES
-        && each(old, PlainWriter::content).equals(each(entry, PlainWriter::content));
+        && sortedConditions(old, PlainWriter::content)
+            .equals(sortedConditions(entry, PlainWriter::content));
   }
 
-  private void setTimes(JsonNode old, ObjectNode entry, boolean isPod, String now) {
-    Function<JsonNode, String> key =
-        bug == Bug.MOVES_THE_TIME_FOR_A_MESSAGE ? PlainWriter::content : PlainWriter::key;
-    boolean hasSameKeys = each(old, key).equals(each(entry, key));
-    if (isPod) {
-      boolean keepsTime = hasSameKeys || bug == Bug.NEVER_MOVES_THE_TIME;
-      entry.put("lastTransitionTime", keepsTime ? timeOf(old, now) : now);
-      return;
+  /** A pod has one time for all conditions of a volume. */
+  private void setTimeOfEntry(JsonNode old, ObjectNode entry, String now) {
+    boolean keepsTime = hasSameIdentities(old, entry) || bug == Bug.NEVER_MOVES_THE_TIME;
+    entry.put("lastTransitionTime", keepsTime ? timeOf(old, now) : now);
+  }
+
+  /** A CSINode has a time for each condition, which stays as long as the condition does. */
+  private void setTimesOfConditions(JsonNode old, JsonNode entry, String now) {
+    var storedTimes = new LinkedHashMap<String, String>();
+    old.path("healthConditions")
+        .forEach(stored -> storedTimes.put(identity(stored), timeOf(stored, now)));
+    if (bug == Bug.NODE_SHARES_ONE_TIME && !hasSameIdentities(old, entry)) {
+      storedTimes.clear();
     }
+    String timeIfNew =
+        bug == Bug.NEVER_MOVES_THE_TIME ? Iterables.getFirst(storedTimes.values(), now) : now;
     for (JsonNode condition : entry.path("healthConditions")) {
-      String time = now;
-      for (JsonNode stored : old.path("healthConditions")) {
-        boolean isSame = key.apply(stored).equals(key.apply(condition));
-        if (isSame && (hasSameKeys || bug != Bug.NODE_SHARES_ONE_TIME)) {
-          time = timeOf(stored, now);
-        } else if (bug == Bug.NEVER_MOVES_THE_TIME && time.equals(now)) {
-          time = timeOf(stored, now);
-        }
-      }
-      ((ObjectNode) condition).put("lastTransitionTime", time);
+      ((ObjectNode) condition)
+          .put("lastTransitionTime", storedTimes.getOrDefault(identity(condition), timeIfNew));
     }
+  }
+
+  /** A condition whose identity changes counts as new. */
+  private String identity(JsonNode condition) {
+    return bug == Bug.MOVES_THE_TIME_FOR_A_MESSAGE ? content(condition) : key(condition);
+  }
+
+  private boolean hasSameIdentities(JsonNode old, JsonNode entry) {
+    return sortedConditions(old, this::identity).equals(sortedConditions(entry, this::identity));
   }
 
   private static String timeOf(JsonNode stored, String now) {

@@ -35,7 +35,7 @@ class ReleasedVolumeRealTest {
   void thePvOfARecreatedPvcIsReleasedAndKeepsItsClaimRef() throws Exception {
     assertThat(inTheContract())
         .isEqualTo(inARealCluster())
-        .isEqualTo(new Change("Bound", "Released", true));
+        .isEqualTo(new Change("Bound", "Released", /* keepsClaimRef= */ true));
   }
 
   private static Change inTheContract() throws IOException {

@@ -1,34 +1,34 @@
 package io.github.csihealth.testkit.contract;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
+import static io.github.csihealth.testkit.contract.ApiRequests.MERGE_PATCH;
 import static io.github.csihealth.testkit.contract.ContractRule.ALL_VOLUMES_IN_USE_ARE_MONITORED;
 import static io.github.csihealth.testkit.contract.ContractRule.FAILED_WRITES_ARE_RETRIED;
 import static io.github.csihealth.testkit.contract.ContractRule.REPORTS_ARE_STORED;
+import static io.github.csihealth.testkit.contract.FunctionContractRuns.runOnCsiNodes;
+import static io.github.csihealth.testkit.contract.FunctionContractRuns.runOnPods;
+import static io.github.csihealth.testkit.contract.FunctionContractRuns.runReconciler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.HealthPlace;
-import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.PersistentVolume;
-import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.HealthReconciler;
+import io.github.csihealth.testkit.TestOutcomes;
 import io.github.csihealth.testkit.apiserver.Rest;
+import io.github.csihealth.testkit.contract.FunctionContractRuns.Reconciler;
+import io.github.csihealth.testkit.contract.FunctionContractRuns.Writer;
 import io.github.csihealth.testkit.support.Eventually;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongFunction;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.opentest4j.TestAbortedException;
 
 /** In each contract, the printed seed replays a bug that only one kind of object shows. */
 class ReplayTest {
@@ -38,7 +38,7 @@ class ReplayTest {
   private static final Instant LATE = Instant.parse("2026-02-20T00:00:00Z");
 
   /** Returns the failure, after checking that its seed gives the same one at the first attempt. */
-  private static String replayed(LongFunction<String> failureFromSeed) {
+  private static String assertSeedReplays(LongFunction<String> failureFromSeed) {
     String failure = failureFromSeed.apply(FIRST_SEED);
     long seed = Long.parseLong(failure.replaceFirst("(?s).*-Dcsihealth.seed=(\\d+).*", "$1"));
     assertThat(seed).as("the first histories must pass").isGreaterThan(FIRST_SEED);
@@ -46,52 +46,42 @@ class ReplayTest {
     return failure;
   }
 
-  private static String firstFailureOf(Stream<DynamicTest> tests) {
-    for (DynamicTest test : tests.toList()) {
-      try {
-        test.getExecutable().execute();
-      } catch (TestAbortedException e) {
-        // Another test has the failure.
-      } catch (Throwable e) {
-        return e.getMessage();
-      }
-    }
-    throw new AssertionError("no test has failed");
+  private static String firstFailureOf(TestOutcomes outcomes) {
+    assertThat(outcomes.failures()).isNotEmpty();
+    return outcomes.failures().values().iterator().next().getMessage();
   }
 
   /** Gives up on a ReadWriteMany PVC named b after a failed write. */
-  private static final class GivesUpOnSharedPvcs extends ControllerContract {
-    @Override
-    protected ControllerUnderTest start(ContractEnvironment env) {
-      var rest = new Rest(env.server());
-      var abandoned = new HashSet<String>();
-      return ControllerUnderTest.stepped(
-          () -> {
-            var health = env.vendorHealth();
-            Instant now = env.clock().instant();
-            var volumes =
-                PersistentVolume.parseList(env.server().list("persistentvolumes").toString());
-            for (String json : env.server().list("persistentvolumeclaims")) {
-              Claim claim = Claim.parse(json);
-              for (PersistentVolume volume : volumes) {
-                if (!volume.isBoundTo(claim) || abandoned.contains(claim.uid())) {
-                  continue;
-                }
-                var stored = claim.healthIn(HealthPlace.STATUS);
-                var report =
-                    VolumeHealthReport.of(health.getOrDefault(volume.volumeHandle(), List.of()));
-                var next = HealthReconciler.reconcile(stored, report, now);
-                var patch = HealthPatch.ofClaim(claim, next, V1_37);
-                if (!next.equals(stored)
-                    && rest.patch(patch.path(), Rest.MERGE, patch.body()).code() != 200
-                    && claim.name().equals("b")
-                    && json.contains("ReadWriteMany")) {
-                  abandoned.add(claim.uid());
-                }
+  private static ControllerUnderTest givingUpOnSharedPvcs(ContractEnvironment env) {
+    var rest = new Rest(env.server());
+    var abandoned = new HashSet<String>();
+    return ControllerUnderTest.stepped(
+        () -> {
+          var health = env.vendorHealth();
+          Instant now = env.clock().instant();
+          var volumes =
+              PersistentVolume.parseList(env.server().list("persistentvolumes").toString());
+          for (String json : env.server().list("persistentvolumeclaims")) {
+            Claim claim = Claim.parse(json);
+            for (PersistentVolume volume : volumes) {
+              if (!volume.isBoundTo(claim) || abandoned.contains(claim.uid())) {
+                continue;
+              }
+              var stored = claim.healthIn(HealthPlace.STATUS);
+              var report =
+                  VolumeHealthReport.of(health.getOrDefault(volume.volumeHandle(), List.of()));
+              var next = HealthReconciler.reconcile(stored, report, now);
+              var patch = HealthPatch.ofClaim(claim, next, V1_37);
+              if (next.equals(stored)) {
+                continue;
+              }
+              int code = rest.patch(patch.path(), Rest.MERGE, patch.body()).code();
+              if (code != 200 && claim.name().equals("b") && json.contains("ReadWriteMany")) {
+                abandoned.add(claim.uid());
               }
             }
-          });
-    }
+          }
+        });
   }
 
   private static String shrunkHistoryFrom(long seed) {
@@ -102,23 +92,24 @@ class ReplayTest {
         assertThrows(
                 AssertionError.class,
                 () -> {
-                  var session = new ContractSession(new GivesUpOnSharedPvcs(), options);
+                  var contract = new ContractFixture(options);
                   try {
-                    session.check(ALL_VOLUMES_IN_USE_ARE_MONITORED);
-                    session.checkRandomHistories();
+                    contract.open(ReplayTest::givingUpOnSharedPvcs);
+                    contract.check(ALL_VOLUMES_IN_USE_ARE_MONITORED);
+                    contract.checkRandomHistories();
                   } finally {
-                    session.close();
+                    contract.close();
                   }
                 })
             .getMessage();
-    // What precedes this has the namespace, which counts the histories.
+    // The text before the history differs in a replay: its namespace has the history's number.
     return failure.substring(failure.indexOf("Shrunk history"));
   }
 
   @Test
   @Tag("slow")
   void aControllerThatFailsOnOneKindOfPvc() {
-    assertThat(replayed(ReplayTest::shrunkHistoryFrom).lines())
+    assertThat(assertSeedReplays(ReplayTest::shrunkHistoryFrom).lines())
         .satisfiesExactly(
             line -> assertThat(line).startsWith("Shrunk history"),
             line -> assertThat(line).contains("1. ", "PVC b", "write"),
@@ -128,36 +119,29 @@ class ReplayTest {
 
   @Test
   void aReconcilerThatFailsOnOneKindOfStatus() {
+    Reconciler keepsDataLoss =
+        (stored, report, now) -> {
+          if (now.isAfter(LATE)
+              && report.isHealthy()
+              && stored.has(VolumeHealthStatusType.DATA_LOSS)) {
+            return stored;
+          }
+          return HealthReconciler.reconcile(stored, report, now);
+        };
     LongFunction<String> failure =
-        seed ->
-            firstFailureOf(
-                new ReconcilerContract() {
-                  @Override
-                  protected VolumeHealthStatus reconcile(
-                      VolumeHealthStatus stored, VolumeHealthReport report, Instant now) {
-                    if (now.isAfter(LATE)
-                        && report.isHealthy()
-                        && stored.has(VolumeHealthStatusType.DATA_LOSS)) {
-                      return stored;
-                    }
-                    return HealthReconciler.reconcile(stored, report, now);
-                  }
+        seed -> firstFailureOf(runReconciler(keepsDataLoss, options -> options.seed(seed)));
 
-                  @Override
-                  protected void configure(ContractOptions options) {
-                    options.seed(seed);
-                  }
-                }.contract());
-
-    assertThat(replayed(failure)).contains("DataLoss");
+    assertThat(assertSeedReplays(failure)).contains("DataLoss");
   }
 
-  /** A correct writer, except that it writes nothing late if the object has this text. */
-  private static Optional<HealthPatch> skipping(
-      String text, String object, String name, HealthReport<?> report, Instant now) {
-    return new PlainWriter(PlainWriter.Bug.NONE, false)
-        .patch(object, name, report, now)
-        .filter(patch -> now.isBefore(LATE) || !object.contains(text));
+  /**
+   * Returns a correct writer, except that from {@link #LATE} on it skips objects with this text.
+   */
+  private static Writer skippingObjectsWith(String text) {
+    return (object, name, report, now) ->
+        PlainWriter.correct()
+            .patch(object, name, report, now)
+            .filter(patch -> now.isBefore(LATE) || !object.contains(text));
   }
 
   @Test
@@ -165,20 +149,10 @@ class ReplayTest {
     LongFunction<String> failure =
         seed ->
             firstFailureOf(
-                new PodWriterContract() {
-                  @Override
-                  protected Optional<HealthPatch> patch(
-                      String pod, String volume, VolumeHealthReport report, Instant now) {
-                    return skipping("\"Job\"", pod, volume, report, now);
-                  }
+                runOnPods(
+                    skippingObjectsWith("\"Job\""), options -> options.seed(seed).histories(1000)));
 
-                  @Override
-                  protected void configure(ContractOptions options) {
-                    options.seed(seed).histories(1000);
-                  }
-                }.contract());
-
-    assertThat(replayed(failure)).contains("Handle this case too: a Job owns the pod.");
+    assertThat(assertSeedReplays(failure)).contains("Handle this case too: a Job owns the pod.");
   }
 
   @Test
@@ -186,19 +160,11 @@ class ReplayTest {
     LongFunction<String> failure =
         seed ->
             firstFailureOf(
-                new CsiNodeWriterContract() {
-                  @Override
-                  protected Optional<HealthPatch> patch(
-                      String csiNode, String driver, StorageHealthReport report, Instant now) {
-                    return skipping("ip-192", csiNode, driver, report, now);
-                  }
+                runOnCsiNodes(
+                    skippingObjectsWith("ip-192"),
+                    MERGE_PATCH,
+                    options -> options.seed(seed).histories(1000)));
 
-                  @Override
-                  protected void configure(ContractOptions options) {
-                    options.seed(seed).histories(1000);
-                  }
-                }.contract());
-
-    assertThat(replayed(failure)).contains("Handle this case too: the node is ip-192");
+    assertThat(assertSeedReplays(failure)).contains("Handle this case too: the node is ip-192");
   }
 }

@@ -83,7 +83,7 @@ class WriterContractTest {
     @Override
     protected Optional<HealthPatch> patch(
         String pod, String volume, VolumeHealthReport report, Instant now) {
-      return new PlainWriter(PlainWriter.Bug.NONE, true).patch(pod, volume, report, now);
+      return PlainWriter.sendingJsonPatches().patch(pod, volume, report, now);
     }
 
     @Override
@@ -97,12 +97,12 @@ class WriterContractTest {
     @Override
     protected Optional<HealthPatch> patch(
         String csiNode, String driver, StorageHealthReport report, Instant now) {
-      return new PlainWriter(PlainWriter.Bug.NONE, false).patch(csiNode, driver, report, now);
+      return PlainWriter.correct().patch(csiNode, driver, report, now);
     }
 
     @Override
     protected void configure(ContractOptions options) {
-      options.driverName("d".repeat(63));
+      options.driverName("d".repeat(63)); // The longest name that CSI allows.
     }
   }
 }
