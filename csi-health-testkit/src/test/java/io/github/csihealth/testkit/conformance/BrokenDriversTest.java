@@ -1,5 +1,10 @@
 package io.github.csihealth.testkit.conformance;
 
+import static io.github.csihealth.testkit.conformance.Rules.CATCHES_UP;
+import static io.github.csihealth.testkit.conformance.Rules.FOLLOWS_CHANGES;
+import static io.github.csihealth.testkit.conformance.Rules.KEEPS_VOLUMES_APART;
+import static io.github.csihealth.testkit.conformance.Rules.REPORTS_AN_EARLIER_FAULT;
+import static io.github.csihealth.testkit.conformance.Rules.SURVIVES_AN_OUTAGE;
 import static io.github.csihealth.testkit.driver.CsiMethods.CONTROLLER_GET_CAPABILITIES;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_PLUGIN_INFO;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
@@ -20,9 +25,9 @@ import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeCapability;
 import io.github.csihealth.csi.v1.VolumeCapability.AccessMode.Mode;
 import io.github.csihealth.csi.v1.VolumeCapability.BlockVolume;
-import io.github.csihealth.csi.v1.VolumeCapability.MountVolume;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
@@ -46,21 +51,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The rules are tested by drivers that break them. A driver is tried on the rules that it breaks;
- * in the profile "nightly" on all rules, to see that the others do not find a fault.
+ * Each rule finds a driver that breaks it. A driver is tried on the rules that it breaks. In the
+ * profile "nightly" it is tried on all rules, to show that the others find nothing.
  */
 @Timeout(600)
 @Tag("slow")
 class BrokenDriversTest {
 
   private static final boolean ALL_RULES = Boolean.getBoolean("csihealth.allRules");
+  private static final String TEXT_OF_130_BYTES = "é".repeat(65);
   private static final Map<String, String> SECRETS = Map.of("password", "open sesame");
 
   /**
    * A driver with a fault.
    *
-   * @param fault makes it of a good one
-   * @param rules what it breaks
+   * @param driver its description
+   * @param fault returns the interceptor that turns a good driver into this one
+   * @param rules the names of the rules that it breaks
    * @param ambiguous those of the rules that only warn, although they are required, because the
    *     injector could have caused the same
    */
@@ -102,7 +109,7 @@ class BrokenDriversTest {
 
       Map<String, Verdict> verdicts =
           results.stream()
-              .filter(BrokenDriversTest::isBroken)
+              .filter(Verdicts::failsOrWarns)
               .collect(Collectors.toMap(RuleResult::rule, RuleResult::verdict));
       assertThat(verdicts)
           .as("%s", results.stream().filter(result -> result.verdict() != Verdict.PASS).toList())
@@ -115,16 +122,10 @@ class BrokenDriversTest {
   private static Map<String, Verdict> expectedVerdicts(Broken driver) {
     return Maps.toMap(
         driver.rules,
-        rule -> isRequired(rule) && !driver.ambiguous.contains(rule) ? Verdict.FAIL : Verdict.WARN);
-  }
-
-  private static boolean isRequired(String name) {
-    return DriverConformance.rules().stream()
-        .anyMatch(rule -> rule.name().equals(name) && rule.isRequired());
-  }
-
-  private static boolean isBroken(RuleResult result) {
-    return result.verdict() == Verdict.FAIL || result.verdict() == Verdict.WARN;
+        rule ->
+            Rules.named(rule).isRequired() && !driver.ambiguous.contains(rule)
+                ? Verdict.FAIL
+                : Verdict.WARN);
   }
 
   @Test
@@ -141,8 +142,11 @@ class BrokenDriversTest {
     addNode(drivers);
     addPages(drivers);
     for (HealthCall call : HealthCall.values()) {
-      addReports(drivers, call);
+      addBadReports(drivers, call);
     }
+    addOddReasons(drivers);
+    addMissedFaults(drivers);
+    addMissedRecoveries(drivers);
     addModes(drivers);
     addHealthy(drivers);
     addCalls(drivers);
@@ -305,11 +309,11 @@ class BrokenDriversTest {
                                 .build()
                             : good.apply(request)),
                 "ControllerListVolumeHealth lists the same volumes with any max_entries",
-                "ControllerListVolumeHealth " + LyingDriversTest.APART,
-                "ControllerListVolumeHealth " + LyingDriversTest.OUTAGE)
+                "ControllerListVolumeHealth " + KEEPS_VOLUMES_APART,
+                "ControllerListVolumeHealth " + SURVIVES_AN_OUTAGE)
             .withAmbiguous(
-                "ControllerListVolumeHealth " + LyingDriversTest.APART,
-                "ControllerListVolumeHealth " + LyingDriversTest.OUTAGE));
+                "ControllerListVolumeHealth " + KEEPS_VOLUMES_APART,
+                "ControllerListVolumeHealth " + SURVIVES_AN_OUTAGE));
     drivers.add(
         new Broken(
             "long tokens",
@@ -348,31 +352,9 @@ class BrokenDriversTest {
 
   // What a call reports
 
-  private static void addReports(List<Broken> drivers, HealthCall call) {
+  private static void addBadReports(List<Broken> drivers, HealthCall call) {
     drivers.add(new Broken(call + " fails", failing(call), call + " answers"));
-    if (call != HealthCall.NODE) {
-      drivers.add(
-          new Broken(
-              call + " reports nothing",
-              good -> reporting(call, health -> health(health.getVolumeId())),
-              withChangeRules(call, "reports a fault", LyingDriversTest.FIRST)));
-    } else {
-      var wasHealthy = new AtomicBoolean();
-      drivers.add(
-          new Broken(
-              call + " takes its first poll as the baseline",
-              good ->
-                  reporting(
-                      call,
-                      health -> {
-                        wasHealthy.compareAndSet(false, health.getHealthStatusesCount() == 0);
-                        if (wasHealthy.get()) {
-                          return health;
-                        }
-                        return health(health.getVolumeId());
-                      }),
-              Set.of(call + " " + LyingDriversTest.FIRST)));
-    }
+
     drivers.add(
         new Broken(
             call + " reports a condition twice",
@@ -382,7 +364,7 @@ class BrokenDriversTest {
         new Broken(
             call + " reports a long message",
             reportingEach(
-                call, entry -> List.of(entry.toBuilder().setMessage("é".repeat(65)).build())),
+                call, entry -> List.of(entry.toBuilder().setMessage(TEXT_OF_130_BYTES).build())),
             call + " reports reasons and messages of at most 128 bytes"));
     var messages = new AtomicInteger();
     drivers.add(
@@ -396,44 +378,116 @@ class BrokenDriversTest {
                             .setMessage("node " + messages.getAndIncrement())
                             .build())),
             call + " reports the same as long as nothing changes"));
-    var odd =
-        reportingEach(call, entry -> List.of(entry.toBuilder().setReason("path_lost").build()));
-    String camelCase = call + " reports reasons in CamelCase";
-    drivers.add(
-        call == HealthCall.GET || call == HealthCall.LIST
-            ? new Broken(
-                call + " reports another reason",
-                odd,
-                camelCase,
-                "ControllerListVolumeHealth reports the same as ControllerGetVolumeHealth")
-            : new Broken(call + " reports an odd reason", odd, camelCase));
-    if (call != HealthCall.LIST) {
-      var known = new HashMap<String, VolumeHealth>();
+  }
+
+  private static void addOddReasons(List<Broken> drivers) {
+    Function<VolumeHealthEntry, List<VolumeHealthEntry>> snakeCase =
+        entry -> List.of(entry.toBuilder().setReason("path_lost").build());
+    for (HealthCall call : List.of(HealthCall.GET, HealthCall.LIST)) {
       drivers.add(
           new Broken(
-                  call + " does not forget",
-                  good ->
-                      reporting(
-                          call,
-                          health -> {
-                            if (health.getHealthStatusesCount() > 0) {
-                              known.put(health.getVolumeId(), health);
-                            }
-                            return known.getOrDefault(health.getVolumeId(), health);
-                          }),
-                  call == HealthCall.STORAGE // It stays faulty, so later rules are inconclusive.
-                      ? Set.of(call + " reports no conditions after a recovery")
-                      : withChangeRules(call, "reports no conditions after a recovery"))
-              .withAmbiguous("NodeGetVolumeHealth " + LyingDriversTest.APART));
+              call + " reports another reason",
+              reportingEach(call, snakeCase),
+              call + " reports reasons in CamelCase",
+              "ControllerListVolumeHealth reports the same as ControllerGetVolumeHealth"));
+    }
+    for (HealthCall call : List.of(HealthCall.NODE, HealthCall.STORAGE)) {
+      drivers.add(
+          new Broken(
+              call + " reports an odd reason",
+              reportingEach(call, snakeCase),
+              call + " reports reasons in CamelCase"));
     }
   }
 
-  /** Returns rules of the call, and those that any call breaks whose report does not change. */
-  private static Set<String> withChangeRules(HealthCall call, String... rules) {
-    return Stream.concat(
-            Stream.of(rules).map(rule -> call + " " + rule),
-            ChangeRules.of(List.of(new CurrentView(call))).stream().map(Rule::name))
-        .collect(Collectors.toSet());
+  private static void addMissedFaults(List<Broken> drivers) {
+    String fault = "reports a fault";
+    for (HealthCall call : List.of(HealthCall.GET, HealthCall.LIST)) {
+      drivers.add(
+          new Broken(
+              call + " reports nothing",
+              reportingNothing(call),
+              rulesOf(
+                  call,
+                  fault,
+                  REPORTS_AN_EARLIER_FAULT,
+                  FOLLOWS_CHANGES,
+                  KEEPS_VOLUMES_APART,
+                  SURVIVES_AN_OUTAGE,
+                  CATCHES_UP)));
+    }
+    drivers.add(
+        new Broken(
+            "NodeGetStorageHealth reports nothing",
+            reportingNothing(HealthCall.STORAGE),
+            rulesOf(
+                HealthCall.STORAGE,
+                fault,
+                REPORTS_AN_EARLIER_FAULT,
+                FOLLOWS_CHANGES,
+                SURVIVES_AN_OUTAGE,
+                CATCHES_UP)));
+    drivers.add(
+        new Broken(
+            "NodeGetVolumeHealth takes its first poll as the baseline",
+            reportingNothingUntilOnceHealthy(HealthCall.NODE),
+            rulesOf(HealthCall.NODE, REPORTS_AN_EARLIER_FAULT)));
+  }
+
+  private static void addMissedRecoveries(List<Broken> drivers) {
+    String recovery = "reports no conditions after a recovery";
+    for (HealthCall call : List.of(HealthCall.GET, HealthCall.NODE)) {
+      drivers.add(
+          new Broken(
+                  call + " does not forget",
+                  keepingFaults(call),
+                  rulesOf(
+                      call,
+                      recovery,
+                      FOLLOWS_CHANGES,
+                      KEEPS_VOLUMES_APART,
+                      SURVIVES_AN_OUTAGE,
+                      CATCHES_UP))
+              .withAmbiguous("NodeGetVolumeHealth " + KEEPS_VOLUMES_APART));
+    }
+    // The storage stays faulty, so its later rules are inconclusive.
+    drivers.add(
+        new Broken(
+            "NodeGetStorageHealth does not forget",
+            keepingFaults(HealthCall.STORAGE),
+            rulesOf(HealthCall.STORAGE, recovery)));
+  }
+
+  private static String[] rulesOf(HealthCall call, String... rules) {
+    return Stream.of(rules).map(rule -> call + " " + rule).toArray(String[]::new);
+  }
+
+  private static ClientInterceptor reportingNothing(HealthCall call) {
+    return reporting(call, health -> health(health.getVolumeId()));
+  }
+
+  private static ClientInterceptor reportingNothingUntilOnceHealthy(HealthCall call) {
+    var wasHealthy = new AtomicBoolean();
+    return reporting(
+        call,
+        health -> {
+          if (health.getHealthStatusesCount() == 0) {
+            wasHealthy.set(true);
+          }
+          return wasHealthy.get() ? health : health(health.getVolumeId());
+        });
+  }
+
+  private static ClientInterceptor keepingFaults(HealthCall call) {
+    var lastFaults = new HashMap<String, VolumeHealth>();
+    return reporting(
+        call,
+        health -> {
+          if (health.getHealthStatusesCount() > 0) {
+            lastFaults.put(health.getVolumeId(), health);
+          }
+          return lastFaults.getOrDefault(health.getVolumeId(), health);
+        });
   }
 
   private static ClientInterceptor failing(HealthCall call) {
@@ -526,21 +580,14 @@ class BrokenDriversTest {
 
   private static void addModes(List<Broken> drivers) {
     String same = "NodeGetStorageHealth reports the same as long as nothing changes";
-    VolumeCapability mounted = capability(Mode.SINGLE_NODE_WRITER);
+    VolumeCapability mounted = VolumeDriver.mountCapability(Mode.SINGLE_NODE_WRITER);
     VolumeCapability block = mounted.toBuilder().setBlock(BlockVolume.getDefaultInstance()).build();
     drivers.add(
         new Broken(
             "the access mode changes",
-            alternating(mounted, capability(Mode.MULTI_NODE_MULTI_WRITER)),
+            alternating(mounted, VolumeDriver.mountCapability(Mode.MULTI_NODE_MULTI_WRITER)),
             same));
     drivers.add(new Broken("the volume mode changes", alternating(mounted, block), same));
-  }
-
-  static VolumeCapability capability(Mode mode) {
-    return VolumeCapability.newBuilder()
-        .setAccessMode(VolumeCapability.AccessMode.newBuilder().setMode(mode))
-        .setMount(MountVolume.getDefaultInstance())
-        .build();
   }
 
   private static ClientInterceptor alternating(VolumeCapability one, VolumeCapability other) {
@@ -568,7 +615,9 @@ class BrokenDriversTest {
                 health ->
                     health.getHealthStatusesCount() > 0
                         ? health
-                        : health.toBuilder().addHealthStatuses(entry(1, "AllGood", "")).build()),
+                        : health.toBuilder()
+                            .addHealthStatuses(entry(VolumeHealthErrorType.DEGRADED, "AllGood", ""))
+                            .build()),
             "ControllerGetVolumeHealth reports no conditions of a healthy volume",
             "ControllerGetVolumeHealth reports no conditions after a recovery"));
     drivers.add(
@@ -579,7 +628,9 @@ class BrokenDriversTest {
                 health ->
                     health.getHealthStatusesCount() > 0
                         ? health
-                        : health.toBuilder().addHealthStatuses(entry(1, "AllGood", "")).build()),
+                        : health.toBuilder()
+                            .addHealthStatuses(entry(VolumeHealthErrorType.DEGRADED, "AllGood", ""))
+                            .build()),
             "NodeGetVolumeHealth reports no conditions of a healthy volume",
             "NodeGetVolumeHealth reports no conditions after a recovery"));
     drivers.add(
@@ -597,7 +648,10 @@ class BrokenDriversTest {
               good.fake.listHealthy(true);
               return reporting(
                   HealthCall.LIST,
-                  health -> health(health.getVolumeId(), entry(1, "ReplicaDown", "")));
+                  health ->
+                      health(
+                          health.getVolumeId(),
+                          entry(VolumeHealthErrorType.DEGRADED, "ReplicaDown", "")));
             },
             Set.of(
                 "ControllerListVolumeHealth reports no conditions of a healthy volume",

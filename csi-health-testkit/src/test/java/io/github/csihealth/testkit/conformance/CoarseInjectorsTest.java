@@ -1,6 +1,8 @@
 package io.github.csihealth.testkit.conformance;
 
 import static com.google.common.base.Preconditions.checkState;
+import static io.github.csihealth.testkit.conformance.Rules.KEEPS_VOLUMES_APART;
+import static io.github.csihealth.testkit.conformance.Rules.SURVIVES_AN_OUTAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashSet;
@@ -14,8 +16,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A correct driver fails no rule if its injector cannot treat each volume independently. */
 @Timeout(600)
 class CoarseInjectorsTest {
+  /** The limit of {@code degradeVolume}. With each of them, a repair also ends all faults. */
   enum Limit {
-    REPAIRS_ALL,
+    NONE,
     BREAKS_A_SHARED_SERVER,
     MOVES_ITS_FAULT,
     IGNORES_A_SECOND_FAULT,
@@ -40,8 +43,8 @@ class CoarseInjectorsTest {
     String cause =
         limit == Limit.REJECTS_A_SECOND_FAULT ? "two faults at once" : "Either the driver";
     assertThat(notPassed)
-        .anyMatch(result -> result.rule().endsWith(LyingDriversTest.APART))
-        .noneMatch(result -> result.rule().endsWith(LyingDriversTest.OUTAGE))
+        .anyMatch(result -> result.rule().endsWith(KEEPS_VOLUMES_APART))
+        .noneMatch(result -> result.rule().endsWith(SURVIVES_AN_OUTAGE))
         .allSatisfy(
             result -> {
               assertThat(result.verdict()).isEqualTo(Verdict.WARN);
@@ -63,7 +66,7 @@ class CoarseInjectorsTest {
     @Override
     public void degradeVolume(String volumeId) {
       switch (limit) {
-        case REPAIRS_ALL -> {}
+        case NONE -> {}
         case BREAKS_A_SHARED_SERVER -> degraded.addAll(driver.volumes);
         case MOVES_ITS_FAULT -> degraded.clear();
         case REJECTS_A_SECOND_FAULT -> checkState(degraded.isEmpty(), "busy");

@@ -17,8 +17,9 @@ class CrashedDriverTest {
   @AutoClose private final FakeDriver fake = FakeDriver.start();
   private final DriverConformance conformance = DriverConformance.of(fake.channel());
 
-  private String detailOfFirstRule() {
-    return conformance.check(DriverConformance.rules().get(0)).detail();
+  /** Returns the detail of the result. */
+  private String checkGetPluginInfo() {
+    return conformance.check(Rules.named("GetPluginInfo answers with a domain name")).detail();
   }
 
   @Test
@@ -35,7 +36,7 @@ class CrashedDriverTest {
   void aDroppedConnectionIsNoAnswer() {
     fake.fail(GET_PLUGIN_INFO, DriverFault.cut());
 
-    assertThat(detailOfFirstRule()).contains("UNAVAILABLE").doesNotContain("answered");
+    assertThat(checkGetPluginInfo()).contains("UNAVAILABLE").doesNotContain("answered");
   }
 
   @Test
@@ -43,14 +44,14 @@ class CrashedDriverTest {
     fake.fail(GET_PLUGIN_INFO, DriverFault.hang());
     conformance.timeout(Duration.ofNanos(1));
 
-    assertThat(detailOfFirstRule()).startsWith("GetPluginInfo failed with DEADLINE_EXCEEDED");
+    assertThat(checkGetPluginInfo()).startsWith("GetPluginInfo failed with DEADLINE_EXCEEDED");
   }
 
   @Test
   void anErrorOfTheDriverIsAnAnswer() {
     fake.fail(GET_PLUGIN_INFO, Status.UNAVAILABLE.withDescription("the array is down"));
 
-    assertThat(detailOfFirstRule())
+    assertThat(checkGetPluginInfo())
         .isEqualTo("GetPluginInfo answered UNAVAILABLE \"the array is down\"");
   }
 }

@@ -20,11 +20,15 @@ class DocumentedRulesTest {
 
   /** Returns a Markdown list with one item for each set of RPCs that share rules. */
   private static String list(List<Rule> rules) {
+    // For example, "answers" -> [ControllerGetVolumeHealth, NodeGetVolumeHealth]
     ListMultimap<String, String> rpcsByRule = LinkedListMultimap.create();
     for (Rule rule : rules) {
       String[] parts = rule.name().split("(?<!^Health) ", 2); // "Health calls" is one subject.
-      rpcsByRule.put(parts[1] + (rule.isRequired() ? "" : " (optional)"), parts[0]);
+      String rpc = parts[0];
+      String requirement = parts[1];
+      rpcsByRule.put(rule.isRequired() ? requirement : requirement + " (optional)", rpc);
     }
+    // For example, "ControllerGetVolumeHealth, NodeGetVolumeHealth" -> [answers, reports a fault]
     ListMultimap<String, String> rulesByRpcs = LinkedListMultimap.create();
     rpcsByRule.asMap().forEach((rule, rpcs) -> rulesByRpcs.put(String.join(", ", rpcs), rule));
     var list = new StringBuilder();

@@ -2,16 +2,13 @@ package io.github.csihealth.testkit.conformance;
 
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.testkit.TestOutcomes;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,42 +41,38 @@ class DriverConformanceTestTest {
         .setHealth("vol-1", entry(VolumeHealthErrorType.DEGRADED, "AllGood", ""));
     var published = new HashMap<String, String>();
 
-    Map<String, Optional<Throwable>> outcomes =
-        tests
-            .rules(published::putAll)
-            .collect(
-                Collectors.toMap(
-                    test -> test.getDisplayName(),
-                    test -> Optional.ofNullable(catchThrowable(test.getExecutable()::execute))));
+    TestOutcomes outcomes = TestOutcomes.run(tests.rules(published::putAll));
 
-    assertThat(outcomes).hasSameSizeAs(DriverConformance.rules());
-    assertThat(outcomes.get("ControllerGetVolumeHealth answers")).isEmpty();
-    assertThat(outcomes.get("GetPluginInfo answers with a domain name").orElseThrow())
+    assertThat(outcomes.passed().size() + outcomes.notPassed().size())
+        .isEqualTo(DriverConformance.rules().size());
+    assertThat(outcomes.passed()).contains("ControllerGetVolumeHealth answers");
+    assertThat(outcomes.notPassed().get("GetPluginInfo answers with a domain name"))
         .isInstanceOf(AssertionFailedError.class)
         .hasMessageContaining("not a domain name");
-    assertThat(outcomes.get("ControllerGetVolumeHealth reports a fault").orElseThrow())
+    assertThat(outcomes.notPassed().get("ControllerGetVolumeHealth reports a fault"))
         .isInstanceOf(TestAbortedException.class)
         .hasMessageContaining("INCONCLUSIVE: needs a fault");
-    assertThat(outcomes.get("ControllerListVolumeHealth answers").orElseThrow())
+    assertThat(outcomes.notPassed().get("ControllerListVolumeHealth answers"))
         .isInstanceOf(TestAbortedException.class)
         .hasMessageContaining("SKIPPED: the driver does not offer");
+    // An optional rule that is broken passes, and publishes its warning.
     String optional = "ControllerGetVolumeHealth reports no conditions of a healthy volume";
-    assertThat(outcomes.get(optional)).isEmpty();
+    assertThat(outcomes.passed()).contains(optional);
     assertThat(published).containsOnlyKeys(optional);
   }
 
   @Test
   void aSuiteThatCannotCheckTheDriverFails() throws Exception {
-    assertThat(
-            tests.rules(entries -> {}).map(test -> catchThrowable(test.getExecutable()::execute)))
+    assertThat(TestOutcomes.run(tests.rules(entries -> {})).failures().values())
         .as("the volume does not exist")
         .anyMatch(
             outcome ->
                 outcome instanceof AssertionFailedError
                     && outcome.getMessage().contains("no volume vol-1"));
     fake.stop();
-    assertThat(
-            tests.rules(entries -> {}).map(test -> catchThrowable(test.getExecutable()::execute)))
+    TestOutcomes withoutADriver = TestOutcomes.run(tests.rules(entries -> {}));
+    assertThat(withoutADriver.passed()).isEmpty();
+    assertThat(withoutADriver.notPassed().values())
         .isNotEmpty()
         .allMatch(AssertionFailedError.class::isInstance);
   }
@@ -106,16 +99,10 @@ class DriverConformanceTestTest {
             LauncherDiscoveryRequestBuilder.request()
                 .selectors(DiscoverySelectors.selectClass(Concurrent.class))
                 .filters(EngineFilter.includeEngines("junit-jupiter"))
-                .configurationParameters(
-                    Map.of(
-                        prefix + "enabled",
-                        "true",
-                        prefix + "mode.default",
-                        "concurrent",
-                        prefix + "config.strategy",
-                        "fixed",
-                        prefix + "config.fixed.parallelism",
-                        "4"))
+                .configurationParameter(prefix + "enabled", "true")
+                .configurationParameter(prefix + "mode.default", "concurrent")
+                .configurationParameter(prefix + "config.strategy", "fixed")
+                .configurationParameter(prefix + "config.fixed.parallelism", "4")
                 .build(),
             summary);
     assertThat(summary.getSummary().getTestsSucceededCount())

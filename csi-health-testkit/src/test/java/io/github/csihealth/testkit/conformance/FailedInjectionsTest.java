@@ -1,6 +1,8 @@
 package io.github.csihealth.testkit.conformance;
 
 import static com.google.common.base.Preconditions.checkState;
+import static io.github.csihealth.testkit.conformance.Rules.CATCHES_UP;
+import static io.github.csihealth.testkit.conformance.Rules.KEEPS_VOLUMES_APART;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -17,21 +19,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(600)
 class FailedInjectionsTest {
   private static final String ONE_FAULT = "ControllerGetVolumeHealth reports a fault";
-  private static final String TWO_FAULTS = "ControllerGetVolumeHealth " + LyingDriversTest.APART;
-  private static final String OUTAGE = "ControllerGetVolumeHealth " + LyingDriversTest.CATCHES_UP;
+  private static final String TWO_FAULTS = "ControllerGetVolumeHealth " + KEEPS_VOLUMES_APART;
+  private static final String OUTAGE = "ControllerGetVolumeHealth " + CATCHES_UP;
   private static final String STORAGE = "NodeGetStorageHealth reports a fault";
 
   @AutoClose private final VolumeDriver driver = new VolumeDriver();
   private final RunState run = new RunState();
   private final Set<String> faults = new HashSet<>();
 
-  /** Throws after it has made one particular fault. */
+  /** Throws after it has made one particular fault: a volume's ID, "storage" or "outage". */
   private class Injector implements FaultInjector {
     private final String failing;
-    boolean canRepairIt = true;
+    private boolean canRepairIt = true;
 
     Injector(String failing) {
       this.failing = failing;
+    }
+
+    Injector unableToRepairIt() {
+      canRepairIt = false;
+      return this;
     }
 
     @Override
@@ -78,17 +85,15 @@ class FailedInjectionsTest {
   }
 
   private RuleResult check(String name, FaultInjector injector) {
-    Rule rule =
-        DriverConformance.rules().stream()
-            .filter(each -> each.name().equals(name))
-            .findFirst()
-            .orElseThrow();
-    return RuleRunner.run(rule, driver.conformance(driver.fake.channel()).faults(injector), run)
+
+    return RuleRunner.run(
+            Rules.named(name), driver.conformance(driver.fake.channel()).faults(injector), run)
         .result();
   }
 
   @ParameterizedTest
   @CsvSource({
+    // the fault whose injection throws, verdict, rule
     "volume-1, INCONCLUSIVE, " + ONE_FAULT,
     "volume-2, WARN, " + TWO_FAULTS,
     "storage, INCONCLUSIVE, " + STORAGE,
@@ -106,8 +111,7 @@ class FailedInjectionsTest {
   @ParameterizedTest
   @CsvSource({"volume-1, " + ONE_FAULT, "storage, " + STORAGE, "outage, " + OUTAGE})
   void aFaultThatCannotBeRepairedIsReported(String failing, String rule) {
-    var injector = new Injector(failing);
-    injector.canRepairIt = false;
+    var injector = new Injector(failing).unableToRepairIt();
 
     check(rule, injector);
 
@@ -116,8 +120,7 @@ class FailedInjectionsTest {
 
   @Test
   void aSecondFaultThatCannotBeRepairedIsReportedByItsRule() {
-    var injector = new Injector("volume-2");
-    injector.canRepairIt = false;
+    var injector = new Injector("volume-2").unableToRepairIt();
 
     assertThat(check(TWO_FAULTS, injector).detail()).contains("volume volume-2 may remain");
   }

@@ -1,9 +1,9 @@
 package io.github.csihealth.testkit.conformance;
 
 import static com.google.common.base.Preconditions.checkState;
+import static io.github.csihealth.testkit.conformance.Rules.CATCHES_UP;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,21 +13,34 @@ import org.junit.jupiter.api.Test;
 /** A fault whose repair fails is repaired later, or reported as left behind. */
 class FailedRepairsTest {
   private static final String RECOVERY = "reports no conditions after a recovery";
-  private static final String OUTAGE =
-      "reports faults and repairs that happened during a backend outage";
+  private static final String FAULT = "reports a fault";
+
+  /**
+   * The calls of the injector that throw. The rule {@code CATCHES_UP} first repairs a volume, then
+   * makes a fault during one outage, and repairs it during a second.
+   */
+  private enum Failing {
+    FIRST_REPAIR,
+    EVERY_REPAIR,
+    FIRST_RECONNECTION,
+    REPAIRS_DURING_AN_OUTAGE,
+    REPAIRS_DURING_AN_OUTAGE_THAT_WORK_ANYWAY,
+    EVERY_REPAIR_BUT_THE_FIRST
+  }
 
   @AutoClose private final VolumeDriver driver = new VolumeDriver();
   private final RunState run = new RunState();
   private final Set<String> faults = new HashSet<>();
 
-  /** The repairs and reconnections that fail, counted from 1. */
-  private Set<Integer> failingCalls = Set.of();
-
-  private List<String> given = List.of();
-  private boolean failsAfterTheChange;
-  private int calls;
-
   private final class Injector implements FaultInjector {
+    private final Failing failing;
+    private int repairs;
+    private int reconnections;
+
+    Injector(Failing failing) {
+      this.failing = failing;
+    }
+
     @Override
     public void degradeVolume(String volumeId) {
       faults.add(volumeId);
@@ -36,7 +49,15 @@ class FailedRepairsTest {
 
     @Override
     public void recoverVolume(String volumeId) {
-      undo(volumeId, () -> driver.recoverVolume(volumeId));
+      repairs++;
+      boolean isInOutage = faults.contains("outage");
+      failIf(failing == Failing.EVERY_REPAIR);
+      failIf(failing == Failing.FIRST_REPAIR && repairs == 1);
+      failIf(failing == Failing.EVERY_REPAIR_BUT_THE_FIRST && repairs > 1);
+      failIf(failing == Failing.REPAIRS_DURING_AN_OUTAGE && isInOutage);
+      checkState(faults.remove(volumeId), "nothing to repair");
+      driver.recoverVolume(volumeId);
+      failIf(failing == Failing.REPAIRS_DURING_AN_OUTAGE_THAT_WORK_ANYWAY && isInOutage);
     }
 
     @Override
@@ -47,29 +68,29 @@ class FailedRepairsTest {
 
     @Override
     public void reconnectBackend() {
-      undo("outage", driver::reconnectBackend);
+      reconnections++;
+      failIf(failing == Failing.FIRST_RECONNECTION && reconnections == 1);
+      checkState(faults.remove("outage"), "nothing to repair");
+      driver.reconnectBackend();
     }
 
-    private void undo(String fault, Runnable repair) {
-      boolean fails = failingCalls.contains(++calls);
-      checkState(!fails || failsAfterTheChange, "the array is busy");
-      checkState(faults.remove(fault), "nothing to repair");
-      repair.run();
+    private void failIf(boolean fails) {
       checkState(!fails, "the array is busy");
     }
   }
 
-  private Verdict check(String name, Integer... failing) {
-    failingCalls = Set.of(failing);
+  /**
+   * Checks a rule of ControllerGetVolumeHealth. The suite creates volumes unless some are given.
+   */
+  private Verdict check(String name, Failing failing, String... givenVolumes) {
     var conformance =
-        driver.conformance(driver.fake.channel()).faults(new Injector()).volumes(given);
-    conformance.overrideRecoveryTime(Duration.ZERO);
-    Rule rule =
-        DriverConformance.rules().stream()
-            .filter(each -> each.name().equals("ControllerGetVolumeHealth " + name))
-            .findFirst()
-            .orElseThrow();
-    return RuleRunner.run(rule, conformance, run).result().verdict();
+        driver
+            .conformance(driver.fake.channel())
+            .faults(new Injector(failing))
+            .volumes(List.of(givenVolumes));
+    return RuleRunner.run(Rules.named("ControllerGetVolumeHealth " + name), conformance, run)
+        .result()
+        .verdict();
   }
 
   private void assertNothingIsLeft() {
@@ -77,7 +98,7 @@ class FailedRepairsTest {
     assertThat(run.cleanUpWarning()).isEmpty();
   }
 
-  private void assertIsReported() {
+  private void assertOneFaultIsLeftAndReported() {
     assertThat(faults).hasSize(1);
     assertThat(run.cleanUpWarning().orElseThrow().detail())
         .isEqualTo(
@@ -86,19 +107,19 @@ class FailedRepairsTest {
 
   @Test
   void aFailedRepairIsTriedAgain() {
-    assertThat(check(RECOVERY, 1)).isEqualTo(Verdict.INCONCLUSIVE);
+    assertThat(check(RECOVERY, Failing.FIRST_REPAIR)).isEqualTo(Verdict.INCONCLUSIVE);
     assertNothingIsLeft();
   }
 
   @Test
   void aRepairThatKeepsFailingIsReported() {
-    assertThat(check(RECOVERY, 1, 2, 3)).isEqualTo(Verdict.INCONCLUSIVE);
-    assertIsReported();
+    assertThat(check(RECOVERY, Failing.EVERY_REPAIR)).isEqualTo(Verdict.INCONCLUSIVE);
+    assertOneFaultIsLeftAndReported();
   }
 
   @Test
   void aRepairThatFirstFailsInTheCleanUpIsTriedAgain() {
-    assertThat(check("reports a fault", 1)).isEqualTo(Verdict.PASS);
+    assertThat(check(FAULT, Failing.FIRST_REPAIR)).isEqualTo(Verdict.PASS);
     assertNothingIsLeft();
   }
 
@@ -106,8 +127,7 @@ class FailedRepairsTest {
   void theWarningNamesEachGivenVolumeThatKeepsItsFault() {
     driver.fake.healthy("a").healthy("b");
     for (String volumeId : List.of("a", "b")) {
-      given = List.of(volumeId);
-      check("reports a fault", 1, 2, 3, 4);
+      check(FAULT, Failing.EVERY_REPAIR, volumeId);
     }
 
     assertThat(run.cleanUpWarning().orElseThrow().detail()).contains("volume a ", "volume b ");
@@ -115,7 +135,7 @@ class FailedRepairsTest {
 
   @Test
   void aRepairThatFailsDuringAnOutageIsMadeRightAfterIt() {
-    assertThat(check(OUTAGE, 3)).isEqualTo(Verdict.SKIPPED);
+    assertThat(check(CATCHES_UP, Failing.REPAIRS_DURING_AN_OUTAGE)).isEqualTo(Verdict.SKIPPED);
     assertNothingIsLeft();
     assertThat(run.viewsThatMissedAChange())
         .as("later rules still wait for a slow driver")
@@ -124,20 +144,20 @@ class FailedRepairsTest {
 
   @Test
   void aFailedReconnectionIsTriedAgain() {
-    assertThat(check(OUTAGE, 2)).isEqualTo(Verdict.INCONCLUSIVE);
+    assertThat(check(CATCHES_UP, Failing.FIRST_RECONNECTION)).isEqualTo(Verdict.INCONCLUSIVE);
     assertNothingIsLeft();
   }
 
   @Test
   void aRepairThatFailsDuringAndAfterAnOutageIsReported() {
-    assertThat(check(OUTAGE, 3, 5, 6, 7)).isEqualTo(Verdict.SKIPPED);
-    assertIsReported();
+    assertThat(check(CATCHES_UP, Failing.EVERY_REPAIR_BUT_THE_FIRST)).isEqualTo(Verdict.SKIPPED);
+    assertOneFaultIsLeftAndReported();
   }
 
   @Test
   void aRepairThatWorksDuringAnOutageAlthoughItThrowsIsNotReported() {
-    failsAfterTheChange = true;
-    assertThat(check(OUTAGE, 3)).isEqualTo(Verdict.SKIPPED);
+    assertThat(check(CATCHES_UP, Failing.REPAIRS_DURING_AN_OUTAGE_THAT_WORK_ANYWAY))
+        .isEqualTo(Verdict.SKIPPED);
     assertNothingIsLeft();
   }
 }

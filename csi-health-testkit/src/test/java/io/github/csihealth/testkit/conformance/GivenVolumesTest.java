@@ -69,7 +69,7 @@ class GivenVolumesTest {
           public void recoverVolume(String volumeId) {}
         };
     assertThat(conformance.faults(injector).run())
-        .noneMatch(GivenVolumesTest::isBlamed)
+        .noneMatch(Verdicts::failsOrWarns)
         .extracting(RuleResult::detail)
         .contains(
             "there is no volume a (ControllerGetVolumeHealth answered NOT_FOUND \"the volume does not exist\"):"
@@ -82,10 +82,6 @@ class GivenVolumesTest {
         .allMatch(result -> result.verdict() == Verdict.PASS);
   }
 
-  private static boolean isBlamed(RuleResult result) {
-    return result.verdict() == Verdict.FAIL || result.verdict() == Verdict.WARN;
-  }
-
   @Test
   void aVolumeThatIsDeletedMeanwhileIsNoFault() {
     driver.fake.answer(
@@ -94,30 +90,25 @@ class GivenVolumesTest {
           VOLUMES.forEach(driver.fake::forget);
           return FakeDriver.page("");
         });
-    Rule rule = rule("ControllerListVolumeHealth reports a fault");
+    Rule rule = Rules.named("ControllerListVolumeHealth reports a fault");
     RuleResult result = conformance.check(rule);
     assertThat(result.verdict()).isEqualTo(Verdict.INCONCLUSIVE);
     assertThat(result.detail()).startsWith("there is no volume a");
   }
 
-  private static Rule rule(String name) {
-    return DriverConformance.rules().stream()
-        .filter(rule -> rule.name().equals(name))
-        .findFirst()
-        .orElseThrow();
-  }
-
   @Test
   void aDriverThatFailsForAGivenVolumeIsBlamed() {
     driver.fake.fail(GET_VOLUME_HEALTH, Status.INTERNAL);
-    assertThat(conformance.check(rule("ControllerGetVolumeHealth answers")).verdict())
+    assertThat(conformance.check(Rules.named("ControllerGetVolumeHealth answers")).verdict())
         .isEqualTo(Verdict.FAIL);
   }
 
   @Test
   void aDriverThatDoesNotFindItsOwnVolumeIsBlamed() {
     driver.fake.fail(NODE_GET_VOLUME_HEALTH, Status.NOT_FOUND);
-    assertThat(conformance.volumes(List.of()).check(rule("NodeGetVolumeHealth answers")).verdict())
+    conformance.volumes(List.of()); // The suite then creates its own volumes.
+
+    assertThat(conformance.check(Rules.named("NodeGetVolumeHealth answers")).verdict())
         .isEqualTo(Verdict.FAIL);
   }
 }

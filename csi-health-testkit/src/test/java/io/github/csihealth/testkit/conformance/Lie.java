@@ -12,10 +12,10 @@ import io.grpc.stub.ClientCalls;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Makes a broken driver of a good one: one method is answered by a function. */
+/** Turns a good driver into a broken one, by serving one RPC with a function. */
 final class Lie<Q, R> implements ClientInterceptor {
 
-  /** Answers instead of the good driver, which it can ask. */
+  /** Responds instead of the good driver, which it can call. */
   interface Answer<Q, R> {
     R to(Q request, Function<Q, R> good);
   }
@@ -37,7 +37,7 @@ final class Lie<Q, R> implements ClientInterceptor {
     return about(method, (request, good) -> change.apply(good.apply(request)));
   }
 
-  /** Answers where the good driver fails with this code. */
+  /** Responds in place of the good driver's errors with this code. */
   static <Q, R> Lie<Q, R> insteadOf(
       Status.Code code, MethodDescriptor<Q, R> method, Function<Q, R> answer) {
     return about(

@@ -34,6 +34,7 @@ class MalformedIdsTest {
         CsiMethods.NODE_GET_VOLUME_STATS);
   }
 
+  /** Rejects each ID that is not of the driver's own form, such as volume-1. */
   private void rejectMadeUpId(MethodDescriptor<? extends Message, ?> method) {
     driver.fake.fail(
         method,
@@ -41,6 +42,7 @@ class MalformedIdsTest {
         request -> !request.toString().contains("\"volume-"));
   }
 
+  /** Offers the RPC if it is one of CSI v1.12. The driver already offers the others. */
   private void offer(MethodDescriptor<?, ?> method) {
     if (method == CsiMethods.GET_VOLUME || method == CsiMethods.NODE_GET_VOLUME_STATS) {
       driver
@@ -51,14 +53,9 @@ class MalformedIdsTest {
     }
   }
 
-  private RuleResult check(MethodDescriptor<?, ?> method) {
+  private RuleResult checkNotFoundRule(MethodDescriptor<?, ?> method) {
     String name = method.getBareMethodName() + " fails with NOT_FOUND for an unknown volume";
-    return conformance.check(
-        conformance
-            .selectedRules()
-            .filter(rule -> rule.name().equals(name))
-            .findFirst()
-            .orElseThrow());
+    return conformance.check(Rules.named(name));
   }
 
   @ParameterizedTest
@@ -67,7 +64,7 @@ class MalformedIdsTest {
     offer(method);
     rejectMadeUpId(method);
 
-    assertThat(check(method).verdict()).isEqualTo(Verdict.PASS);
+    assertThat(checkNotFoundRule(method).verdict()).isEqualTo(Verdict.PASS);
     assertThat(driver.fake.calls(ControllerGrpc.getDeleteVolumeMethod())).isOne();
   }
 
@@ -77,7 +74,7 @@ class MalformedIdsTest {
     offer(method);
     driver.fake.fail(method, Status.INVALID_ARGUMENT);
 
-    RuleResult result = check(method);
+    RuleResult result = checkNotFoundRule(method);
 
     assertThat(result.verdict()).isEqualTo(Verdict.FAIL);
     assertThat(result.detail()).contains("deletion of volume volume-1", "instead of NOT_FOUND");
@@ -89,7 +86,7 @@ class MalformedIdsTest {
         GET_VOLUME_HEALTH, request -> ControllerGetVolumeHealthResponse.getDefaultInstance());
     rejectMadeUpId(GET_VOLUME_HEALTH);
 
-    assertThat(check(GET_VOLUME_HEALTH).verdict()).isEqualTo(Verdict.FAIL);
+    assertThat(checkNotFoundRule(GET_VOLUME_HEALTH).verdict()).isEqualTo(Verdict.FAIL);
   }
 
   @Test
@@ -100,8 +97,10 @@ class MalformedIdsTest {
         .answerNext(GET_VOLUME_HEALTH, ControllerGetVolumeHealthResponse.getDefaultInstance());
     conformance.overrideRecoveryTime(Duration.ofHours(1));
 
-    assertThat(check(GET_VOLUME_HEALTH).verdict()).isEqualTo(Verdict.PASS);
-    assertThat(driver.fake.calls(GET_VOLUME_HEALTH)).isEqualTo(3);
+    assertThat(checkNotFoundRule(GET_VOLUME_HEALTH).verdict()).isEqualTo(Verdict.PASS);
+    assertThat(driver.fake.calls(GET_VOLUME_HEALTH))
+        .as("one for the made-up ID, and two for the deleted volume")
+        .isEqualTo(3);
   }
 
   @Test
@@ -109,7 +108,7 @@ class MalformedIdsTest {
     rejectMadeUpId(GET_VOLUME_HEALTH);
     driver.fake.failNext(ControllerGrpc.getDeleteVolumeMethod(), Status.INTERNAL);
 
-    assertThat(check(GET_VOLUME_HEALTH).verdict()).isEqualTo(Verdict.INCONCLUSIVE);
+    assertThat(checkNotFoundRule(GET_VOLUME_HEALTH).verdict()).isEqualTo(Verdict.INCONCLUSIVE);
     assertThat(driver.volumes).isEmpty();
   }
 
@@ -118,7 +117,7 @@ class MalformedIdsTest {
     rejectMadeUpId(GET_VOLUME_HEALTH);
     conformance.volumes(List.of("volume-7"));
 
-    assertThat(check(GET_VOLUME_HEALTH).verdict()).isEqualTo(Verdict.WARN);
+    assertThat(checkNotFoundRule(GET_VOLUME_HEALTH).verdict()).isEqualTo(Verdict.WARN);
     assertThat(driver.fake.calls(ControllerGrpc.getCreateVolumeMethod())).isZero();
   }
 
@@ -127,6 +126,6 @@ class MalformedIdsTest {
     rejectMadeUpId(GET_VOLUME_HEALTH);
     driver.fake.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
 
-    assertThat(check(GET_VOLUME_HEALTH).verdict()).isEqualTo(Verdict.WARN);
+    assertThat(checkNotFoundRule(GET_VOLUME_HEALTH).verdict()).isEqualTo(Verdict.WARN);
   }
 }

@@ -43,7 +43,7 @@ class MinimumPageSizeTest {
     }
   }
 
-  private void addFaultyVolumes() {
+  private void addSixFaultyVolumes() {
     for (int i = 0; i < 6; i++) {
       driver.degradeVolume("other-" + i);
     }
@@ -54,16 +54,25 @@ class MinimumPageSizeTest {
   void onlyTheRulesThatNeedASecondPageWarn(int minimum, Status.Code code) {
     List<Rule> all = driver.conformance(driver.fake.channel()).selectedRules().toList();
 
-    assertThat(notPassed(all, rejectingPagesBelow(minimum, code)))
-        .hasSize(4)
+    List<RuleResult> results = notPassed(all, rejectingPagesBelow(minimum, code));
+
+    assertThat(results)
+        .extracting(RuleResult::rule)
+        .containsExactlyInAnyOrder(
+            "ControllerListVolumeHealth has at most max_entries on a page",
+            "ControllerListVolumeHealth lists the same volumes with any max_entries",
+            "ControllerListVolumeHealth has tokens of at most 128 bytes",
+            ListRules.OLD_TOKEN.name());
+    assertThat(results)
         .allMatch(result -> result.verdict() == Verdict.WARN)
         .allMatch(result -> result.detail().endsWith("fits on a page of " + minimum));
   }
 
   @Test
   void withEnoughVolumesPagingIsChecked() {
-    addFaultyVolumes();
+    addSixFaultyVolumes(); // The rule degrades two more, so the list has eight entries.
     var minimum = rejectingPagesBelow(5, Status.Code.INVALID_ARGUMENT);
+    // It turns a positive max_entries into 0, which means no limit.
     var ignoresTheLimit =
         Lie.about(
             CsiMethods.LIST_VOLUME_HEALTH,
@@ -81,7 +90,10 @@ class MinimumPageSizeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"101, INVALID_ARGUMENT", "5, INTERNAL"})
+  @CsvSource({
+    "101, INVALID_ARGUMENT", // The suite accepts a minimum of up to 100.
+    "5, INTERNAL"
+  })
   void otherFailuresOfSmallPagesAreNotExcused(int minimum, Status.Code code) {
     assertThat(notPassed(ListRules.RULES, rejectingPagesBelow(minimum, code)))
         .extracting(RuleResult::verdict)

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.conformance;
 
+import static io.github.csihealth.testkit.conformance.Rules.KEEPS_VOLUMES_APART;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.NODE_GET_VOLUME_HEALTH;
@@ -9,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
@@ -22,10 +24,14 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** One RPC of the controller can show that the other mixes up volumes, and not the injector. */
+/**
+ * If one volume's fault affects another, the cause may be the injector, so the rule only warns. It
+ * fails if Get and the list contradict each other, which only the driver can cause.
+ */
 @Timeout(600)
 class MixedUpVolumesTest implements FaultInjector {
-  private static final VolumeHealth FAULTY_B = health("b", entry(1, "ReplicaDown", ""));
+  private static final VolumeHealth FAULTY_B =
+      health("b", entry(VolumeHealthErrorType.DEGRADED, "ReplicaDown", ""));
 
   @AutoClose private final FakeDriver fake = FakeDriver.start().healthy("a").healthy("b");
   private final Set<String> faults = new HashSet<>();
@@ -34,7 +40,7 @@ class MixedUpVolumesTest implements FaultInjector {
   @Override
   public void degradeVolume(String volumeId) {
     faults.add(volumeId);
-    fake.setHealth(volumeId, entry(1, "ReplicaDown", ""));
+    fake.setHealth(volumeId, entry(VolumeHealthErrorType.DEGRADED, "ReplicaDown", ""));
   }
 
   @Override
@@ -43,21 +49,17 @@ class MixedUpVolumesTest implements FaultInjector {
     fake.healthy(volumeId);
   }
 
-  private RuleResult check(HealthCall call, ClientInterceptor... lies) {
+  private RuleResult checkVolumesAreKeptApart(HealthCall call, ClientInterceptor... lies) {
     var conformance =
         DriverConformance.of(ClientInterceptors.intercept(fake.channel(), lies))
             .faults(this)
             .volumes(List.of("a", "b"));
     conformance.overrideRecoveryTime(recoveryTime);
-    return conformance.check(
-        DriverConformance.rules().stream()
-            .filter(rule -> rule.name().equals(call + " " + LyingDriversTest.APART))
-            .findFirst()
-            .orElseThrow());
+    return conformance.check(Rules.named(call + " " + KEEPS_VOLUMES_APART));
   }
 
   /** Replaces what Get reports about volume b while volume a has a fault. */
-  private ClientInterceptor getOfB(Supplier<VolumeHealth> health) {
+  private ClientInterceptor replacingGetOfB(Supplier<VolumeHealth> health) {
     return Lie.changing(
         GET_VOLUME_HEALTH,
         response ->
@@ -72,7 +74,7 @@ class MixedUpVolumesTest implements FaultInjector {
 
   @Test
   void aGetThatSpreadsAFaultFails() {
-    RuleResult result = check(HealthCall.GET, getOfB(() -> FAULTY_B));
+    RuleResult result = checkVolumesAreKeptApart(HealthCall.GET, replacingGetOfB(() -> FAULTY_B));
 
     assertThat(result.verdict()).isEqualTo(Verdict.FAIL);
     assertThat(result.detail())
@@ -82,16 +84,18 @@ class MixedUpVolumesTest implements FaultInjector {
   @Test
   void aGetThatLagsHasTimeToCatchUpWithTheList() {
     Duration maxLag = Duration.ofSeconds(1);
-    recoveryTime = maxLag.multipliedBy(3);
+    recoveryTime = maxLag.multipliedBy(3); // The suite allows a third of it as lag.
 
     // The suite waits once before it calls the list, and once afterwards.
-    assertThat(check(HealthCall.GET, getOfB(() -> FAULTY_B)).time())
+    assertThat(checkVolumesAreKeptApart(HealthCall.GET, replacingGetOfB(() -> FAULTY_B)).time())
         .isGreaterThanOrEqualTo(maxLag.multipliedBy(2));
   }
 
   @Test
   void aGetThatHidesASecondFaultFails() {
-    assertThat(check(HealthCall.GET, getOfB(() -> health("b"))).verdict()).isEqualTo(Verdict.FAIL);
+    assertThat(
+            checkVolumesAreKeptApart(HealthCall.GET, replacingGetOfB(() -> health("b"))).verdict())
+        .isEqualTo(Verdict.FAIL);
   }
 
   @Test
@@ -101,14 +105,16 @@ class MixedUpVolumesTest implements FaultInjector {
             LIST_VOLUME_HEALTH,
             page -> faults.isEmpty() ? page : page.toBuilder().addEntries(FAULTY_B).build());
 
-    assertThat(check(HealthCall.LIST, spreads).verdict()).isEqualTo(Verdict.FAIL);
+    assertThat(checkVolumesAreKeptApart(HealthCall.LIST, spreads).verdict())
+        .isEqualTo(Verdict.FAIL);
   }
 
   @Test
   void withoutAListTheInjectorMayBeTheCause() {
     fake.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
 
-    assertThat(check(HealthCall.GET, getOfB(() -> FAULTY_B)).verdict()).isEqualTo(Verdict.WARN);
+    assertThat(checkVolumesAreKeptApart(HealthCall.GET, replacingGetOfB(() -> FAULTY_B)).verdict())
+        .isEqualTo(Verdict.WARN);
     assertThat(fake.calls(LIST_VOLUME_HEALTH)).isZero();
   }
 
@@ -122,31 +128,34 @@ class MixedUpVolumesTest implements FaultInjector {
                     ? response.toBuilder().setVolumeHealth(FAULTY_B).build()
                     : response);
 
-    assertThat(check(HealthCall.NODE, sharedLink).verdict()).isEqualTo(Verdict.WARN);
+    assertThat(checkVolumesAreKeptApart(HealthCall.NODE, sharedLink).verdict())
+        .isEqualTo(Verdict.WARN);
   }
 
   @Test
   void anErrorContradictsNothing() {
     var fails =
-        getOfB(
+        replacingGetOfB(
             () -> {
               throw Status.UNAVAILABLE.asRuntimeException();
             });
 
-    assertThat(check(HealthCall.GET, fails).verdict()).isEqualTo(Verdict.WARN);
+    assertThat(checkVolumesAreKeptApart(HealthCall.GET, fails).verdict()).isEqualTo(Verdict.WARN);
   }
 
   @Test
   void aVolumeMayRecoverBetweenAGetAndAList() {
-    var recovers = getOfB(() -> fake.calls(LIST_VOLUME_HEALTH) == 0 ? FAULTY_B : health("b"));
+    var recovers =
+        replacingGetOfB(() -> fake.calls(LIST_VOLUME_HEALTH) == 0 ? FAULTY_B : health("b"));
 
-    assertThat(check(HealthCall.GET, recovers).verdict()).isEqualTo(Verdict.WARN);
+    assertThat(checkVolumesAreKeptApart(HealthCall.GET, recovers).verdict())
+        .isEqualTo(Verdict.WARN);
   }
 
   @Test
   void aVolumeMayFailAgainBetweenAListAndAGet() {
     var failsAgain =
-        getOfB(
+        replacingGetOfB(
             () -> {
               if (fake.calls(LIST_VOLUME_HEALTH) > 0) {
                 fake.setHealth("b", FAULTY_B.getHealthStatusesList());
@@ -154,6 +163,7 @@ class MixedUpVolumesTest implements FaultInjector {
               return FAULTY_B;
             });
 
-    assertThat(check(HealthCall.GET, failsAgain).verdict()).isEqualTo(Verdict.WARN);
+    assertThat(checkVolumesAreKeptApart(HealthCall.GET, failsAgain).verdict())
+        .isEqualTo(Verdict.WARN);
   }
 }

@@ -3,6 +3,7 @@ package io.github.csihealth.testkit.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
+import io.github.csihealth.csi.v1.StorageHealthErrorType;
 import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
@@ -16,17 +17,20 @@ class ReportRulesTest {
   @Test
   void eachProblemOfTheModelNamesOnlyItsOwnRequirement() {
     VolumeHealthEntry valid = degraded("PathDown");
+    int undefinedStatus = 99;
+    String tooLong = "x".repeat(1025);
 
-    assertUnmet("statuses and modes", List.of(valid.toBuilder().setStatusValue(99).build()));
+    assertUnmet(
+        "statuses and modes", List.of(valid.toBuilder().setStatusValue(undefinedStatus).build()));
     assertUnmet("a reason of", List.of(degraded("path-down")));
-    assertUnmet("a message of", List.of(valid.toBuilder().setMessage("x".repeat(1025)).build()));
+    assertUnmet("a message of", List.of(valid.toBuilder().setMessage(tooLong).build()));
     assertUnmet("each status and reason only once", List.of(valid, valid));
     assertUnmet("at most 16", IntStream.range(0, 17).mapToObj(i -> degraded("Path" + i)).toList());
   }
 
   @Test
   void theMarkerOfAFailedCheckIsValidOnlyOnceAndBesideAFault() {
-    VolumeHealthEntry marker = VolumeHealthEntry.newBuilder().setReason("HealthUnknown").build();
+    VolumeHealthEntry marker = marker("HealthUnknown");
     VolumeHealthEntry fault = degraded("PathDown");
 
     assertThat(Report.of(FakeDriver.health("vol-1", fault, marker)).problems()).isEmpty();
@@ -41,9 +45,36 @@ class ReportRulesTest {
     var response = NodeGetStorageHealthResponse.newBuilder();
     response.addBackendHealthBuilder().setReason("HealthUnknown");
     for (int entries = 2; entries <= 17; entries++) {
-      response.addBackendHealthBuilder().setStatusValue(1).setReason("Path" + entries);
+      response
+          .addBackendHealthBuilder()
+          .setStatus(StorageHealthErrorType.STORAGE_DEGRADED)
+          .setReason("Path" + entries);
       assertThat(Report.of(response.build()).problems().isEmpty()).isEqualTo(entries <= 16);
     }
+  }
+
+  @Test
+  void reasonsAreComparedInFull() {
+    String start = "R".repeat(400); // Longer than the 300 characters that a detail quotes.
+    assertThat(new Report.Entry("DEGRADED", start + "A", "", "").key())
+        .isNotEqualTo(new Report.Entry("DEGRADED", start + "B", "", "").key());
+  }
+
+  @Test
+  void theMarkersOfARepeatedFindingAreValid() {
+    VolumeHealth repeated =
+        FakeDriver.health(
+            "a",
+            FakeDriver.entry(VolumeHealthErrorType.DATA_LOSS, "Lost", ""),
+            marker("LastKnownHealth"),
+            marker("HealthUnknown"));
+
+    assertThat(Report.of(repeated).problems()).isEmpty();
+  }
+
+  /** A marker is an entry without a status. */
+  private static VolumeHealthEntry marker(String reason) {
+    return VolumeHealthEntry.newBuilder().setReason(reason).build();
   }
 
   private static void assertUnmet(String requirement, List<VolumeHealthEntry> entries) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** All health calls that take secrets get them, and no result tells them. */
+/** All health calls that take secrets get them, and no result shows them. */
 @Timeout(600)
 class SecretsTest {
 
@@ -40,9 +40,9 @@ class SecretsTest {
         .allSatisfy(request -> assertThat(request.getSecretsMap()).containsAllEntriesOf(secrets));
   }
 
-  /** As Ceph's driver does. */
+  /** Ceph's driver rejects such calls. */
   @Test
-  void aDriverThatMissesThemIsNotBlamed() {
+  void aDriverThatRejectsCallsWithoutSecretsIsNotBlamed() {
     for (var method :
         List.of(
             ControllerGrpc.getCreateVolumeMethod(),
@@ -54,7 +54,7 @@ class SecretsTest {
     var conformance = DriverConformance.of(driver.fake.channel()).faults(driver);
 
     assertThat(conformance.run())
-        .noneMatch(result -> result.verdict() == Verdict.FAIL || result.verdict() == Verdict.WARN)
+        .noneMatch(Verdicts::failsOrWarns)
         .extracting(RuleResult::detail)
         .contains(
             "ControllerListVolumeHealth answered INVALID_ARGUMENT \"missing ID field 'userID' in secrets\" and requires secrets:"
@@ -65,23 +65,25 @@ class SecretsTest {
   }
 
   /**
-   * The second secret has characters that protobuf escapes, and the third two parts of a reason.
+   * The second secret has characters that protobuf escapes, and the third has hyphens, which are
+   * not valid in a reason.
    *
    * @param fragment a part of the secret that escaping does not change
    */
   @ParameterizedTest
   @CsvSource({"open sesame, sesame", "pä\"ss\\Zq8x, Zq8x", "path-to-the-treasure, treasure"})
-  void noResultTellsWhatTheDriverRepeats(String secret, String fragment) {
+  void noResultShowsASecretThatTheDriverRepeats(String secret, String fragment) {
     driver.fake.healthy("a").healthy("b").healthy("c");
     var echo =
         new FaultInjector() {
           @Override
           public void degradeVolume(String volumeId) {
-            // A message that is cut has only a part of the secret.
+            // Truncating the first message to 1024 bytes leaves only a part of the secret.
+            int undefinedStatus = 99;
             driver.fake.setHealth(
                 volumeId,
                 entry(VolumeHealthErrorType.DEGRADED, "no " + secret, "x".repeat(1020) + secret),
-                entry(99, "Login", "with " + secret));
+                entry(undefinedStatus, "Login", "with " + secret));
           }
 
           @Override
@@ -114,8 +116,11 @@ class SecretsTest {
 
   @Test
   void aWrongVolumeIdIsNotQuotedIfItHasASecret() {
-    // A quote is truncated within the secret, and the rest would be too short to be redacted.
-    var wrong = VolumeHealth.newBuilder().setVolumeId("x".repeat(292) + " open sesame");
+    // DriverTexts truncates a quote after 300 characters. That is within the secret, and the
+    // part before the cut would be too short to be redacted.
+    var wrong =
+        VolumeHealth.newBuilder()
+            .setVolumeId("x".repeat(300 - " open se".length()) + " open sesame");
     driver.fake.answer(
         CsiMethods.GET_VOLUME_HEALTH,
         request -> ControllerGetVolumeHealthResponse.newBuilder().setVolumeHealth(wrong).build());

@@ -1,11 +1,14 @@
 package io.github.csihealth.testkit.conformance;
 
+import static io.github.csihealth.testkit.conformance.Rules.SURVIVES_AN_OUTAGE;
+import static io.github.csihealth.testkit.conformance.Verdicts.assertVerdict;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,10 +21,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Drivers that misreport the one status that the injector causes, on each RPC. */
 @Timeout(600)
 class StatusBugsOfDriversTest {
+  /** The storage itself counts as a volume with this ID. */
   private static final String STORAGE = "";
 
-  /** The statuses of volumes have the numbers 1 to 3 in CSI, from the mildest to the worst. */
-  private static final int HEALTHY = 0;
+  /** From the mildest to the worst. The storage has no data loss. */
+  private enum Health {
+    HEALTHY,
+    DEGRADED,
+    INACCESSIBLE,
+    DATA_LOSS
+  }
 
   @AutoClose private final VolumeDriver driver = new VolumeDriver();
 
@@ -34,11 +43,11 @@ class StatusBugsOfDriversTest {
   /** Injects faults with the true status. In one phase, the driver reports another one. */
   private final class Misreporting implements FaultInjector {
     private final Set<String> faulty = new HashSet<>();
-    private final int truth;
+    private final Health truth;
     private final Phase phase;
-    private final int reported;
+    private final Health reported;
 
-    Misreporting(int truth, Phase phase, int reported) {
+    Misreporting(Health truth, Phase phase, Health reported) {
       this.truth = truth;
       this.phase = phase;
       this.reported = reported;
@@ -53,7 +62,7 @@ class StatusBugsOfDriversTest {
     @Override
     public void recoverVolume(String volumeId) {
       faulty.remove(volumeId);
-      serve(volumeId, phase == Phase.AFTER_REPAIR ? reported : HEALTHY);
+      serve(volumeId, phase == Phase.AFTER_REPAIR ? reported : Health.HEALTHY);
     }
 
     @Override
@@ -77,23 +86,24 @@ class StatusBugsOfDriversTest {
     }
   }
 
-  private void serve(String volumeId, int status) {
+  private void serve(String volumeId, Health status) {
     if (volumeId.equals(STORAGE)) {
       serveStorage(status);
-    } else if (status == HEALTHY) {
+    } else if (status == Health.HEALTHY) {
       driver.fake.healthy(volumeId);
     } else {
-      driver.fake.setHealth(volumeId, entry(status, "Injected", ""));
+      driver.fake.setHealth(
+          volumeId, entry(VolumeHealthErrorType.valueOf(status.name()), "Injected", ""));
     }
   }
 
-  private void serveStorage(int status) {
-    if (status == HEALTHY) {
+  private void serveStorage(Health status) {
+    if (status == Health.HEALTHY) {
       driver.fake.setStorageHealth();
       return;
     }
     var type =
-        status == 1
+        status == Health.DEGRADED
             ? StorageHealthErrorType.STORAGE_DEGRADED
             : StorageHealthErrorType.STORAGE_UNREACHABLE;
     driver.fake.setStorageHealth(
@@ -103,10 +113,10 @@ class StatusBugsOfDriversTest {
   static List<Arguments> reports() {
     var rows = new ArrayList<Arguments>();
     for (HealthView view : CurrentView.ALL) {
-      int worst = view.call() == HealthCall.STORAGE ? 2 : 3;
+      Health worst = view.call() == HealthCall.STORAGE ? Health.INACCESSIBLE : Health.DATA_LOSS;
       for (Phase phase : Phase.values()) {
-        for (int truth = 1; truth <= worst; truth++) {
-          for (int reported = HEALTHY; reported <= truth; reported++) {
+        for (Health truth : EnumSet.range(Health.DEGRADED, worst)) {
+          for (Health reported : EnumSet.range(Health.HEALTHY, truth)) {
             rows.add(Arguments.of(view, truth, phase, reported));
           }
         }
@@ -115,11 +125,12 @@ class StatusBugsOfDriversTest {
     return rows;
   }
 
-  private static Verdict expected(int truth, Phase phase, int reported) {
+  /** Reporting a fault after its repair, or hiding one, fails. Understating a fault only warns. */
+  private static Verdict expected(Health truth, Phase phase, Health reported) {
     if (phase == Phase.AFTER_REPAIR) {
-      return reported == HEALTHY ? Verdict.PASS : Verdict.FAIL;
+      return reported == Health.HEALTHY ? Verdict.PASS : Verdict.FAIL;
     }
-    if (reported == HEALTHY) {
+    if (reported == Health.HEALTHY) {
       return Verdict.FAIL;
     }
     return reported == truth ? Verdict.PASS : Verdict.WARN;
@@ -127,19 +138,14 @@ class StatusBugsOfDriversTest {
 
   @ParameterizedTest
   @MethodSource("reports")
-  void onlyTheTrueStatusPasses(HealthView view, int truth, Phase phase, int reported) {
-    Rule rule =
-        ChangeRules.of(List.of(view)).stream()
-            .filter(each -> each.name().endsWith(LyingDriversTest.OUTAGE))
-            .findFirst()
-            .orElseThrow();
+  void onlyTheTrueStatusPasses(HealthView view, Health truth, Phase phase, Health reported) {
 
     RuleResult result =
         driver
             .conformance(driver.fake.channel())
             .faults(new Misreporting(truth, phase, reported))
-            .check(rule);
+            .check(Rules.of(view, SURVIVES_AN_OUTAGE));
 
-    assertThat(result.verdict()).as("%s", result).isEqualTo(expected(truth, phase, reported));
+    assertVerdict(result, expected(truth, phase, reported));
   }
 }

@@ -18,6 +18,9 @@ import io.github.csihealth.csi.v1.NodeStageVolumeResponse;
 import io.github.csihealth.csi.v1.NodeUnpublishVolumeResponse;
 import io.github.csihealth.csi.v1.NodeUnstageVolumeResponse;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
+import io.github.csihealth.csi.v1.VolumeCapability;
+import io.github.csihealth.csi.v1.VolumeCapability.AccessMode.Mode;
+import io.github.csihealth.csi.v1.VolumeCapability.MountVolume;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.DriverFault;
@@ -33,22 +36,27 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A fake driver that can create volumes, and wants them attached and staged before they are used.
- * It makes its own faults.
+ * It is also the injector of its own faults.
  */
 final class VolumeDriver implements FaultInjector, AutoCloseable {
 
-  /** Each step of a volume's life, and the one that undoes it. */
-  static final List<List<MethodDescriptor<?, ?>>> STEPS =
+  /** A step of a volume's life. */
+  record Step(MethodDescriptor<?, ?> perform, MethodDescriptor<?, ?> undo) {}
+
+  static final List<Step> STEPS =
       List.of(
-          List.of(ControllerGrpc.getCreateVolumeMethod(), ControllerGrpc.getDeleteVolumeMethod()),
-          List.of(
+          new Step(ControllerGrpc.getCreateVolumeMethod(), ControllerGrpc.getDeleteVolumeMethod()),
+          new Step(
               ControllerGrpc.getControllerPublishVolumeMethod(),
               ControllerGrpc.getControllerUnpublishVolumeMethod()),
-          List.of(NodeGrpc.getNodeStageVolumeMethod(), NodeGrpc.getNodeUnstageVolumeMethod()),
-          List.of(NodeGrpc.getNodePublishVolumeMethod(), NodeGrpc.getNodeUnpublishVolumeMethod()));
+          new Step(NodeGrpc.getNodeStageVolumeMethod(), NodeGrpc.getNodeUnstageVolumeMethod()),
+          new Step(NodeGrpc.getNodePublishVolumeMethod(), NodeGrpc.getNodeUnpublishVolumeMethod()));
 
   final FakeDriver fake = FakeDriver.start();
+
+  /** The volumes that were created and not yet deleted: volume-1, volume-2 and so on. */
   final Set<String> volumes = new ConcurrentSkipListSet<>();
+
   private final AtomicInteger lastId = new AtomicInteger();
   private volatile boolean isDisconnected;
 
@@ -98,6 +106,13 @@ final class VolumeDriver implements FaultInjector, AutoCloseable {
 
   private <R extends Message> void succeeds(MethodDescriptor<?, R> method, R response) {
     fake.answer(method, request -> response);
+  }
+
+  static VolumeCapability mountCapability(Mode mode) {
+    return VolumeCapability.newBuilder()
+        .setAccessMode(VolumeCapability.AccessMode.newBuilder().setMode(mode))
+        .setMount(MountVolume.getDefaultInstance())
+        .build();
   }
 
   private CreateVolumeResponse create() {
@@ -163,7 +178,9 @@ final class VolumeDriver implements FaultInjector, AutoCloseable {
     };
   }
 
-  /** Returns a check of a driver that never lags, so that its failures take no time. */
+  /**
+   * Returns the suite with this injector. It waits for no change, so that failures take no time.
+   */
   DriverConformance conformance(Channel channel) {
     var conformance = DriverConformance.of(channel).faults(this);
     conformance.overrideRecoveryTime(Duration.ZERO);

@@ -1,13 +1,11 @@
 package io.github.csihealth.testkit.conformance;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.driver.FakeDriver;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
+import io.github.csihealth.testkit.support.StandardErrorCapture;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -24,7 +22,7 @@ class WarningsTest {
       FakeDriver.start()
           .setHealth("vol-1", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "AllGood", ""));
 
-  private void runRule(String strictRule) throws Throwable {
+  private void runRuleFailingOnWarningsOf(String strictRule) throws Throwable {
     var suite =
         new DriverConformanceTest() {
           @Override
@@ -49,20 +47,16 @@ class WarningsTest {
 
   @Test
   void aToleratedWarningIsPrinted() throws Throwable {
-    PrintStream original = System.err;
-    var printed = new ByteArrayOutputStream();
-    System.setErr(new PrintStream(printed, true, UTF_8));
-    try {
-      runRule("another rule");
-    } finally {
-      System.setErr(original);
+    try (var stderr = new StandardErrorCapture()) {
+      runRuleFailingOnWarningsOf("another rule");
+
+      assertThat(stderr.text()).contains("WARN", RULE, "AllGood");
     }
-    assertThat(printed.toString(UTF_8)).contains("WARN", RULE, "AllGood");
   }
 
   @Test
   void aTestClassCanFailOnAWarning() {
-    assertThatThrownBy(() -> runRule(RULE))
+    assertThatThrownBy(() -> runRuleFailingOnWarningsOf(RULE))
         .isInstanceOf(AssertionError.class)
         .hasMessageContainingAll(RULE, "AllGood");
   }
