@@ -1,6 +1,9 @@
 /**
  * Helpers that the testkit's packages share: PVC and PV manifests, operations on JSON trees,
  * absolute paths, and reconnecting a channel. Not API; may change in any release.
+ *
+ * <p>Tests: {@code RealisticObjectsTest}, {@code ReleasedVolumeRealTest}, {@code EachStatusTest}
+ * and {@code FakeDriverTest}.
  */
 @NullMarked
 package io.github.csihealth.testkit.internal;

@@ -8,36 +8,47 @@ import io.github.csihealth.csi.v1.ControllerGetVolumeHealthRequest;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerListVolumeHealthRequest;
 import io.github.csihealth.model.VolumeHealthCondition;
+import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class BackendTest {
 
-  @Test
-  void aRepeatedEntryKeepsItsHealthIfTheNextStepBeginsBetweenThePages() {
-    var backend = new Backend("csi.example.com");
-    try (var driver = backend.driver()) {
-      var stub = ControllerGrpc.newBlockingStub(driver.channel());
-      var request = ControllerListVolumeHealthRequest.newBuilder();
-      backend.setMode(Backend.Mode.REPEATED);
-      backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")));
-      var first = stub.controllerListVolumeHealth(request.build());
+  private final Backend backend = new Backend("csi.example.com");
+  @AutoClose private final FakeDriver driver = backend.driver();
+  private final ControllerGrpc.ControllerBlockingStub stub =
+      ControllerGrpc.newBlockingStub(driver.channel());
 
-      backend.setMode(Backend.Mode.NORMAL);
-      backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DATA_LOSS, "Lost", "")));
-      var second =
-          stub.controllerListVolumeHealth(request.setStartingToken(first.getNextToken()).build());
-
-      assertThat(second.getEntriesList()).hasSize(1).isEqualTo(first.getEntriesList());
-    }
+  @BeforeEach
+  void degradeVolumeA() {
+    backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")));
   }
 
+  @Test
+  void aRepeatedEntryKeepsItsHealthIfTheNextStepBeginsBetweenThePages() {
+    var request = ControllerListVolumeHealthRequest.newBuilder();
+    backend.setMode(Backend.Mode.REPEATED);
+
+    var first = stub.controllerListVolumeHealth(request.build());
+
+    backend.setMode(Backend.Mode.NORMAL);
+    backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DATA_LOSS, "Lost", "")));
+    var second =
+        stub.controllerListVolumeHealth(request.setStartingToken(first.getNextToken()).build());
+
+    assertThat(second.getEntriesList()).hasSize(1).isEqualTo(first.getEntriesList());
+  }
+
+  /** Brackets enclose a page. The backend adds vol-idle, which is healthy, and without-pv. */
   @ParameterizedTest
   @CsvSource({
+    // mode, first list, status of Get, second list
     "NORMAL,          [vol-a],                   OK,          [vol-a]",
     "PAGED,           [without-pv] [] [vol-a],   OK,          [without-pv] [] [vol-a]",
     "LAST_PAGE_FAILS, [without-pv] [] INTERNAL,  OK,          [without-pv] [] INTERNAL",
@@ -52,66 +63,49 @@ class BackendTest {
   })
   void eachModeServesItsListsAndGets(
       Backend.Mode mode, String firstList, String get, String secondList) {
-    var backend = new Backend("csi.example.com");
-    try (var driver = backend.driver()) {
-      var stub = ControllerGrpc.newBlockingStub(driver.channel());
-      backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")));
-      backend.setMode(mode);
 
-      assertThat(readList(stub)).isEqualTo(firstList);
-      assertThat(statusOfGet(stub)).isEqualTo(get);
-      assertThat(readList(stub)).isEqualTo(secondList);
-      assertThat(backend.polls()).isEqualTo(2);
-    }
+    backend.setMode(mode);
+
+    assertThat(readList()).isEqualTo(firstList);
+    assertThat(statusOfGet()).isEqualTo(get);
+    assertThat(readList()).isEqualTo(secondList);
+    assertThat(backend.polls()).as("one for each list").isEqualTo(2);
   }
 
   @Test
   void aGapWaitsUntilANormalListHasFollowedThePreviousGap() {
-    var backend = new Backend("csi.example.com");
-    try (var driver = backend.driver()) {
-      var stub = ControllerGrpc.newBlockingStub(driver.channel());
-      backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")));
-      backend.setMode(Backend.Mode.GAP);
-      assertThat(readList(stub)).isEqualTo("[]");
 
-      backend.setMode(Backend.Mode.GAP);
+    backend.setMode(Backend.Mode.GAP);
+    assertThat(readList()).isEqualTo("[]");
 
-      assertThat(statusOfGet(stub)).isEqualTo("OK");
-      assertThat(readList(stub)).isEqualTo("[vol-a]");
-      assertThat(readList(stub)).isEqualTo("[]");
-      assertThat(readList(stub)).isEqualTo("[vol-a]");
-    }
+    backend.setMode(Backend.Mode.GAP);
+
+    assertThat(statusOfGet()).isEqualTo("OK");
+    assertThat(readList()).isEqualTo("[vol-a]");
+    assertThat(readList()).isEqualTo("[]");
+    assertThat(readList()).isEqualTo("[vol-a]");
   }
 
   @Test
   void tokensExpireInThreeLists() {
-    var backend = new Backend("csi.example.com");
-    try (var driver = backend.driver()) {
-      var stub = ControllerGrpc.newBlockingStub(driver.channel());
-      backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")));
-      backend.setMode(Backend.Mode.TOKENS_EXPIRE);
 
-      assertThat(List.of(readList(stub), readList(stub), readList(stub), readList(stub)))
-          .containsExactly("[] ABORTED", "[] ABORTED", "[] ABORTED", "[vol-a]");
-    }
+    backend.setMode(Backend.Mode.TOKENS_EXPIRE);
+
+    assertThat(List.of(readList(), readList(), readList(), readList()))
+        .containsExactly("[] ABORTED", "[] ABORTED", "[] ABORTED", "[vol-a]");
   }
 
   @Test
   void aGapOmitsUnhealthyVolumesFromOneCallOfTheVendorApi() throws Exception {
-    var backend = new Backend("csi.example.com");
-    try {
-      backend.setHealth("vol-a", List.of(new VolumeHealthCondition(DEGRADED, "Slow", "")));
-      backend.setMode(Backend.Mode.GAP);
 
-      assertThat(backend.serveVendorApi()).containsOnlyKeys(Backend.IDLE_VOLUME);
-      assertThat(backend.serveVendorApi()).containsOnlyKeys("vol-a", Backend.IDLE_VOLUME);
-    } finally {
-      backend.driver().close();
-    }
+    backend.setMode(Backend.Mode.GAP);
+
+    assertThat(backend.serveVendorApi()).containsOnlyKeys(Backend.IDLE_VOLUME);
+    assertThat(backend.serveVendorApi()).containsOnlyKeys("vol-a", Backend.IDLE_VOLUME);
   }
 
   /** Reads a list with one entry per page, and returns the IDs on each page, and then any error. */
-  private static String readList(ControllerGrpc.ControllerBlockingStub stub) {
+  private String readList() {
     var pages = new ArrayList<String>();
     var request = ControllerListVolumeHealthRequest.newBuilder().setMaxEntries(1);
     try {
@@ -127,7 +121,7 @@ class BackendTest {
     return String.join(" ", pages);
   }
 
-  private static String statusOfGet(ControllerGrpc.ControllerBlockingStub stub) {
+  private String statusOfGet() {
     try {
       var unused =
           stub.controllerGetVolumeHealth(

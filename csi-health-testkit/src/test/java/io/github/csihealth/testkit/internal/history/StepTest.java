@@ -13,7 +13,7 @@ class StepTest {
   private final VolumeHealthCondition slow = new VolumeHealthCondition(DEGRADED, "Slow", "");
 
   @Test
-  void anOutageWorsensAlthoughAReportHasTheWorstConditionFirst() {
+  void theMildestAndWorstConditionsDoNotDependOnTheOrderOfTheReport() {
     var offline = new VolumeHealthCondition(INACCESSIBLE, "Offline", "");
     var step =
         new Step(Step.Kind.API_OUTAGE, "a", VolumeHealthReport.of(slow, offline).conditions());

@@ -1,119 +1,177 @@
 package io.github.csihealth.testkit.internal.paging;
 
+import static io.github.csihealth.testkit.internal.paging.PagingGaps.AROUND_A_BROKEN_LIST;
+import static io.github.csihealth.testkit.internal.paging.PagingGaps.IN_BROKEN_LISTS;
+import static io.github.csihealth.testkit.internal.paging.PagingGaps.IN_COMPLETE_LISTS;
 import static io.grpc.Status.Code.OK;
 import static io.grpc.Status.Code.UNAVAILABLE;
 import static io.grpc.Status.Code.UNIMPLEMENTED;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Joiner;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import io.github.csihealth.testkit.internal.paging.PagingGap.Listing;
 import io.github.csihealth.testkit.internal.paging.PagingGap.Pages;
 import io.grpc.Status;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Derives the tables of {@link PagingGaps}. A wrong controller clears a skipped volume when certain
- * facts hold, such as "Get fails" and "the last list skipped another volume". There is one for each
- * pair of facts. The tables expose all that any gap exposes, and have no gap to spare.
+ * The first three tables of {@link PagingGaps} expose each wrong controller that any gap of their
+ * kind exposes, and have no gap to spare.
+ *
+ * <p>A wrong controller clears a skipped volume when two facts hold, such as "Get returns
+ * UNAVAILABLE" and "the previous list skips a volume". There is one for each pair of facts. A gap
+ * exposes it if both hold when a list skips a volume.
  */
 @Tag("slow")
 class PagingGapsTest {
-  private static final List<Status.Code> GETS = List.of(OK, UNAVAILABLE, UNIMPLEMENTED);
 
-  private final Map<List<Object>, Integer> wrongControllers = new HashMap<>();
-  private final Map<List<Object>, BitSet> exposedByFacts = new HashMap<>();
-  private final BitSet exposed = new BitSet();
+  private static final int VOLUMES = 3;
+  private static final int LISTS = 3;
 
-  @Test
-  void theTablesAreDerivedFromAllGaps() {
-    var derived =
-        List.of(
-            cover(lists -> lists.stream().allMatch(Listing::isComplete)),
-            cover(lists -> lists.get(1).isComplete() || !skipTheSame(lists.get(0), lists.get(2))),
-            cover(lists -> true));
+  /** In the order of a table, because a controller need not call Get again after UNIMPLEMENTED. */
+  private static final List<Status.Code> STATUSES_OF_GET = List.of(OK, UNAVAILABLE, UNIMPLEMENTED);
 
-    assertThat(
-            List.of(
-                PagingGaps.IN_COMPLETE_LISTS,
-                PagingGaps.IN_BROKEN_LISTS,
-                PagingGaps.AROUND_A_BROKEN_LIST))
-        .withFailMessage(
-            "These tables expose all %d wrong controllers:%n%s",
-            wrongControllers.size(),
-            derived.stream().map(PagingGapsTest::source).collect(joining("\n")))
-        .isEqualTo(derived);
+  private record WrongController(Set<String> clearsIf) {}
+
+  /** What a controller knows when a list skips a volume. */
+  private record Facts(
+      VolumeHistory history,
+      Status.Code statusOfGet,
+      Pages pages,
+      int skippedVolumes,
+      boolean repeatsAVolume,
+      boolean previousListSkips) {
+
+    static Facts of(PagingGap gap, int listIndex, int volume) {
+      Listing list = gap.lists().get(listIndex);
+      Listing previous = listIndex > 0 ? gap.lists().get(listIndex - 1) : Listing.NORMAL;
+      boolean isSecondAbsence =
+          listIndex == 2 && list.isComplete() && isAbsent(volume, gap.lists().get(0));
+      var history =
+          new VolumeHistory(
+              isSecondAbsence,
+              previous.counts().get(volume),
+              previous.isComplete(),
+              list.isComplete());
+      return new Facts(
+          history,
+          gap.statusOfGet(),
+          gap.pages(),
+          Collections.frequency(list.counts(), 0),
+          list.counts().contains(2),
+          previous.counts().contains(0));
+    }
+
+    List<WrongController> exposedControllers() {
+      Set<String> facts =
+          Set.of(
+              history.toString(),
+              "Get returns " + statusOfGet,
+              "the pages are " + pages,
+              "the list skips " + skippedVolumes + ", and is complete: " + history.isListComplete(),
+              "the list repeats a volume: " + repeatsAVolume,
+              "the previous list skips a volume: " + previousListSkips);
+      return Sets.combinations(facts, 2).stream().map(WrongController::new).toList();
+    }
   }
 
-  /** Chooses gaps greedily for the controllers that earlier tables have not exposed. */
-  private List<PagingGap> cover(Predicate<List<Listing>> isAllowed) {
-    var candidates = new LinkedHashMap<BitSet, PagingGap>();
-    for (List<Listing> lists : listsWithoutProof().stream().filter(isAllowed).toList()) {
-      for (Status.Code get : GETS) {
-        for (Pages pages : Pages.values()) {
-          var gap = new PagingGap(get, pages, lists);
-          candidates.putIfAbsent(without(exposedBy(gap), List.of(exposed)), gap);
+  /** What the lists have said about the skipped volume. Together, this counts as one fact. */
+  private record VolumeHistory(
+      boolean isSecondAbsence,
+      int countInPreviousList,
+      boolean wasPreviousListComplete,
+      boolean isListComplete) {}
+
+  @Test
+  void completeListsAreCovered() {
+    assertIsMinimalCover(
+        IN_COMPLETE_LISTS, lists -> lists.stream().allMatch(Listing::isComplete), List.of());
+  }
+
+  @Test
+  void brokenListsAreCoveredUnlessTwoAbsencesSurroundOne() {
+    assertIsMinimalCover(
+        IN_BROKEN_LISTS,
+        lists -> lists.get(1).isComplete() || !skipTheSame(lists.get(0), lists.get(2)),
+        IN_COMPLETE_LISTS);
+  }
+
+  @Test
+  void allOtherListsAreCovered() {
+    assertIsMinimalCover(
+        AROUND_A_BROKEN_LIST, lists -> true, concat(IN_COMPLETE_LISTS, IN_BROKEN_LISTS));
+  }
+
+  /** A table needs to expose only the controllers that the gaps of the earlier tables do not. */
+  private static void assertIsMinimalCover(
+      List<PagingGap> table, Predicate<List<Listing>> isOfItsKind, List<PagingGap> earlierGaps) {
+    List<List<Listing>> allowedLists = listsWithoutProof().stream().filter(isOfItsKind).toList();
+    assertThat(table).allMatch(gap -> allowedLists.contains(gap.lists()), "has allowed lists");
+    assertThat(table)
+        .extracting(PagingGap::statusOfGet)
+        .isSubsetOf(STATUSES_OF_GET)
+        .isSortedAccordingTo(Comparator.comparingInt(STATUSES_OF_GET::indexOf));
+
+    List<PagingGap> played = concat(earlierGaps, table);
+    Map<WrongController, PagingGap> unexposed = exposedBy(allGapsOf(allowedLists));
+    unexposed.keySet().removeAll(exposedBy(played).keySet());
+    assertThat(unexposed).as("wrong controllers that pass, each with a gap to add").isEmpty();
+
+    for (PagingGap gap : table) {
+      var others = new ArrayList<>(played);
+      others.remove(gap);
+      assertThat(exposedBy(others)).as("without %s", gap).hasSizeLessThan(exposedBy(played).size());
+    }
+  }
+
+  /** Returns the controllers that the gaps expose, each with one gap that does. */
+  private static Map<WrongController, PagingGap> exposedBy(List<PagingGap> gaps) {
+    var gapByFacts = new HashMap<Facts, PagingGap>();
+    for (PagingGap gap : gaps) {
+      for (int listIndex = 0; listIndex < LISTS; listIndex++) {
+        for (int volume = 0; volume < VOLUMES; volume++) {
+          if (gap.lists().get(listIndex).counts().get(volume) == 0) {
+            gapByFacts.putIfAbsent(Facts.of(gap, listIndex, volume), gap);
+          }
         }
       }
     }
-    var chosen = new ArrayList<BitSet>();
-    while (true) {
-      BitSet best = Collections.max(candidates.keySet(), Comparator.comparingInt(this::gain));
-      if (gain(best) == 0) {
-        break;
+    var exposed = new HashMap<WrongController, PagingGap>();
+    gapByFacts.forEach(
+        (facts, gap) -> facts.exposedControllers().forEach(wrong -> exposed.put(wrong, gap)));
+    return exposed;
+  }
+
+  private static List<PagingGap> allGapsOf(List<List<Listing>> sequences) {
+    var gaps = new ArrayList<PagingGap>();
+    for (List<Listing> lists : sequences) {
+      for (Status.Code statusOfGet : STATUSES_OF_GET) {
+        for (Pages pages : Pages.values()) {
+          gaps.add(new PagingGap(statusOfGet, pages, lists));
+        }
       }
-      chosen.add(best);
-      exposed.or(best);
     }
-    for (BitSet each : List.copyOf(chosen)) {
-      chosen.remove(each);
-      if (!without(each, chosen).isEmpty()) {
-        chosen.add(each);
-      }
-    }
-    return chosen.stream()
-        .map(candidates::get)
-        .sorted(Comparator.comparingInt(gap -> GETS.indexOf(gap.statusOfGet())))
-        .toList();
+    return gaps;
   }
 
-  private int gain(BitSet controllers) {
-    return without(controllers, List.of(exposed)).cardinality();
-  }
-
-  private static BitSet without(BitSet set, List<BitSet> others) {
-    var rest = (BitSet) set.clone();
-    others.forEach(rest::andNot);
-    return rest;
-  }
-
-  /** All sequences of three lists in which no two complete ones in a row skip the same volume. */
-  private static List<List<Listing>> listsWithoutProof() {
-    var listings = new ArrayList<Listing>();
-    for (List<Integer> counts : Lists.cartesianProduct(Collections.nCopies(3, List.of(1, 0, 2)))) {
-      listings.add(new Listing(List.copyOf(counts), true));
-      listings.add(new Listing(List.copyOf(counts), false));
-    }
-    return Lists.cartesianProduct(Collections.nCopies(3, listings)).stream()
-        .filter(lists -> !skipTheSame(lists.get(0), lists.get(1)))
-        .filter(lists -> !skipTheSame(lists.get(1), lists.get(2)))
-        .toList();
+  private static List<PagingGap> concat(List<PagingGap> first, List<PagingGap> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
   }
 
   private static boolean skipTheSame(Listing one, Listing other) {
-    return IntStream.range(0, 3)
+    return IntStream.range(0, VOLUMES)
         .anyMatch(volume -> isAbsent(volume, one) && isAbsent(volume, other));
   }
 
@@ -121,56 +179,17 @@ class PagingGapsTest {
     return list.isComplete() && list.counts().get(volume) == 0;
   }
 
-  private BitSet exposedBy(PagingGap gap) {
-    var controllers = new BitSet();
-    for (int poll = 0; poll < 3; poll++) {
-      for (int volume = 0; volume < 3; volume++) {
-        if (gap.lists().get(poll).counts().get(volume) == 0) {
-          controllers.or(exposedByFacts.computeIfAbsent(facts(gap, poll, volume), this::pairs));
-        }
-      }
+  /** All sequences of three lists in which no two complete ones in a row skip the same volume. */
+  private static List<List<Listing>> listsWithoutProof() {
+    var listings = new ArrayList<Listing>();
+    for (List<Integer> counts :
+        Lists.cartesianProduct(Collections.nCopies(VOLUMES, List.of(1, 0, 2)))) {
+      listings.add(new Listing(List.copyOf(counts), /* isComplete= */ true));
+      listings.add(new Listing(List.copyOf(counts), /* isComplete= */ false));
     }
-    return controllers;
-  }
-
-  /** What a controller knows when a list skips a volume. */
-  private static List<Object> facts(PagingGap gap, int poll, int volume) {
-    Listing now = gap.lists().get(poll);
-    Listing last = poll > 0 ? gap.lists().get(poll - 1) : Listing.NORMAL;
-    boolean wasAbsentEarlier = poll == 2 && isAbsent(volume, gap.lists().get(0));
-    return List.of(
-        List.of(
-            wasAbsentEarlier && now.isComplete(),
-            last.counts().get(volume),
-            last.isComplete(),
-            now.isComplete()),
-        gap.statusOfGet(),
-        gap.pages(),
-        List.of(Collections.frequency(now.counts(), 0), now.isComplete()),
-        now.counts().contains(2),
-        last.counts().contains(0));
-  }
-
-  private BitSet pairs(List<Object> facts) {
-    var controllers = new BitSet();
-    for (int i = 0; i < facts.size(); i++) {
-      for (int j = 0; j < i; j++) {
-        List<Object> pair = List.of(i, facts.get(i), j, facts.get(j));
-        controllers.set(wrongControllers.computeIfAbsent(pair, key -> wrongControllers.size()));
-      }
-    }
-    return controllers;
-  }
-
-  private static String source(List<PagingGap> table) {
-    var calls = new ArrayList<String>();
-    for (PagingGap gap : table) {
-      String lists =
-          gap.lists().stream()
-              .map(list -> Joiner.on("").join(list.counts()) + (list.isComplete() ? "" : "!"))
-              .collect(joining("\", \""));
-      calls.add("PagingGap.of(%s, %s, \"%s\")".formatted(gap.statusOfGet(), gap.pages(), lists));
-    }
-    return String.join(", ", calls);
+    return Lists.cartesianProduct(Collections.nCopies(LISTS, listings)).stream()
+        .filter(lists -> !skipTheSame(lists.get(0), lists.get(1)))
+        .filter(lists -> !skipTheSame(lists.get(1), lists.get(2)))
+        .toList();
   }
 }

@@ -58,7 +58,7 @@ class HttpEndpointTest {
   }
 
   @Test
-  void requestIsRememberedBeforeItsEffectCanBeSeen() throws IOException {
+  void aRequestIsLoggedBeforeItsEffectCanBeSeen() throws IOException {
     assertThat(createNamespace().code()).isEqualTo(201);
 
     assertThat(lockOfLog).isNotEmpty().isEqualTo(lockOfWrite);
@@ -66,7 +66,7 @@ class HttpEndpointTest {
 
   @Test
   void aDelayedRequestIsLoggedBeforeItsEffectCanBeSeen() throws IOException {
-    faults.add(1, request -> true, FaultSpec.delayed(Duration.ofMillis(1)), "this test");
+    injectIntoNextRequest(FaultSpec.delayed(Duration.ofMillis(1)));
 
     assertThat(createNamespace().code()).isEqualTo(201);
 
@@ -75,11 +75,23 @@ class HttpEndpointTest {
 
   @Test
   void aRequestWhoseResponseIsLostIsLoggedBeforeItsEffectCanBeSeen() {
-    faults.add(1, request -> true, FaultSpec.of(FaultSpec.Kind.ANSWER_LOST), "this test");
+    injectIntoNextRequest(FaultSpec.of(FaultSpec.Kind.ANSWER_LOST));
 
     assertThatIOException().isThrownBy(this::createNamespace);
 
     assertThat(lockOfLog).isNotEmpty().isEqualTo(lockOfWrite);
+  }
+
+  @Test
+  void itListensOnlyOnLoopback() {
+    assertThat(endpoint)
+        .extracting("server", InstanceOfAssertFactories.type(HttpServer.class))
+        .returns("127.0.0.1", server -> server.getAddress().getAddress().getHostAddress());
+  }
+
+  private void injectIntoNextRequest(FaultSpec fault) {
+    int times = 1;
+    faults.add(times, request -> true, fault, "this test");
   }
 
   private Rest.Answer createNamespace() throws IOException {
@@ -106,12 +118,5 @@ class HttpEndpointTest {
             .max()
             .orElse(stack.size());
     return stack.subList(depth, stack.size());
-  }
-
-  @Test
-  void itListensOnlyOnLoopback() {
-    assertThat(endpoint)
-        .extracting("server", InstanceOfAssertFactories.type(HttpServer.class))
-        .returns("127.0.0.1", server -> server.getAddress().getAddress().getHostAddress());
   }
 }
