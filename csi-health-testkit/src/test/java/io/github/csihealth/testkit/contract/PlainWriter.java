@@ -50,7 +50,6 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     HAS_NO_PRECONDITION_FOR_A_RECOVERY(OTHER_FIELDS_ARE_KEPT, "report: healthy"),
     ALWAYS_WRITES(UNCHANGED_HEALTH_IS_NOT_WRITTEN, "return Optional.empty()"),
     COMPARES_IN_ORDER(UNCHANGED_HEALTH_IS_NOT_WRITTEN, "in another order"),
-    MOVES_THE_TIME_FOR_A_MESSAGE(ONLY_TRANSITIONS_MOVE_THE_TIME, "the time must stay"),
     NEVER_MOVES_THE_TIME(TRANSITIONS_MOVE_THE_TIME, "time must be now"),
     NEVER_RECOVERS(RECOVERY_CLEARS_CONDITIONS, "must not have"),
     CLEARS_AFTER_A_FAILED_CHECK(FAILED_RPCS_CLEAR_NOTHING, "must not look healthy"),
@@ -70,6 +69,8 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     POD_ERASES_CONDITIONS(OTHER_FIELDS_ARE_KEPT, "removed .status.conditions"),
     POD_ERASES_LABELS(OTHER_FIELDS_ARE_KEPT, "removed .metadata.labels"),
 
+    POD_MOVES_THE_TIME_FOR_A_MESSAGE(ONLY_TRANSITIONS_MOVE_THE_TIME, "the time must stay"),
+    NODE_MOVES_THE_TIME_FOR_A_MESSAGE(ONLY_TRANSITIONS_MOVE_THE_TIME, "must keep its own time"),
     NODE_IGNORES_MODES(REPORTS_ARE_STORED, "accessMode="),
     NODE_SHARES_ONE_TIME(ONLY_TRANSITIONS_MOVE_THE_TIME, "must keep its own time");
 
@@ -228,7 +229,9 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
 
   /** A condition whose identity changes counts as new. */
   private String identity(JsonNode condition) {
-    return bug == Bug.MOVES_THE_TIME_FOR_A_MESSAGE ? content(condition) : key(condition);
+    boolean includesMessage =
+        bug == Bug.POD_MOVES_THE_TIME_FOR_A_MESSAGE || bug == Bug.NODE_MOVES_THE_TIME_FOR_A_MESSAGE;
+    return includesMessage ? content(condition) : key(condition);
   }
 
   private boolean hasSameIdentities(JsonNode old, JsonNode entry) {
