@@ -5,7 +5,6 @@ import static io.github.csihealth.model.VolumeHealthReport.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.csi.mount.MountFault;
 import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.KubernetesVersion;
@@ -21,9 +20,8 @@ import io.github.csihealth.reconcile.NodeHealthController;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.apiserver.Rest;
 import io.github.csihealth.testkit.support.HttpSender;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,17 +35,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The node controller on an API server that validates its requests, with a simulated clock. */
 class NodeHealthControllerTest {
-
   private static final Instant T0 = Instant.parse("2026-01-01T00:00:00Z");
   private static final VolumeHealthReport FULL = MountFault.FULL.report("full");
   private static final VolumeHealthReport STALE = MountFault.STALE.report("stale");
 
-  private final NodeHealthController.Builder options =
-      NodeHealthController.builder("node").annotations();
+  /** Longer than the longest backoff, 256 seconds, and than the interval between new messages. */
+  private static final int SECONDS_TO_SETTLE = 400;
+
   private final List<String> log = new ArrayList<>();
   private InMemoryApiServer server;
   private NodeHealthController controller;
@@ -56,13 +53,13 @@ class NodeHealthControllerTest {
 
   @BeforeEach
   void start() {
-    start(KubernetesVersion.V1_37);
+    startServer(KubernetesVersion.V1_37);
+    restartController();
   }
 
-  private void start(KubernetesVersion version) {
+  private void startServer(KubernetesVersion version) {
     server = InMemoryApiServer.start(version);
     uid = server.runPod("shop", "web", "node", "data", "logs").uid();
-    restart();
   }
 
   @AfterEach
@@ -73,18 +70,18 @@ class NodeHealthControllerTest {
   @Test
   void aFaultIsStoredOnceAndContinuedAfterARestart() {
     JsonNode outdated = get("pods", "shop", "web");
-    report(FULL, HEALTHY);
+    reportAndRunASecond(FULL, HEALTHY);
     controller.observePod(outdated);
-    report(FULL, HEALTHY);
-    restart();
-    report(FULL, HEALTHY);
-    assertThat(stored()).isEqualTo(new VolumeHealthStatus(FULL.conditions(), T0));
-    assertThat(patches()).isEqualTo(1);
-    restart();
-    report(HEALTHY, HEALTHY);
+    reportAndRunASecond(FULL, HEALTHY);
+    restartController();
+    reportAndRunASecond(FULL, HEALTHY);
+    assertThat(annotatedHealth()).isEqualTo(new VolumeHealthStatus(FULL.conditions(), T0));
+    assertThat(patchCount()).isEqualTo(1);
+    restartController();
+    reportAndRunASecond(HEALTHY, HEALTHY);
     assertThat(get("pods", "shop", "web").toString())
         .doesNotContain(PodHealthAnnotation.NAME, "volumeHealth");
-    assertThat(events())
+    assertThat(eventMessages())
         .containsExactly(
             "Volume data (PVC data) has Degraded/VolumeFull: full",
             "Volume data (PVC data) has no condition");
@@ -93,11 +90,11 @@ class NodeHealthControllerTest {
   @Test
   void byDefaultOnlyEventsAreSent() {
     controller = NodeHealthController.builder("node").build();
-    observe();
-    report(UNKNOWN, HEALTHY);
-    report(HEALTHY, HEALTHY);
+    observePod();
+    reportAndRunASecond(UNKNOWN, HEALTHY);
+    reportAndRunASecond(HEALTHY, HEALTHY);
     assertThat(server.requests()).isEmpty();
-    report(FULL, HEALTHY);
+    reportAndRunASecond(FULL, HEALTHY);
     assertThat(server.requests()).extracting(ApiRequest::resource).containsExactly("events");
   }
 
@@ -105,15 +102,15 @@ class NodeHealthControllerTest {
   void theEventHistoryContinuesAWarningAndAnnouncesARepair() {
     for (VolumeHealthReport mount : List.of(FULL, FULL, UNKNOWN)) {
       controller = NodeHealthController.builder("node").build();
-      observe();
+      observePod();
       controller.loadEventHistory();
-      report(mount, HEALTHY);
+      reportAndRunASecond(mount, HEALTHY);
     }
     assertThat(controller.earlierWarning(uid, "data"))
         .isEqualTo(new VolumeHealthStatus(FULL.conditions(), T0));
-    assertThat(events()).hasSize(1);
-    report(HEALTHY, HEALTHY);
-    assertThat(events()).last().asString().endsWith("has no condition");
+    assertThat(eventMessages()).hasSize(1);
+    reportAndRunASecond(HEALTHY, HEALTHY);
+    assertThat(eventMessages()).last().asString().endsWith("has no condition");
     assertThat(server.requests()).allMatch(request -> request.namespace().equals("shop"));
   }
 
@@ -129,18 +126,26 @@ class NodeHealthControllerTest {
       controller = withEvents.build();
       controller.loadEventHistory();
       controller.reportStorage("disk", report, now);
-      run(1);
+      runSeconds(1);
     }
-    assertThat(events())
+    assertThat(eventMessages())
         .containsExactly("The storage backend of driver disk has StorageUnreachable/Down: no path");
     controller.reportStorage("disk", StorageHealthReport.HEALTHY, now);
-    run(1);
-    assertThat(events()).last().isEqualTo("The storage backend of driver disk has no condition");
+    runSeconds(1);
+    assertThat(eventMessages())
+        .last()
+        .isEqualTo("The storage backend of driver disk has no condition");
   }
 
   @ParameterizedTest
-  @CsvSource({"Pending, True, 1", "Pending, False, 0", "Running, False, 0", "Succeeded, True, 0"})
-  void aPodIsCheckedWhileItHasASandbox(String phase, String hasSandbox, int events) {
+  @CsvSource({
+    // phase, hasSandbox, checkedPods
+    "Pending, True, 1",
+    "Pending, False, 0",
+    "Running, False, 0",
+    "Succeeded, True, 0"
+  })
+  void aPodIsCheckedWhileItHasASandbox(String phase, String hasSandbox, int checkedPods) {
     server.patchStatus(
         "pods",
         "shop",
@@ -149,60 +154,72 @@ class NodeHealthControllerTest {
         {"status": {"phase": "%s", "conditions": [{"type": "PodReadyToStartContainers", "status": "%s"}]}}
         """
             .formatted(phase, hasSandbox));
-    observe();
-    report(FULL, HEALTHY);
-    assertThat(controller.podsWithMounts()).hasSize(events);
-    assertThat(events()).hasSize(events);
+    observePod();
+    reportAndRunASecond(FULL, HEALTHY);
+    assertThat(controller.podsWithMounts()).hasSize(checkedPods);
+    assertThat(eventMessages()).hasSize(checkedPods);
   }
 
   @Test
   void aFailedCheckKeepsOnlyItsOwnConditions() {
-    report(FULL, STALE);
-    restart();
-    report(FULL, UNKNOWN);
-    report(HEALTHY, UNKNOWN);
-    assertThat(stored().conditions()).isEqualTo(STALE.conditions());
-    report(FULL, HEALTHY);
-    report(UNKNOWN, UNKNOWN);
-    assertThat(stored().conditions()).isEqualTo(FULL.conditions());
-    report(HEALTHY, UNKNOWN);
-    assertThat(stored().conditions()).isEmpty();
+    reportAndRunASecond(FULL, STALE);
+    restartController();
+    reportAndRunASecond(FULL, UNKNOWN);
+    reportAndRunASecond(HEALTHY, UNKNOWN);
+    assertThat(annotatedHealth().conditions()).isEqualTo(STALE.conditions());
+    reportAndRunASecond(FULL, HEALTHY);
+    reportAndRunASecond(UNKNOWN, UNKNOWN);
+    assertThat(annotatedHealth().conditions()).isEqualTo(FULL.conditions());
+    reportAndRunASecond(HEALTHY, UNKNOWN);
+    assertThat(annotatedHealth().conditions()).isEmpty();
   }
 
   @Test
   void messagesAreRateLimitedAndKeepTheTime() {
-    IntStream.range(0, 20).forEach(i -> report(MountFault.FULL.report("try " + i), HEALTHY));
-    assertThat(patches()).isEqualTo(2);
-    run(300);
-    assertThat(stored())
+    IntStream.range(0, 20)
+        .forEach(i -> reportAndRunASecond(MountFault.FULL.report("try " + i), HEALTHY));
+    assertThat(patchCount()).as("the fault and its first new message").isEqualTo(2);
+
+    runSeconds(5 * 60); // The interval between updates that change only messages.
+    assertThat(annotatedHealth())
         .isEqualTo(new VolumeHealthStatus(MountFault.FULL.report("try 19").conditions(), T0));
   }
 
   @Test
   void anotherWriterIsLoggedAndNotFought() {
     for (int i = 0; i < 100; i++) {
-      report(FULL, HEALTHY);
-      strip();
+      reportAndRunASecond(FULL, HEALTHY);
+      removeAnnotationAsAnotherWriter();
     }
-    assertThat(patches()).isLessThan(12);
+    assertThat(patchCount()).as("with exponential backoff, instead of 100").isLessThan(12);
     assertThat(log).anyMatch(line -> line.startsWith("conflict"));
-    run(400);
-    assertThat(stored().lastTransitionTime()).isEqualTo(T0);
+    runSeconds(SECONDS_TO_SETTLE);
+    assertThat(annotatedHealth().lastTransitionTime()).isEqualTo(T0);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void healthThatIsNoLongerMaintainedIsRemovedSilently(boolean isCompleted) {
-    report(FULL, HEALTHY);
-    if (isCompleted) {
-      server.patchStatus("pods", "shop", "web", "{\"status\": {\"phase\": \"Succeeded\"}}");
-      observe();
-      report(STALE, HEALTHY);
-    } else {
-      controller.ignore(uid, "data");
-    }
-    run(3600);
-    assertThat(stored()).isEqualTo(VolumeHealthStatus.ABSENT);
+  @Test
+  void theHealthOfACompletedPodIsRemovedSilently() {
+    reportAndRunASecond(FULL, HEALTHY);
+
+    server.patchStatus("pods", "shop", "web", "{\"status\": {\"phase\": \"Succeeded\"}}");
+    observePod();
+    reportAndRunASecond(STALE, HEALTHY);
+
+    runAnHourAndAssertRemovalWithoutASecondEvent();
+  }
+
+  @Test
+  void theHealthOfAnIgnoredVolumeIsRemovedSilently() {
+    reportAndRunASecond(FULL, HEALTHY);
+
+    controller.ignore(uid, "data");
+
+    runAnHourAndAssertRemovalWithoutASecondEvent();
+  }
+
+  private void runAnHourAndAssertRemovalWithoutASecondEvent() {
+    runSeconds(3600);
+    assertThat(annotatedHealth()).isEqualTo(VolumeHealthStatus.ABSENT);
     assertThat(server.requestCount("*", "events", "")).isEqualTo(1);
   }
 
@@ -210,10 +227,10 @@ class NodeHealthControllerTest {
   void aRecreatedPodOrOneOfAnotherNodeIsNotWritten() {
     server.delete("pods", "shop", "web");
     server.runPod("shop", "web", "other", "data");
-    report(FULL, HEALTHY);
+    reportAndRunASecond(FULL, HEALTHY);
     assertThat(get("pods", "shop", "web").toString()).doesNotContain("VolumeFull");
     controller.forgetPod(uid);
-    observe();
+    observePod();
     assertThat(controller.pods()).isEmpty();
     assertThat(controller.nextWakeUp()).isEmpty();
   }
@@ -221,19 +238,21 @@ class NodeHealthControllerTest {
   @ParameterizedTest
   @EnumSource
   void writesTheStatusInPlaceOfAKubelet(KubernetesVersion version) {
-    close();
-    options.status(version);
-    start(version);
+    server.close();
+    startServer(version);
+    controller = NodeHealthController.builder("node").annotations().status(version).build();
+    observePod();
     var down = new StorageHealthCondition(StorageHealthStatusType.STORAGE_UNREACHABLE, "Down", "");
     server.setStorageHealth("node", "disk");
     controller.observeCsiNode(get("csinodes", "", "node"));
-    server.setStorageHealth("node", "other", down); // These two cause conflicts.
+    // These two writes outdate what the controller has observed, so its patches conflict.
+    server.setStorageHealth("node", "other", down);
     server.setPodHealth("shop", "web", "logs", T0, STALE.conditions().get(0));
     controller.reportStorage("disk", StorageHealthReport.of(down), now);
     controller.reportStorage("disk", StorageHealthReport.UNKNOWN, now);
     controller.reportStorage("unregistered", StorageHealthReport.of(down), now);
-    report(FULL, HEALTHY);
-    run(10);
+    reportAndRunASecond(FULL, HEALTHY);
+    runSeconds(10);
     assertThat(pod().volumeHealth())
         .containsKey("logs")
         .containsEntry("data", new VolumeHealthStatus(FULL.conditions(), T0));
@@ -242,7 +261,7 @@ class NodeHealthControllerTest {
         .containsEntry("disk", new StorageHealthStatus(List.of(down.since(T0))));
 
     controller.reportStorage("disk", StorageHealthReport.HEALTHY, now);
-    report(HEALTHY, HEALTHY);
+    reportAndRunASecond(HEALTHY, HEALTHY);
     HealthState healthy =
         version == KubernetesVersion.V1_37
             ? HealthState.NOT_REPORTED
@@ -269,23 +288,25 @@ class NodeHealthControllerTest {
             Fault.status(403, "Forbidden"),
             Fault.status(409, "Conflict"),
             Fault.status(429, "TooManyRequests").withRetryAfter(5));
-    report(FULL, HEALTHY);
+    reportAndRunASecond(FULL, HEALTHY);
     for (int history = 0; history < 30; history++) {
       for (int step = 0; step < 10; step++) {
         switch (random.nextInt(5)) {
-          case 0 -> server.failNext(2, request -> true, faults.get(random.nextInt(4)));
-          case 1 -> strip();
-          case 2 -> observe();
-          default -> report(reports.get(random.nextInt(4)), reports.get(random.nextInt(4)));
+          case 0 -> server.failNext(2, request -> true, oneOf(faults, random));
+          case 1 -> removeAnnotationAsAnotherWriter();
+          case 2 -> observePod();
+          default -> reportAndRunASecond(oneOf(reports, random), oneOf(reports, random));
         }
       }
       server.clearFaults();
-      VolumeHealthReport truth = reports.get(random.nextInt(3));
-      report(truth, HEALTHY);
-      observe();
-      run(400);
-      assertThat(stored().conditions()).as("history %d", history).isEqualTo(truth.conditions());
-      assertThat(events())
+      VolumeHealthReport truth = oneOf(List.of(HEALTHY, FULL, STALE), random);
+      reportAndRunASecond(truth, HEALTHY);
+      observePod();
+      runSeconds(SECONDS_TO_SETTLE);
+      assertThat(annotatedHealth().conditions())
+          .as("history %d", history)
+          .isEqualTo(truth.conditions());
+      assertThat(eventMessages())
           .last()
           .asString()
           .endsWith("has " + truth.worst().map(Object::toString).orElse("no condition"));
@@ -293,26 +314,35 @@ class NodeHealthControllerTest {
     }
   }
 
-  private void restart() {
-    controller = options.log((level, message) -> log.add(message.get())).build();
-    observe();
+  private static <T> T oneOf(List<T> values, Random random) {
+    return values.get(random.nextInt(values.size()));
   }
 
-  private void observe() {
+  private void restartController() {
+    controller =
+        NodeHealthController.builder("node")
+            .annotations()
+            .log((level, message) -> log.add(message.get()))
+            .build();
+    observePod();
+  }
+
+  private void observePod() {
     controller.observePod(get("pods", "shop", "web"));
   }
 
-  private void strip() {
+  private void removeAnnotationAsAnotherWriter() {
     server.patchStatus("pods", "shop", "web", PodHealthAnnotation.patch(pod(), Map.of()).body());
-    observe();
+    observePod();
   }
 
-  private void report(VolumeHealthReport mount, VolumeHealthReport driver) {
+  /** Reports the results of the two checks of the volume "data". */
+  private void reportAndRunASecond(VolumeHealthReport mount, VolumeHealthReport driver) {
     controller.report(uid, "data", Map.of("mount", mount, "driver", driver), now);
-    run(1);
+    runSeconds(1);
   }
 
-  private void run(int seconds) {
+  private void runSeconds(int seconds) {
     for (int i = 0; i < seconds; i++) {
       controller.sendDue(new HttpSender(server.url()), () -> now);
       now = now.plusSeconds(1);
@@ -323,31 +353,23 @@ class NodeHealthControllerTest {
     return server.pod("shop", "web");
   }
 
-  private VolumeHealthStatus stored() {
+  private VolumeHealthStatus annotatedHealth() {
     return pod().annotatedHealth().getOrDefault("data", VolumeHealthStatus.ABSENT);
   }
 
-  private long patches() {
+  private long patchCount() {
     return server.requestCount("patch", "pods", "status");
   }
 
-  private List<String> events() {
+  private List<String> eventMessages() {
     return server.list("events").stream()
-        .map(NodeHealthControllerTest::parse)
+        .map(Rest::json)
         .sorted(Comparator.comparing(event -> event.at("/metadata/resourceVersion").asLong()))
         .map(event -> event.path("message").asText())
         .toList();
   }
 
   private JsonNode get(String resource, String namespace, String name) {
-    return parse(server.get(resource, namespace, name).orElseThrow());
-  }
-
-  private static JsonNode parse(String json) {
-    try {
-      return new JsonMapper().readTree(json);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return Rest.json(server.get(resource, namespace, name).orElseThrow());
   }
 }

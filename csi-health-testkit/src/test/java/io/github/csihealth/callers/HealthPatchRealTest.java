@@ -1,4 +1,4 @@
-package io.github.csihealth.testkit.apiserver.real;
+package io.github.csihealth.callers;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
@@ -43,7 +43,7 @@ class HealthPatchRealTest {
   static void start() throws Exception {
     version = KubeApiServer.version();
     kube = new KubeApiServer();
-    real = kube.start(true);
+    real = kube.start(/* volumeHealth= */ true);
     create("/api/v1/namespaces", "shop", "{}");
   }
 
@@ -59,14 +59,16 @@ class HealthPatchRealTest {
     Claim claim = Claim.parse(create(Rest.CLAIMS, "data", spec));
     real.patch(Rest.CLAIMS + "/data/status", Rest.MERGE, "{\"status\": {\"phase\": \"Bound\"}}");
     for (var health : List.of(SLOW, HEALTHY, SLOW, VolumeHealthStatus.ABSENT)) {
-      String stored = send(HealthPatch.ofClaim(claim, health, version), 200);
+      String stored = sendExpecting(200, HealthPatch.ofClaim(claim, health, version));
       assertThat(Claim.parse(stored).health())
           .isEqualTo(isCleared(health) ? VolumeHealthStatus.ABSENT : health);
       assertThat(Rest.json(stored).at("/status/phase").asText()).isEqualTo("Bound");
     }
+    // A new PVC of the same name has another UID.
     real.delete(Rest.CLAIMS + "/data");
     create(Rest.CLAIMS, "data", spec);
-    assertThat(send(HealthPatch.ofClaim(claim, SLOW, version), 422)).contains("metadata.uid");
+    assertThat(sendExpecting(422, HealthPatch.ofClaim(claim, SLOW, version)))
+        .contains("metadata.uid");
   }
 
   @Test
@@ -79,15 +81,16 @@ class HealthPatchRealTest {
             {'containers': [{'name': 'app', 'image': 'registry.example.com/app'}],
              'volumes': [{'name': 'data', 'emptyDir': {}}, {'name': 'logs', 'emptyDir': {}}]}
             """);
-    String pod = send(HealthPatch.ofPod(created, "logs", SLOW, version), 200);
+    String pod = sendExpecting(200, HealthPatch.ofPod(created, "logs", SLOW, version));
     for (var health : List.of(SLOW, HEALTHY, SLOW, VolumeHealthStatus.ABSENT)) {
-      pod = send(HealthPatch.ofPod(pod, "data", health, version), 200);
+      pod = sendExpecting(200, HealthPatch.ofPod(pod, "data", health, version));
       assertThat(Pod.parse(pod).volumeHealth())
           .isEqualTo(
               isCleared(health) ? Map.of("logs", SLOW) : Map.of("logs", SLOW, "data", health));
     }
-    send(HealthPatch.ofPod(created, "data", SLOW, version), 409);
-    pod = send(HealthPatch.ofPod(pod, "logs", VolumeHealthStatus.ABSENT, version), 200);
+    // The object has changed since its creation.
+    sendExpecting(409, HealthPatch.ofPod(created, "data", SLOW, version));
+    pod = sendExpecting(200, HealthPatch.ofPod(pod, "logs", VolumeHealthStatus.ABSENT, version));
     assertThat(Pod.parse(pod).volumeHealth()).isEmpty();
   }
 
@@ -97,19 +100,22 @@ class HealthPatchRealTest {
         new StorageHealthStatus(
             List.of(new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "").since(SINCE)));
     String created = create("/apis/storage.k8s.io/v1/csinodes", "node-a", "{'drivers': []}");
-    String node = send(HealthPatch.ofCsiNode(created, "nfs", busy, version), 200);
+    String node = sendExpecting(200, HealthPatch.ofCsiNode(created, "nfs", busy, version));
     for (var health :
         List.of(
             busy, StorageHealthStatus.reportedHealthy(SINCE), busy, StorageHealthStatus.ABSENT)) {
-      node = send(HealthPatch.ofCsiNode(node, "disk", health, version), 200);
+      node = sendExpecting(200, HealthPatch.ofCsiNode(node, "disk", health, version));
       assertThat(CsiNode.parse(node).storageHealth())
           .isEqualTo(isCleared(health) ? Map.of("nfs", busy) : Map.of("nfs", busy, "disk", health));
     }
-    send(HealthPatch.ofCsiNode(created, "disk", busy, version), 409);
-    node = send(HealthPatch.ofCsiNode(node, "nfs", StorageHealthStatus.ABSENT, version), 200);
+    // The object has changed since its creation.
+    sendExpecting(409, HealthPatch.ofCsiNode(created, "disk", busy, version));
+    node =
+        sendExpecting(200, HealthPatch.ofCsiNode(node, "nfs", StorageHealthStatus.ABSENT, version));
     assertThat(CsiNode.parse(node).storageHealth()).isEmpty();
   }
 
+  /** Whether a patch with this health removes the field. v1.37 cannot store "healthy". */
   private static boolean isCleared(Health<?> health) {
     return version == V1_37
         ? health.conditions().isEmpty()
@@ -125,7 +131,7 @@ class HealthPatchRealTest {
     return answer.text();
   }
 
-  private static String send(HealthPatch patch, int expectedCode) {
+  private static String sendExpecting(int expectedCode, HealthPatch patch) {
     Rest.Answer answer =
         real.patch(patch.path() + "?fieldValidation=Strict", patch.contentType(), patch.body());
     assertThat(answer.code()).as(answer.text()).isEqualTo(expectedCode);

@@ -1,5 +1,7 @@
-package io.github.csihealth.testkit.driver;
+package io.github.csihealth.callers;
 
+import static io.github.csihealth.csi.v1.StorageHealthErrorType.STORAGE_DEGRADED_VALUE;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED_VALUE;
 import static io.github.csihealth.testkit.driver.CsiMethods.NODE_GET_CAPABILITIES;
 import static io.github.csihealth.testkit.driver.CsiMethods.NODE_GET_STORAGE_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.NODE_GET_VOLUME_HEALTH;
@@ -16,6 +18,8 @@ import io.github.csihealth.csi.v1.NodeServiceCapability.RPC.Type;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.testkit.driver.DriverFault;
+import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
@@ -26,24 +30,26 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(600)
 class NodeHealthPollerTest {
-  private static final Volume A = new Volume("v1", "/a", "/stage");
-  private static final Volume B = new Volume("v1", "/b", "/stage");
-  private static final Volume OTHER = new Volume("v2", "/c", "");
-  private static final List<Volume> ALL = List.of(A, B, OTHER);
+  private static final Volume V1_AT_A = new Volume("v1", "/a", "/stage");
+  private static final Volume V1_AT_B = new Volume("v1", "/b", "/stage");
+  private static final Volume V2 = new Volume("v2", "/c", "");
+  private static final List<Volume> ALL = List.of(V1_AT_A, V1_AT_B, V2);
 
   @AutoClose
   private final FakeDriver driver =
-      FakeDriver.start().setHealth("v1", FakeDriver.entry(1, "Slow", "")).healthy("v2");
+      FakeDriver.start()
+          .setHealth("v1", FakeDriver.entry(DEGRADED_VALUE, "Slow", ""))
+          .healthy("v2");
 
   private final NodeHealthPoller poller = NodeHealthPoller.on(driver.channel());
 
   @Test
   void pollsEachPathAndTheStorage() {
-    Result result = poller.poll(List.of(A, B, OTHER, A));
+    Result result = poller.poll(List.of(V1_AT_A, V1_AT_B, V2, V1_AT_A));
     assertThat(result.volumes())
         .containsOnlyKeys(ALL)
-        .containsEntry(OTHER, VolumeHealthReport.HEALTHY);
-    assertThat(result.volumes().get(B)).asString().contains("Slow");
+        .containsEntry(V2, VolumeHealthReport.HEALTHY);
+    assertThat(result.volumes().get(V1_AT_B)).asString().contains("Slow");
     assertThat(result.storage()).contains(StorageHealthReport.of(List.of()));
     assertThat(result.problem()).isEmpty();
     assertThat(driver.requests(NODE_GET_VOLUME_HEALTH))
@@ -54,13 +60,13 @@ class NodeHealthPollerTest {
 
   @Test
   void onlyADriverThatStagesGetsTheStagingPath() {
-    poller.poll(List.of(A));
+    poller.poll(List.of(V1_AT_A));
     driver.nodeCapabilities(Type.GET_VOLUME_HEALTH, Type.STAGE_UNSTAGE_VOLUME);
-    poller.poll(List.of(A));
+    poller.poll(List.of(V1_AT_A));
     driver.playNodeVolumeConditions();
-    poller.poll(List.of(A));
+    poller.poll(List.of(V1_AT_A));
     driver.nodeCapabilities(Type.GET_VOLUME_STATS, Type.STAGE_UNSTAGE_VOLUME);
-    poller.poll(List.of(A));
+    poller.poll(List.of(V1_AT_A));
     assertThat(driver.requests(NODE_GET_VOLUME_HEALTH))
         .map(request -> request.getStagingTargetPath())
         .containsExactly("", "/stage");
@@ -76,25 +82,25 @@ class NodeHealthPollerTest {
     assertThat(poller.poll(ALL))
         .isEqualTo(
             new Result(
-                Map.of(A, slow, B, slow, OTHER, VolumeHealthReport.HEALTHY),
+                Map.of(V1_AT_A, slow, V1_AT_B, slow, V2, VolumeHealthReport.HEALTHY),
                 Optional.empty(),
-                true,
-                true,
-                false,
+                /* isReachable= */ true,
+                /* offersVolumeHealth= */ true,
+                /* offersStorageHealth= */ false,
                 Optional.empty()));
     driver.nodeCapabilities(Type.GET_VOLUME_STATS, Type.GET_VOLUME_HEALTH);
     assertThat(poller.poll(ALL).volumes()).containsOnlyKeys(ALL);
-    assertThat(driver.calls(NODE_GET_VOLUME_STATS)).isEqualTo(3);
+    assertThat(driver.calls(NODE_GET_VOLUME_STATS)).as("only those of the first poll").isEqualTo(3);
   }
 
   @Test
   void aResponseWithoutHealthIsNotHealthy() {
     driver.answerNext(NODE_GET_VOLUME_HEALTH, NodeGetVolumeHealthResponse.getDefaultInstance());
-    assertThat(poller.poll(List.of(OTHER)).volumes()).isEmpty();
+    assertThat(poller.poll(List.of(V2)).volumes()).isEmpty();
     driver
         .playNodeVolumeConditions()
         .answerNext(NODE_GET_VOLUME_STATS, NodeGetVolumeStatsResponse.getDefaultInstance());
-    Result result = poller.poll(List.of(OTHER));
+    Result result = poller.poll(List.of(V2));
     assertThat(result.volumes()).isEmpty();
     assertThat(result.problem().orElseThrow()).startsWith("NodeGetVolumeStats for volume v2");
   }
@@ -103,21 +109,43 @@ class NodeHealthPollerTest {
   void aDriverWithoutHealthCostsOneCall() {
     driver.nodeCapabilities(Type.GET_VOLUME_STATS);
     assertThat(poller.poll(ALL))
-        .isEqualTo(new Result(Map.of(), Optional.empty(), true, false, false, Optional.empty()));
+        .isEqualTo(
+            new Result(
+                Map.of(),
+                Optional.empty(),
+                /* isReachable= */ true,
+                /* offersVolumeHealth= */ false,
+                /* offersStorageHealth= */ false,
+                Optional.empty()));
     assertThat(driver.recordedCalls()).hasSize(1);
   }
 
   @Test
   void anUnreachableDriverKeepsItsLastKnownCapabilities() {
     var problem = Optional.of("NodeGetCapabilities: UNAVAILABLE");
+    // Until the capabilities are known, the poller assumes that health is offered.
     driver.nodeCapabilities().fail(NODE_GET_CAPABILITIES, Status.UNAVAILABLE);
     assertThat(poller.poll(ALL))
-        .isEqualTo(new Result(Map.of(), Optional.empty(), false, true, true, problem));
+        .isEqualTo(
+            new Result(
+                Map.of(),
+                Optional.empty(),
+                /* isReachable= */ false,
+                /* offersVolumeHealth= */ true,
+                /* offersStorageHealth= */ true,
+                problem));
     driver.recover(NODE_GET_CAPABILITIES);
     poller.poll(ALL);
     driver.fail(NODE_GET_CAPABILITIES, Status.UNAVAILABLE);
     assertThat(poller.poll(ALL))
-        .isEqualTo(new Result(Map.of(), Optional.empty(), false, false, false, problem));
+        .isEqualTo(
+            new Result(
+                Map.of(),
+                Optional.empty(),
+                /* isReachable= */ false,
+                /* offersVolumeHealth= */ false,
+                /* offersStorageHealth= */ false,
+                problem));
   }
 
   @Test
@@ -126,9 +154,10 @@ class NodeHealthPollerTest {
         NODE_GET_VOLUME_HEALTH,
         DriverFault.status(Status.DEADLINE_EXCEEDED),
         request -> request.getVolumePublishPath().equals("/a"));
-    assertThat(poller.poll(ALL).volumes()).containsOnlyKeys(OTHER);
-    assertThat(poller.poll(ALL).volumes()).containsOnlyKeys(B, OTHER);
+    assertThat(poller.poll(ALL).volumes()).as("/b is deferred").containsOnlyKeys(V2);
+    assertThat(poller.poll(ALL).volumes()).containsOnlyKeys(V1_AT_B, V2);
     assertThat(poller.poll(ALL).problem())
+        .as("the backoff")
         .contains("no report for volume v1: its last calls failed");
   }
 
@@ -137,10 +166,10 @@ class NodeHealthPollerTest {
     String secret = "Zq8xT4vLp92k";
     var withSecrets = poller.withSecrets(() -> Map.of("password", secret)).withMaxCalls(1);
     driver
-        .setHealth("v1", FakeDriver.entry(1, "Slow", secret))
+        .setHealth("v1", FakeDriver.entry(DEGRADED_VALUE, "Slow", secret))
         .setStorageHealth(
             StorageBackendHealth.newBuilder()
-                .setStatusValue(1)
+                .setStatusValue(STORAGE_DEGRADED_VALUE)
                 .setReason(secret)
                 .setMessage("login " + secret)
                 .build());

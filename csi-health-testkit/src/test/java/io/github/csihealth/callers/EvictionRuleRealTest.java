@@ -1,4 +1,4 @@
-package io.github.csihealth.testkit.apiserver.real;
+package io.github.csihealth.callers;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.CLAIMS;
@@ -10,7 +10,6 @@ import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.VOLUMES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.reconcile.ClusterSnapshot;
@@ -25,7 +24,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,51 +40,77 @@ class EvictionRuleRealTest {
       "/apis/policy/v1/namespaces/default/poddisruptionbudgets";
   private static final Instant FAILED = Instant.parse("2026-03-01T00:00:00Z");
 
-  /** Each is the name of a pod that uses the PVC. */
-  private static final List<String> STATES =
-      List.of("ready", "unready", "pending", "failed", "terminating");
+  private static final String SELECTS_ALL = "{}";
+
+  /** The values of unhealthyPodEvictionPolicy, as JSON. */
+  private static final List<String> POLICIES =
+      List.of("null", "'IfHealthyBudget'", "'AlwaysAllow'");
+
+  /** The pods have only the label app=db. */
+  private static final List<String> SELECTORS =
+      List.of(
+          "null",
+          SELECTS_ALL,
+          "{'matchLabels': {'app': 'db'}}",
+          "{'matchLabels': {'app': 'web'}}",
+          "{'matchExpressions': [{'key': 'app', 'operator': 'In', 'values': ['db']}]}",
+          "{'matchExpressions': [{'key': 'tier', 'operator': 'NotIn', 'values': ['db']}]}",
+          "{'matchExpressions': [{'key': 'tier', 'operator': 'Exists'}]}",
+          "{'matchExpressions': [{'key': 'app', 'operator': 'DoesNotExist'}]}");
+
+  private record Counts(int currentHealthy, int desiredHealthy, int disruptionsAllowed) {}
+
+  private static final Counts ONE_POD_TO_SPARE = new Counts(2, 1, 1);
+  private static final List<Counts> COUNTS =
+      List.of(
+          new Counts(0, 0, 0),
+          new Counts(1, 0, 0),
+          new Counts(1, 0, 1),
+          new Counts(1, 1, 0),
+          new Counts(1, 2, 0),
+          new Counts(2, 1, 0),
+          ONE_POD_TO_SPARE);
+
+  // The observedGeneration in the status of a new budget.
+  private static final int CURRENT = 1;
+  private static final int OUTDATED = 0;
 
   private final ClusterView view = new ClusterView(Set.of(), Duration.ZERO);
-  private final Set<Integer> codes = new HashSet<>();
+  private final Set<Integer> evictionCodes = new HashSet<>();
   private JsonNode claim;
   private Rest rest;
 
   @Test
   void theDecisionIsSafeExactlyIfTheEvictionIsAccepted() throws Exception {
-    observeAFailure();
+    showAFailedVolumeToTheView();
     try (var server = new KubeApiServer()) {
-      rest = server.start(true);
-      STATES.forEach(this::createPod);
-      compare();
+      rest = server.start(/* volumeHealth= */ true);
+      createPodsInEachState();
+      assertDecisionsMatchEvictions(); // Without a budget.
 
-      List<String> policies = List.of("null", "\"IfHealthyBudget\"", "\"AlwaysAllow\"");
-      List<String> healthyDesiredAllowed =
-          List.of("0 0 0", "1 0 0", "1 0 1", "1 1 0", "1 2 0", "2 1 0", "2 1 1");
-      for (List<String> each :
-          Lists.cartesianProduct(policies, healthyDesiredAllowed, List.of("1", "0"))) {
-        createBudget("db", "{}", each.get(0), each.get(1) + " " + each.get(2));
-        compare();
+      for (String policy : POLICIES) {
+        for (Counts counts : COUNTS) {
+          for (int observedGeneration : List.of(CURRENT, OUTDATED)) {
+            recreateBudget("db", SELECTS_ALL, policy);
+            setBudgetStatus("db", counts, observedGeneration);
+            assertDecisionsMatchEvictions();
+          }
+        }
       }
-
-      for (String selector :
-          List.of(
-              "null",
-              "{}",
-              "{\"matchLabels\": {\"app\": \"db\"}}",
-              "{\"matchLabels\": {\"app\": \"web\"}}",
-              "{\"matchExpressions\": [{\"key\": \"app\", \"operator\": \"In\", \"values\": [\"db\"]}]}",
-              "{\"matchExpressions\": [{\"key\": \"tier\", \"operator\": \"NotIn\", \"values\": [\"db\"]}]}",
-              "{\"matchExpressions\": [{\"key\": \"tier\", \"operator\": \"Exists\"}]}",
-              "{\"matchExpressions\": [{\"key\": \"app\", \"operator\": \"DoesNotExist\"}]}")) {
-        createBudget("db", "{}", "\"AlwaysAllow\"", "2 1 1 1");
-        createBudget("overlapping", selector, "\"AlwaysAllow\"", "2 1 1 1");
-        compare();
+      for (String selector : SELECTORS) {
+        recreateBudget("db", SELECTS_ALL, "'AlwaysAllow'");
+        setBudgetStatus("db", ONE_POD_TO_SPARE, CURRENT);
+        recreateBudget("overlapping", selector, "'AlwaysAllow'");
+        setBudgetStatus("overlapping", ONE_POD_TO_SPARE, CURRENT);
+        assertDecisionsMatchEvictions();
       }
     }
-    assertThat(codes).containsOnly(201, 429, 500);
+    assertThat(evictionCodes)
+        .as("accepted, blocked, and several budgets")
+        .containsOnly(201, 429, 500);
   }
 
-  private void observeAFailure() {
+  private void showAFailedVolumeToTheView() {
     try (var fake = InMemoryApiServer.start(() -> FAILED)) {
       fake.boundClaim("default", "data", "disk.example.com", "vol-1");
       fake.setHealth(
@@ -99,8 +123,17 @@ class EvictionRuleRealTest {
     }
   }
 
-  private void createPod(String state) {
-    require(
+  private void createPodsInEachState() {
+    createPod("ready", "Running", /* ready= */ "True");
+    createPod("unready", "Running", /* ready= */ "False");
+    createPod("pending", "Pending", /* ready= */ "False");
+    createPod("failed", "Failed", /* ready= */ "False");
+    createPod("terminating", "Running", /* ready= */ "True");
+    assertSucceeded(rest.delete(POD_PATH + "/terminating"));
+  }
+
+  private void createPod(String name, String phase, String ready) {
+    assertSucceeded(
         rest.post(
             POD_PATH,
             """
@@ -109,50 +142,53 @@ class EvictionRuleRealTest {
              "spec": {"nodeName": "node-1", "containers": [{"name": "db", "image": "db"}],
                "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]}}
             """
-                .formatted(state)));
-    require(
+                .formatted(name)));
+    assertSucceeded(
         rest.patch(
-            POD_PATH + "/" + state + "/status",
+            POD_PATH + "/" + name + "/status",
             Rest.MERGE,
             """
             {"status": {"phase": "%s",
               "conditions": [{"type": "Ready", "status": "%s"}, {"type": "DisruptionTarget", "status": "True"}]}}
             """
-                .formatted(
-                    Map.of("pending", "Pending", "failed", "Failed").getOrDefault(state, "Running"),
-                    Set.of("ready", "terminating").contains(state) ? "True" : "False")));
-    if (state.equals("terminating")) {
-      require(rest.delete(POD_PATH + "/" + state));
-    }
+                .formatted(phase, ready)));
   }
 
-  private void createBudget(String name, String selector, String policy, String status) {
+  private void recreateBudget(String name, String selector, String policy) {
     rest.delete(BUDGET_PATH + "/" + name);
-    require(
+    assertSucceeded(
         rest.post(
             BUDGET_PATH,
             """
             {"metadata": {"name": "%s"}, "spec": {"maxUnavailable": 1, "selector": %s, "unhealthyPodEvictionPolicy": %s}}
             """
-                .formatted(name, selector, policy)));
-    require(
+                .formatted(name, selector, policy)
+                .replace('\'', '"')));
+  }
+
+  private void setBudgetStatus(String name, Counts counts, int observedGeneration) {
+    assertSucceeded(
         rest.patch(
             BUDGET_PATH + "/" + name + "/status",
             Rest.MERGE,
             """
             {"status": {"currentHealthy": %s, "desiredHealthy": %s, "disruptionsAllowed": %s, "observedGeneration": %s}}
             """
-                .formatted((Object[]) status.split(" ", -1))));
+                .formatted(
+                    counts.currentHealthy(),
+                    counts.desiredHealthy(),
+                    counts.disruptionsAllowed(),
+                    observedGeneration)));
   }
 
-  private static Rest.Answer require(Rest.Answer answer) {
+  private static Rest.Answer assertSucceeded(Rest.Answer answer) {
     assertThat(answer.code()).as(answer.text()).isBetween(200, 201);
     return answer;
   }
 
-  private void compare() {
+  private void assertDecisionsMatchEvictions() {
     List<JsonNode> budgets =
-        Streams.stream(require(rest.get(BUDGET_PATH)).json().path("items")).toList();
+        Streams.stream(assertSucceeded(rest.get(BUDGET_PATH)).json().path("items")).toList();
     var policy =
         ReplacementPolicy.after(Duration.ZERO, Set.of(INACCESSIBLE))
             .withReplicaOwners("Database"::equals)
@@ -166,7 +202,7 @@ class EvictionRuleRealTest {
                   "{\"apiVersion\": \"policy/v1\", \"kind\": \"Eviction\", \"metadata\": {\"name\": \"%s\"}}"
                       .formatted(name))
               .code();
-      codes.add(code);
+      evictionCodes.add(code);
       ClusterSnapshot snapshot =
           ClusterSnapshot.EMPTY
               .with(HEARTBEATS, List.of())

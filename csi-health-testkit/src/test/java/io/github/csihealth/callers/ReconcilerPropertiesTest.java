@@ -1,7 +1,8 @@
-package io.github.csihealth.testkit.arbitraries;
+package io.github.csihealth.callers;
 
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.model.KubernetesVersion.V1_38;
+import static java.util.stream.Collectors.toCollection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.AccessMode;
@@ -21,11 +22,12 @@ import io.github.csihealth.model.VolumeMode;
 import io.github.csihealth.reconcile.HealthReconciler;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.StorageUpdate;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.VolumeUpdate;
+import io.github.csihealth.testkit.arbitraries.WithFailedChecks;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
@@ -34,16 +36,20 @@ import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.Provide;
 
 /**
- * The rules of the engine as properties. The mutation tests run this class alone, to measure the
- * generators, so all health comes from those, with jqwik's default number of tries.
+ * The rules of {@link HealthReconciler} as properties. The mutation tests run this class alone, to
+ * measure the testkit's generators, so all health comes from those, with jqwik's default number of
+ * tries.
  */
 @PropertyDefaults(tries = 1000)
 class ReconcilerPropertiesTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:10Z");
 
+  /** A stored time that is at most this far in the future is kept in a transition. */
+  private static final int MAX_SKEW_SECONDS = 300;
+
   @Provide
   Arbitrary<Integer> secondsSinceTheStoredTime() {
-    return Arbitraries.of(600, 1, 0, -1, -300, -301);
+    return Arbitraries.of(600, 1, 0, -1, -MAX_SKEW_SECONDS, -MAX_SKEW_SECONDS - 1);
   }
 
   @Property
@@ -52,17 +58,9 @@ class ReconcilerPropertiesTest {
     VolumeHealthStatus next =
         HealthReconciler.reconcile(update.stored(), update.report(), NOW, version);
 
-    List<VolumeHealthCondition> expected =
-        expectedConditions(
-            update.stored(),
-            update.report(),
-            version,
-            unknown ->
-                new VolumeHealthCondition(
-                    VolumeHealthStatusType.UNKNOWN, unknown.reason(), unknown.message()));
-    assertThat(next.conditions()).hasToString(expected.toString());
+    assertRulesForConditions(update.stored(), update.report(), version, next);
     assertThat(next.isReportedHealthy())
-        .isEqualTo(isExplicitlyHealthy(update.stored(), update.report(), version));
+        .isEqualTo(isStoredAsHealthy(update.stored(), update.report(), version));
   }
 
   @Property
@@ -81,9 +79,11 @@ class ReconcilerPropertiesTest {
         !diff.added().isEmpty()
             || !diff.removed().isEmpty()
             || update.stored().state() != next.state();
-    boolean isSkew = storedTime != null && age < 0 && age >= -300;
+    boolean isSkew = storedTime != null && age < 0 && age >= -MAX_SKEW_SECONDS;
     assertThat(next.lastTransitionTime()).isEqualTo(isTransition && !isSkew ? now : storedTime);
-    assertThat(next == update.stored()).isEqualTo(!isTransition && diff.isEmpty());
+    assertThat(next == update.stored())
+        .as("returns the same instance")
+        .isEqualTo(!isTransition && diff.isEmpty());
   }
 
   @Property
@@ -92,12 +92,9 @@ class ReconcilerPropertiesTest {
     StorageHealthStatus next =
         HealthReconciler.reconcile(update.stored(), update.report(), NOW, version);
 
-    List<StorageHealthCondition> expected =
-        expectedConditions(
-            update.stored(), update.report(), version, ReconcilerPropertiesTest::asUnknown);
-    assertThat(next.conditions()).hasToString(expected.toString());
+    assertRulesForConditions(update.stored(), update.report(), version, next);
     assertThat(next.isReportedHealthy())
-        .isEqualTo(isExplicitlyHealthy(update.stored(), update.report(), version));
+        .isEqualTo(isStoredAsHealthy(update.stored(), update.report(), version));
   }
 
   @Property
@@ -129,11 +126,7 @@ class ReconcilerPropertiesTest {
     StorageHealthStatus next =
         HealthReconciler.reconcile(StorageHealthStatus.ABSENT, report, NOW, V1_38);
 
-    assertThat(next.conditions())
-        .hasToString(
-            expectedConditions(
-                    StorageHealthStatus.ABSENT, report, V1_38, ReconcilerPropertiesTest::asUnknown)
-                .toString());
+    assertRulesForConditions(StorageHealthStatus.ABSENT, report, V1_38, next);
   }
 
   @Property
@@ -144,37 +137,62 @@ class ReconcilerPropertiesTest {
         .isEqualTo(HealthReconciler.reconcile(backend.stored(), backend.report(), NOW, V1_37));
   }
 
-  private static <C extends HealthCondition<C>> List<C> expectedConditions(
-      Health<C> stored,
-      HealthReport<C> report,
-      KubernetesVersion version,
-      UnaryOperator<C> asUnknown) {
-    var conditions = new TreeSet<>(report.conditions());
-    if (report.state() != HealthState.UNKNOWN) {
-      stored.conditions().stream()
-          .filter(old -> report.isUnknown() && old.isKnown())
-          .forEach(conditions::add);
+  /** Other properties check the times of the conditions. */
+  private static <C extends HealthCondition<C>> void assertRulesForConditions(
+      Health<C> stored, HealthReport<C> report, KubernetesVersion version, Health<C> next) {
+    List<?> actual = withoutTimes(next.conditions());
+    if (!report.isUnknown()) {
+      assertThat(actual)
+          .as("a known report replaces the stored conditions")
+          .isEqualTo(withoutTimes(worst16(report.conditions().stream())));
+    } else if (!report.conditions().isEmpty()) {
+      Stream<C> storedFaults = stored.conditions().stream().filter(C::isKnown);
+      assertThat(actual)
+          .as("a partly unknown report adds its faults to the stored ones")
+          .isEqualTo(
+              withoutTimes(worst16(Stream.concat(report.conditions().stream(), storedFaults))));
     } else if (version == V1_37 || stored.state() == HealthState.UNHEALTHY) {
-      conditions.addAll(stored.conditions());
+      assertThat(actual)
+          .as("an unknown report clears no fault, and v1.37 cannot store it")
+          .isEqualTo(withoutTimes(worst16(stored.conditions().stream())));
     } else {
-      report.unknownConditions().stream().map(asUnknown).forEach(conditions::add);
+      assertThat(actual)
+          .as("otherwise an unknown report is stored")
+          .isEqualTo(
+              worst16(report.unknownConditions().stream().map(ReconcilerPropertiesTest::storable)));
     }
-    return conditions.stream().limit(16).toList();
   }
 
-  private static boolean isExplicitlyHealthy(
+  /** A healthy report is stored as Healthy, which v1.37 keeps but never adds. */
+  private static boolean isStoredAsHealthy(
       Health<?> stored, Health<?> report, KubernetesVersion version) {
     return report.isHealthy()
         && (version != V1_37 || stored.state() == HealthState.REPORTED_HEALTHY);
   }
 
-  private static StorageHealthCondition asUnknown(StorageHealthCondition condition) {
-    return new StorageHealthCondition(
-        StorageHealthStatusType.UNKNOWN,
-        condition.reason(),
-        condition.message(),
-        condition.accessMode() == AccessMode.UNKNOWN ? null : condition.accessMode(),
-        condition.volumeMode() == VolumeMode.UNKNOWN ? null : condition.volumeMode(),
-        null);
+  /** Sorts the conditions, worst first. Of those with the same key, it keeps the first. */
+  private static <C> List<C> worst16(Stream<C> conditions) {
+    return conditions.collect(toCollection(TreeSet::new)).stream().limit(16).toList();
+  }
+
+  private static List<?> withoutTimes(List<?> conditions) {
+    return conditions.stream()
+        .map(each -> each instanceof StorageHealthCondition storage ? storage.since(null) : each)
+        .toList();
+  }
+
+  /** Returns an unknown condition without the values that an API server would reject. */
+  private static HealthCondition<?> storable(HealthCondition<?> unknown) {
+    if (unknown instanceof StorageHealthCondition storage) {
+      return new StorageHealthCondition(
+          StorageHealthStatusType.UNKNOWN,
+          storage.reason(),
+          storage.message(),
+          storage.accessMode() == AccessMode.UNKNOWN ? null : storage.accessMode(),
+          storage.volumeMode() == VolumeMode.UNKNOWN ? null : storage.volumeMode(),
+          /* lastTransitionTime= */ null);
+    }
+    return new VolumeHealthCondition(
+        VolumeHealthStatusType.UNKNOWN, unknown.reason(), unknown.message());
   }
 }

@@ -1,10 +1,13 @@
-package io.github.csihealth.testkit.driver;
+package io.github.csihealth.callers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.HealthPoller;
 import io.github.csihealth.csi.unix.UnixChannel;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.testkit.driver.CsiMethods;
+import io.github.csihealth.testkit.driver.DriverFault;
+import io.github.csihealth.testkit.driver.FakeDriver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,10 +15,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A driver that is stopped and started again on the same socket, as in an update. */
+/** A {@link HealthPoller} whose driver restarts on the same socket, as in an update. */
 @Timeout(600)
-class ReturningDriverTest {
-
+class HealthPollerRestartTest {
   private static final List<String> VOLUMES = List.of("vol-1");
   private static final Map<String, VolumeHealthReport> HEALTHY =
       Map.of("vol-1", VolumeHealthReport.HEALTHY);
@@ -24,7 +26,7 @@ class ReturningDriverTest {
   @AutoClose private final UnixChannel channel = UnixChannel.dial(driver.endpoint());
 
   @Test
-  void answersTheFirstPollAfterItIsBack() {
+  void theFirstPollAfterARestartSucceeds() {
     HealthPoller impatient = HealthPoller.on(channel.channel(), Duration.ofMillis(20));
     HealthPoller poller = HealthPoller.on(channel.channel());
     assertThat(poller.poll(VOLUMES, VOLUMES)).isEqualTo(HEALTHY);
@@ -34,6 +36,7 @@ class ReturningDriverTest {
       assertThat(impatient.problem().orElseThrow())
           .as("it waits for the driver")
           .startsWith("ControllerGetCapabilities: DEADLINE_EXCEEDED")
+          .as("a short line, without the details of gRPC")
           .hasSizeLessThan(200)
           .doesNotContain("\n", "io.grpc");
     }
@@ -43,7 +46,7 @@ class ReturningDriverTest {
   }
 
   @Test
-  void isAskedAgainIfItsConnectionWasAboutToEnd() {
+  void aCallWhoseConnectionBreaksIsRetried() {
     driver.failNext(CsiMethods.CONTROLLER_GET_CAPABILITIES, DriverFault.cut());
     HealthPoller poller = HealthPoller.on(channel.channel());
     assertThat(poller.poll(VOLUMES, VOLUMES)).isEqualTo(HEALTHY);
