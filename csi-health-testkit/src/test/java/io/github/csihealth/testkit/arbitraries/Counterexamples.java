@@ -19,9 +19,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 
 /** Lets jqwik falsify a property with a given seed, from within a test. */
 final class Counterexamples {
-
   private record Search(Arbitrary<?> values, int tries, long seed, Predicate<Object> property) {}
 
+  // jqwik creates the two nested classes itself, so find() shares these fields with them.
   private static Search search;
   private static PropertyExecutionResult result;
 

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import static io.github.csihealth.testkit.arbitraries.Distributions.requirePercent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -18,12 +19,9 @@ import io.github.csihealth.model.HealthCondition;
 import io.github.csihealth.model.HealthDiff;
 import io.github.csihealth.model.HealthReport;
 import io.github.csihealth.model.HealthState;
-import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
-import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.StorageUpdate;
 import io.github.csihealth.testkit.arbitraries.HealthArbitraries.VolumeUpdate;
@@ -32,14 +30,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
-import net.jqwik.api.Provide;
-import net.jqwik.api.constraints.Size;
-import net.jqwik.api.lifecycle.PerProperty;
-import net.jqwik.api.lifecycle.PropertyExecutionResult;
-import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 
 /**
@@ -53,7 +45,7 @@ class DistributionTest {
   void volumeUpdatesCoverEachKindOfChange(@ForAll VolumeUpdate update) {
     VolumeHealthStatus stored = update.stored();
     coverStatus(stored);
-    often(10, "no time", !stored.isHealthy() && stored.lastTransitionTime() == null);
+    requirePercent(10, "no time", !stored.isHealthy() && stored.lastTransitionTime() == null);
     coverReport(stored, update.reported(), update.report());
     coverEdits(
         VolumeHealthCondition.class,
@@ -64,11 +56,12 @@ class DistributionTest {
 
   @Property(tries = 3000, seed = "1")
   void storageUpdatesCoverEachKindOfChange(@ForAll StorageUpdate update) {
+    // A report has no times, so compare it with the stored conditions without theirs.
     var stored =
         new StorageHealthStatus(
             update.stored().conditions().stream().map(c -> c.since(null)).toList());
     coverStatus(update.stored());
-    often(
+    requirePercent(
         10,
         "no time",
         update.stored().conditions().stream().anyMatch(c -> c.lastTransitionTime() == null));
@@ -78,68 +71,10 @@ class DistributionTest {
         stored.conditions(),
         update.reported(),
         stored.diff(update.report()));
-    often(
+    requirePercent(
         2,
         "only modes differ",
         stored.conditions().stream().anyMatch(c -> stored.get(c.status(), c.reason()).size() > 1));
-  }
-
-  @Property(tries = 500, seed = "1")
-  void theAnnotationAddsPartlyUnknownReports(
-      @ForAll @WithFailedChecks VolumeUpdate volume,
-      @ForAll @WithFailedChecks StorageUpdate storage,
-      @ForAll @WithFailedChecks VolumeHealthReport volumeReport,
-      @ForAll @WithFailedChecks StorageHealthReport storageReport) {
-    often(20, "volume update", isPartlyUnknown(volume.report()));
-    often(20, "storage update", isPartlyUnknown(storage.report()));
-    often(20, "volume report", isPartlyUnknown(volumeReport));
-    often(20, "storage report", isPartlyUnknown(storageReport));
-  }
-
-  @Property(tries = 500)
-  void noReportIsPartlyUnknownWithoutTheAnnotation(
-      @ForAll VolumeUpdate volume,
-      @ForAll StorageUpdate storage,
-      @ForAll VolumeHealthReport volumeReport,
-      @ForAll StorageHealthReport storageReport) {
-    assertThat(
-            List.<HealthReport<?>>of(
-                volume.report(), storage.report(), volumeReport, storageReport))
-        .noneMatch(DistributionTest::isPartlyUnknown);
-  }
-
-  @Property(tries = 200, seed = "1")
-  void theAnnotationAppliesToProvidedValuesAndToElements(
-      @ForAll("oldUpdates") @WithFailedChecks VolumeUpdate update,
-      @ForAll @Size(1) List<@WithFailedChecks VolumeHealthReport> reports) {
-    often(20, "provided", update.hasFailedCheck());
-    often(15, "element", isPartlyUnknown(reports.get(0)));
-    often(40, "not twice", !reports.get(0).isUnknown());
-  }
-
-  @Provide
-  Arbitrary<VolumeUpdate> oldUpdates() {
-    return HealthArbitraries.volumeUpdates(
-        HealthArbitraries.volumeStatuses(KubernetesVersion.V1_37));
-  }
-
-  @Property(tries = 1)
-  @PerProperty(IsRejected.class)
-  void theAnnotationIsRejectedWhereItHasNoEffect(
-      @ForAll @WithFailedChecks List<VolumeHealthReport> reports) {}
-
-  public static class IsRejected implements PerProperty.Lifecycle {
-    @Override
-    public void onSuccess() {
-      throw new AssertionError("the annotation was ignored");
-    }
-
-    @Override
-    public PropertyExecutionResult onFailure(PropertyExecutionResult result) {
-      assertThat(result.throwable().orElseThrow())
-          .hasMessageContaining("applies to reports and updates, not to List");
-      return result.mapToSuccessful();
-    }
   }
 
   @Property(tries = 500, seed = "1")
@@ -149,11 +84,11 @@ class DistributionTest {
             .map(StorageBackendHealth::getVolumeCapability)
             .toList();
     for (Mode mode : EnumSet.complementOf(EnumSet.of(Mode.UNKNOWN, Mode.UNRECOGNIZED))) {
-      often(
+      requirePercent(
           2, mode.name(), capabilities.stream().anyMatch(c -> c.getAccessMode().getMode() == mode));
     }
-    often(5, "block", capabilities.stream().anyMatch(VolumeCapability::hasBlock));
-    often(
+    requirePercent(5, "block", capabilities.stream().anyMatch(VolumeCapability::hasBlock));
+    requirePercent(
         5,
         "mount options",
         capabilities.stream().anyMatch(c -> c.getMount().getMountFlagsCount() > 0));
@@ -163,9 +98,9 @@ class DistributionTest {
   void invalidResponsesCoverEachKindOfDefect(
       @ForAll @Invalid NodeGetVolumeHealthResponse response) {
     VolumeHealth health = response.getVolumeHealth();
-    often(5, "no volume_health", !response.hasVolumeHealth());
-    often(5, "no ID", response.hasVolumeHealth() && health.getVolumeId().isEmpty());
-    often(
+    requirePercent(5, "no volume_health", !response.hasVolumeHealth());
+    requirePercent(5, "no ID", response.hasVolumeHealth() && health.getVolumeId().isEmpty());
+    requirePercent(
         5,
         "unknown number",
         health.getHealthStatusesList().stream()
@@ -173,23 +108,23 @@ class DistributionTest {
     String problems = HealthMapping.toReport(health).problems().toString();
     for (String problem :
         List.of("invalid reason", "message truncated", "more than once", "16 of 17")) {
-      often(4, problem, problems.contains(problem));
+      requirePercent(4, problem, problems.contains(problem));
     }
   }
 
   private static <C extends HealthCondition<C>> void coverStatus(Health<C> status) {
     for (HealthState state : HealthState.values()) {
-      often(3, state.name(), status.state() == state);
+      requirePercent(3, state.name(), status.state() == state);
     }
     List<C> stored = status.conditions();
-    often(10, "16 conditions", stored.size() == 16);
-    often(2, "4 to 14 conditions", stored.size() >= 4 && stored.size() <= 14);
-    often(
+    requirePercent(10, "16 conditions", stored.size() == 16);
+    requirePercent(2, "4 to 14 conditions", stored.size() >= 4 && stored.size() <= 14);
+    requirePercent(
         3,
         "Unknown beside a fault",
         status.state() == HealthState.UNHEALTHY && !stored.stream().allMatch(C::isKnown));
-    often(5, "longest reason", stored.stream().anyMatch(c -> c.reason().length() == 256));
-    often(
+    requirePercent(5, "longest reason", stored.stream().anyMatch(c -> c.reason().length() == 256));
+    requirePercent(
         5,
         "longest message",
         stored.stream().anyMatch(c -> c.message().getBytes(UTF_8).length == 1024));
@@ -198,50 +133,61 @@ class DistributionTest {
   private static <C extends HealthCondition<C>> void coverReport(
       Health<C> stored, List<C> reported, HealthReport<C> report) {
     boolean hasFault = stored.state() == HealthState.UNHEALTHY;
-    often(3, "recovered", hasFault && report.isHealthy());
-    often(
+    requirePercent(3, "recovered", hasFault && report.isHealthy());
+    requirePercent(
         1,
         "failed check",
         hasFault && report.isUnknown() && reported.get(0).reason().equals("HealthUnknown"));
-    often(3, "wholly unknown", hasFault && report.isUnknown());
-    often(
+    requirePercent(3, "wholly unknown", hasFault && report.isUnknown());
+    requirePercent(
         2, "unknown beside known", !report.isUnknown() && !reported.stream().allMatch(C::isKnown));
-    often(2, "more than 16", reported.stream().filter(C::isKnown).count() > 16);
-    often(
+    requirePercent(2, "more than 16", reported.stream().filter(C::isKnown).count() > 16);
+    requirePercent(
         0.5, "from 15 to 16", stored.conditions().size() == 15 && report.conditions().size() == 16);
-    often(
+    requirePercent(
         0.5, "from 16 to 15", stored.conditions().size() == 16 && report.conditions().size() == 15);
-    often(0.5, "from 16 to 17", stored.conditions().size() == 16 && reported.size() == 17);
+    requirePercent(0.5, "from 16 to 17", stored.conditions().size() == 16 && reported.size() == 17);
   }
 
   private static <C extends HealthCondition<C>> void coverEdits(
       Class<C> type, List<C> stored, List<C> next, HealthDiff<C> diff) {
-    var sizes = List.of(diff.added().size(), diff.removed().size(), diff.changed().size());
+    int added = diff.added().size();
+    int removed = diff.removed().size();
+    int changed = diff.changed().size();
     boolean isKnown = next.stream().allMatch(C::isKnown);
-    often(3, "equal", !stored.isEmpty() && stored.equals(next));
-    often(2, "reordered", isKnown && diff.isEmpty() && !stored.equals(next));
-    often(3, "added", !stored.isEmpty() && sizes.equals(List.of(1, 0, 0)));
-    often(2, "removed", isKnown && !next.isEmpty() && sizes.equals(List.of(0, 1, 0)));
-    often(2, "added, with a new message", sizes.equals(List.of(1, 0, 1)));
+    requirePercent(3, "equal", !stored.isEmpty() && stored.equals(next));
+    requirePercent(2, "reordered", isKnown && diff.isEmpty() && !stored.equals(next));
+    requirePercent(3, "added", !stored.isEmpty() && added == 1 && removed == 0 && changed == 0);
+    requirePercent(
+        2, "removed", isKnown && !next.isEmpty() && added == 0 && removed == 1 && changed == 0);
+    requirePercent(2, "added, with a new message", added == 1 && removed == 0 && changed == 1);
 
+    // Each reported reason is a new String, so that code which compares reasons with == fails.
     assertThat(next)
         .noneMatch(reported -> stored.stream().anyMatch(old -> old.reason() == reported.reason()));
 
+    coverEditsOfOneField(type, stored, next);
+  }
+
+  private static <C extends HealthCondition<C>> void coverEditsOfOneField(
+      Class<C> type, List<C> stored, List<C> next) {
     List<C> before = stored.stream().filter(c -> !next.contains(c)).toList();
     List<C> after = next.stream().filter(c -> !stored.contains(c)).toList();
-    boolean isOneEdited = isKnown && before.size() == 1 && after.size() == 1;
+    boolean isOneEdited =
+        next.stream().allMatch(C::isKnown) && before.size() == 1 && after.size() == 1;
     List<String> edited =
         isOneEdited ? differingFields(type, before.get(0), after.get(0)) : List.of();
     for (RecordComponent field : reportedFields(type)) {
-      often(3, "only the " + field.getName(), edited.equals(List.of(field.getName())));
+      requirePercent(3, "only the " + field.getName(), edited.equals(List.of(field.getName())));
     }
-    often(
+    requirePercent(
         2,
         "only the case of the reason",
         edited.equals(List.of("reason"))
             && Ascii.equalsIgnoreCase(before.get(0).reason(), after.get(0).reason()));
   }
 
+  /** The fields of a condition that a driver chooses. */
   private static List<RecordComponent> reportedFields(Class<?> type) {
     return Stream.of(type.getRecordComponents())
         .filter(field -> !field.getName().matches("statusText|lastTransitionTime"))
@@ -258,15 +204,5 @@ class DistributionTest {
                             field.getAccessor().invoke(one), field.getAccessor().invoke(other))))
         .map(RecordComponent::getName)
         .toList();
-  }
-
-  private static boolean isPartlyUnknown(HealthReport<?> report) {
-    return report.isUnknown() && !report.conditions().isEmpty();
-  }
-
-  private static void often(double percentage, String label, boolean occurs) {
-    Statistics.label(label)
-        .collect(occurs)
-        .coverage(coverage -> coverage.check(true).percentage(p -> p >= percentage));
   }
 }

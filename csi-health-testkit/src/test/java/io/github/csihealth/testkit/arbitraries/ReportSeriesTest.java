@@ -1,19 +1,18 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import static io.github.csihealth.testkit.arbitraries.Distributions.samples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthReport;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Random;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 
 /** The series find the usual bugs in "act once, at the third report of the same fault". */
 class ReportSeriesTest {
-
   private enum Bug {
     NONE,
     RECOVERY_DOES_NOT_RESET,
@@ -22,7 +21,7 @@ class ReportSeriesTest {
     ACTS_AGAIN
   }
 
-  /** Returns the indexes of the reports at which it acts. */
+  /** Returns the indexes of the reports at which an operator with this bug acts. */
   private static List<Integer> actions(List<VolumeHealthReport> reports, Bug bug) {
     var actions = new ArrayList<Integer>();
     VolumeHealthReport fault = VolumeHealthReport.HEALTHY;
@@ -53,12 +52,13 @@ class ReportSeriesTest {
   @Example
   void eachBugIsFoundWithEachSeedAndShrinksToAShortSeries() {
     for (Bug bug : EnumSet.complementOf(EnumSet.of(Bug.NONE))) {
+      // Three faults show that a new message resets. Each other bug needs a fourth report.
       int shortest = bug == Bug.NEW_MESSAGE_RESETS ? 3 : 4;
       for (int seed = 1; seed <= 10; seed++) {
         List<VolumeHealthReport> shrunk =
             Counterexamples.find(
                 HealthArbitraries.volumeReportSeries(),
-                200,
+                /* tries= */ 200,
                 seed,
                 reports -> actions(reports, bug).equals(actions(reports, Bug.NONE)));
         assertThat(shrunk).as("%s with seed %d", bug, seed).hasSize(shortest);
@@ -68,23 +68,26 @@ class ReportSeriesTest {
 
   @Example
   void seriesAreAsTheJavadocSays() {
-    List<List<VolumeHealthReport>> all =
-        HealthArbitraries.volumeReportSeries().generator(1000).stream(new Random(1))
-            .limit(1000)
-            .map(each -> each.value())
-            .toList();
+    List<List<VolumeHealthReport>> all = samples(HealthArbitraries.volumeReportSeries(), 1000);
 
     assertThat(all).noneMatch(List::isEmpty);
-    assertThat(all.stream().mapToInt(List::size).average().orElseThrow()).isBetween(21.0, 27.0);
+    assertThat(all.stream().mapToInt(List::size).average().orElseThrow())
+        .as("about 24 reports")
+        .isBetween(21.0, 27.0);
     assertThat(all.stream().filter(series -> series.get(0).isHealthy()).count())
+        .as("a quarter start healthy")
         .isBetween(200L, 300L);
     assertThat(all.stream().flatMap(List::stream))
         .allMatch(report -> report.isUnknown() || report.problems().isEmpty());
-    assertThat(withStep(all, (before, after) -> !before.diff(after).changed().isEmpty()))
+    assertThat(countSeriesWithStep(all, (before, after) -> !before.diff(after).changed().isEmpty()))
+        .as("with a new message")
         .isGreaterThan(300);
-    assertThat(withStep(all, (before, after) -> after.isUnknown() && !after.conditions().isEmpty()))
+    assertThat(
+            countSeriesWithStep(
+                all, (before, after) -> after.isUnknown() && !after.conditions().isEmpty()))
+        .as("with a partly unknown report")
         .isGreaterThan(150);
-    assertThat(withStep(all, ReportSeriesTest::worsens)).isGreaterThan(30);
+    assertThat(countSeriesWithStep(all, ReportSeriesTest::worsens)).isGreaterThan(30);
   }
 
   private static boolean worsens(VolumeHealthReport before, VolumeHealthReport after) {
@@ -94,7 +97,7 @@ class ReportSeriesTest {
         && after.conditions().get(0).compareTo(before.conditions().get(0)) < 0;
   }
 
-  private static long withStep(
+  private static long countSeriesWithStep(
       List<List<VolumeHealthReport>> all,
       BiPredicate<VolumeHealthReport, VolumeHealthReport> step) {
     return all.stream()

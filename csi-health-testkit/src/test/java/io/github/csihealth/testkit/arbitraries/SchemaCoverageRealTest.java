@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.arbitraries;
 
+import static io.github.csihealth.testkit.arbitraries.Distributions.samples;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.claimJson;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.csiNodeJson;
 import static io.github.csihealth.testkit.arbitraries.HealthArbitraries.podJson;
@@ -18,7 +19,6 @@ import io.github.csihealth.testkit.support.NeedsTools;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.sessions.JqwikSession;
 import org.junit.jupiter.api.AfterAll;
@@ -37,12 +37,14 @@ class SchemaCoverageRealTest {
   private static Rest rest;
 
   private final KubernetesVersion version = KubeApiServer.version();
+
+  /** The OpenAPI schemas of the API group that {@link #assertCovers} is checking. */
   private JsonNode schemas;
 
   @BeforeAll
   static void start() throws Exception {
     kube = new KubeApiServer();
-    rest = kube.start(true);
+    rest = kube.start(/* volumeHealth= */ true);
     rest.post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
   }
 
@@ -52,7 +54,7 @@ class SchemaCoverageRealTest {
   }
 
   @Test
-  void claims() {
+  void pvcsAreStoredUnchangedAndCoverTheSchema() {
     List<JsonNode> claims = generate(claimJson(volumeStatuses(version)));
     assertStoredUnchanged(Rest.CLAIMS, "healthStatus", claims);
     assertCovers(
@@ -60,7 +62,7 @@ class SchemaCoverageRealTest {
   }
 
   @Test
-  void pods() {
+  void podsAreStoredUnchangedAndCoverTheSchema() {
     List<JsonNode> pods = generate(podJson(volumeStatuses(version), version));
     String field = version == KubernetesVersion.V1_37 ? "volumeHealth" : "volumeStatuses";
     assertStoredUnchanged("/api/v1/namespaces/shop/pods", field, pods);
@@ -68,7 +70,7 @@ class SchemaCoverageRealTest {
   }
 
   @Test
-  void csiNodes() {
+  void csiNodesAreStoredUnchangedAndCoverTheSchema() {
     List<JsonNode> nodes = generate(csiNodeJson(storageStatuses(version)));
     assertStoredUnchanged("/apis/storage.k8s.io/v1/csinodes", "storageHealth", nodes);
     assertCovers(
@@ -78,11 +80,7 @@ class SchemaCoverageRealTest {
   /** Returns as many objects as jqwik tries by default. */
   private static List<JsonNode> generate(Arbitrary<String> objects) {
     var generated = new ArrayList<JsonNode>();
-    JqwikSession.run(
-        () ->
-            objects.generator(1000).stream(new Random(1))
-                .limit(1000)
-                .forEach(json -> generated.add(Rest.json(json.value()))));
+    JqwikSession.run(() -> samples(objects, 1000).forEach(json -> generated.add(Rest.json(json))));
     return generated;
   }
 

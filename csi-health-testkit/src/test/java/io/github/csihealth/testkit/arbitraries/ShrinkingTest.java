@@ -17,8 +17,8 @@ import net.jqwik.api.lifecycle.PerProperty;
 import net.jqwik.api.lifecycle.PropertyExecutionResult;
 
 /**
- * Each property here is false, and passes if its counterexample has shrunk to one or two
- * conditions.
+ * Counterexamples shrink. Each {@code @Property} here is false, and passes if its counterexample
+ * has at most two stored and two reported conditions.
  */
 @PropertyDefaults(tries = 1000, afterFailure = AfterFailureMode.RANDOM_SEED)
 class ShrinkingTest {
@@ -75,7 +75,7 @@ class ShrinkingTest {
       var shrunk =
           Counterexamples.find(
               HealthArbitraries.volumeStatuses(),
-              1000,
+              /* tries= */ 1000,
               seed,
               status -> status.conditions().size() < 4);
 

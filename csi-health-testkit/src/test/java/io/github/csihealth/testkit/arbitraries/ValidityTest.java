@@ -65,22 +65,28 @@ import net.jqwik.api.lifecycle.AddLifecycleHook;
 /** Values are as valid or invalid as promised, also while they shrink. */
 @AddLifecycleHook(TryTimeout.class)
 class ValidityTest {
-
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int CSI_MAX_BYTES = 128;
+
+  /** A quarter of the tries of a property, so that the nightly build takes more samples. */
+  private static final int SAMPLES = Integer.getInteger("jqwik.tries.default", 100) / 4;
+
+  private static final int MAX_SHRINKING_STEPS = 6;
+  private static final int MAX_CANDIDATES_PER_STEP = 30;
 
   @Example
   void theApiServerAcceptsOnlyValidObjects() {
     for (KubernetesVersion version : KubernetesVersion.values()) {
       try (var server = InMemoryApiServer.start(version)) {
-        check(
+        assertSeparates(
             claimJson(volumeStatuses(version)),
             claimJson(invalidVolumeStatuses()),
             json -> accepts(server, "persistentvolumeclaims", json));
-        check(
+        assertSeparates(
             podJson(volumeStatuses(version), version),
             podJson(invalidVolumeStatuses(), version),
             json -> accepts(server, "pods", json));
-        check(
+        assertSeparates(
             csiNodeJson(storageStatuses(version)),
             csiNodeJson(invalidStorageStatuses()),
             json -> accepts(server, "csinodes", json));
@@ -89,15 +95,15 @@ class ValidityTest {
   }
 
   @Example
-  void theApiServerAcceptsOnlyValidListsAndNeighbors() {
+  void theApiServerAcceptsOnlyValidListsAndTheirEdits() {
     try (var server = InMemoryApiServer.start()) {
       server.boundClaim("shop", "data", "disk.example.com", "vol-1");
-      var near =
+      var editedLists =
           volumeUpdates(volumeStatuses())
               .map(
                   update -> update.reported().stream().filter(c -> c.isKnown()).limit(16).toList());
-      check(
-          Arbitraries.oneOf(volumeConditionLists(), near),
+      assertSeparates(
+          Arbitraries.oneOf(volumeConditionLists(), editedLists),
           invalidVolumeConditionLists(),
           list -> {
             JsonNode patch =
@@ -112,16 +118,17 @@ class ValidityTest {
 
   @Example
   void onlyValidResponsesKeepTheLimitsOfCsiAndKubernetes() {
-    check(
+    assertSeparates(
         controllerGetResponses(),
         invalidControllerGetResponses(),
         r -> isValid(r.getVolumeHealth()));
-    check(nodeGetResponses(), invalidNodeGetResponses(), r -> isValid(r.getVolumeHealth()));
-    check(
+    assertSeparates(
+        nodeGetResponses(), invalidNodeGetResponses(), r -> isValid(r.getVolumeHealth()));
+    assertSeparates(
         controllerListResponses(),
         invalidControllerListResponses(),
         r -> r.getEntriesList().stream().allMatch(ValidityTest::isValid));
-    check(
+    assertSeparates(
         nodeStorageResponses(),
         invalidNodeStorageResponses(),
         r -> isValid(HealthMapping.toReport(r)));
@@ -133,9 +140,11 @@ class ValidityTest {
       @ForAll StorageHealthStatus storage,
       @ForAll("layouts") JsonLayout layout,
       @ForAll("podLayouts") PodLayout spec) {
-    Claim claim = Claim.parse(Manifests.claim(0, volume, layout));
-    Pod pod = Pod.parse(Manifests.pod(0, List.of(volume), KubernetesVersion.V1_38, layout, spec));
-    CsiNode node = CsiNode.parse(Manifests.csiNode(0, List.of(storage), layout));
+    Claim claim = Claim.parse(Manifests.claim(/* number= */ 0, volume, layout));
+    Pod pod =
+        Pod.parse(
+            Manifests.pod(/* number= */ 0, List.of(volume), KubernetesVersion.V1_38, layout, spec));
+    CsiNode node = CsiNode.parse(Manifests.csiNode(/* number= */ 0, List.of(storage), layout));
 
     assertThat(claim.healthIn(HealthPlace.STATUS)).isEqualTo(volume);
     assertThat(pod.volumeHealthOf(spec.names().get(0))).isEqualTo(volume);
@@ -163,7 +172,9 @@ class ValidityTest {
       @ForAll ControllerGetVolumeHealthResponse get,
       @ForAll NodeGetVolumeHealthResponse nodeGet,
       @ForAll ControllerListVolumeHealthResponse list,
-      @ForAll NodeGetStorageHealthResponse nodeStorage) {
+      @ForAll NodeGetStorageHealthResponse nodeStorage,
+      @ForAll VolumeHealth mostlyValid) {
+    assertThat(mostlyValid.getVolumeId()).isNotEmpty();
     assertThat(
             List.of(
                 VolumeHealthReport.of(volume).problems(),
@@ -188,6 +199,12 @@ class ValidityTest {
     assertThat(nested.filter(ValidityTest::isValid)).isEmpty();
   }
 
+  @Property(tries = 20)
+  void anAnnotatedTypeArgumentMakesEachElementInvalid(
+      @ForAll @Size(3) List<@Invalid VolumeHealthReport> reports) {
+    assertThat(reports).noneMatch(report -> report.problems().isEmpty());
+  }
+
   private static boolean isValid(VolumeHealth health) {
     return !health.getVolumeId().isEmpty() && isValid(HealthMapping.toReport(health));
   }
@@ -195,7 +212,10 @@ class ValidityTest {
   private static boolean isValid(HealthReport<?> report) {
     return report.problems().isEmpty()
         && report.conditions().stream()
-            .allMatch(c -> c.reason().length() <= 128 && c.message().getBytes(UTF_8).length <= 128);
+            .allMatch(
+                c ->
+                    c.reason().length() <= CSI_MAX_BYTES
+                        && c.message().getBytes(UTF_8).length <= CSI_MAX_BYTES);
   }
 
   /** Patches the status in, because {@code create} does not validate health. */
@@ -219,7 +239,9 @@ class ValidityTest {
     }
   }
 
-  private static <T> void check(Arbitrary<T> valid, Arbitrary<T> invalid, Predicate<T> isValid) {
+  /** Asserts that the predicate accepts all valid values, and none of the invalid ones. */
+  private static <T> void assertSeparates(
+      Arbitrary<T> valid, Arbitrary<T> invalid, Predicate<T> isValid) {
     assertThat(withShrunkValues(valid)).allMatch(isValid);
     assertThat(withShrunkValues(invalid)).noneMatch(isValid);
   }
@@ -227,22 +249,16 @@ class ValidityTest {
   /** Samples, and the values along a random shrinking path from each. */
   private static <T> Set<T> withShrunkValues(Arbitrary<T> arbitrary) {
     var random = new Random(1);
-    var generator = arbitrary.generator(1000, true);
+    var generator = arbitrary.generator(/* genSize= */ 1000, /* withEdgeCases= */ true);
     var values = new LinkedHashSet<T>();
-    for (int i = 0; i < Integer.getInteger("jqwik.tries.default", 100) / 4; i++) {
+    for (int i = 0; i < SAMPLES; i++) {
       List<Shrinkable<T>> candidates = List.of(generator.next(random));
-      for (int depth = 0; depth < 6 && !candidates.isEmpty(); depth++) {
+      for (int depth = 0; depth < MAX_SHRINKING_STEPS && !candidates.isEmpty(); depth++) {
         Shrinkable<T> next = candidates.get(random.nextInt(candidates.size()));
         values.add(next.value());
-        candidates = next.shrink().limit(30).toList();
+        candidates = next.shrink().limit(MAX_CANDIDATES_PER_STEP).toList();
       }
     }
     return values;
-  }
-
-  @Property(tries = 20)
-  void anAnnotatedTypeArgumentMakesEachElementInvalid(
-      @ForAll @Size(3) List<@Invalid VolumeHealthReport> reports) {
-    assertThat(reports).noneMatch(report -> report.problems().isEmpty());
   }
 }

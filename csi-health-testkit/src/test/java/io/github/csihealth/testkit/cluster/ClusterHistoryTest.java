@@ -2,6 +2,7 @@ package io.github.csihealth.testkit.cluster;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
+import static io.github.csihealth.testkit.arbitraries.Distributions.requirePercent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
@@ -20,7 +21,6 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
-import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -43,22 +43,23 @@ class ClusterHistoryTest {
 
   @Property(tries = 20)
   void theOperatorWorksBeforeEachCheck(@ForAll ClusterHistory history) {
-    var looks = new AtomicInteger();
+    var runs = new AtomicInteger();
     history
-        .after(cluster -> assertThat(looks.getAndSet(0)).isZero())
+        .after(cluster -> assertThat(runs.getAndSet(0)).isZero())
         .play(
             cluster -> {
               var scheduler = cluster.clock().scheduler();
-              scheduler.scheduleWithFixedDelay(looks::incrementAndGet, 60, 60, TimeUnit.SECONDS);
+              scheduler.scheduleWithFixedDelay(runs::incrementAndGet, 60, 60, TimeUnit.SECONDS);
               return scheduler::shutdown;
             },
-            cluster -> assertThat(looks.getAndSet(0)).isPositive());
+            cluster -> assertThat(runs.getAndSet(0)).isPositive());
   }
 
   @Property(tries = 200)
   @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
   void historiesCoverEachKindOfEvent(@ForAll ClusterHistory history) {
     Set<String> seen = new HashSet<>();
+    Set<String> claimUids = new HashSet<>();
     var starts = new AtomicInteger();
     history.play(
         cluster -> {
@@ -68,35 +69,30 @@ class ClusterHistoryTest {
         cluster -> {
           for (Claim claim : cluster.claims()) {
             assertThat(claim.isBound()).isTrue();
-            seen.add(claim.namespace() + "/" + claim.name() + " " + claim.uid());
-            if (isOld(claim, INACCESSIBLE, cluster.clock())) {
-              seen.add("inaccessible for ten minutes");
+            claimUids.add(claim.uid());
+            if (hasHadForTenMinutes(claim, INACCESSIBLE, cluster.clock())) {
+              seen.add("inaccessible");
             }
-            if (isOld(claim, UNKNOWN, cluster.clock())) {
-              seen.add("unknown for ten minutes");
+            if (hasHadForTenMinutes(claim, UNKNOWN, cluster.clock())) {
+              seen.add("unknown");
             }
           }
           if (!cluster.server().isVolumeHealthEnabled()) {
-            seen.add("gate closed");
+            seen.add("gate disabled");
           }
         });
-    requireOften(50, "inaccessible", seen.contains("inaccessible for ten minutes"));
-    requireOften(10, "unknown", seen.contains("unknown for ten minutes"));
-    requireOften(20, "gate closed", seen.contains("gate closed"));
-    requireOften(20, "new claim", seen.stream().filter(text -> text.contains("/")).count() > 4);
-    requireOften(20, "restart", starts.get() > 1);
+    requirePercent(50, "inaccessible for ten minutes", seen.contains("inaccessible"));
+    requirePercent(10, "unknown for ten minutes", seen.contains("unknown"));
+    requirePercent(20, "gate disabled", seen.contains("gate disabled"));
+    requirePercent(20, "recreated PVC", claimUids.size() > LiveCluster.KEYS.size());
+    requirePercent(20, "restart", starts.get() > 1);
   }
 
-  private static boolean isOld(Claim claim, VolumeHealthStatusType status, ManualClock clock) {
+  private static boolean hasHadForTenMinutes(
+      Claim claim, VolumeHealthStatusType status, ManualClock clock) {
     Instant since = claim.health().lastTransitionTime();
     return claim.health().conditions().stream().anyMatch(c -> c.status() == status)
         && !since.isAfter(clock.instant().minus(Duration.ofMinutes(10)));
-  }
-
-  private static void requireOften(double percentage, String what, boolean occurs) {
-    Statistics.label(what)
-        .collect(occurs)
-        .coverage(coverage -> coverage.check(true).percentage(p -> p >= percentage));
   }
 
   @Example
@@ -106,7 +102,7 @@ class ClusterHistoryTest {
         .execute(
             LauncherDiscoveryRequestBuilder.request()
                 .selectors(selectClass(LazyOperator.class))
-                // Else it prints the failure, which is none of this build.
+                // Otherwise jqwik prints the expected failure to the log of the build.
                 .configurationParameter("jqwik.reporting.usejunitplatform", "true")
                 .build(),
             listener);
@@ -126,7 +122,7 @@ class ClusterHistoryTest {
             "the operator has done nothing");
   }
 
-  /** Run by JUnit from within a test. */
+  /** A property that fails, because its operator does nothing. The test above runs it. */
   static class LazyOperator {
 
     @Property(seed = "1", shrinking = ShrinkingMode.FULL)
@@ -135,7 +131,7 @@ class ClusterHistoryTest {
           cluster -> () -> {},
           cluster -> {
             if (cluster.claims().stream()
-                .anyMatch(claim -> isOld(claim, INACCESSIBLE, cluster.clock()))) {
+                .anyMatch(claim -> hasHadForTenMinutes(claim, INACCESSIBLE, cluster.clock()))) {
               throw new AssertionError("the operator has done nothing");
             }
           });

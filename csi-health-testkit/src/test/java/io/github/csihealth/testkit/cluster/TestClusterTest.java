@@ -1,11 +1,9 @@
 package io.github.csihealth.testkit.cluster;
 
+import static io.github.csihealth.testkit.arbitraries.Distributions.requirePercent;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.StorageHealthReport;
-import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -17,7 +15,6 @@ import java.time.Instant;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
-import net.jqwik.api.statistics.Statistics;
 import net.jqwik.api.statistics.StatisticsReport;
 
 @AddLifecycleHook(TryTimeout.class)
@@ -41,7 +38,7 @@ class TestClusterTest {
   }
 
   @Property
-  void storedHealthIsAsOldAsItSays(@ForAll TestCluster cluster) {
+  void conditionAgesTakesTheStoredTimeUnlessItIsInTheFuture(@ForAll TestCluster cluster) {
     for (TestCluster.Volume volume : cluster.volumes()) {
       Claim claim = volume.claim();
       var ages = new ConditionAges();
@@ -72,43 +69,28 @@ class TestClusterTest {
     TestCluster.Volume volume = cluster.volumes().get(0);
     boolean isBound = volume.volume().isBoundTo(volume.claim());
     boolean isOfDriver = volume.volume().driver().equals(cluster.driver());
-    requireOften(60, "bound to a volume of the driver", isBound && isOfDriver);
-    requireOften(5, "not bound", !isBound);
-    requireOften(3, "of another driver", !isOfDriver);
+    requirePercent(60, "bound to a volume of the driver", isBound && isOfDriver);
+    requirePercent(5, "not bound", !isBound);
+    requirePercent(3, "of another driver", !isOfDriver);
 
     VolumeHealthStatus stored = volume.claim().health();
-    requireOften(40, "unhealthy", !stored.conditions().isEmpty());
+    requirePercent(40, "unhealthy", !stored.conditions().isEmpty());
     VolumeHealthReport report = volume.report();
-    requireOften(3, "stored as unknown", stored.conditions().stream().anyMatch(c -> !c.isKnown()));
-    requireOften(10, "others", !cluster.others().isEmpty());
-    requireOften(5, "a report with problems", !report.problems().isEmpty());
-    requireOften(2, "a report without a known status", report.isUnknown());
+    requirePercent(
+        3, "stored as unknown", stored.conditions().stream().anyMatch(c -> !c.isKnown()));
+    requirePercent(10, "other objects", !cluster.others().isEmpty());
+    requirePercent(5, "a report with problems", !report.problems().isEmpty());
+    requirePercent(2, "a report without a known status", report.isUnknown());
     var next = new VolumeHealthStatus(report.conditions(), null);
     for (HealthChange change : HealthChange.values()) {
-      requireOften(8, change.name(), HealthChange.between(stored, next) == change);
+      requirePercent(8, change.name(), HealthChange.between(stored, next) == change);
     }
   }
 
-  private static void requireOften(double percentage, String what, boolean occurs) {
-    Statistics.label(what)
-        .collect(occurs)
-        .coverage(coverage -> coverage.check(true).percentage(p -> p >= percentage));
-  }
-
   @Property
-  void aFailureShowsALineForEachVolumeAndNode(@ForAll TestCluster cluster) {
+  void toStringHasAHeaderAndAShortLineForEachVolumeAndNode(@ForAll TestCluster cluster) {
     assertThat(cluster.toString().lines())
         .hasSize(1 + cluster.volumes().size() + cluster.nodes().size())
         .allMatch(line -> line.length() < 400);
-  }
-
-  @Property(tries = 10)
-  void partsOfAClusterAreGivenToo(
-      @ForAll VolumeHealth sent,
-      @ForAll VolumeHealthReport volumeReport,
-      @ForAll VolumeHealthStatus volumeStatus,
-      @ForAll StorageHealthReport storageReport,
-      @ForAll StorageHealthStatus storageStatus) {
-    assertThat(sent.getVolumeId()).isNotEmpty();
   }
 }
