@@ -62,6 +62,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(600)
 class FakeDriverTest {
+  private static final int NO_LIMIT = 0;
+  private static final int UNDEFINED_STATUS = 99;
 
   private static final VolumeHealth.VolumeHealthEntry SLOW =
       entry(VolumeHealthErrorType.DEGRADED, "DiskSlow", "500 ms");
@@ -75,26 +77,26 @@ class FakeDriverTest {
   @Test
   void aVolumeHasTheHealthThatWasSetLast() {
     driver.setHealth("vol-1", SLOW).setHealth("vol-1", SLOW, GONE);
-    assertThat(get("vol-1")).isEqualTo(health("vol-1", SLOW, GONE));
-    assertThat(getOnNode("vol-1")).isEqualTo(health("vol-1", SLOW, GONE));
+    assertThat(getHealth("vol-1")).isEqualTo(health("vol-1", SLOW, GONE));
+    assertThat(getHealthOnNode("vol-1")).isEqualTo(health("vol-1", SLOW, GONE));
     assertThat(list()).containsExactly(health("vol-1", SLOW, GONE));
 
     driver.healthy("vol-1");
-    assertThat(get("vol-1")).isEqualTo(health("vol-1"));
+    assertThat(getHealth("vol-1")).isEqualTo(health("vol-1"));
     assertThat(list()).isEmpty();
     driver.listHealthy(true);
     assertThat(list()).containsExactly(health("vol-1"));
 
     driver.forget("vol-1");
-    assertFails(() -> get("vol-1"), Status.Code.NOT_FOUND);
+    assertFails(() -> getHealth("vol-1"), Status.Code.NOT_FOUND);
     assertThat(list()).isEmpty();
   }
 
   @Test
   void healthIsSentAsItWasSet() {
-    var odd = entry(99, "no word", "x".repeat(5000));
+    var odd = entry(UNDEFINED_STATUS, "no word", "x".repeat(5000));
     driver.setHealth("vol-1", odd, SLOW, SLOW);
-    assertThat(get("vol-1")).isEqualTo(health("vol-1", odd, SLOW, SLOW));
+    assertThat(getHealth("vol-1")).isEqualTo(health("vol-1", odd, SLOW, SLOW));
   }
 
   @Test
@@ -113,13 +115,13 @@ class FakeDriverTest {
   @Test
   void healthCallsThatAreNotOfferedAreUnimplemented() {
     driver.healthy("vol-1").controllerCapabilities().nodeCapabilities();
-    assertFails(() -> get("vol-1"), Status.Code.UNIMPLEMENTED);
+    assertFails(() -> getHealth("vol-1"), Status.Code.UNIMPLEMENTED);
     assertFails(this::list, Status.Code.UNIMPLEMENTED);
-    assertFails(() -> getOnNode("vol-1"), Status.Code.UNIMPLEMENTED);
+    assertFails(() -> getHealthOnNode("vol-1"), Status.Code.UNIMPLEMENTED);
     assertFails(this::getStorage, Status.Code.UNIMPLEMENTED);
 
     driver.controllerCapabilities(ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH);
-    assertThat(get("vol-1")).isEqualTo(health("vol-1"));
+    assertThat(getHealth("vol-1")).isEqualTo(health("vol-1"));
     assertThat(
             controller()
                 .controllerGetCapabilities(ControllerGetCapabilitiesRequest.getDefaultInstance())
@@ -129,7 +131,7 @@ class FakeDriverTest {
   }
 
   @Test
-  void aDriverCanBeFromBeforeCsi113() {
+  void aDriverCanPlayTheVolumeConditionsFromBeforeCsi113() {
     HealthPoller poller = HealthPoller.on(driver.channel());
     driver.playVolumeConditions().pageSize(1).setHealth("vol-1", SLOW, GONE).healthy("vol-2");
     var slow =
@@ -146,7 +148,7 @@ class FakeDriverTest {
     driver.forget("vol-2");
     assertThat(poller.poll(List.of("vol-2"), List.of())).isEmpty();
     assertThat(poller.problem().orElseThrow()).contains("NOT_FOUND");
-    assertFails(() -> get("vol-1"), Status.Code.UNIMPLEMENTED);
+    assertFails(() -> getHealth("vol-1"), Status.Code.UNIMPLEMENTED);
     assertFails(this::list, Status.Code.UNIMPLEMENTED);
   }
 
@@ -165,12 +167,12 @@ class FakeDriverTest {
   @Test
   void pagesAreCutByTheSmallerLimit() {
     for (int i = 0; i < 5; i++) {
-      driver.setHealth("vol-" + i, SLOW).healthy("well-" + i);
+      driver.setHealth("vol-" + i, SLOW).healthy("healthy-" + i);
     }
-    assertThat(pageSizes(0)).containsExactly(5);
+    assertThat(pageSizes(NO_LIMIT)).containsExactly(5);
     assertThat(pageSizes(2)).containsExactly(2, 2, 1);
     driver.pageSize(3);
-    assertThat(pageSizes(0)).containsExactly(3, 2);
+    assertThat(pageSizes(NO_LIMIT)).containsExactly(3, 2);
     assertThat(pageSizes(2)).containsExactly(2, 2, 1);
     driver.pageSize(5);
     assertThat(pageSizes(9)).containsExactly(5);
@@ -179,7 +181,8 @@ class FakeDriverTest {
   @Test
   void aPageSizeOfZeroIsNoLimit() {
     driver.setHealth("a", SLOW).setHealth("b", SLOW).pageSize(1).pageSize(0);
-    assertThat(list("", 0)).isEqualTo(FakeDriver.page("", health("a", SLOW), health("b", SLOW)));
+    assertThat(listPage("", NO_LIMIT))
+        .isEqualTo(FakeDriver.page("", health("a", SLOW), health("b", SLOW)));
   }
 
   @Test
@@ -192,27 +195,27 @@ class FakeDriverTest {
 
   @Test
   void badListRequestsAreRefused() {
-    assertFails(() -> list("made-up", 0), Status.Code.ABORTED);
-    assertFails(() -> list("", -1), Status.Code.INVALID_ARGUMENT);
+    assertFails(() -> listPage("made-up", NO_LIMIT), Status.Code.ABORTED);
+    assertFails(() -> listPage("", /* maxEntries= */ -1), Status.Code.INVALID_ARGUMENT);
   }
 
   // Faults and other answers
 
   @Test
-  void whatIsMeantForTheNextCallsComesFirst() {
+  void responsesForTheNextCallsComeBeforeALastingFault() {
     driver
         .healthy("vol-1")
         .fail(GET_VOLUME_HEALTH, Status.UNAVAILABLE)
         .failNext(GET_VOLUME_HEALTH, Status.INTERNAL)
-        .answerNext(GET_VOLUME_HEALTH, answer(health("other")));
-    assertFails(() -> get("vol-1"), Status.Code.INTERNAL);
-    assertThat(get("vol-1")).isEqualTo(health("other"));
-    assertFails(() -> get("vol-1"), Status.Code.UNAVAILABLE);
-    assertFails(() -> get("vol-1"), Status.Code.UNAVAILABLE);
+        .answerNext(GET_VOLUME_HEALTH, responseWith(health("other")));
+    assertFails(() -> getHealth("vol-1"), Status.Code.INTERNAL);
+    assertThat(getHealth("vol-1")).isEqualTo(health("other"));
+    assertFails(() -> getHealth("vol-1"), Status.Code.UNAVAILABLE);
+    assertFails(() -> getHealth("vol-1"), Status.Code.UNAVAILABLE);
     assertThat(list()).isEmpty(); // Other methods are not affected.
 
     driver.failNext(GET_VOLUME_HEALTH, Status.INTERNAL).recover(GET_VOLUME_HEALTH);
-    assertThat(get("vol-1")).isEqualTo(health("vol-1"));
+    assertThat(getHealth("vol-1")).isEqualTo(health("vol-1"));
   }
 
   @Test
@@ -222,10 +225,10 @@ class FakeDriverTest {
         .healthy("vol-2")
         .fail(GET_VOLUME_HEALTH, DriverFault.status(Status.INTERNAL), FakeDriverTest::isVolume2)
         .failNext(GET_VOLUME_HEALTH, DriverFault.status(Status.ABORTED), FakeDriverTest::isVolume2);
-    assertThat(get("vol-1")).isEqualTo(health("vol-1"));
-    assertFails(() -> get("vol-2"), Status.Code.ABORTED);
-    assertFails(() -> get("vol-2"), Status.Code.INTERNAL);
-    assertThat(get("vol-1")).isEqualTo(health("vol-1"));
+    assertThat(getHealth("vol-1")).isEqualTo(health("vol-1"));
+    assertFails(() -> getHealth("vol-2"), Status.Code.ABORTED);
+    assertFails(() -> getHealth("vol-2"), Status.Code.INTERNAL);
+    assertThat(getHealth("vol-1")).isEqualTo(health("vol-1"));
   }
 
   private static boolean isVolume2(ControllerGetVolumeHealthRequest request) {
@@ -272,19 +275,19 @@ class FakeDriverTest {
         .failNext(GET_VOLUME_HEALTH, DriverFault.invalidUtf8())
         .failNext(LIST_VOLUME_HEALTH, DriverFault.invalidUtf8());
     for (ThrowingCallable call :
-        List.<ThrowingCallable>of(() -> get("vol-1"), () -> get("vol-1"), this::list)) {
+        List.<ThrowingCallable>of(() -> getHealth("vol-1"), () -> getHealth("vol-1"), this::list)) {
       assertThatExceptionOfType(StatusRuntimeException.class)
           .isThrownBy(call)
           .havingRootCause()
           .isInstanceOf(InvalidProtocolBufferException.class);
     }
-    assertThat(get("vol-1")).isEqualTo(health("vol-1"));
+    assertThat(getHealth("vol-1")).isEqualTo(health("vol-1"));
   }
 
   @Test
   void aDelayHoldsUpOnlyItsMethod() {
     driver.healthy("vol-1").delay(GET_VOLUME_HEALTH, NEVER);
-    var delayed = getLater(driver.channel(), "vol-1");
+    var delayed = getHealthAsync(driver.channel(), "vol-1");
     assertThat(list()).isEmpty();
     assertThat(delayed).isNotDone();
   }
@@ -295,10 +298,10 @@ class FakeDriverTest {
       driver
           .fail(GET_VOLUME_HEALTH, DriverFault.hang())
           .fail(GET_VOLUME_HEALTH, DriverFault.cut(), FakeDriverTest::isVolume2);
-      var hung = getLater(driver.channel(), "vol-1");
-      var hungElsewhere = getLater(other.channel(), "vol-1");
+      var hung = getHealthAsync(driver.channel(), "vol-1");
+      var hungElsewhere = getHealthAsync(other.channel(), "vol-1");
       eventually("both calls arrive", () -> driver.calls(GET_VOLUME_HEALTH) >= 2);
-      assertFails(() -> get("vol-2"), Status.Code.UNAVAILABLE);
+      assertFails(() -> getHealth("vol-2"), Status.Code.UNAVAILABLE);
       assertFails(() -> Futures.getUnchecked(hung), Status.Code.UNAVAILABLE);
       assertThat(list()).isEmpty();
       assertThat(hungElsewhere).isNotDone();
@@ -330,7 +333,7 @@ class FakeDriverTest {
     assertThat(call.method()).isEqualTo("csi.v1.Controller/ControllerListVolumeHealth");
     assertThat(call.authority()).isEqualTo("localhost");
     assertThat(call.timeLeft().orElseThrow()).isBetween(Duration.ZERO, Duration.ofMinutes(5));
-    assertThat(call.secrets()).isEqualTo(2);
+    assertThat(call.secrets()).as("the number of secrets").isEqualTo(2);
     driver.checkCalls();
   }
 
@@ -361,16 +364,16 @@ class FakeDriverTest {
 
   // Stop and restart
 
-  /** Often, since the first call after a restart once failed now and then. */
+  /** It restarts many times, to catch a race between the restart and the first call. */
   @Test
   void healthOutlivesARestart() {
     driver.setHealth("vol-1", SLOW);
     for (int i = 0; i < 50; i++) {
       driver.stop();
       assertThat(Path.of(driver.endpoint().path())).doesNotExist();
-      assertFails(() -> get("vol-1"), Status.Code.UNAVAILABLE);
+      assertFails(() -> getHealth("vol-1"), Status.Code.UNAVAILABLE);
       driver.restart();
-      assertThat(get("vol-1")).as("restart " + i).isEqualTo(health("vol-1", SLOW));
+      assertThat(getHealth("vol-1")).as("restart " + i).isEqualTo(health("vol-1", SLOW));
     }
   }
 
@@ -393,7 +396,7 @@ class FakeDriverTest {
       assertThatExceptionOfType(UncheckedIOException.class).isThrownBy(driver::restart);
     }
     driver.restart();
-    assertThat(get("vol-1")).isEqualTo(health("vol-1", SLOW));
+    assertThat(getHealth("vol-1")).isEqualTo(health("vol-1", SLOW));
   }
 
   @Test
@@ -412,11 +415,11 @@ class FakeDriverTest {
     return NodeGrpc.newBlockingStub(driver.channel()).withDeadlineAfter(5, MINUTES);
   }
 
-  private VolumeHealth get(String volumeId) {
+  private VolumeHealth getHealth(String volumeId) {
     return controller().controllerGetVolumeHealth(request(volumeId)).getVolumeHealth();
   }
 
-  private static ListenableFuture<?> getLater(Channel channel, String volumeId) {
+  private static ListenableFuture<?> getHealthAsync(Channel channel, String volumeId) {
     return ControllerGrpc.newFutureStub(channel).controllerGetVolumeHealth(request(volumeId));
   }
 
@@ -424,11 +427,11 @@ class FakeDriverTest {
     return ControllerGetVolumeHealthRequest.newBuilder().setVolumeId(volumeId).build();
   }
 
-  private static ControllerGetVolumeHealthResponse answer(VolumeHealth health) {
+  private static ControllerGetVolumeHealthResponse responseWith(VolumeHealth health) {
     return ControllerGetVolumeHealthResponse.newBuilder().setVolumeHealth(health).build();
   }
 
-  private VolumeHealth getOnNode(String volumeId) {
+  private VolumeHealth getHealthOnNode(String volumeId) {
     return node()
         .nodeGetVolumeHealth(NodeGetVolumeHealthRequest.newBuilder().setVolumeId(volumeId).build())
         .getVolumeHealth();
@@ -440,7 +443,7 @@ class FakeDriverTest {
         .getBackendHealthList();
   }
 
-  private ControllerListVolumeHealthResponse list(String token, int maxEntries) {
+  private ControllerListVolumeHealthResponse listPage(String token, int maxEntries) {
     return controller()
         .controllerListVolumeHealth(
             ControllerListVolumeHealthRequest.newBuilder()
@@ -453,14 +456,14 @@ class FakeDriverTest {
     var pages = new ArrayList<ControllerListVolumeHealthResponse>();
     String token = "";
     do {
-      pages.add(list(token, maxEntries));
+      pages.add(listPage(token, maxEntries));
       token = pages.get(pages.size() - 1).getNextToken();
     } while (!token.isEmpty());
     return pages;
   }
 
   private List<VolumeHealth> list() {
-    return pages(0).stream().flatMap(page -> page.getEntriesList().stream()).toList();
+    return pages(NO_LIMIT).stream().flatMap(page -> page.getEntriesList().stream()).toList();
   }
 
   private List<Integer> pageSizes(int maxEntries) {

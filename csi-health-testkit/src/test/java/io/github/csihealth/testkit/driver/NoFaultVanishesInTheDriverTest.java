@@ -47,7 +47,9 @@ class NoFaultVanishesInTheDriverTest {
         assertLossIsNamed(lost, report.problems());
         if (lost.isKnown()) {
           var status = VolumeHealthStatusType.valueOf(lost.status());
-          assertThat(report.conditions()).allMatch(kept -> kept.status().compareTo(status) <= 0);
+          assertThat(report.conditions())
+              .as("at least as severe as the lost fault")
+              .allMatch(kept -> kept.status().compareTo(status) <= 0);
         }
       }
     }
@@ -62,7 +64,9 @@ class NoFaultVanishesInTheDriverTest {
       assertLossIsNamed(lost, report.problems());
       if (lost.isKnown()) {
         var status = StorageHealthStatusType.valueOf(lost.status());
-        assertThat(report.conditions()).allMatch(kept -> kept.status().compareTo(status) <= 0);
+        assertThat(report.conditions())
+            .as("at least as severe as the lost fault")
+            .allMatch(kept -> kept.status().compareTo(status) <= 0);
       }
     }
   }

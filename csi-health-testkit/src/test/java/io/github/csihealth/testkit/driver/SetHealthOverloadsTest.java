@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** The overloads of {@link FakeDriver#setHealth}. */
 class SetHealthOverloadsTest {
   @Test
   void aListOfAnInferredTypeIsNotAmbiguous() {

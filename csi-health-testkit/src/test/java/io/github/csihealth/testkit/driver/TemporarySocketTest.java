@@ -18,9 +18,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated
+@Isolated("It changes java.io.tmpdir.")
 @Timeout(600)
 class TemporarySocketTest {
+  /** A few less than {@link TemporarySocket#MAX_PARENT_BYTES}, on each operating system. */
+  private static final int BYTES_THAT_FIT = 65;
+
+  /** More than {@code sun_path}, which has at most 108 bytes. */
+  private static final int BYTES_BEYOND_ANY_SOCKET = 110;
+
   private final String original = System.getProperty("java.io.tmpdir");
   private Path directory;
 
@@ -37,10 +43,11 @@ class TemporarySocketTest {
 
   @Test
   void aDriverStartsWithATemporaryDirectoryOfAnyLength() throws IOException {
-    int shortest = Math.max(65, directory.toString().getBytes(UTF_8).length + 2);
-    for (int bytes = shortest; bytes <= 110; bytes++) {
-      int missing = bytes - directory.toString().getBytes(UTF_8).length - 1;
-      Path temporary = Files.createDirectory(directory.resolve("x".repeat(missing)));
+    int prefixBytes = (directory + File.separator).getBytes(UTF_8).length;
+    int shortest = Math.max(BYTES_THAT_FIT, prefixBytes + 1);
+    for (int bytes = shortest; bytes <= BYTES_BEYOND_ANY_SOCKET; bytes++) {
+
+      Path temporary = Files.createDirectory(directory.resolve("x".repeat(bytes - prefixBytes)));
       System.setProperty("java.io.tmpdir", temporary.toString());
       try (var driver = FakeDriver.start()) {
         var identity = IdentityGrpc.newBlockingStub(driver.channel());
@@ -57,6 +64,7 @@ class TemporarySocketTest {
   @Test
   void aFallbackMustBeAbsoluteShortAndWritable(@TempDir Path other) throws IOException {
     File tooLong = Files.createDirectory(other.resolve("x".repeat(80))).toFile();
+    // This short path does not exist, so it is not writable.
     File missing = directory.getRoot().resolve(directory.getFileName()).toFile();
     File usable = directory.getParent().toFile();
 

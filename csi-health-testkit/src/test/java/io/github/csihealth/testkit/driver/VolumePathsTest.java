@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The fake driver and the conformance rules accept only absolute volume paths. */
 @Timeout(600)
 class VolumePathsTest {
   @AutoClose private final FakeDriver driver = FakeDriver.start().healthy("vol-1");

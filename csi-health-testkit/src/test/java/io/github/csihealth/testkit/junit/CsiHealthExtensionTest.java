@@ -28,7 +28,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** The classes inside are run by JUnit from within the tests. */
+/** Each test runs the nested class below it with JUnit, and fails if a test in there fails. */
 @Timeout(600)
 class CsiHealthExtensionTest {
 
@@ -36,13 +36,13 @@ class CsiHealthExtensionTest {
   private static final List<FakeDriver> DRIVERS = new ArrayList<>();
 
   @BeforeEach
-  void forget() {
+  void clearDrivers() {
     DRIVERS.clear();
   }
 
   @Test
-  void eachTestHasItsOwn() {
-    assertThat(run(OneForEach.class)).isEqualTo(2);
+  void eachTestHasItsOwnDriver() {
+    assertThat(runAndCountPassedTests(OneForEach.class)).isEqualTo(2);
     assertThat(DRIVERS)
         .hasSize(2)
         .doesNotHaveDuplicates()
@@ -73,8 +73,8 @@ class CsiHealthExtensionTest {
   }
 
   @Test
-  void whatBeforeAllAsksForIsShared() {
-    assertThat(run(OneForAll.class)).isEqualTo(2);
+  void theDriverOfBeforeAllIsShared() {
+    assertThat(runAndCountPassedTests(OneForAll.class)).isEqualTo(2);
     assertThat(DRIVERS).hasSize(3).containsOnly(DRIVERS.get(0));
     assertClosed(DRIVERS.get(0));
   }
@@ -96,7 +96,7 @@ class CsiHealthExtensionTest {
 
   @Test
   void theServerGoesByTheClock() {
-    assertThat(run(WithClock.class)).isEqualTo(1);
+    assertThat(runAndCountPassedTests(WithClock.class)).isEqualTo(1);
   }
 
   @ExtendWith(CsiHealthExtension.class)
@@ -114,7 +114,7 @@ class CsiHealthExtensionTest {
 
   @Test
   void aVolumeCanHaveFailedBeforeTheStart() {
-    assertThat(run(WithHistory.class)).isEqualTo(1);
+    assertThat(runAndCountPassedTests(WithHistory.class)).isEqualTo(1);
   }
 
   @ExtendWith(CsiHealthExtension.class)
@@ -144,7 +144,7 @@ class CsiHealthExtensionTest {
   }
 
   /** Runs a class whose tests all have to succeed, and returns their number. */
-  private static long run(Class<?> tests) {
+  private static long runAndCountPassedTests(Class<?> tests) {
     var listener = new SummaryGeneratingListener();
     LauncherFactory.create()
         .execute(

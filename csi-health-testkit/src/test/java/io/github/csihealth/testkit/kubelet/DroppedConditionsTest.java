@@ -1,5 +1,7 @@
 package io.github.csihealth.testkit.kubelet;
 
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED_VALUE;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.INACCESSIBLE_VALUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
@@ -22,10 +24,15 @@ import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AfterContainer;
 
-/** Whatever a driver says, and in whatever order: what is not stored has a reason. */
+/**
+ * Whatever a driver reports, and in whatever order, a poll stores all of it or returns a problem.
+ */
 @Tag("slow")
 @AddLifecycleHook(TryTimeout.class)
 class DroppedConditionsTest {
+  private static final int UNDEFINED_STATUS = 9;
+  private static final String INVALID_REASON = "path-lost";
+  private static final String TOO_LONG_MESSAGE = "m".repeat(1025);
 
   private static final FakeDriver DRIVER = FakeDriver.start();
   private static final List<InMemoryApiServer> SERVERS =
@@ -41,19 +48,20 @@ class DroppedConditionsTest {
     SERVERS.forEach(InMemoryApiServer::close);
   }
 
-  @Property(tries = 100) // Each asks over a socket.
+  @Property(tries = 100) // Each try polls over a socket.
   void eachConditionIsStoredOrItsLossIsExplained(
       @ForAll("histories") List<List<VolumeHealthEntry>> history) {
-    SERVERS.forEach(server -> play(history, server));
+    SERVERS.forEach(server -> assertPollsWithoutProblemsStoreAll(history, server));
   }
 
-  private static void play(List<List<VolumeHealthEntry>> history, InMemoryApiServer server) {
+  private static void assertPollsWithoutProblemsStoreAll(
+      List<List<VolumeHealthEntry>> history, InMemoryApiServer server) {
     server.clearRequests();
     server.delete("pods", "shop", "web");
     server.runPod("shop", "web", "node-a", "data");
     var kubelet = FakeKubelet.of("node-a", DRIVER.channel(), server);
-    for (List<VolumeHealthEntry> said : history) {
-      DRIVER.setHealth("vol-1", said);
+    for (List<VolumeHealthEntry> reported : history) {
+      DRIVER.setHealth("vol-1", reported);
       if (kubelet.poll().isEmpty()) {
         assertThat(
                 server
@@ -62,14 +70,14 @@ class DroppedConditionsTest {
                     .getOrDefault("data", VolumeHealthStatus.ABSENT)
                     .conditions())
             .containsExactlyInAnyOrderElementsOf(
-                said.stream().map(DroppedConditionsTest::condition).toList());
+                reported.stream().map(DroppedConditionsTest::condition).toList());
       }
     }
   }
 
   private static VolumeHealthCondition condition(VolumeHealthEntry entry) {
     return new VolumeHealthCondition(
-        entry.getStatusValue() == 1
+        entry.getStatusValue() == DEGRADED_VALUE
             ? VolumeHealthStatusType.DEGRADED
             : VolumeHealthStatusType.INACCESSIBLE,
         entry.getReason(),
@@ -79,9 +87,9 @@ class DroppedConditionsTest {
   @Provide
   Arbitrary<List<List<VolumeHealthEntry>>> histories() {
     return Combinators.combine(
-            Arbitraries.of(1, 2, 9),
-            Arbitraries.of("Slow", "Full", "path-lost"),
-            Arbitraries.of("", "first", "second", "m".repeat(1025)))
+            Arbitraries.of(DEGRADED_VALUE, INACCESSIBLE_VALUE, UNDEFINED_STATUS),
+            Arbitraries.of("Slow", "Full", INVALID_REASON),
+            Arbitraries.of("", "first", "second", TOO_LONG_MESSAGE))
         .as(FakeDriver::entry)
         .list()
         .ofMaxSize(3)

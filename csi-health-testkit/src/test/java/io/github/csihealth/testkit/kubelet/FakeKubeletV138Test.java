@@ -1,5 +1,8 @@
 package io.github.csihealth.testkit.kubelet;
 
+import static io.github.csihealth.csi.v1.StorageHealthErrorType.STORAGE_DEGRADED_VALUE;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED_VALUE;
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.INACCESSIBLE_VALUE;
 import static io.github.csihealth.model.KubernetesVersion.V1_38;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,7 +27,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** What the {@link FakeKubelet} does differently on Kubernetes v1.38. */
 class FakeKubeletV138Test {
+  private static final int UNDEFINED_STATUS = 9;
 
   @RegisterExtension static final CsiHealthExtension CSI = new CsiHealthExtension(V1_38);
 
@@ -56,7 +61,7 @@ class FakeKubeletV138Test {
     assertThat(kubelet.poll()).isEmpty();
     assertThat(server.pod("shop", "web").volumeHealth())
         .containsExactly(Map.entry("data", VolumeHealthStatus.reportedHealthy(start)));
-    assertThat(storage()).isEqualTo(StorageHealthStatus.reportedHealthy(start));
+    assertThat(storageHealth()).isEqualTo(StorageHealthStatus.reportedHealthy(start));
     assertThat(server.requestCount("patch", "pods", "status")).isOne();
     assertThat(server.requestCount("patch", "csinodes", "status")).isOne();
   }
@@ -70,9 +75,9 @@ class FakeKubeletV138Test {
         .containsValue(VolumeHealthStatus.reportedHealthy(now));
     var busy = new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "");
     server.setStorageHealth("node-a", driver.name(), busy);
-    assertThat(storage().conditions()).containsExactly(busy.since(now));
+    assertThat(storageHealth().conditions()).containsExactly(busy.since(now));
     server.setStorageHealth("node-a", driver.name());
-    assertThat(storage()).isEqualTo(StorageHealthStatus.reportedHealthy(now));
+    assertThat(storageHealth()).isEqualTo(StorageHealthStatus.reportedHealthy(now));
   }
 
   @Test
@@ -92,7 +97,7 @@ class FakeKubeletV138Test {
     clock.advance(Duration.ofMinutes(1));
     driver.setStorageHealth(degraded("A"), degraded("B"));
     assertThat(kubelet.poll()).isEmpty();
-    assertThat(storage().conditions())
+    assertThat(storageHealth().conditions())
         .extracting(StorageHealthCondition::lastTransitionTime)
         .containsExactly(start, clock.instant());
   }
@@ -101,10 +106,10 @@ class FakeKubeletV138Test {
   void eachRepairIsReported() {
     driver.setHealth(
         "vol-1",
-        FakeDriver.entry(9, "New", ""),
-        FakeDriver.entry(1, "path-lost", ""),
-        FakeDriver.entry(1, "Slow", "m".repeat(1025)),
-        FakeDriver.entry(1, "Slow", ""));
+        FakeDriver.entry(UNDEFINED_STATUS, "New", ""),
+        FakeDriver.entry(DEGRADED_VALUE, "path-lost", ""),
+        FakeDriver.entry(DEGRADED_VALUE, "Slow", "m".repeat(1025)),
+        FakeDriver.entry(DEGRADED_VALUE, "Slow", ""));
     driver.setStorageHealth(
         IntStream.range(0, 17)
             .mapToObj(i -> degraded("R" + i))
@@ -131,7 +136,7 @@ class FakeKubeletV138Test {
   void anyClientFindsTheVersion() {
     var http = new HttpApiServer(server.url(), V1_38);
     assertThat(FakeKubelet.of("node-a", driver.channel(), http::send).poll()).isEmpty();
-    assertThat(storage().isReportedHealthy()).isTrue();
+    assertThat(storageHealth().isReportedHealthy()).isTrue();
   }
 
   @Test
@@ -151,26 +156,34 @@ class FakeKubeletV138Test {
     assertThat(server.csiNode("node-a").storageHealth()).containsOnlyKeys("other");
   }
 
-  private StorageHealthStatus storage() {
-    return server.csiNode("node-a").storageHealth().get(driver.name());
-  }
-
-  private static StorageBackendHealth degraded(String reason) {
-    return StorageBackendHealth.newBuilder().setStatusValue(1).setReason(reason).build();
-  }
-
   @ParameterizedTest
-  @CsvSource({"16, 0", "17, 1"})
+  @CsvSource({
+    // sent, problems
+    "16, 0",
+    "17, 1"
+  })
   void theFirst16ConditionsAreKeptInsteadOfTheWorst(int sent, int problems) {
     driver.setHealth(
         "vol-1",
         IntStream.range(0, sent)
-            .mapToObj(i -> FakeDriver.entry(i < 16 ? 1 : 2, "R" + i, ""))
+            .mapToObj(
+                i -> FakeDriver.entry(i < 16 ? DEGRADED_VALUE : INACCESSIBLE_VALUE, "R" + i, ""))
             .toList());
 
     assertThat(kubelet.poll()).hasSize(problems);
     assertThat(server.pod("shop", "web").volumeHealthOf("data").conditions())
         .hasSize(16)
         .allMatch(condition -> condition.statusText().equals("Degraded"));
+  }
+
+  private StorageHealthStatus storageHealth() {
+    return server.csiNode("node-a").storageHealth().get(driver.name());
+  }
+
+  private static StorageBackendHealth degraded(String reason) {
+    return StorageBackendHealth.newBuilder()
+        .setStatusValue(STORAGE_DEGRADED_VALUE)
+        .setReason(reason)
+        .build();
   }
 }

@@ -98,7 +98,8 @@ class NoFaultVanishesInTheKubeletTest {
     for (Fault lost : losses) {
       if (notes.contains("only the first 16 conditions are kept: send the worst first")) {
         // As a real kubelet does, this one keeps the first conditions instead of the worst.
-        assertThat(Integer.parseInt(lost.tag().replace("#", ""))).isGreaterThanOrEqualTo(16);
+        int indexInResponse = Integer.parseInt(lost.tag().replace("#", ""));
+        assertThat(indexInResponse).isGreaterThanOrEqualTo(16);
       } else {
         assertNamed(notes, lost.reason() + " is dropped");
       }
