@@ -29,7 +29,7 @@ public final class Rest {
 
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
-  /** Only guards against a hang, in tests whose own limit is hours. */
+  /** Guards against a hung request in a test whose own timeout is hours. */
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   private final HttpClient client;
@@ -65,6 +65,11 @@ public final class Rest {
           .forEach(c -> out.add(c.path("reason").asText() + " " + c.path("field").asText()));
       return out;
     }
+
+    /** The {@link #causes}, sorted and without duplicates. */
+    public List<String> distinctCauses() {
+      return causes().stream().distinct().sorted().toList();
+    }
   }
 
   public Answer get(String path) {
@@ -95,6 +100,7 @@ public final class Rest {
     }
   }
 
+  /** Like {@link #send}, but a broken connection throws the checked exception. */
   public Answer trySend(String method, String path, String contentType, String body)
       throws IOException {
     HttpRequest.Builder request =

@@ -1,8 +1,10 @@
 package io.github.csihealth.testkit.apiserver.real;
 
+import static io.github.csihealth.csi.v1.StorageHealthErrorType.STORAGE_DEGRADED_VALUE;
 import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
@@ -34,7 +36,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A real API server stores and refuses what the fake kubelet writes, as the one in memory does. */
 @NeedsTools({"etcd", "kube-apiserver"})
 class FakeKubeletRealTest {
-
   private static final String SHOP = "/api/v1/namespaces/shop";
 
   private static KubeApiServer kube;
@@ -47,38 +48,36 @@ class FakeKubeletRealTest {
   @BeforeAll
   static void start() throws Exception {
     kube = new KubeApiServer();
-    real = kube.start(true);
+    real = kube.start(/* volumeHealth= */ true);
     version = KubeApiServer.version();
     driver = FakeDriver.start();
     real.post("/api/v1/namespaces", "{\"metadata\": {\"name\": \"shop\"}}");
-    // The same claim, volume and pod as in memory, but with the uid that the real server chooses.
+    // The fake builds the PVC, PV and pod. The PV gets the UID that the real server gives the PVC.
     try (var model = InMemoryApiServer.start()) {
       var bound = model.boundClaim("shop", "data", driver.name(), OddAnswers.VOLUME);
       model.runPod("shop", "web", "node-a", "data");
-      String uid =
-          create(model, "persistentvolumeclaims", SHOP + "/persistentvolumeclaims", "data", "")
-              .json()
-              .at("/metadata/uid")
-              .asText();
-      create(model, "persistentvolumes", "/api/v1/persistentvolumes", bound.volumeName(), uid);
-      create(model, "pods", SHOP + "/pods", "web", "");
+      JsonNode claim = createWithPhase(Rest.CLAIMS, read(model, "persistentvolumeclaims", "data"));
+      ObjectNode volume = read(model, "persistentvolumes", bound.volumeName());
+      volume.withObject("/spec/claimRef").set("uid", claim.at("/metadata/uid"));
+      createWithPhase("/api/v1/persistentvolumes", volume);
+      createWithPhase(SHOP + "/pods", read(model, "pods", "web"));
     }
   }
 
-  private static Rest.Answer create(
-      InMemoryApiServer model, String resource, String path, String name, String claimUid) {
-    var object = (ObjectNode) Rest.json(model.get(resource, "shop", name).orElseThrow());
+  private static ObjectNode read(InMemoryApiServer model, String resource, String name) {
+    return (ObjectNode) Rest.json(model.get(resource, "shop", name).orElseThrow());
+  }
+
+  /** Creates the object on the real server, and patches in the phase that a creation ignores. */
+  private static JsonNode createWithPhase(String collection, ObjectNode object) {
     object.withObject("/metadata").remove("resourceVersion");
-    if (!claimUid.isEmpty()) {
-      object.withObject("/spec/claimRef").put("uid", claimUid);
-    }
-    Rest.Answer created = real.post(path, object.toString());
+    Rest.Answer created = real.post(collection, object.toString());
     assertThat(created.code()).as(created.text()).isEqualTo(201);
     real.patch(
-        path + "/" + name + "/status",
+        collection + "/" + object.at("/metadata/name").asText() + "/status",
         Rest.MERGE,
         "{\"status\": {\"phase\": %s}}".formatted(object.at("/status/phase")));
-    return created;
+    return created.json();
   }
 
   @AfterAll
@@ -150,7 +149,10 @@ class FakeKubeletRealTest {
   void aDeregisteredDriverKeepsItsHealthOnlyOnV137() {
     String path = "/apis/storage.k8s.io/v1/csinodes/node-a";
     driver.setStorageHealth(
-        StorageBackendHealth.newBuilder().setStatusValue(1).setReason("Busy").build());
+        StorageBackendHealth.newBuilder()
+            .setStatusValue(STORAGE_DEGRADED_VALUE)
+            .setReason("Busy")
+            .build());
     assertThat(kubelet.poll()).isEmpty();
     kubelet.deregisterDriver();
     driver.setStorageHealth();

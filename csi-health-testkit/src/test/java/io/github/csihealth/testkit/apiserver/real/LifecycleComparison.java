@@ -22,10 +22,9 @@ final class LifecycleComparison {
 
   static void compare(Rest fakeServer, Rest realServer, Kind kind, int seed) {
     var lifecycle = new RandomLifecycle(seed, kind);
-    var fake = new Side(fakeServer, kind, lifecycle);
-    var real = new Side(realServer, kind, lifecycle);
     var history = new StringBuilder(kind + " after");
-    try {
+    try (var fake = new Side(fakeServer, kind, lifecycle);
+        var real = new Side(realServer, kind, lifecycle)) {
       for (int i = 0; i < STEPS; i++) {
         Step step = lifecycle.next();
         history.append('\n').append(step);
@@ -33,18 +32,17 @@ final class LifecycleComparison {
       }
       // A real server first marks each pod as Terminating. The fake has no graceful deletion.
       if (kind != Kind.POD) {
-        assertThat(fake.events()).as(history::toString).containsExactlyElementsOf(real.events());
+        assertThat(fake.finishAndReadEvents())
+            .as(history::toString)
+            .containsExactlyElementsOf(real.finishAndReadEvents());
       }
-    } finally {
-      fake.watch.cancel();
-      real.watch.cancel();
     }
   }
 
   private record Outcome(int code, List<String> causes, List<String> stored) {}
 
   /** One of the two servers. */
-  private static final class Side {
+  private static final class Side implements AutoCloseable {
     private final Rest server;
     private final Kind kind;
     private final RandomLifecycle lifecycle;
@@ -59,23 +57,31 @@ final class LifecycleComparison {
       watch = server.watch(kind.collection() + "?watch=true&" + lifecycle.selector());
     }
 
+    @Override
+    public void close() {
+      watch.cancel();
+    }
+
     Outcome play(Step step) {
       Rest.Answer response =
           server.send(
-              step.method(), fill(step, step.path()), step.contentType(), fill(step, step.body()));
+              step.method(),
+              fillInIdentity(step, step.path()),
+              step.contentType(),
+              fillInIdentity(step, step.body()));
       return new Outcome(
           response.code(),
-          response.causes().stream().distinct().sorted().toList(),
-          lifecycle.names().stream().map(this::read).toList());
+          response.distinctCauses(),
+          lifecycle.names().stream().map(this::readAndRemember).toList());
     }
 
-    private String fill(Step step, String text) {
+    private String fillInIdentity(Step step, String text) {
       JsonNode last = lastMetadata.getOrDefault(step.name(), Rest.json("{}"));
       return text.replace("$UID", last.path("uid").asText("unknown"))
           .replace("$VERSION", last.path("resourceVersion").asText("1"));
     }
 
-    private String read(String name) {
+    private String readAndRemember(String name) {
       Rest.Answer response = server.get(kind.collection() + "/" + name);
       if (response.code() == 404) {
         return "gone";
@@ -84,8 +90,11 @@ final class LifecycleComparison {
       return describe(response.json());
     }
 
-    /** Returns the events so far, without those that changed only the managed fields. */
-    List<String> events() {
+    /**
+     * Creates a last object, and returns the watch events up to that creation. It omits those that
+     * changed only the managed fields.
+     */
+    List<String> finishAndReadEvents() {
       Step last = lifecycle.createLast();
       assertThat(play(last).code()).isEqualTo(201);
       var events = new ArrayList<String>();
@@ -108,6 +117,7 @@ final class LifecycleComparison {
       return events;
     }
 
+    /** UIDs differ between the servers, so this numbers them in the order of their appearance. */
     private String describe(JsonNode object) {
       JsonNode metadata = object.path("metadata");
       String uid = metadata.path("uid").asText();

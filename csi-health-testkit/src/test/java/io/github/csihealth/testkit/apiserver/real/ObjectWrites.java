@@ -2,7 +2,7 @@ package io.github.csihealth.testkit.apiserver.real;
 
 import java.util.List;
 
-/** Writes of objects that health tools touch, in this order: method, path and body. */
+/** Valid and invalid writes to the specs and metadata of objects that health tools touch. */
 final class ObjectWrites {
   private static final String CLAIMS = "/api/v1/namespaces/shop/persistentvolumeclaims";
   private static final String CLAIM = CLAIMS + "/written";
@@ -12,45 +12,57 @@ final class ObjectWrites {
   private static final String SET = SETS + "/written";
   private static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/shop/leases";
 
-  static final List<List<String>> ALL =
+  record Write(int expectedCode, String method, String path, String body) {
+    Write {
+      body = body.replace('\'', '"');
+    }
+  }
+
+  /** Each write finds what the accepted ones before it have stored. */
+  static final List<Write> IN_ORDER =
       List.of(
-          List.of("POST", CLAIMS, "{'metadata': {'name': 'written'}}"),
-          List.of("POST", CLAIMS, claim("'generateName': 'data.'")),
-          List.of("POST", CLAIMS, claim("'generateName': 'data-'")),
-          List.of("POST", CLAIMS, claim("'labels': {}")),
-          List.of("POST", CLAIMS, claim("'name': 'written', 'labels': {'reason': 'Disk slow'}")),
-          List.of("POST", CLAIMS, claim("'name': 'written'")),
-          List.of("PATCH", CLAIM, "{'metadata': {'labels': {'example.com/a b': 'x'}}}"),
-          List.of("PATCH", CLAIM, "{'metadata': {'annotations': {'a/b/c': 'x'}}}"),
-          List.of("PATCH", CLAIM, "{'metadata': {'annotations': {'example.com/a': 'x y'}}}"),
-          List.of("PATCH", CLAIM, "{'spec': {'resources': {'requests': {'storage': '2Gi'}}}}"),
-          List.of("PATCH", CLAIM, "{'spec': {'accessModes': ['ReadOnlyMany']}}"),
-          List.of("PATCH", CLAIM, "{'spec': {'volumeName': 'written'}}"),
-          List.of("PATCH", CLAIM, "{'spec': {'volumeName': 'another'}}"),
-          List.of("PATCH", CLAIM, "{'spec': {'volumeMode': 'Block'}}"),
-          List.of("PUT", CLAIM, claim("'name': 'written'")),
-          List.of("POST", VOLUMES, volume("'csi': {'driver': 'd', 'volumeHandle': 'vol-1'}")),
-          List.of("PATCH", VOLUME, "{'spec': {'csi': {'volumeHandle': 'vol-2'}}}"),
-          List.of("PATCH", VOLUME, "{'spec': {'volumeMode': 'Block'}}"),
-          List.of("PATCH", VOLUME, "{'spec': {'persistentVolumeReclaimPolicy': 'Retain'}}"),
-          List.of("PATCH", VOLUME, "{'spec': {'claimRef': {'namespace': 'shop', 'name': 'a'}}}"),
-          List.of("POST", SETS, statefulSet("db")),
-          List.of("PUT", SET, statefulSet("db")),
-          List.of("PUT", SET, statefulSet("another")),
-          List.of("PATCH", SET, "{'spec': {'replicas': 0}}"),
-          List.of("PATCH", SET + "/scale", "{'spec': {'replicas': 2}}"),
-          List.of("PATCH", SET + "/scale", "{'spec': {'replicas': -2}}"),
-          List.of("PATCH", SET, "{'spec': {'volumeClaimTemplates': null}}"),
-          List.of(
+          new Write(422, "POST", CLAIMS, "{'metadata': {'name': 'written'}}"),
+          new Write(422, "POST", CLAIMS, claim("'generateName': 'data.'")),
+          new Write(201, "POST", CLAIMS, claim("'generateName': 'data-'")),
+          new Write(422, "POST", CLAIMS, claim("'labels': {}")),
+          new Write(
+              422, "POST", CLAIMS, claim("'name': 'written', 'labels': {'reason': 'Disk slow'}")),
+          new Write(201, "POST", CLAIMS, claim("'name': 'written'")),
+          new Write(422, "PATCH", CLAIM, "{'metadata': {'labels': {'example.com/a b': 'x'}}}"),
+          new Write(422, "PATCH", CLAIM, "{'metadata': {'annotations': {'a/b/c': 'x'}}}"),
+          new Write(200, "PATCH", CLAIM, "{'metadata': {'annotations': {'example.com/a': 'x y'}}}"),
+          new Write(
+              422, "PATCH", CLAIM, "{'spec': {'resources': {'requests': {'storage': '2Gi'}}}}"),
+          new Write(422, "PATCH", CLAIM, "{'spec': {'accessModes': ['ReadOnlyMany']}}"),
+          new Write(200, "PATCH", CLAIM, "{'spec': {'volumeName': 'written'}}"),
+          new Write(422, "PATCH", CLAIM, "{'spec': {'volumeName': 'another'}}"),
+          new Write(422, "PATCH", CLAIM, "{'spec': {'volumeMode': 'Block'}}"),
+          new Write(422, "PUT", CLAIM, claim("'name': 'written'")),
+          new Write(
+              201, "POST", VOLUMES, volume("'csi': {'driver': 'd', 'volumeHandle': 'vol-1'}")),
+          new Write(422, "PATCH", VOLUME, "{'spec': {'csi': {'volumeHandle': 'vol-2'}}}"),
+          new Write(422, "PATCH", VOLUME, "{'spec': {'volumeMode': 'Block'}}"),
+          new Write(200, "PATCH", VOLUME, "{'spec': {'persistentVolumeReclaimPolicy': 'Retain'}}"),
+          new Write(
+              200, "PATCH", VOLUME, "{'spec': {'claimRef': {'namespace': 'shop', 'name': 'a'}}}"),
+          new Write(201, "POST", SETS, statefulSet("db")),
+          new Write(200, "PUT", SET, statefulSet("db")),
+          new Write(422, "PUT", SET, statefulSet("another")),
+          new Write(200, "PATCH", SET, "{'spec': {'replicas': 0}}"),
+          new Write(200, "PATCH", SET + "/scale", "{'spec': {'replicas': 2}}"),
+          new Write(422, "PATCH", SET + "/scale", "{'spec': {'replicas': -2}}"),
+          new Write(422, "PATCH", SET, "{'spec': {'volumeClaimTemplates': null}}"),
+          new Write(
+              422,
               "PATCH",
               SET,
               "{'spec': {'selector': {'matchLabels': {'b': 'c'}},"
                   + " 'template': {'metadata': {'labels': {'b': 'c'}}}}}"),
-          List.of("POST", LEASES, lease("'renewTime': '2026-01-01T00:00:00Z'")),
-          List.of("POST", LEASES, lease("'leaseDurationSeconds': 0")),
-          List.of("POST", LEASES, lease("'leaseTransitions': -1")),
-          List.of("POST", LEASES, lease("'renewTime': '2026-01-01T00:00:00.000000Z'")),
-          List.of("PUT", LEASES + "/written", lease("'leaseTransitions': 1")));
+          new Write(400, "POST", LEASES, lease("'renewTime': '2026-01-01T00:00:00Z'")),
+          new Write(422, "POST", LEASES, lease("'leaseDurationSeconds': 0")),
+          new Write(422, "POST", LEASES, lease("'leaseTransitions': -1")),
+          new Write(201, "POST", LEASES, lease("'renewTime': '2026-01-01T00:00:00.000000Z'")),
+          new Write(422, "PUT", LEASES + "/written", lease("'leaseTransitions': 1")));
 
   private ObjectWrites() {}
 

@@ -5,11 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.testkit.apiserver.Rest;
 import io.github.csihealth.testkit.internal.apiserver.store.MergePatch;
 import java.util.List;
-import java.util.Random;
 
-/** Makes up Events, most of them with a fault or two. The same seed makes the same Events. */
+/** Generates Events with up to two changes, which may be invalid. A seed repeats them. */
 final class RandomEvents {
-  private static final String CORE =
+  private static final String WITH_EVENT_TIME =
       """
       {'metadata': {'name': 'NAME'}, 'type': 'Warning', 'reason': 'VolumeHealthAbnormal',
        'involvedObject': {'kind': 'PersistentVolumeClaim', 'namespace': 'shop', 'name': 'data'},
@@ -17,7 +16,7 @@ final class RandomEvents {
        'reportingComponent': 'example.com/monitor', 'reportingInstance': 'monitor-0'}
       """;
 
-  private static final String OLD =
+  private static final String WITH_LEGACY_TIMES =
       """
       {'metadata': {'name': 'NAME'}, 'type': 'Warning', 'reason': 'VolumeHealthAbnormal',
        'involvedObject': {'kind': 'PersistentVolumeClaim', 'namespace': 'shop', 'name': 'data'},
@@ -54,27 +53,29 @@ final class RandomEvents {
           "{'lastTimestamp': '2026-01-01T00:00:00Z'}",
           "{'metadata': {'labels': {'a': 'b'}}}");
 
-  private final Random random;
+  private final Dice dice;
 
   RandomEvents(long seed) {
-    random = new Random(seed);
+    dice = new Dice(seed);
   }
 
-  boolean isNewGroup() {
-    return random.nextBoolean();
+  /** Whether to send the Event to events.k8s.io instead of the core group. */
+  boolean nextUsesNewGroup() {
+    return dice.coinFlip();
   }
 
   /** A new event for the core group. */
-  ObjectNode next(String name) {
-    JsonNode event = json((random.nextInt(3) == 0 ? OLD : CORE).replace("NAME", name));
-    for (int faults = random.nextInt(3); faults > 0; faults--) {
-      event = MergePatch.apply(event, change());
+  ObjectNode nextEvent(String name) {
+    JsonNode event =
+        json((dice.oneIn(3) ? WITH_LEGACY_TIMES : WITH_EVENT_TIME).replace("NAME", name));
+    for (int changes = dice.below(3); changes > 0; changes--) {
+      event = MergePatch.apply(event, nextChange());
     }
     return (ObjectNode) event;
   }
 
-  JsonNode change() {
-    return json(CHANGES.get(random.nextInt(CHANGES.size())).replace("LONG", "x".repeat(1025)));
+  JsonNode nextChange() {
+    return json(dice.oneOf(CHANGES).replace("LONG", "x".repeat(1025)));
   }
 
   private static JsonNode json(String text) {

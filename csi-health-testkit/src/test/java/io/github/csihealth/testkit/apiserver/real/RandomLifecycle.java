@@ -4,10 +4,9 @@ import static java.util.stream.Collectors.joining;
 
 import io.github.csihealth.testkit.apiserver.Rest;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.Random;
+import java.util.stream.Stream;
 
 /**
  * Random requests that create, relabel, apply and delete two objects. In a request, {@code $UID}
@@ -66,12 +65,12 @@ final class RandomLifecycle {
     }
   }
 
-  private final Random random;
+  private final Dice dice;
   private final Kind kind;
   private final String history;
 
   RandomLifecycle(int seed, Kind kind) {
-    this.random = new Random(31L * seed + kind.ordinal());
+    this.dice = new Dice(31L * seed + kind.ordinal());
     this.kind = kind;
     this.history = "life-" + seed;
   }
@@ -85,104 +84,129 @@ final class RandomLifecycle {
     return "labelSelector=history%3D" + history + ",tier!%3Dsilver,applied!%3Dno";
   }
 
-  /** Creates a further object, which the selector matches. */
+  /** A request that creates a third object, which the selector matches. */
   Step createLast() {
     String name = history + "-last";
-    return new Step(name, "POST", kind.collection(), JSON, object(name, "", ""));
+    return new Step(
+        name,
+        "POST",
+        kind.collection(),
+        JSON,
+        object(name, /* extraLabel= */ "", /* extraMetadata= */ ""));
   }
 
   Step next() {
-    String name = names().get(random.nextInt(4) / 3);
-    String path = kind.collection() + "/" + name;
-    return switch (random.nextInt(12)) {
-      case 0, 1 -> {
-        String metadata = finalizers("p", "q") + oneOf("", ", 'generation': 7");
-        yield new Step(name, "POST", kind.collection(), JSON, object(name, tier(), metadata));
-      }
-      case 2, 3 -> {
-        String labels = "'labels': {'tier': %s}".formatted(oneOf("'gold'", "'silver'", "null"));
-        yield new Step(
-            name, "PATCH", path, Rest.MERGE, "{'metadata': {" + labels + identity() + "}}");
-      }
-      case 4 -> {
-        String finalizers = oneOf("null", "null", "['example.com/p']");
-        String metadata =
-            "'finalizers': " + finalizers + oneOf("", ", 'labels': {'tier': 'silver'}");
-        yield new Step(name, "PATCH", path, Rest.MERGE, "{'metadata': {" + metadata + "}}");
-      }
-      case 5 -> {
-        String change = kind.change.formatted(random.nextInt(1, 3));
-        yield new Step(name, "PATCH", path, Rest.MERGE, "{" + change + "}");
-      }
-      case 6, 7, 8 -> apply(name, path);
-      case 9, 10 ->
-          kind == Kind.POD && random.nextBoolean() ? evict(name, path) : delete(name, path + "?");
+    // Three in four requests are about the first object.
+    String name = names().get(dice.below(4) < 3 ? 0 : 1);
+    return switch (dice.below(12)) {
+      case 0, 1 -> create(name);
+      case 2, 3 -> relabel(name);
+      case 4 -> changeFinalizers(name);
+      case 5 -> mergePatch(name, kind.change.formatted(1 + dice.below(2)));
+      case 6, 7, 8 -> apply(name);
+      case 9, 10 -> deleteOrEvict(name);
       default -> delete(name, kind.collection() + "?" + selector() + "&");
     };
   }
 
-  /** No two writers share a field, because only applied fields have a manager on the fake. */
-  private Step apply(String name, String path) {
-    boolean isFirst = random.nextInt(3) > 0;
-    String label = isFirst ? oneOf("", ", 'applied': 'yes'", ", 'applied': 'no'") : "";
-    String metadata = (isFirst ? finalizers("a", "b", "c") : finalizers("x", "y")) + identity();
-    String query = "?force=true&fieldManager=" + (isFirst ? "one" : "two");
-    return new Step(name, "PATCH", path + query, Rest.APPLY, object(name, label, metadata));
+  private Step create(String name) {
+    String metadata = members(someFinalizers("p", "q"), dice.oneOf("", "'generation': 7"));
+    String tier = dice.oneOf("", "'tier': 'gold'", "'tier': 'silver'");
+    return new Step(name, "POST", kind.collection(), JSON, object(name, tier, metadata));
   }
 
-  private Step delete(String name, String pathAndQuery) {
+  private Step relabel(String name) {
+    String labels = "'labels': {'tier': %s}".formatted(dice.oneOf("'gold'", "'silver'", "null"));
+    return mergePatch(name, "'metadata': {" + members(labels, maybePrecondition()) + "}");
+  }
+
+  private Step changeFinalizers(String name) {
+    String finalizers = "'finalizers': " + dice.oneOf("null", "null", "['example.com/p']");
+    String labels = dice.oneOf("", "'labels': {'tier': 'silver'}");
+    return mergePatch(name, "'metadata': {" + members(finalizers, labels) + "}");
+  }
+
+  private Step mergePatch(String name, String member) {
+    return new Step(name, "PATCH", pathOf(name), Rest.MERGE, "{" + member + "}");
+  }
+
+  /** No two managers share a field, because only applied fields have a manager on the fake. */
+  private Step apply(String name) {
+    if (dice.oneIn(3)) {
+      return applyAs("two", name, /* label= */ "", someFinalizers("x", "y"));
+    }
+    String label = dice.oneOf("", "'applied': 'yes'", "'applied': 'no'");
+    return applyAs("one", name, label, someFinalizers("a", "b", "c"));
+  }
+
+  private Step applyAs(String manager, String name, String label, String finalizers) {
+    String path = pathOf(name) + "?force=true&fieldManager=" + manager;
+    String body = object(name, label, members(finalizers, maybePrecondition()));
+    return new Step(name, "PATCH", path, Rest.APPLY, body);
+  }
+
+  private Step deleteOrEvict(String name) {
+    return kind == Kind.POD && dice.coinFlip() ? evict(name) : delete(name, pathOf(name) + "?");
+  }
+
+  private Step delete(String name, String pathAndStartOfQuery) {
     String query =
-        oneOf("", "", "", "dryRun=All", "dryRun=All", "dryRun=true", "uid=$UID", "uid=another");
-    String body = random.nextBoolean() ? "" : deleteOptions();
-    return new Step(name, "DELETE", pathAndQuery + query, JSON, body);
+        dice.oneOf(
+            "", "", "", "dryRun=All", "dryRun=All", "dryRun=true", "uid=$UID", "uid=another");
+    String body = dice.coinFlip() ? "" : deleteOptions();
+    return new Step(name, "DELETE", pathAndStartOfQuery + query, JSON, body);
   }
 
-  private Step evict(String name, String path) {
-    String body =
-        "{'apiVersion': 'policy/v1', 'kind': 'Eviction', 'metadata': {'name': '%s'}%s}"
-            .formatted(name, oneOf("", ", 'deleteOptions': " + deleteOptions()));
-    return new Step(name, "POST", path + "/eviction" + oneOf("", "", "?dryRun=All"), JSON, body);
+  private Step evict(String name) {
+    String eviction =
+        "'apiVersion': 'policy/v1', 'kind': 'Eviction', 'metadata': {'name': '%s'}".formatted(name);
+    String options = dice.oneOf("", "'deleteOptions': " + deleteOptions());
+    String path = pathOf(name) + "/eviction" + dice.oneOf("", "", "?dryRun=All");
+    return new Step(name, "POST", path, JSON, "{" + members(eviction, options) + "}");
   }
 
   private String deleteOptions() {
     String dryRun =
-        oneOf("", "", "", ", 'dryRun': []", ", 'dryRun': ['All']", ", 'dryRun': ['All']");
-    return "{'preconditions': {%s}%s}".formatted(identity().replaceFirst("^, ", ""), dryRun);
+        dice.oneOf("", "", "", "'dryRun': []", "'dryRun': ['All']", "'dryRun': ['All']");
+    return "{" + members("'preconditions': {" + maybePrecondition() + "}", dryRun) + "}";
   }
 
-  private String identity() {
-    if (random.nextBoolean()) {
+  private String maybePrecondition() {
+    if (dice.coinFlip()) {
       return "";
     }
-    return oneOf(
-        ", 'uid': '$UID'",
-        ", 'uid': '$UID'",
-        ", 'uid': 'another'",
-        ", 'uid': ''",
-        ", 'resourceVersion': '$VERSION'",
-        ", 'resourceVersion': '1'");
-  }
-
-  private String object(String name, String labels, String metadata) {
-    return "{'apiVersion': '%s', 'kind': '%s', 'metadata': {'name': '%s', 'labels': {'history': '%s'%s}%s}, %s}"
-        .formatted(kind.apiVersion, kind.name, name, history, labels, metadata, kind.content);
-  }
-
-  private String tier() {
-    return oneOf("", ", 'tier': 'gold'", ", 'tier': 'silver'");
+    return dice.oneOf(
+        "'uid': '$UID'",
+        "'uid': '$UID'",
+        "'uid': 'another'",
+        "'uid': ''",
+        "'resourceVersion': '$VERSION'",
+        "'resourceVersion': '1'");
   }
 
   /** Some of the finalizers, in any order. */
-  private String finalizers(String... names) {
+  private String someFinalizers(String... names) {
     var shuffled = new ArrayList<>(List.of(names));
-    Collections.shuffle(shuffled, random);
+    dice.shuffle(shuffled);
     return shuffled.stream()
-        .limit(random.nextInt(names.length + 1))
+        .limit(dice.below(names.length + 1))
         .map("'example.com/%s'"::formatted)
-        .collect(joining(", ", ", 'finalizers': [", "]"));
+        .collect(joining(", ", "'finalizers': [", "]"));
   }
 
-  private String oneOf(String... choices) {
-    return choices[random.nextInt(choices.length)];
+  private String object(String name, String extraLabel, String extraMetadata) {
+    String labels = "'labels': {" + members("'history': '" + history + "'", extraLabel) + "}";
+    String metadata = members("'name': '" + name + "'", labels, extraMetadata);
+    return "{'apiVersion': '%s', 'kind': '%s', 'metadata': {%s}, %s}"
+        .formatted(kind.apiVersion, kind.name, metadata, kind.content);
+  }
+
+  private String pathOf(String name) {
+    return kind.collection() + "/" + name;
+  }
+
+  /** Joins the members of a JSON object, and skips the empty ones. */
+  private static String members(String... members) {
+    return Stream.of(members).filter(member -> !member.isEmpty()).collect(joining(", "));
   }
 }
