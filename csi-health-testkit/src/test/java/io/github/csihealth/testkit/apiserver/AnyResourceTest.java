@@ -4,15 +4,19 @@ import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** What an operator that acts on health also touches. */
-class AnyResourceTest extends ServerFixture {
+/** The server also serves what an operator touches beside health: workloads, nodes and CRDs. */
+class AnyResourceTest {
   private static final String JOBS = "/apis/batch/v1/namespaces/shop/jobs";
   private static final String WIDGETS = "/apis/example.com/v1/namespaces/shop/widgets";
 
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Rest rest = new Rest(server);
+
   @Test
-  void resourcesOfKubernetesAreServedAlike() {
+  void builtInResourcesHaveWatchesFaultsAndRequestCounts() {
     server.create("{'kind': 'Node', 'metadata': {'name': 'n-1'}}".replace('\'', '"'));
     Rest.Watch watch = rest.watch(JOBS + "?watch=true");
     server.failNext(1, ApiRequest.matching("create", "jobs", ""), Fault.status(500, "Oops"));
@@ -94,15 +98,18 @@ class AnyResourceTest extends ServerFixture {
       Rest.Answer before = rest.get(scale);
 
       assertThat(rest.patch(scale, MERGE, "{\"spec\": {\"replicas\": 0}}").code()).isEqualTo(200);
-      assertThat(rest.get(scale).json().at("/spec/replicas").asInt(-1)).isZero();
-      assertThat(rest.put(scale, before.text()).code()).isEqualTo(409);
+      assertThat(rest.get(scale).json().at("/spec/replicas").asInt(/* defaultValue= */ -1))
+          .isZero();
+      assertThat(rest.put(scale, before.text()).code()).as("an old version").isEqualTo(409);
       assertThat(rest.patch(scale, MERGE, "{\"spec\": {\"replicas\": -1}}").code()).isEqualTo(422);
       assertThat(rest.delete(scale).code()).isEqualTo(405);
     }
     assertThat(server.get("statefulsets", "default", "db").orElseThrow())
         .contains("\"replicas\":0", "\"generation\":2");
     assertThat(server.get("Widget", "default", "w").orElseThrow()).contains("\"size\":0");
-    assertThat(server.requestCount("patch", "statefulsets", "scale")).isEqualTo(2);
+    assertThat(server.requestCount("patch", "statefulsets", "scale"))
+        .as("one accepted and one rejected")
+        .isEqualTo(2);
   }
 
   @Test
@@ -114,7 +121,7 @@ class AnyResourceTest extends ServerFixture {
     server.failNext(
         1, ApiRequest.matching("create", "pods", "eviction"), Fault.status(429, "TooManyRequests"));
     assertThat(rest.post(eviction, body).code()).isEqualTo(429);
-    assertThat(rest.post(eviction, "{}").code()).isEqualTo(400);
+    assertThat(rest.post(eviction, "{}").code()).as("without the name").isEqualTo(400);
     assertThat(server.list("pods")).hasSize(1);
     assertThat(rest.post(eviction, body).code()).isEqualTo(201);
     assertThat(server.list("pods")).isEmpty();

@@ -9,11 +9,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A test that counts requests which cannot be would pass whatever the tested code does. */
+/**
+ * {@link ApiRequest#matching} rejects names that no request can have. A test that counted such
+ * requests would pass whatever the tested code does.
+ */
 class ApiRequestMatchingTest {
 
   @ParameterizedTest
   @CsvSource({
+    // resource, suggestion
     "pvc, persistentvolumeclaims",
     "PersistentVolumeClaim, persistentvolumeclaims",
     "persistentvolumeclaim, persistentvolumeclaims",
@@ -25,10 +29,10 @@ class ApiRequestMatchingTest {
     "statefullsets, statefulsets",
     "my resource, persistentvolumeclaims"
   })
-  void resourceThatCannotMatchIsRefusedWithTheRightName(String resource, String right) {
+  void resourceThatCannotMatchIsRejectedWithASuggestion(String resource, String suggestion) {
     assertThatThrownBy(() -> ApiRequest.matching("get", resource, ""))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("\"" + resource + "\"; use \"" + right + "\"");
+        .hasMessageContaining("\"" + resource + "\"; use \"" + suggestion + "\"");
   }
 
   @ParameterizedTest
@@ -61,7 +65,8 @@ class ApiRequestMatchingTest {
 
   @Test
   void groupTellsResourcesOfOneNameApart() {
-    ApiRequest request = ApiRequest.of(Request.parse("GET", "/apis/batch/v1/jobs", "", "", ""), 0);
+    ApiRequest request =
+        ApiRequest.of(Request.parse("GET", "/apis/batch/v1/jobs", "", "", ""), /* code= */ 0);
 
     assertThat(request)
         .matches(ApiRequest.matching("list", "jobs", ""))

@@ -9,14 +9,18 @@ import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("The server of another test could get the port that this one frees.")
-class ClosedServerTest extends ServerFixture {
+class ClosedServerTest {
 
   /** Well below the minute after which the idle threads of a pool exit even without a shutdown. */
   private static final Duration TIME_TO_EXIT = Duration.ofSeconds(30);
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Rest rest = new Rest(server);
 
   @Test
   void closedServerFreesItsPortAndThreads() throws InterruptedException {

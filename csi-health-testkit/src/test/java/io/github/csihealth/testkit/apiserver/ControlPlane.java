@@ -30,13 +30,14 @@ public final class ControlPlane {
     return server.kubeconfig();
   }
 
-  /** A kubeconfig with only the permissions of the ClusterRole in this file. */
+  /** Creates a service account with the ClusterRole in this file, and returns its kubeconfig. */
   public String kubeconfig(String role, Path file) throws IOException {
     String rbac = "/apis/rbac.authorization.k8s.io/v1/";
     String accounts = "/api/v1/namespaces/kube-system/serviceaccounts";
-    created(rest.send("POST", rbac + "clusterroles", "application/yaml", Files.readString(file)));
-    created(rest.post(accounts, "{\"metadata\": {\"name\": \"%s\"}}".formatted(role)));
-    created(
+    assertCreated(
+        rest.send("POST", rbac + "clusterroles", "application/yaml", Files.readString(file)));
+    assertCreated(rest.post(accounts, "{\"metadata\": {\"name\": \"%s\"}}".formatted(role)));
+    assertCreated(
         rest.post(
             rbac + "clusterrolebindings",
             """
@@ -44,13 +45,13 @@ public final class ControlPlane {
          "subjects": [{"kind": "ServiceAccount", "namespace": "kube-system", "name": "%1$s"}]}
         """
                 .formatted(role)));
-    JsonNode token = created(rest.post(accounts + "/" + role + "/token", "{}"));
+    JsonNode token = assertCreated(rest.post(accounts + "/" + role + "/token", "{}"));
     return KubeApiServer.kubeconfig(server.url(), token.at("/status/token").asText());
   }
 
   /** Creates an object in this collection, and returns it as stored. */
   public JsonNode create(String path, JsonNode object) {
-    return created(rest.post(path, object.toString()));
+    return assertCreated(rest.post(path, object.toString()));
   }
 
   /** Returns the object at this path, or a {@code Status} if there is none. */
@@ -62,7 +63,7 @@ public final class ControlPlane {
     assertThat(rest.delete(path).code()).isEqualTo(200);
   }
 
-  private static JsonNode created(Rest.Answer answer) {
+  private static JsonNode assertCreated(Rest.Answer answer) {
     assertThat(answer.code()).as(answer.text()).isEqualTo(201);
     return answer.json();
   }
@@ -83,12 +84,12 @@ public final class ControlPlane {
 
   /**
    * Runs the cluster until the condition holds. Writes that conflict are repeated in the next
-   * round.
+   * round. If the condition never holds, only the interrupt of the test's timeout ends the wait.
    */
   public void await(BooleanSupplier condition) throws InterruptedException {
     while (!condition.getAsBoolean()) {
       rest.get("/api/v1/persistentvolumeclaims").json().path("items").forEach(this::provision);
-      rest.get("/api/v1/pods").json().path("items").forEach(this::run);
+      rest.get("/api/v1/pods").json().path("items").forEach(this::advancePod);
       Thread.sleep(100);
     }
   }
@@ -112,7 +113,7 @@ public final class ControlPlane {
   }
 
   /**
-   * The controller manager binds such a volume, instead of asking a provisioner. It writes the
+   * Whether a PV names this PVC. The controller manager binds such a PV itself, and writes the
    * PVC's UID to the PV a moment before the PVC gets its volumeName.
    */
   private boolean hasReservedVolume(JsonNode claim) {
@@ -124,34 +125,42 @@ public final class ControlPlane {
                         && reference.path("name").equals(claim.at("/metadata/name"))));
   }
 
-  private void run(JsonNode pod) {
-    String namespace = "/api/v1/namespaces/" + pod.at("/metadata/namespace").asText();
-    String name = pod.at("/metadata/name").asText();
-    String path = namespace + "/pods/" + name;
+  private void advancePod(JsonNode pod) {
+    String namespacePath = "/api/v1/namespaces/" + pod.at("/metadata/namespace").asText();
+    String path = namespacePath + "/pods/" + pod.at("/metadata/name").asText();
     if (pod.path("metadata").has("deletionTimestamp")) {
-      rest.delete(path + "?gracePeriodSeconds=0");
+      rest.delete(path + "?gracePeriodSeconds=0"); // As a kubelet does once the pod has stopped.
     } else if (pod.path("spec").has("nodeName")) {
-      rest.patch(
-          path + "/status",
-          Rest.MERGE,
-          """
-          {"metadata": {"uid": "%s"},
-           "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "%s"}]}}
-          """
-              .formatted(
-                  pod.at("/metadata/uid").asText(), notReady.contains(name) ? "False" : "True"));
-    } else if (pod.at("/spec/volumes").findValuesAsText("claimName").stream()
-        .allMatch(claim -> isUsable(namespace, claim))) {
-      rest.post(
-          path + "/binding",
-          "{\"metadata\": {\"name\": \"%s\"}, \"target\": {\"name\": \"node-1\"}}".formatted(name));
+      reportRunning(path, pod);
+    } else if (areClaimsUsable(namespacePath, pod)) {
+      schedule(path, pod);
     }
   }
 
-  private boolean isUsable(String namespace, String name) {
-    JsonNode claim = rest.get(namespace + "/persistentvolumeclaims/" + name).json();
-    return claim.at("/status/phase").asText().equals("Bound")
-        && !claim.path("metadata").has("deletionTimestamp");
+  private void reportRunning(String path, JsonNode pod) {
+    String ready = notReady.contains(pod.at("/metadata/name").asText()) ? "False" : "True";
+    rest.patch(
+        path + "/status",
+        Rest.MERGE,
+        """
+        {"metadata": {"uid": "%s"},
+         "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "%s"}]}}
+        """
+            .formatted(pod.at("/metadata/uid").asText(), ready));
+  }
+
+  private void schedule(String path, JsonNode pod) {
+    String binding = "{\"metadata\": {\"name\": \"%s\"}, \"target\": {\"name\": \"node-1\"}}";
+    rest.post(path + "/binding", binding.formatted(pod.at("/metadata/name").asText()));
+  }
+
+  private boolean areClaimsUsable(String namespacePath, JsonNode pod) {
+    return pod.at("/spec/volumes").findValuesAsText("claimName").stream()
+        .map(name -> get(namespacePath + "/persistentvolumeclaims/" + name))
+        .allMatch(
+            claim ->
+                claim.at("/status/phase").asText().equals("Bound")
+                    && !claim.path("metadata").has("deletionTimestamp"));
   }
 
   public void stop() throws IOException {

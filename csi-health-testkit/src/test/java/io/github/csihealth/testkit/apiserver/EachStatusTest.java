@@ -38,7 +38,8 @@ class EachStatusTest {
         Throwable rejection =
             catchThrowable(() -> server.patchStatus(CLAIMS, "shop", "data", patch));
 
-        assertThat(rejection == null)
+        boolean isAccepted = rejection == null;
+        assertThat(isAccepted)
             .as("HealthValidation accepts %s on %s, as HealthSchema says", status, version)
             .isEqualTo(HealthSchema.hasStatus(version, status));
       }

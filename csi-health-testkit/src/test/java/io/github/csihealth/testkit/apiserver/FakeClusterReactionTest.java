@@ -1,132 +1,170 @@
 package io.github.csihealth.testkit.apiserver;
 
-import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.testkit.internal.VolumeObjects;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Timeout;
 
-/** The controllers of a {@link FakeCluster} skip work, but no change that they must react to. */
+/** A {@link FakeCluster} reacts to each write before the next request. */
 class FakeClusterReactionTest {
-  private static final String CLAIM =
+  /** Tests repeat their steps, because the background thread could react in time by chance. */
+  private static final int TRIES = 20;
+
+  private static final String PODS = "/api/v1/namespaces/shop/pods";
+  private static final String SETS = "/apis/apps/v1/namespaces/shop/statefulsets";
+  private static final String CLAIM_SPEC =
       """
-      {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "data"},
-       "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}}
-      """;
+      "spec": {"volumeName": "", "accessModes": ["ReadWriteOnce"],
+        "resources": {"requests": {"storage": "1Gi"}}}""";
 
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Rest rest = new Rest(server);
 
-  /** Runs the writes, and returns for each of their changes whether it needs a round. */
-  private List<Boolean> needRounds(Runnable writes) {
-    var results = new ArrayList<Boolean>();
-    server.onChange(change -> results.add(FakeCluster.needsRound(change)));
-    results.clear();
-    writes.run();
-    return List.copyOf(results);
+  private final FakeCluster cluster =
+      FakeCluster.on(server).bindNewClaims().readyNewPods().runStatefulSets();
+
+  @AfterEach
+  void closeCluster() {
+    cluster.close();
+  }
+
+  private static String claim(String name) {
+    return """
+        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "%s"}, %s}"""
+        .formatted(name, CLAIM_SPEC);
+  }
+
+  /** Creates a PVC, and returns the name of its PV. */
+  private String provision(String name) {
+    rest.post(Rest.CLAIMS, claim(name));
+    assertThat(server.claim("shop", name).isBound()).isTrue();
+    return server.claim("shop", name).volumeName();
+  }
+
+  private void createStatefulSet(String name, String podSpec) {
+    rest.post(
+        SETS,
+        """
+        {"metadata": {"name": "%s"}, "spec": {"template": {"spec": {%s}},
+         "volumeClaimTemplates": [{"metadata": {"name": "data"}, %s}]}}"""
+            .formatted(name, podSpec, CLAIM_SPEC));
+  }
+
+  private void retain(String volume) {
+    rest.patch(
+        "/api/v1/persistentvolumes/" + volume,
+        Rest.MERGE,
+        "{\"spec\": {\"persistentVolumeReclaimPolicy\": \"Retain\"}}");
   }
 
   @Test
-  void healthLabelsAndAnnotationsNeedNoRound() {
-    server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1");
-    server.runPod("shop", "web", "node-1", "data");
-    var fault = new VolumeHealthCondition(INACCESSIBLE, "Offline", "");
-    String metadata =
-        "{\"metadata\": {\"labels\": {\"a\": \"b\"}, \"annotations\": {\"a\": \"b\"}}}";
-    Runnable writes =
-        () -> {
-          server.setHealth("shop", "data", Instant.EPOCH, fault);
-          server.setPodHealth("shop", "web", "data", Instant.EPOCH, fault);
-          server.patch("persistentvolumeclaims", "shop", "data", metadata);
-        };
-    assertThat(needRounds(writes)).containsExactly(false, false, false);
-  }
+  void aVolumeThatIsRetainedTooLateIsAlwaysDestroyed() {
+    for (int i = 0; i < TRIES; i++) {
+      String early = provision("early-" + i);
+      retain(early);
+      rest.delete(Rest.CLAIMS + "/early-" + i);
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "{'metadata': {'finalizers': ['example.com/backup']}}",
-        "{'metadata': {'ownerReferences': [{'apiVersion': 'apps/v1', 'kind': 'StatefulSet', 'name': 'db', 'uid': '1'}]}}",
-        "{'spec': {'nodeName': 'node-2'}}",
-        "{'status': {'conditions': [{'type': 'Ready', 'status': 'True'}]}}",
-        "{'status': {'phase': 'Pending'}}"
-      })
-  void aFieldThatAControllerReadsNeedsARound(String patch) {
-    server.runPod("shop", "web", "node-1");
-    String json = patch.replace('\'', '"');
-    Runnable writes =
-        () -> {
-          server.patch("pods", "shop", "web", json);
-          server.patchStatus("pods", "shop", "web", json);
-        };
-    assertThat(needRounds(writes)).containsOnlyOnce(true);
+      String late = provision("late-" + i);
+      rest.delete(Rest.CLAIMS + "/late-" + i);
+      retain(late);
+    }
+
+    assertThat(cluster.destroyedVolumes()).hasSize(TRIES).allMatch(text -> text.contains("late-"));
   }
 
   @Test
-  void aCreationAndADeletionNeedARound() {
-    assertThat(needRounds(() -> server.runPod("shop", "web", "node-1"))).containsExactly(true);
-    assertThat(needRounds(() -> server.delete("pods", "shop", "web"))).containsExactly(true);
+  void aVolumeIsDestroyedAtOnceEvenIfTheResponseToTheDeletionIsLost() {
+    String volume = provision("data");
+    server.failNext(1, ApiRequest.matching("delete", "*", ""), Fault.answerLost());
+
+    assertThatIOException().isThrownBy(() -> rest.trySend("DELETE", Rest.CLAIMS + "/data", "", ""));
+    retain(volume);
+
+    assertThat(cluster.destroyedVolumes()).hasSize(1);
   }
 
   @Test
-  void aDeletionThatAFinalizerDelaysNeedsARound() {
-    server.runPod("shop", "web", "node-1");
-    server.patch("pods", "shop", "web", "{\"metadata\": {\"finalizers\": [\"example.com/a\"]}}");
-    assertThat(needRounds(() -> server.delete("pods", "shop", "web"))).containsExactly(true);
-  }
+  void aDryRunDestroysNothing() {
+    provision("data");
 
-  /** Creates a PV with this reclaim policy, whose PVC does not exist. */
-  private void createOrphanedVolume(String policy) {
-    var objects = new VolumeObjects("shop", "gone", "uid-1");
-    server.create(objects.volume("orphan", FakeCluster.DRIVER, "vol-1", "Bound").toString());
-    setReclaimPolicyOfOrphan(policy);
-  }
+    rest.send("DELETE", Rest.CLAIMS, "application/json", "{\"dryRun\": [\"All\"]}");
+    assertThat(cluster.destroyedVolumes()).isEmpty();
 
-  private void setReclaimPolicyOfOrphan(String policy) {
-    String patch = "{\"spec\": {\"persistentVolumeReclaimPolicy\": \"%s\"}}".formatted(policy);
-    server.patch("persistentvolumes", "", "orphan", patch);
+    rest.delete(Rest.CLAIMS);
+    assertThat(cluster.destroyedVolumes()).hasSize(1);
   }
 
   @Test
-  void objectsThatAreOlderThanTheClusterAreBoundAndReclaimed() {
-    server.create(CLAIM);
-    createOrphanedVolume("Delete");
-    try (var cluster = FakeCluster.on(server).bindNewClaims()) {
-      assertThat(server.claim("shop", "data").isBound()).isTrue();
-      assertThat(cluster.destroyedVolumes()).containsExactly("orphan of PVC shop/gone");
+  void scalingDownReleasesATerminatingPvcAtOnce() {
+    for (int i = 0; i < TRIES; i++) {
+      createStatefulSet("db" + i, /* podSpec= */ "");
+      String claim = "data-db" + i + "-0";
+      String volume = server.claim("shop", claim).volumeName();
+      rest.delete(Rest.CLAIMS + "/" + claim);
+      assertThat(cluster.destroyedVolumes()).as("its pod protects it").hasSize(i);
+
+      rest.patch(SETS + "/db" + i + "/scale", Rest.MERGE, "{\"spec\": {\"replicas\": 0}}");
+      retain(volume);
+    }
+
+    assertThat(cluster.destroyedVolumes()).hasSize(TRIES);
+  }
+
+  @Test
+  void theControllersTakeAsManyRoundsAsTheyNeed() {
+    createStatefulSet("db", /* podSpec= */ "");
+    for (int i = 0; i < TRIES; i++) {
+      rest.delete(Rest.CLAIMS + "/data-db-0");
+      rest.delete(PODS + "/db-0");
+
+      assertThat(server.pod("shop", "db-0").isRunning()).as("on a new PVC").isTrue();
     }
   }
 
   @Test
-  void objectsThatAreGoneBeforeTheControllerRunsAreIgnored() {
-    try (var cluster = FakeCluster.on(server)) {
-      createOrphanedVolume("Delete");
-      server.delete("persistentvolumes", "", "orphan");
-      assertThat(cluster.bindNewClaims().destroyedVolumes()).isEmpty();
+  void aRequestSeesTheReactionToWhatTheTestHasSetUp() {
+    for (int i = 0; i < TRIES; i++) {
+      server.create(claim("data-" + i));
 
-      server.exclusively(
-          () -> {
-            server.create(CLAIM);
-            server.delete("persistentvolumeclaims", "shop", "data");
-          });
-      cluster.sync();
-      assertThat(server.list("persistentvolumes")).isEmpty();
+      assertThat(rest.get(Rest.CLAIMS + "/data-" + i).json().at("/status/phase").asText())
+          .isEqualTo("Bound");
     }
   }
 
   @Test
-  void aReleasedVolumeIsDestroyedOnceItsPolicyIsDelete() {
-    createOrphanedVolume("Retain");
-    try (var cluster = FakeCluster.on(server).bindNewClaims()) {
-      assertThat(cluster.destroyedVolumes()).isEmpty();
-      setReclaimPolicyOfOrphan("Delete");
-      assertThat(cluster.destroyedVolumes()).hasSize(1);
+  void aShortLivedVolumeIsNotMissed() {
+    for (int i = 0; i < TRIES; i++) {
+      String volume = server.boundClaim("shop", "data-" + i, "d", "vol-" + i).volumeName();
+      server.delete("persistentvolumes", "", volume);
     }
+
+    assertThat(cluster.destroyedVolumes()).hasSize(TRIES);
+  }
+
+  @Test
+  void aFinalizerOnThePvDoesNotSaveItsData() {
+    String volume = provision("data");
+    String finalizers = "{\"metadata\": {\"finalizers\": %s}}";
+    server.patch("persistentvolumes", "", volume, finalizers.formatted("[\"example.com/a\"]"));
+
+    rest.delete(Rest.CLAIMS + "/data");
+    assertThat(cluster.destroyedVolumes()).hasSize(1);
+
+    server.patch("persistentvolumes", "", volume, finalizers.formatted("null"));
+    assertThat(cluster.destroyedVolumes()).hasSize(1);
+  }
+
+  @Test
+  @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void controllersThatUndoEachOthersWorkDoNotBlockTheServer() {
+    // One controller keeps creating a pod on the removed node, and another keeps deleting it.
+    cluster.removeNode("node-a");
+
+    createStatefulSet("db", "\"nodeName\": \"node-a\"");
+
+    assertThat(rest.get(SETS + "/db").code()).isEqualTo(200);
   }
 }

@@ -14,21 +14,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-// A request that does not come back would wait for ever.
+/** Each {@link Fault} that a test can inject into the requests to the server. */
 @Timeout(600)
 @Isolated("It captures a logger that other tests use.")
-class FaultTest extends ServerFixture {
+class FaultTest {
   private static final String STATUS = CLAIMS + "/data/status";
-  private static final String LOST = "{\"status\": {\"phase\": \"Lost\"}}";
+  private static final String SET_PHASE_BOUND = "{\"status\": {\"phase\": \"Bound\"}}";
+  private static final String SET_PHASE_LOST = "{\"status\": {\"phase\": \"Lost\"}}";
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Rest rest = new Rest(server);
 
   @BeforeEach
   void createObjects() {
@@ -43,10 +47,10 @@ class FaultTest extends ServerFixture {
         Fault.status(429, "TooManyRequests").withRetryAfter(7).withMessage("slow down"));
 
     Rest.Answer get = rest.get(CLAIMS + "/data");
-    Rest.Answer first = rest.patch(STATUS, MERGE, LOST);
-    Rest.Answer second = rest.patch(STATUS, MERGE, LOST);
-    String phase = phase();
-    Rest.Answer third = rest.patch(STATUS, MERGE, LOST);
+    Rest.Answer first = rest.patch(STATUS, MERGE, SET_PHASE_LOST);
+    Rest.Answer second = rest.patch(STATUS, MERGE, SET_PHASE_LOST);
+    String phaseAfterFailures = storedPhase();
+    Rest.Answer third = rest.patch(STATUS, MERGE, SET_PHASE_LOST);
 
     assertThat(get.code()).isEqualTo(200);
     assertThat(first.code()).isEqualTo(429);
@@ -54,7 +58,7 @@ class FaultTest extends ServerFixture {
     assertThat(first.json().at("/details/retryAfterSeconds").asInt()).isEqualTo(7);
     assertThat(first.json().path("message").asText()).isEqualTo("slow down");
     assertThat(second.code()).isEqualTo(429);
-    assertThat(phase).isEqualTo("Bound");
+    assertThat(phaseAfterFailures).isEqualTo("Bound");
     assertThat(third.code()).isEqualTo(200);
   }
 
@@ -63,18 +67,17 @@ class FaultTest extends ServerFixture {
     server.failNext(
         1, request -> request.body().contains("Lost"), Fault.status(500, "InternalError"));
 
-    assertThat(rest.patch(STATUS, MERGE, "{\"status\": {\"phase\": \"Bound\"}}").code())
-        .isEqualTo(200);
-    assertThat(rest.patch(STATUS, MERGE, LOST).code()).isEqualTo(500);
+    assertThat(rest.patch(STATUS, MERGE, SET_PHASE_BOUND).code()).isEqualTo(200);
+    assertThat(rest.patch(STATUS, MERGE, SET_PHASE_LOST).code()).isEqualTo(500);
   }
 
   @Test
   void cutConnectionLeavesTheObjectAlone() {
     server.failNext(1, ApiRequest.matching("patch", ApiRequest.ANY, ApiRequest.ANY), Fault.cut());
 
-    assertThatThrownBy(() -> rest.trySend("PATCH", STATUS, MERGE, LOST))
+    assertThatThrownBy(() -> rest.trySend("PATCH", STATUS, MERGE, SET_PHASE_LOST))
         .isInstanceOf(IOException.class);
-    assertThat(phase()).isEqualTo("Bound");
+    assertThat(storedPhase()).isEqualTo("Bound");
   }
 
   @Test
@@ -82,9 +85,9 @@ class FaultTest extends ServerFixture {
     server.failNext(
         1, ApiRequest.matching("patch", ApiRequest.ANY, ApiRequest.ANY), Fault.answerLost());
 
-    assertThatThrownBy(() -> rest.trySend("PATCH", STATUS, MERGE, LOST))
+    assertThatThrownBy(() -> rest.trySend("PATCH", STATUS, MERGE, SET_PHASE_LOST))
         .isInstanceOf(IOException.class);
-    assertThat(phase()).isEqualTo("Lost");
+    assertThat(storedPhase()).isEqualTo("Lost");
   }
 
   @Test
@@ -92,10 +95,10 @@ class FaultTest extends ServerFixture {
     server.failNext(1, request -> request.verb().equals("patch"), Fault.hang());
 
     CompletableFuture<Void> hung =
-        CompletableFuture.runAsync(() -> rest.patch(STATUS, MERGE, LOST));
+        CompletableFuture.runAsync(() -> rest.patch(STATUS, MERGE, SET_PHASE_LOST));
     eventually("the request arrives", () -> server.requestCount("patch", "*", "*") > 0);
     assertThat(hung).isNotDone();
-    assertThat(phase()).isEqualTo("Bound");
+    assertThat(storedPhase()).isEqualTo("Bound");
     server.close();
 
     eventually("the request ends", hung::isDone);
@@ -105,12 +108,12 @@ class FaultTest extends ServerFixture {
   @Test
   void delayedAnswerComesLaterUnlessTheServerCloses() {
     server.failNext(1, request -> true, Fault.delay(Duration.ofMillis(1)));
-    assertThat(rest.patch(STATUS, MERGE, LOST).code()).isEqualTo(200);
+    assertThat(rest.patch(STATUS, MERGE, SET_PHASE_LOST).code()).isEqualTo(200);
 
     server.failNext(1, request -> true, Fault.delay(Duration.ofDays(1)));
     CompletableFuture<Void> late =
-        CompletableFuture.runAsync(() -> rest.patch(STATUS, MERGE, LOST.replace("Lost", "Bound")));
-    eventually("the patch is stored", () -> phase().equals("Bound"));
+        CompletableFuture.runAsync(() -> rest.patch(STATUS, MERGE, SET_PHASE_BOUND));
+    eventually("the patch is stored", () -> storedPhase().equals("Bound"));
     assertThat(late).isNotDone();
     server.close();
 
@@ -119,26 +122,26 @@ class FaultTest extends ServerFixture {
   }
 
   @Test
-  void testMayHoldARequestUpWithoutHoldingUpOthers() throws Exception {
-    CountDownLatch hasCome = new CountDownLatch(1);
-    CountDownLatch isOver = new CountDownLatch(1);
+  void aPredicateThatBlocksHoldsUpOnlyItsRequest() throws Exception {
+    CountDownLatch arrived = new CountDownLatch(1);
+    CountDownLatch released = new CountDownLatch(1);
     server.failNext(
         1,
         request -> {
           if (request.verb().equals("patch")) {
-            hasCome.countDown();
-            Uninterruptibles.awaitUninterruptibly(isOver);
+            arrived.countDown();
+            Uninterruptibles.awaitUninterruptibly(released);
           }
           return request.verb().equals("patch");
         },
         Fault.status(409, "Conflict"));
     CompletableFuture<Rest.Answer> held =
-        CompletableFuture.supplyAsync(() -> rest.patch(STATUS, MERGE, LOST));
+        CompletableFuture.supplyAsync(() -> rest.patch(STATUS, MERGE, SET_PHASE_LOST));
 
-    eventually("the request arrives", () -> hasCome.getCount() == 0);
+    eventually("the request arrives", () -> arrived.getCount() == 0);
     assertThat(rest.get(CLAIMS).code()).isEqualTo(200);
     assertThat(server.unusedFaults()).hasSize(1);
-    isOver.countDown();
+    released.countDown();
 
     assertThat(held.join().code()).isEqualTo(409);
   }
@@ -152,52 +155,33 @@ class FaultTest extends ServerFixture {
   }
 
   @Test
-  void faultsThatNoRequestMetAreNamedWithTheirOrigin() {
+  void unusedFaultsAreListedWithTheirOriginAndLoggedOnce() {
     List<LogRecord> log = new ArrayList<>();
     Logger logger = Logger.getLogger(InMemoryApiServer.class.getName());
-    Handler handler = new ListHandler(log);
+
     server.failNext(2, ApiRequest.matching("list", "pods", ""), Fault.cut());
     server.failNext(2, ApiRequest.matching("patch", "*", "status"), Fault.status(409, "Conflict"));
 
-    rest.patch(STATUS, MERGE, LOST);
+    rest.patch(STATUS, MERGE, SET_PHASE_LOST);
 
     assertThat(server.unusedFaults())
         .singleElement(STRING)
-        .contains("CUT", "FaultTest.java:", "faultsThatNoRequestMet");
-    logger.addHandler(handler);
+        .contains("CUT", "FaultTest.java:", "unusedFaultsAreListed");
+    logger.setFilter(log::add);
     server.close();
-    server.close();
-    logger.removeHandler(handler);
+    server.close(); // This must not log the fault again.
+    logger.setFilter(null);
     assertThat(log)
         .singleElement()
         .returns(Level.WARNING, LogRecord::getLevel)
         .satisfies(entry -> assertThat(entry.getParameters()[0]).asString().contains("CUT"));
   }
 
-  private static final class ListHandler extends Handler {
-    private final List<LogRecord> log;
-
-    ListHandler(List<LogRecord> log) {
-      this.log = log;
-    }
-
-    @Override
-    public void publish(LogRecord entry) {
-      log.add(entry);
-    }
-
-    @Override
-    public void flush() {}
-
-    @Override
-    public void close() {}
-  }
-
   @Test
   void failedRequestsAreCounted() {
     server.failNext(1, request -> true, Fault.status(503, "ServiceUnavailable"));
 
-    rest.patch(STATUS, MERGE, LOST);
+    rest.patch(STATUS, MERGE, SET_PHASE_LOST);
 
     assertThat(server.requestCount("PATCH", "persistentvolumeclaims", "status")).isEqualTo(1);
     assertThat(server.requests()).singleElement().returns(503, ApiRequest::code);
@@ -212,7 +196,7 @@ class FaultTest extends ServerFixture {
         .isInstanceOf(IllegalArgumentException.class);
   }
 
-  private String phase() {
+  private String storedPhase() {
     return Rest.json(server.get("PersistentVolumeClaim", "shop", "data").orElseThrow())
         .at("/status/phase")
         .asText();

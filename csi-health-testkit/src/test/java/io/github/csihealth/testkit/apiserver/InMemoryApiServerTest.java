@@ -12,18 +12,15 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 class InMemoryApiServerTest {
+  @AutoClose
   private final InMemoryApiServer server =
       InMemoryApiServer.start(() -> Instant.parse("2026-11-29T10:00:00.5Z"));
-  private final Rest rest = new Rest(server);
 
-  @AfterEach
-  void stop() {
-    server.close();
-  }
+  private final Rest rest = new Rest(server);
 
   @Test
   void boundClaimAndVolumeNameEachOther() {
@@ -69,12 +66,13 @@ class InMemoryApiServerTest {
     assertThat(Rest.json(created).at("/metadata/uid").asText()).isEqualTo("u-1");
     assertThat(Rest.json(created).at("/metadata/namespace").asText()).isEqualTo("default");
     assertThat(Rest.json(created).at("/status/healthStatus").toString())
+        .as("as Go writes it, without the empty list")
         .isEqualTo("{\"lastTransitionTime\":null}");
     assertThat(server.get("persistentvolumeclaims", "default", "a")).contains(created);
   }
 
   @Test
-  void creationThatCannotBeIsAnIllegalArgument() {
+  void createRejectsADuplicateOrInvalidObject() {
     String claim = "{\"kind\": \"PersistentVolumeClaim\", \"metadata\": {\"name\": \"a\"}}";
     server.create(claim);
 
@@ -86,12 +84,13 @@ class InMemoryApiServerTest {
             "{\"kind\": \"Widget\", \"metadata\": {\"name\": \"a\"}}",
             "{\"kind\": \"Pod\"}",
             "{\"kind\": \"Pod\", \"metadata\": {\"name\": 5}}")) {
-      assertThatThrownBy(() -> server.create(json)).isInstanceOf(IllegalArgumentException.class);
+      assertThatThrownBy(() -> server.create(json), "creating %s", json)
+          .isInstanceOf(IllegalArgumentException.class);
     }
   }
 
   @Test
-  void clientCreatesWithAStatusOfItsOwnInVain() {
+  void aPostGeneratesTheNameAndIgnoresTheUidAndStatus() {
     Rest.Answer answer =
         rest.post(
             CLAIMS,
@@ -119,7 +118,7 @@ class InMemoryApiServerTest {
   }
 
   @Test
-  void deletionTellsWhetherThereWasAnObject() {
+  void deleteReturnsWhetherThereWasAnObject() {
     server.boundClaim("shop", "data", "disk.example.com", "vol-1");
 
     assertThat(server.delete("PersistentVolumeClaim", "shop", "data")).isTrue();
@@ -143,7 +142,7 @@ class InMemoryApiServerTest {
   }
 
   @Test
-  void testMayWriteAStatusAsAnyClient() {
+  void patchStatusWritesAndValidatesAsARequestDoes() {
     server.boundClaim("shop", "data", "disk.example.com", "vol-1");
 
     String patched =
@@ -226,23 +225,32 @@ class InMemoryApiServerTest {
   @Test
   void aLeaseIsTakenByOneOfTwoThatSawTheSameVersion() {
     String leases = "/apis/coordination.k8s.io/v1/namespaces/shop/leases";
-    String lease =
-        """
-        {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
-         "metadata": {"name": "leader"%s},
+    Rest.Answer created = rest.post(leases, lease("a"));
+    assertThat(created.code()).isEqualTo(201);
+    assertThat(created.json().path("spec")).isEqualTo(Rest.json(lease("a")).path("spec"));
+    assertThat(rest.post(leases, lease("b")).code()).isEqualTo(409);
+    String version = created.resourceVersion();
+    assertThat(rest.put(leases + "/leader", lease("b", version)).code()).isEqualTo(200);
+    assertThat(rest.put(leases + "/leader", lease("c", version)).code()).isEqualTo(409);
+    assertThat(rest.put(leases + "/leader", lease("d")).code())
+        .as("without a resource version")
+        .isEqualTo(422);
+    assertThat(server.get("leases", "shop", "leader").orElseThrow()).contains("\"b\"");
+  }
+
+  private static String lease(String holder) {
+    return """
+        {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": "leader"},
          "spec": {"holderIdentity": "%s", "leaseDurationSeconds": 15, "leaseTransitions": 0,
            "renewTime": "2026-01-01T00:00:00.123456Z"}}
-        """;
-    Rest.Answer created = rest.post(leases, lease.formatted("", "a"));
-    assertThat(created.code()).isEqualTo(201);
-    assertThat(created.json().path("spec"))
-        .isEqualTo(Rest.json(lease.formatted("", "a")).path("spec"));
-    assertThat(rest.post(leases, lease.formatted("", "b")).code()).isEqualTo(409);
-    String version = ", \"resourceVersion\": \"" + created.resourceVersion() + "\"";
-    assertThat(rest.put(leases + "/leader", lease.formatted(version, "b")).code()).isEqualTo(200);
-    assertThat(rest.put(leases + "/leader", lease.formatted(version, "c")).code()).isEqualTo(409);
-    assertThat(rest.put(leases + "/leader", lease.formatted("", "d")).code()).isEqualTo(422);
-    assertThat(server.get("leases", "shop", "leader").orElseThrow()).contains("\"b\"");
+        """
+        .formatted(holder);
+  }
+
+  private static String lease(String holder, String resourceVersion) {
+    JsonNode lease = Rest.json(lease(holder));
+    lease.withObject("/metadata").put("resourceVersion", resourceVersion);
+    return lease.toString();
   }
 
   @Test
@@ -251,6 +259,10 @@ class InMemoryApiServerTest {
     assertThat(rest.get("/apis/apps/v2/deployments").code()).isEqualTo(404);
     assertThat(rest.get("/api/v1/persistentvolumeclaims/data").code()).isEqualTo(404);
     assertThat(rest.get(CLAIMS + "/data/scale").code()).isEqualTo(404);
+  }
+
+  @Test
+  void aPvcCannotBeCreatedWithoutANamespace() {
     assertThat(rest.post("/api/v1/persistentvolumeclaims", "{}").code()).isEqualTo(405);
   }
 
@@ -265,14 +277,16 @@ class InMemoryApiServerTest {
   @Test
   void concurrentWritersLoseNothing() throws Exception {
     server.boundClaim("shop", "data", "disk.example.com", "vol-1");
-    ExecutorService writers = Executors.newFixedThreadPool(4);
+    int threads = 4;
+    int incrementsPerThread = 10;
+    ExecutorService writers = Executors.newFixedThreadPool(threads);
     List<Future<?>> done = new ArrayList<>();
-    for (int i = 0; i < 4; i++) {
+    for (int i = 0; i < threads; i++) {
       done.add(
           writers.submit(
               () -> {
-                for (int n = 0; n < 10; n++) {
-                  increment();
+                for (int n = 0; n < incrementsPerThread; n++) {
+                  incrementCounter();
                 }
               }));
     }
@@ -285,8 +299,8 @@ class InMemoryApiServerTest {
         .isEqualTo("40");
   }
 
-  /** Reads, adds one and writes with the version that was read, until no one came between. */
-  private void increment() {
+  /** Adds one to the annotation "n" with optimistic locking, and retries after a conflict. */
+  private void incrementCounter() {
     int code;
     do {
       JsonNode metadata = rest.get(CLAIMS + "/data").json().path("metadata");

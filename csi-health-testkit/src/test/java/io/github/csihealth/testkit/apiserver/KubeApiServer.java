@@ -1,6 +1,7 @@
 package io.github.csihealth.testkit.apiserver;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.collect.Lists;
 import io.github.csihealth.model.KubernetesVersion;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,10 +59,13 @@ public final class KubeApiServer implements AutoCloseable {
   private final Path folder = Files.createTempDirectory("csi-health-apiserver-");
   private final Socket port = new Socket();
   private final List<Process> processes = new ArrayList<>();
-  private final Thread lastResort = new Thread(this::end);
+  private final Thread shutdownHook = new Thread(this::stopProcessesAndDeleteFolder);
 
+  private Process apiServer;
+
+  /** Starts etcd, but not yet the API server: call {@link #start} or {@link #startOldest}. */
   public KubeApiServer() throws Exception {
-    Runtime.getRuntime().addShutdownHook(lastResort);
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
     // Bound but not listening, the socket keeps the port free for the server, which shares it.
     port.setOption(StandardSocketOptions.SO_REUSEPORT, true);
     port.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0));
@@ -159,7 +163,9 @@ public final class KubeApiServer implements AutoCloseable {
         .formatted(url, token);
   }
 
-  /** Starts the API server and waits until it is ready. */
+  /**
+   * Starts the API server with this value of the gate CSIVolumeHealth, and waits until it is ready.
+   */
   public Rest start(boolean volumeHealth) throws Exception {
     return start("kube-apiserver", "CSIVolumeHealth=" + volumeHealth);
   }
@@ -169,14 +175,15 @@ public final class KubeApiServer implements AutoCloseable {
    * upgrade it, {@link #kill} it and {@link #start} the newest: what it stored stays.
    */
   public Rest startOldest() throws Exception {
-    return start("kube-apiserver-oldest", "");
+    return start("kube-apiserver-oldest", /* featureGates= */ "");
   }
 
   /**
    * Starts the API server, and a kube-controller-manager for StatefulSets, their PVCs and budgets.
    */
   Rest startWithControllers() throws Exception {
-    Rest rest = start("kube-apiserver", "CSIVolumeHealth=true", "ServiceAccount");
+    Rest rest =
+        start("kube-apiserver", "CSIVolumeHealth=true", /* disabledAdmission= */ "ServiceAccount");
     launch(
         "kube-controller-manager",
         "--kubeconfig=" + Files.writeString(folder.resolve("kubeconfig"), kubeconfig()),
@@ -188,13 +195,13 @@ public final class KubeApiServer implements AutoCloseable {
   }
 
   private Rest start(String program, String featureGates) throws Exception {
-    // They need controllers, or add finalizers that only controllers remove.
+    // These admission plugins need controllers, or add finalizers that only those remove.
     return start(program, featureGates, "ServiceAccount,StorageObjectInUseProtection");
   }
 
   private Rest start(String program, String featureGates, String disabledAdmission)
       throws Exception {
-    Process server =
+    apiServer =
         launch(
             program,
             "--etcd-servers=unix://" + folder.resolve("etcd.sock"),
@@ -216,9 +223,13 @@ public final class KubeApiServer implements AutoCloseable {
             "--audit-log-path=" + folder.resolve("audit.log"),
             "--disable-admission-plugins=" + disabledAdmission,
             "--feature-gates=" + featureGates);
+    return awaitReady(program);
+  }
+
+  private Rest awaitReady(String program) throws Exception {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
     Rest rest = null;
-    while (server.isAlive() && System.nanoTime() < deadline) {
+    while (apiServer.isAlive() && System.nanoTime() < deadline) {
       try {
         rest = rest == null ? admin() : rest;
         if (rest.trySend("GET", "/readyz", "", "").code() == 200) {
@@ -270,23 +281,24 @@ public final class KubeApiServer implements AutoCloseable {
     kill();
     Files.delete(folder.resolve("certs/apiserver.crt"));
     Files.delete(folder.resolve("certs/apiserver.key"));
-    start(true);
+    start(/* volumeHealth= */ true);
   }
 
   /** Ends the API server at once, with all that it was doing. What it stored stays. */
   public void kill() {
-    processes.remove(processes.size() - 1).destroyForcibly().onExit().join();
+    processes.remove(apiServer);
+    apiServer.destroyForcibly().onExit().join();
   }
 
   @Override
   public void close() throws IOException {
-    Runtime.getRuntime().removeShutdownHook(lastResort);
-    end();
+    Runtime.getRuntime().removeShutdownHook(shutdownHook);
+    stopProcessesAndDeleteFolder();
     port.close();
   }
 
-  private void end() {
-    stop();
+  private void stopProcessesAndDeleteFolder() {
+    Lists.reverse(processes).forEach(KubeApiServer::terminate);
     try (Stream<Path> files = Files.walk(folder)) {
       files.sorted(Comparator.reverseOrder()).forEach(KubeApiServer::delete);
     } catch (IOException e) {
@@ -302,13 +314,8 @@ public final class KubeApiServer implements AutoCloseable {
     }
   }
 
-  private void stop() {
-    for (int i = processes.size() - 1; i >= 0; i--) {
-      stop(processes.get(i));
-    }
-  }
-
-  private static void stop(Process process) {
+  /** Asks the process to exit, and kills it if that takes too long. */
+  private static void terminate(Process process) {
     process.destroy();
     process
         .onExit()

@@ -5,11 +5,16 @@ import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ListTest extends ServerFixture {
+/** List requests. Their items are sorted by namespace and then by name. */
+class ListTest {
   private static final String ALL_CLAIMS = "/api/v1/persistentvolumeclaims";
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Rest rest = new Rest(server);
 
   @BeforeEach
   void createObjects() {
@@ -20,13 +25,13 @@ class ListTest extends ServerFixture {
 
   @Test
   void listsANamespaceOrAll() {
-    assertThat(names(CLAIMS)).containsExactly("a", "b");
-    assertThat(names(ALL_CLAIMS)).containsExactly("c", "a", "b");
-    assertThat(names("/api/v1/persistentvolumes")).hasSize(3);
+    assertThat(listNames(CLAIMS)).containsExactly("a", "b");
+    assertThat(listNames(ALL_CLAIMS)).containsExactly("c", "a", "b");
+    assertThat(listNames("/api/v1/persistentvolumes")).hasSize(3);
   }
 
   @Test
-  void listNamesItsKindAndVersionAndNotThatOfItsItems() {
+  void aListHasAKindAndResourceVersionButItsItemsHaveNoKind() {
     Rest.Answer answer = rest.get(CLAIMS);
 
     assertThat(answer.json().path("kind").asText()).isEqualTo("PersistentVolumeClaimList");
@@ -41,10 +46,12 @@ class ListTest extends ServerFixture {
 
   @Test
   void selectsByField() {
-    assertThat(names(ALL_CLAIMS + "?fieldSelector=metadata.name%3Da")).containsExactly("a");
-    assertThat(names(ALL_CLAIMS + "?fieldSelector=metadata.namespace!%3Dshop"))
+    assertThat(listNames(ALL_CLAIMS + "?fieldSelector=metadata.name%3Da")).containsExactly("a");
+    assertThat(listNames(ALL_CLAIMS + "?fieldSelector=metadata.namespace!%3Dshop"))
         .containsExactly("c");
-    assertThat(rest.get(ALL_CLAIMS + "?fieldSelector=status.phase%3DBound").code()).isEqualTo(400);
+    assertThat(rest.get(ALL_CLAIMS + "?fieldSelector=status.phase%3DBound").code())
+        .as("a field that cannot be selected")
+        .isEqualTo(400);
   }
 
   @Test
@@ -52,16 +59,16 @@ class ListTest extends ServerFixture {
     rest.patch(CLAIMS + "/a", MERGE, "{\"metadata\": {\"labels\": {\"tier\": \"gold\"}}}");
     rest.patch(CLAIMS + "/b", MERGE, "{\"metadata\": {\"labels\": {\"tier\": \"tin\"}}}");
 
-    assertThat(labelled("tier%3Dgold")).containsExactly("a");
-    assertThat(labelled("tier!%3Dgold")).containsExactly("c", "b");
-    assertThat(labelled("tier")).containsExactly("a", "b");
-    assertThat(labelled("!tier")).containsExactly("c");
-    assertThat(labelled("tier%20in%20(gold,tin)")).containsExactly("a", "b");
-    assertThat(labelled("tier%20notin%20(gold),tier")).containsExactly("b");
+    assertThat(namesWithLabels("tier%3Dgold")).containsExactly("a");
+    assertThat(namesWithLabels("tier!%3Dgold")).containsExactly("c", "b");
+    assertThat(namesWithLabels("tier")).containsExactly("a", "b");
+    assertThat(namesWithLabels("!tier")).containsExactly("c");
+    assertThat(namesWithLabels("tier%20in%20(gold,tin)")).containsExactly("a", "b");
+    assertThat(namesWithLabels("tier%20notin%20(gold),tier")).containsExactly("b");
   }
 
   @Test
-  void pagesShowTheStateOfTheFirst() {
+  void laterPagesShowTheStateAtTheFirstPage() {
     Rest.Answer first = rest.get(ALL_CLAIMS + "?limit=2");
     server.delete("PersistentVolumeClaim", "shop", "b");
     String next = first.json().at("/metadata/continue").asText();
@@ -75,15 +82,15 @@ class ListTest extends ServerFixture {
   }
 
   @Test
-  void unknownPageHasExpired() {
+  void anUnknownContinueTokenIsGone() {
     assertThat(rest.get(ALL_CLAIMS + "?continue=unknown").code()).isEqualTo(410);
   }
 
-  private List<String> labelled(String selector) {
-    return names(ALL_CLAIMS + "?labelSelector=" + selector);
+  private List<String> namesWithLabels(String selector) {
+    return listNames(ALL_CLAIMS + "?labelSelector=" + selector);
   }
 
-  private List<String> names(String path) {
+  private List<String> listNames(String path) {
     return rest.get(path).json().path("items").findValues("metadata").stream()
         .map(metadata -> metadata.path("name").asText())
         .toList();

@@ -25,6 +25,7 @@ import net.jqwik.api.statistics.Statistics;
 /** The monitor of a {@link FakeCluster} stores each fault that a test reports, or else warns. */
 @AddLifecycleHook(TryTimeout.class)
 class NoFaultVanishesInTheClusterTest {
+  private static final int MAX_CONDITIONS = 16;
 
   enum Setup {
     NORMAL,
@@ -60,6 +61,7 @@ class NoFaultVanishesInTheClusterTest {
         }
       }
     }
+    // Some report must have lost a fault, or the property would test only one side.
     Statistics.coverage(isStored -> isStored.check(false).count(count -> count > 0));
   }
 
@@ -67,8 +69,8 @@ class NoFaultVanishesInTheClusterTest {
   @Property(tries = 20, seed = "1")
   void aHistoryLogsNoWarning(@ForAll ClusterHistory history, @ForAll boolean hasMonitor) {
     ClusterHistory prepared = hasMonitor ? history.after(LiveCluster::startMonitor) : history;
-    assertThat(LoggedWarnings.during(() -> prepared.play(cluster -> () -> {}, cluster -> {})))
-        .isEmpty();
+    Runnable playWithoutOperator = () -> prepared.play(cluster -> () -> {}, cluster -> {});
+    assertThat(LoggedWarnings.during(playWithoutOperator)).isEmpty();
   }
 
   @Example
@@ -77,7 +79,7 @@ class NoFaultVanishesInTheClusterTest {
         var cluster = FakeCluster.on(server)) {
       server.boundClaim("shop", "data", FakeCluster.DRIVER, "vol-1");
       var lostBlocks =
-          IntStream.range(0, 16)
+          IntStream.range(0, MAX_CONDITIONS)
               .mapToObj(i -> new VolumeHealthCondition(DATA_LOSS, "Block" + i, ""))
               .toList();
       cluster.monitor().report("shop", "data", VolumeHealthReport.of(lostBlocks));

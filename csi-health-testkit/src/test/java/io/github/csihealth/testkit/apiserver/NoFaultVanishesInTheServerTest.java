@@ -39,6 +39,7 @@ class NoFaultVanishesInTheServerTest {
   /** What a test can get wrong when it patches health. */
   enum Mistake {
     NONE,
+    /** The text of KEP-1432 says "conditions", where Kubernetes has "healthConditions". */
     FIELD_OF_THE_KEP,
     POD_FIELD_OF_THE_OTHER_VERSION,
     NOT_THE_STATUS_SUBRESOURCE,
@@ -100,14 +101,14 @@ class NoFaultVanishesInTheServerTest {
       }
       server.setVolumeHealthEnabled(mistake != Mistake.DISABLED_FEATURE_GATE);
 
-      List<String> warnings = patch(server, mistake, CLAIMS, "data", claimStatus(health));
+      List<String> warnings = warningsOfPatch(server, mistake, CLAIMS, "data", claimStatus(health));
       assertWarnsIfLost(volume, server.claim("shop", "data").health().conditions(), warnings);
 
-      warnings = patch(server, mistake, "pods", "web", podStatus(health, podVersion));
+      warnings = warningsOfPatch(server, mistake, "pods", "web", podStatus(health, podVersion));
       assertWarnsIfLost(
           volume, server.pod("shop", "web").volumeHealthOf("data").conditions(), warnings);
 
-      warnings = patch(server, mistake, "csinodes", "node-a", nodeStatus(storage));
+      warnings = warningsOfPatch(server, mistake, "csinodes", "node-a", csiNodeStatus(storage));
       assertWarnsIfLost(
           storage, server.csiNode("node-a").storageHealthOf(DRIVER).conditions(), warnings);
     }
@@ -141,7 +142,8 @@ class NoFaultVanishesInTheServerTest {
   @Example
   void theWarningNamesTheObjectAndTheCondition() {
     try (var server = startWithObjects(V1_37)) {
-      assertThat(patch(server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
+      assertThat(
+              warningsOfPatch(server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
           .singleElement()
           .asString()
           .contains("PersistentVolumeClaim data", "[status.healthStatus.conditions[0]]");
@@ -149,12 +151,12 @@ class NoFaultVanishesInTheServerTest {
   }
 
   @Example
-  void aFaultOfOneVolumeDoesNotStandForThatOfAnother() {
+  void aFaultOfOneVolumeDoesNotHideTheLossOfAnotherVolumesFault() {
     try (var server = startWithObjects(V1_37)) {
       String status =
           "\"volumeHealth\": [%s, %s]"
               .formatted(SLOW.toJson("data", V1_37), inFieldOfTheKep(SLOW.toJson("logs", V1_37)));
-      assertThat(patch(server, Mistake.NONE, "pods", "web", status))
+      assertThat(warningsOfPatch(server, Mistake.NONE, "pods", "web", status))
           .singleElement()
           .asString()
           .contains("[status.volumeHealth[1].conditions[0]]");
@@ -162,11 +164,34 @@ class NoFaultVanishesInTheServerTest {
   }
 
   @Example
-  void aStoredFaultDoesNotStandForOneWithAnotherMessage() {
+  void aStoredFaultDoesNotHideTheLossOfOneWithAnotherMessage() {
     try (var server = startWithObjects(V1_37)) {
       server.setHealth("shop", "data", NOW, VolumeHealthCondition.abnormal("an older message"));
-      assertThat(patch(server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
+      assertThat(
+              warningsOfPatch(server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
           .hasSize(1);
+    }
+  }
+
+  @Example
+  void aStoredFaultDoesNotHideTheLossOfOneThatDiffersInOneField() {
+    String fault =
+        """
+        "storageHealth": [{"name": "disk.example.com", "healthConditions": [
+          {"status": "StorageDegraded", "reason": "Slow", "message": "old",
+           "accessMode": "ReadWriteOnce", "volumeMode": "Block"}]}]
+        """;
+    try (var server = startWithObjects(V1_37)) {
+      assertThat(warningsOfPatch(server, Mistake.NONE, "csinodes", "node-a", fault)).isEmpty();
+      for (String value :
+          List.of(DRIVER, "StorageDegraded", "Slow", "old", "ReadWriteOnce", "Block")) {
+        String other = fault.replace(value, "Other");
+        assertThat(
+                warningsOfPatch(
+                    server, Mistake.NOT_THE_STATUS_SUBRESOURCE, "csinodes", "node-a", other))
+            .as(value)
+            .hasSize(1);
+      }
     }
   }
 
@@ -174,7 +199,7 @@ class NoFaultVanishesInTheServerTest {
   void aPatchWithThePodFieldsOfBothVersionsLosesNothing() {
     try (var server = startWithObjects(V1_37)) {
       String both = podStatus(SLOW, V1_37) + ", " + podStatus(SLOW, V1_38);
-      assertThat(patch(server, Mistake.NONE, "pods", "web", both)).isEmpty();
+      assertThat(warningsOfPatch(server, Mistake.NONE, "pods", "web", both)).isEmpty();
     }
   }
 
@@ -183,7 +208,9 @@ class NoFaultVanishesInTheServerTest {
     try (var server = InMemoryApiServer.start()) {
       server.create(
           "{\"kind\": \"Job\", \"metadata\": {\"namespace\": \"shop\", \"name\": \"a\"}}");
-      assertThat(patch(server, Mistake.NOT_THE_STATUS_SUBRESOURCE, "jobs", "a", claimStatus(SLOW)))
+      assertThat(
+              warningsOfPatch(
+                  server, Mistake.NOT_THE_STATUS_SUBRESOURCE, "jobs", "a", claimStatus(SLOW)))
           .isEmpty();
     }
   }
@@ -196,8 +223,10 @@ class NoFaultVanishesInTheServerTest {
     return server;
   }
 
-  /** Patches fields of an object's status, and returns the warnings. */
-  private static List<String> patch(
+  /**
+   * Patches fields of an object's status, and returns the warnings, or the error if it is rejected.
+   */
+  private static List<String> warningsOfPatch(
       InMemoryApiServer server, Mistake mistake, String resource, String name, String fields) {
     String patch =
         "{\"status\": {%s}}"
@@ -220,7 +249,7 @@ class NoFaultVanishesInTheServerTest {
     return "\"%s\": [%s]".formatted(HealthSchema.podField(version), health.toJson("data", version));
   }
 
-  private static String nodeStatus(List<StorageHealthCondition> faults) {
+  private static String csiNodeStatus(List<StorageHealthCondition> faults) {
     var timed = faults.stream().map(fault -> fault.since(NOW)).toList();
     return "\"storageHealth\": [%s]".formatted(new StorageHealthStatus(timed).toJson(DRIVER));
   }
@@ -233,6 +262,7 @@ class NoFaultVanishesInTheServerTest {
       List<C> given, List<C> stored, List<String> warnings) {
     boolean isLost = !containsAll(stored, given);
     Statistics.collect(isLost);
+    // Some try must lose a fault, or the property would test only one side.
     Statistics.coverage(lost -> lost.check(true).count(count -> count > 0));
     if (isLost) {
       assertThat(warnings).singleElement().asString().containsIgnoringCase("conditions");
@@ -273,25 +303,5 @@ class NoFaultVanishesInTheServerTest {
         HealthArbitraries.podJson(HealthArbitraries.volumeStatuses(V1_37), V1_37),
         HealthArbitraries.podJson(HealthArbitraries.volumeStatuses(V1_38), V1_38),
         HealthArbitraries.csiNodeJson(HealthArbitraries.storageStatuses()));
-  }
-
-  @Example
-  void aStoredFaultDoesNotStandForOneThatDiffersInOneField() {
-    String fault =
-        """
-        "storageHealth": [{"name": "disk.example.com", "healthConditions": [
-          {"status": "StorageDegraded", "reason": "Slow", "message": "old",
-           "accessMode": "ReadWriteOnce", "volumeMode": "Block"}]}]
-        """;
-    try (var server = startWithObjects(V1_37)) {
-      assertThat(patch(server, Mistake.NONE, "csinodes", "node-a", fault)).isEmpty();
-      for (String value :
-          List.of(DRIVER, "StorageDegraded", "Slow", "old", "ReadWriteOnce", "Block")) {
-        String other = fault.replace(value, "Other");
-        assertThat(patch(server, Mistake.NOT_THE_STATUS_SUBRESOURCE, "csinodes", "node-a", other))
-            .as(value)
-            .hasSize(1);
-      }
-    }
   }
 }

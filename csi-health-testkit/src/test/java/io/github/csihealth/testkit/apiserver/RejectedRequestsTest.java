@@ -2,13 +2,18 @@ package io.github.csihealth.testkit.apiserver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class RejectedRequestsTest extends ServerFixture {
+/** Requests that the server rejects, beside similar ones that it accepts. */
+class RejectedRequestsTest {
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Rest rest = new Rest(server);
 
   @ParameterizedTest
   @CsvSource({
+    // method, path, code
     "GET, /api/v1/pods, 200",
     "GET, /api/v1/pods/web, 404",
     "GET, /api/v1/namespaces/shop/persistentvolumes, 404",
@@ -25,8 +30,14 @@ class RejectedRequestsTest extends ServerFixture {
     assertThat(rest.send(method, path, "application/json", "{}").code()).isEqualTo(code);
   }
 
+  /**
+   * A legacy Event, which has no eventTime, must be in the namespace of its object, or in "default"
+   * if that has none. With an eventTime, the only rule is that an Event about an object without a
+   * namespace is in "default" or "kube-system".
+   */
   @ParameterizedTest
   @CsvSource({
+    // hasEventTime, namespace, objectNamespace, code
     "false, shop, shop, 201",
     "false, shop, bank, 422",
     "false, default, '', 201",
@@ -52,6 +63,7 @@ class RejectedRequestsTest extends ServerFixture {
       delimiter = '|',
       textBlock =
           """
+          # field                                | code
           "deprecatedCount": 0                   | 201
           "deprecatedCount": 1                   | 422
           "deprecatedSource": {}                 | 201

@@ -16,11 +16,14 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import java.time.Instant;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+/**
+ * The methods of {@link InMemoryApiServer} that set health. A call without conditions clears it.
+ */
 class SetHealthTest {
   private static final Instant SINCE = Instant.parse("2026-01-01T00:00:00Z");
   private static final VolumeHealthCondition SLOW =
@@ -28,12 +31,7 @@ class SetHealthTest {
   private static final VolumeHealthCondition GONE =
       new VolumeHealthCondition(INACCESSIBLE, "Gone", "");
 
-  private final InMemoryApiServer server = InMemoryApiServer.start();
-
-  @AfterEach
-  void stop() {
-    server.close();
-  }
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
 
   @Test
   void claimGetsHealthAndLosesIt() {
@@ -124,7 +122,7 @@ class SetHealthTest {
   }
 
   @Test
-  void aHandWrittenCsiNodeKeepsItsDrivers() {
+  void noDriverIsRegisteredInACsiNodeThatTheTestCreated() {
     server.create("{\"kind\": \"CSINode\", \"metadata\": {\"name\": \"n-1\"}}");
     assertThat(server.setStorageHealth("n-1", "disk").drivers()).isEmpty();
   }

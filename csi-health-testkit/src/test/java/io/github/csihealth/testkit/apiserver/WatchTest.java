@@ -11,19 +11,23 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-// A watch that does not come to its end would wait for ever.
+/** Watch requests to the {@link InMemoryApiServer}. */
 @Timeout(600)
-class WatchTest extends ServerFixture {
+class WatchTest {
   private static final String ALL_CLAIMS = "/api/v1/persistentvolumeclaims";
 
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Rest rest = new Rest(server);
+
   @Test
-  void changesAfterTheListedVersionCome() {
-    server.boundClaim("shop", "old", "disk.example.com", "v");
+  void aWatchFromAListedVersionGetsOnlyLaterChanges() {
+    createClaim("shop", "old");
     String version = rest.get(ALL_CLAIMS).resourceVersion();
-    server.boundClaim("shop", "data", "disk.example.com", "v");
+    createClaim("shop", "data");
     rest.patch(CLAIMS + "/data/status", MERGE, "{\"status\": {\"phase\": \"Lost\"}}");
     Rest.Watch watch = rest.watch(ALL_CLAIMS + "?watch=true&resourceVersion=" + version);
 
@@ -36,13 +40,13 @@ class WatchTest extends ServerFixture {
     assertThat(added.at("/object/kind").asText()).isEqualTo("PersistentVolumeClaim");
     assertThat(added.at("/object/status/phase").asText()).isEqualTo("Bound");
     assertThat(modified.at("/object/status/phase").asText()).isEqualTo("Lost");
-    assertThat(version(deleted)).isGreaterThan(version(modified));
+    assertThat(resourceVersion(deleted)).isGreaterThan(resourceVersion(modified));
   }
 
   @Test
   void watchWithoutAVersionStartsWithWhatThereIs() {
-    server.boundClaim("shop", "b", "disk.example.com", "v");
-    server.boundClaim("shop", "a", "disk.example.com", "v");
+    createClaim("shop", "b");
+    createClaim("shop", "a");
 
     Rest.Watch watch = rest.watch(ALL_CLAIMS + "?watch=true");
 
@@ -52,7 +56,7 @@ class WatchTest extends ServerFixture {
 
   @Test
   void initialEventsEndWithABookmark() {
-    server.boundClaim("shop", "a", "disk.example.com", "v");
+    createClaim("shop", "a");
 
     Rest.Watch watch =
         rest.watch(
@@ -68,8 +72,8 @@ class WatchTest extends ServerFixture {
   }
 
   @Test
-  void watchEndsAtItsTimeWithABookmark() {
-    server.boundClaim("shop", "a", "disk.example.com", "v");
+  void watchEndsAtItsTimeoutWithABookmark() {
+    createClaim("shop", "a");
     String version = rest.get(ALL_CLAIMS).resourceVersion();
 
     Rest.Watch watch =
@@ -80,14 +84,14 @@ class WatchTest extends ServerFixture {
 
     JsonNode bookmark = watch.next();
     assertThat(bookmark.path("type").asText()).isEqualTo("BOOKMARK");
-    assertThat(version(bookmark)).isEqualTo(Long.parseLong(version));
+    assertThat(resourceVersion(bookmark)).isEqualTo(Long.parseLong(version));
     assertThat(watch.isEnded()).isTrue();
   }
 
   @Test
   void aWatchWhoseTimeoutOverflowsAsNanosecondsGetsEvents() {
     Rest.Watch watch = rest.watch(CLAIMS + "/b?watch=true&timeoutSeconds=999999999999999999");
-    server.boundClaim("shop", "b", "disk.example.com", "v");
+    createClaim("shop", "b");
     assertThat(watch.next().path("type").asText()).isEqualTo("ADDED");
   }
 
@@ -96,9 +100,9 @@ class WatchTest extends ServerFixture {
     Rest.Watch byNamespace = rest.watch(CLAIMS + "?watch=true");
     Rest.Watch byName = rest.watch(CLAIMS + "?watch=true&fieldSelector=metadata.name%3Db");
     Rest.Watch byPath = rest.watch(CLAIMS + "/b?watch=true");
-    server.boundClaim("other", "b", "disk.example.com", "v");
-    server.boundClaim("shop", "a", "disk.example.com", "v");
-    server.boundClaim("shop", "b", "disk.example.com", "v");
+    createClaim("other", "b");
+    createClaim("shop", "a");
+    createClaim("shop", "b");
 
     assertThat(byNamespace.nextEvent()).isEqualTo("ADDED a");
     assertThat(describe(byName.next())).isEqualTo("ADDED shop/b");
@@ -108,7 +112,7 @@ class WatchTest extends ServerFixture {
   @Test
   void objectThatLeavesTheSelectionIsDeletedForTheWatch() {
     Rest.Watch watch = rest.watch(ALL_CLAIMS + "?watch=true&labelSelector=tier%3Dgold");
-    server.boundClaim("shop", "a", "disk.example.com", "v");
+    createClaim("shop", "a");
     rest.patch(CLAIMS + "/a", MERGE, "{\"metadata\": {\"labels\": {\"tier\": \"gold\"}}}");
     rest.patch(CLAIMS + "/a", MERGE, "{\"metadata\": {\"labels\": {\"tier\": \"tin\"}}}");
 
@@ -118,25 +122,26 @@ class WatchTest extends ServerFixture {
 
   @Test
   void writeThatChangesNothingIsNoEvent() {
-    server.boundClaim("shop", "a", "disk.example.com", "v");
+    createClaim("shop", "a");
     Rest.Watch watch =
         rest.watch(
             ALL_CLAIMS + "?watch=true&resourceVersion=" + rest.get(ALL_CLAIMS).resourceVersion());
     rest.patch(CLAIMS + "/a/status", MERGE, "{\"status\": {\"phase\": \"Bound\"}}");
-    server.boundClaim("shop", "b", "disk.example.com", "v");
+    createClaim("shop", "b");
 
     assertThat(watch.nextEvent()).isEqualTo("ADDED b");
   }
 
   @Test
-  void closedWatchMayGoOnWhereItWas() {
-    server.boundClaim("shop", "a", "disk.example.com", "v");
+  void aClosedWatchCanBeResumed() {
+    createClaim("shop", "a");
     Rest.Watch first = rest.watch(ALL_CLAIMS + "?watch=true&allowWatchBookmarks=true");
     JsonNode added = first.next();
     server.closeWatches();
-    server.boundClaim("shop", "b", "disk.example.com", "v");
+    createClaim("shop", "b");
 
-    Rest.Watch second = rest.watch(ALL_CLAIMS + "?watch=true&resourceVersion=" + version(added));
+    Rest.Watch second =
+        rest.watch(ALL_CLAIMS + "?watch=true&resourceVersion=" + resourceVersion(added));
 
     assertThat(first.isEnded()).isTrue();
     assertThat(second.nextEvent()).isEqualTo("ADDED b");
@@ -144,7 +149,7 @@ class WatchTest extends ServerFixture {
 
   @Test
   void expiredVersionIsGone() {
-    server.boundClaim("shop", "a", "disk.example.com", "v");
+    createClaim("shop", "a");
     String version = rest.get(ALL_CLAIMS).resourceVersion();
     Rest.Watch open = rest.watch(ALL_CLAIMS + "?watch=true&resourceVersion=" + version);
 
@@ -165,13 +170,13 @@ class WatchTest extends ServerFixture {
     server.expireWatches();
     String version = rest.get(ALL_CLAIMS).resourceVersion();
     Rest.Watch watch = rest.watch(ALL_CLAIMS + "?watch=true&resourceVersion=" + version);
-    server.boundClaim("shop", "a", "disk.example.com", "v");
+    createClaim("shop", "a");
 
     assertThat(watch.nextEvent()).isEqualTo("ADDED a");
   }
 
   @Test
-  void versionThatIsStillToComeIsTooLarge() {
+  void aFutureResourceVersionIsATimeout() {
     Rest.Answer answer = rest.get(ALL_CLAIMS + "?watch=true&resourceVersion=1000000");
 
     assertThat(answer.code()).isEqualTo(504);
@@ -203,6 +208,10 @@ class WatchTest extends ServerFixture {
     assertThat(server.requestCount("watch", "*", "*")).isZero();
   }
 
+  private void createClaim(String namespace, String name) {
+    server.boundClaim(namespace, name, "disk.example.com", "v");
+  }
+
   private int port() {
     return URI.create(server.url()).getPort();
   }
@@ -220,7 +229,7 @@ class WatchTest extends ServerFixture {
             event.at("/object/metadata/name").asText());
   }
 
-  private static long version(JsonNode event) {
+  private static long resourceVersion(JsonNode event) {
     return event.at("/object/metadata/resourceVersion").asLong();
   }
 }

@@ -1,5 +1,6 @@
 package io.github.csihealth.testkit.assertions;
 
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED_VALUE;
 import static io.github.csihealth.model.StorageHealthStatusType.STORAGE_DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
@@ -43,6 +44,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 class HealthAssertionsTest {
+  private static final int UNDEFINED_STATUS = 99;
 
   private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
   private static final VolumeHealthCondition LOST =
@@ -50,20 +52,31 @@ class HealthAssertionsTest {
   private static final VolumeHealthStatus STATUS = new VolumeHealthStatus(List.of(LOST), START);
   private static final VolumeHealthReport REPORT = VolumeHealthReport.of(LOST);
   private static final VolumeHealth HEALTHY = VolumeHealth.newBuilder().setVolumeId("v").build();
+  private static final Claim CLAIM =
+      new Claim(
+          "shop", "data", "uid", "1", "pv", /* isBound= */ true, STATUS, /* problems= */ List.of());
+  private static final Plan RETRY =
+      new Plan(
+          /* write= */ Optional.empty(),
+          /* lookAgain= */ Optional.of(Duration.ofSeconds(1)),
+          /* problem= */ Optional.of("check RBAC"),
+          Plan.Reason.FORBIDDEN);
 
   @Test
   void inheritedAssertionsShowTheTimeOfAStorageCondition() {
     var reported = new StorageHealthCondition(STORAGE_DEGRADED, "PathLost", "1 of 2");
     var stored = reported.since(START);
-    var status = new StorageHealthStatus(List.of(stored), false, null);
+    var status =
+        new StorageHealthStatus(
+            List.of(stored), /* isReportedHealthy= */ false, /* healthySince= */ null);
     var node = new CsiNode("node", Set.of("disk"), Map.of("disk", status), List.of());
     String time = "PathLost since " + START;
 
-    fails(() -> assertThat(stored).isEqualTo(reported), time);
-    fails(() -> assertThat(reported).isIn(List.of(stored)), time);
-    fails(
+    assertFailsWith(() -> assertThat(stored).isEqualTo(reported), time);
+    assertFailsWith(() -> assertThat(reported).isIn(List.of(stored)), time);
+    assertFailsWith(
         () -> assertThat(status).returns(List.of(reported), StorageHealthStatus::conditions), time);
-    fails(() -> assertThat(node).returns(reported, unused -> stored), time);
+    assertFailsWith(() -> assertThat(node).returns(reported, unused -> stored), time);
   }
 
   @Test
@@ -72,11 +85,11 @@ class HealthAssertionsTest {
         new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", AccessMode.UNKNOWN, null, null);
     var volume =
         new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", null, VolumeMode.UNKNOWN, null);
-    fails(
+    assertFailsWith(
         () -> assertThat(StorageHealthReport.of(access)).hasExactlyConditions(List.of(volume)),
         "missing: StorageDegraded/Slow volumeMode=Unknown",
         "unexpected: StorageDegraded/Slow accessMode=Unknown");
-    fails(
+    assertFailsWith(
         () -> assertThat(LOST.with("Slow: disk", "")).isEqualTo(LOST.with("Slow", "disk")),
         "Inaccessible/\"Slow: disk\"",
         "Inaccessible/Slow: disk");
@@ -86,85 +99,102 @@ class HealthAssertionsTest {
   void failuresShowTheConditionsOfUnknownReports() {
     // The problems of a report quote only the start of a long message.
     String start = "m".repeat(600);
-    var one = VolumeHealthReport.of(new VolumeHealthCondition(UNKNOWN, "Odd", start + "one"));
-    var other = VolumeHealthReport.of(new VolumeHealthCondition(UNKNOWN, "Odd", start + "two"));
+    var one = VolumeHealthReport.of(new VolumeHealthCondition(UNKNOWN, "Odd", start + ": one"));
+    var other = VolumeHealthReport.of(new VolumeHealthCondition(UNKNOWN, "Odd", start + ": two"));
 
-    fails(() -> assertThat(one).isEqualTo(other), "mone", "mtwo");
+    assertFailsWith(() -> assertThat(one).isEqualTo(other), "m: one", "m: two");
   }
 
   @Test
-  void failuresShowWhatIsExpectedAndWhatIsStored() {
-    var claim = new Claim("shop", "data", "uid", "1", "pv", true, STATUS, List.of());
-    assertThat(claim)
+  void assertionsThatHoldCanBeChained() {
+    assertThat(CLAIM)
         .isUnhealthy()
         .hasNoProblems()
         .hasCondition(INACCESSIBLE, "VolumeNotFound")
-        .since(START.plusMillis(5))
+        .since(START.plusMillis(5)) // Kubernetes stores whole seconds.
         .withMessage("100% gone")
         .doesNotHaveCondition(DEGRADED, "VolumeNotFound")
         .hasExactlyConditions(List.of(LOST));
-    fails(() -> assertThat(claim).as("poll").isHealthy(), "[poll]", "shop/data", LOST.toString());
-    fails(() -> assertThat(claim).isUnknown(), "UNKNOWN", "UNHEALTHY");
-    fails(
-        () -> assertThat(claim).hasCondition(DEGRADED, "VolumeNotFound"),
+  }
+
+  @Test
+  void aWrongStateShowsThePvcAndItsHealth() {
+    assertFailsWith(
+        () -> assertThat(CLAIM).as("poll").isHealthy(), "[poll]", "shop/data", LOST.toString());
+    assertFailsWith(() -> assertThat(CLAIM).isUnknown(), "UNKNOWN", "UNHEALTHY");
+  }
+
+  @Test
+  void aMissingOrUnexpectedConditionIsNamed() {
+    assertFailsWith(
+        () -> assertThat(CLAIM).hasCondition(DEGRADED, "VolumeNotFound"),
         "DEGRADED/",
         "Inaccessible/");
-    fails(
-        () -> assertThat(claim).doesNotHaveCondition(INACCESSIBLE, "VolumeNotFound"),
+    assertFailsWith(
+        () -> assertThat(CLAIM).doesNotHaveCondition(INACCESSIBLE, "VolumeNotFound"),
         "not to have");
-    fails(
-        () -> assertThat(claim).hasCondition(INACCESSIBLE, "VolumeNotFound").since(Instant.EPOCH),
+  }
+
+  @Test
+  void aWrongTimeShowsBothTimes() {
+    assertFailsWith(
+        () -> assertThat(CLAIM).hasCondition(INACCESSIBLE, "VolumeNotFound").since(Instant.EPOCH),
         "since 1970",
         "since 2026");
-    fails(() -> assertThat(STATUS).since(Instant.EPOCH), "1970", "2026");
+    assertFailsWith(() -> assertThat(STATUS).since(Instant.EPOCH), "1970", "2026");
+  }
+
+  @Test
+  void otherConditionsAreShownAsMissingAndUnexpected() {
     var other = LOST.with("VolumeNotFound", "deleted");
-    fails(
+    assertFailsWith(
         () -> assertThat(REPORT).hasExactlyConditions(List.of(other)),
         "missing: " + other,
         "unexpected: " + LOST);
-    fails(() -> assertThat((Claim) null).isHealthy(), "not to be null");
+  }
+
+  @Test
+  void aNullPvcFails() {
+    assertFailsWith(() -> assertThat((Claim) null).isHealthy(), "not to be null");
   }
 
   @Test
   void conditionsAreNotAmbiguousWithComparables() {
-    assertThat("a").isLessThan("b");
+    assertThat("a").isLessThan("b"); // This compiles although both assertThat are imported.
     assertThat(LOST).hasStatus(INACCESSIBLE).hasMessage("100% gone").isLessThan(LOST.with("Z", ""));
     assertThat(new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "")).hasReason("Slow");
-    fails(() -> assertThat(LOST).hasStatus(DEGRADED), "<DEGRADED>", "<INACCESSIBLE>");
+    assertFailsWith(() -> assertThat(LOST).hasStatus(DEGRADED), "<DEGRADED>", "<INACCESSIBLE>");
   }
 
   @Test
   void anotherStateReasonOrMessageFails() {
-    fails(() -> assertThat(HEALTHY).isUnhealthy(), "to be UNHEALTHY");
-    fails(() -> assertThat(STATUS).hasState(HealthState.NOT_REPORTED), "to be NOT_REPORTED");
-    fails(() -> assertThat(STATUS).hasCondition(INACCESSIBLE, "Other"), "INACCESSIBLE/Other");
-    fails(
+    assertFailsWith(() -> assertThat(HEALTHY).isUnhealthy(), "to be UNHEALTHY");
+    assertFailsWith(
+        () -> assertThat(STATUS).hasState(HealthState.NOT_REPORTED), "to be NOT_REPORTED");
+    assertFailsWith(
+        () -> assertThat(STATUS).hasCondition(INACCESSIBLE, "Other"), "INACCESSIBLE/Other");
+    assertFailsWith(
         () -> assertThat(STATUS).hasCondition(INACCESSIBLE, "VolumeNotFound").withMessage("gone"),
         "with message \"gone\"");
-    fails(() -> assertThat(LOST).hasReason("Volume"), "Volume", "VolumeNotFound");
-    fails(() -> assertThat(LOST).hasMessage("gone"), "gone", "100% gone");
+    assertFailsWith(() -> assertThat(LOST).hasReason("Volume"), "Volume", "VolumeNotFound");
+    assertFailsWith(() -> assertThat(LOST).hasMessage("gone"), "gone", "100% gone");
   }
 
   @Test
   void aPlanWithAnotherReasonDelayOrProblemFails() {
-    var retry =
-        new Plan(
-            Optional.empty(),
-            Optional.of(Duration.ofSeconds(1)),
-            Optional.of("check RBAC"),
-            Plan.Reason.FORBIDDEN);
-
-    fails(() -> assertThat(retry).hasReason(Plan.Reason.WRITE), "WRITE", "FORBIDDEN");
-    fails(() -> assertThat(retry).looksAgainAfter(Duration.ofSeconds(2)), "PT2S", "PT1S");
-    fails(() -> assertThat(retry).hasNoProblem(), "check RBAC");
-    fails(() -> assertThat(retry).hasProblemContaining("quota"), "quota", "check RBAC");
+    assertFailsWith(() -> assertThat(RETRY).hasReason(Plan.Reason.WRITE), "WRITE", "FORBIDDEN");
+    assertFailsWith(() -> assertThat(RETRY).looksAgainAfter(Duration.ofSeconds(2)), "PT2S", "PT1S");
+    assertFailsWith(() -> assertThat(RETRY).hasNoProblem(), "check RBAC");
+    assertFailsWith(() -> assertThat(RETRY).hasProblemContaining("quota"), "quota", "check RBAC");
   }
 
   @Test
-  void unknownUnreadableAndAbsentHealthIsNotHealthy() {
+  void unknownAndUnreadableHealthIsNotHealthy() {
     String unreadable = "{\"status\": 7}";
     var unrecognized =
-        HEALTHY.toBuilder().addHealthStatuses(FakeDriver.entry(99, "New", "")).build();
+        HEALTHY.toBuilder()
+            .addHealthStatuses(FakeDriver.entry(UNDEFINED_STATUS, "New", ""))
+            .build();
     for (HealthAssert<?, ?, ?> unknown :
         List.<HealthAssert<?, ?, ?>>of(
             assertThat(VolumeHealthReport.UNKNOWN),
@@ -181,12 +211,17 @@ class HealthAssertionsTest {
                     .addBackendHealth(StorageBackendHealth.getDefaultInstance())
                     .build()))) {
       unknown.isUnknown();
-      fails(unknown::isHealthy, "UNKNOWN");
-      fails(() -> unknown.hasExactlyConditions(List.of()), "UNKNOWN");
+      assertFailsWith(unknown::isHealthy, "UNKNOWN");
+      assertFailsWith(() -> unknown.hasExactlyConditions(List.of()), "UNKNOWN");
     }
-    fails(() -> assertThat(unrecognized).doesNotHaveCondition(DEGRADED, "Slow"), "to be known");
-    fails(() -> assertThat(Pod.parse(unreadable)).isHealthy(), "not an object");
-    fails(() -> assertThat(CsiNode.parse(unreadable)).isHealthy(), "not an object");
+    assertFailsWith(
+        () -> assertThat(unrecognized).doesNotHaveCondition(DEGRADED, "Slow"), "to be known");
+    assertFailsWith(() -> assertThat(Pod.parse(unreadable)).isHealthy(), "not an object");
+    assertFailsWith(() -> assertThat(CsiNode.parse(unreadable)).isHealthy(), "not an object");
+  }
+
+  @Test
+  void absentHealthIsHealthy() {
     assertThat(VolumeHealthStatus.ABSENT).isHealthy().hasState(HealthState.NOT_REPORTED);
   }
 
@@ -194,25 +229,26 @@ class HealthAssertionsTest {
   void responsesAreNotRepaired() {
     var health =
         HEALTHY.toBuilder()
-            .addHealthStatuses(FakeDriver.entry(1, "disk slow", ""))
-            .addHealthStatuses(FakeDriver.entry(99, "New", ""))
+            .addHealthStatuses(FakeDriver.entry(DEGRADED_VALUE, "disk slow", ""))
+            .addHealthStatuses(FakeDriver.entry(UNDEFINED_STATUS, "New", ""))
             .build();
     assertThat(health).hasCondition(DEGRADED, "disk slow").hasCondition(UNKNOWN, "New");
-    fails(() -> assertThat(health).hasNoProblems(), "invalid reason");
+    assertFailsWith(() -> assertThat(health).hasNoProblems(), "invalid reason");
   }
 
   @Test
   void aPageIsHealthyOnlyIfItIsTheLastAndEachEntryIs() {
     var page = ControllerListVolumeHealthResponse.newBuilder().addEntries(HEALTHY).build();
     assertThat(page).isHealthy().healthOf("v").isHealthy();
-    fails(() -> assertThat(page).healthOf("typo"), "typo", "[v]");
-    fails(() -> assertThat(page.toBuilder().setNextToken("2").build()).isHealthy(), "more pages");
+    assertFailsWith(() -> assertThat(page).healthOf("typo"), "typo", "[v]");
+    assertFailsWith(
+        () -> assertThat(page.toBuilder().setNextToken("2").build()).isHealthy(), "more pages");
     var repeated = page.toBuilder().addEntries(0, HealthMapping.toMessage("v", REPORT)).build();
-    fails(() -> assertThat(repeated).isHealthy(), "v: UNHEALTHY");
+    assertFailsWith(() -> assertThat(repeated).isHealthy(), "v: UNHEALTHY");
   }
 
   @Test
-  void podsAndCsiNodesHaveHealthByName() {
+  void aPodHasHealthByVolume() {
     var pod =
         new Pod(
             "shop",
@@ -221,10 +257,13 @@ class HealthAssertionsTest {
             Map.of("data", STATUS),
             List.of(),
             "node",
-            List.of(new Pod.Volume("logs", "logs", false, "")));
+            List.of(new Pod.Volume("logs", "logs", /* isEphemeral= */ false, "")));
     assertThat(pod).healthOf("logs").isHealthy();
-    fails(() -> assertThat(pod).healthOf("data").isHealthy(), "[data]", LOST.toString());
+    assertFailsWith(() -> assertThat(pod).healthOf("data").isHealthy(), "[data]", LOST.toString());
+  }
 
+  @Test
+  void aCsiNodeHasHealthByDriverAndConditionsThatDifferInTheirModes() {
     var block =
         new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "raw", null, VolumeMode.BLOCK, START);
     var status =
@@ -237,7 +276,7 @@ class HealthAssertionsTest {
         .hasCondition(STORAGE_DEGRADED, "Slow")
         .since(START)
         .withMessage("raw");
-    fails(
+    assertFailsWith(
         () ->
             assertThat(status)
                 .hasCondition(STORAGE_DEGRADED, "Slow")
@@ -248,46 +287,26 @@ class HealthAssertionsTest {
 
   @Test
   void plansShowTheirPatch() {
-    Plan plan = plan(REPORT);
+    Plan plan = planToWrite(REPORT);
     assertThat(plan)
         .hasReason(Plan.Reason.WRITE)
         .hasNoProblem()
         .writes()
         .hasCondition(INACCESSIBLE, "VolumeNotFound")
         .since(START);
-    fails(() -> assertThat(plan).writesNothing(), "WRITE", "100% gone");
-    fails(() -> assertThat(plan).looksAgainAfter(Duration.ZERO), "PT0S");
-    fails(() -> assertThat(plan).hasProblemContaining("RBAC"), "RBAC");
-    assertThat(plan(VolumeHealthReport.UNKNOWN)).writes().isUnknown();
+    assertFailsWith(() -> assertThat(plan).writesNothing(), "WRITE", "100% gone");
+    assertFailsWith(() -> assertThat(plan).looksAgainAfter(Duration.ZERO), "PT0S");
+    assertFailsWith(() -> assertThat(plan).hasProblemContaining("RBAC"), "RBAC");
+    assertThat(planToWrite(VolumeHealthReport.UNKNOWN)).writes().isUnknown();
+  }
 
-    var retry =
-        new Plan(
-            Optional.empty(),
-            Optional.of(Duration.ofSeconds(1)),
-            Optional.of("check RBAC"),
-            Plan.Reason.FORBIDDEN);
-    assertThat(retry)
+  @Test
+  void aPlanWithoutAPatchShowsItsDelayAndProblem() {
+    assertThat(RETRY)
         .writesNothing()
         .looksAgainAfter(Duration.ofSeconds(1))
         .hasProblemContaining("RBAC");
-    fails(() -> assertThat(retry).writes(), "FORBIDDEN", "PT1S", "check RBAC");
-  }
-
-  private static Plan plan(VolumeHealthReport report) {
-    try (var server = InMemoryApiServer.start()) {
-      server.boundClaim("shop", "data", "disk.example.com", "v");
-      return ClaimHealthWriter.forDriver("disk.example.com")
-          .withExplicitHealth()
-          .plan(
-              server.claim("shop", "data"),
-              PersistentVolume.parse(server.list("persistentvolumes").get(0)),
-              Map.of("v", report),
-              START);
-    }
-  }
-
-  private static void fails(ThrowingCallable assertion, String... parts) {
-    assertThatThrownBy(assertion).isInstanceOf(AssertionError.class).hasMessageContainingAll(parts);
+    assertFailsWith(() -> assertThat(RETRY).writes(), "FORBIDDEN", "PT1S", "check RBAC");
   }
 
   @Test
@@ -304,5 +323,22 @@ class HealthAssertionsTest {
         .hasMessageEndingWith("Call hasCondition(status, reason).since(time)");
     assertThatThrownBy(() -> assertThat(partial).isUnknown())
         .hasMessageEndingWith("assertThat(report.isUnknown()).isTrue()");
+  }
+
+  private static Plan planToWrite(VolumeHealthReport report) {
+    try (var server = InMemoryApiServer.start()) {
+      server.boundClaim("shop", "data", "disk.example.com", "v");
+      return ClaimHealthWriter.forDriver("disk.example.com")
+          .withExplicitHealth()
+          .plan(
+              server.claim("shop", "data"),
+              PersistentVolume.parse(server.list("persistentvolumes").get(0)),
+              Map.of("v", report),
+              START);
+    }
+  }
+
+  private static void assertFailsWith(ThrowingCallable assertion, String... parts) {
+    assertThatThrownBy(assertion).isInstanceOf(AssertionError.class).hasMessageContainingAll(parts);
   }
 }

@@ -5,14 +5,18 @@ import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
-import io.github.csihealth.testkit.apiserver.ServerFixture;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Real servers answer the same, as {@code DifferentialRealTest} shows. */
-class AnnotationWriteTest extends ServerFixture {
+/** Writes of annotations. {@code DifferentialRealTest} shows that real servers respond the same. */
+class AnnotationWriteTest {
   private static final String CLAIM = CLAIMS + "/data";
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Rest rest = new Rest(server);
 
   @BeforeEach
   void createObjects() {
@@ -50,10 +54,11 @@ class AnnotationWriteTest extends ServerFixture {
 
   @Test
   void allAnnotationsTogetherHaveALimit() {
-    String half = "é".repeat((128 << 10) / 2 - 1);
-
+    String half = "é".repeat(64 * 1024 - 1); // Two bytes less than half of the 256 KiB.
     assertThat(annotate(CLAIM, "{\"a\": \"" + half + "\"}").code()).isEqualTo(200);
+    // The two names take two of the four bytes that are left.
     assertThat(annotate(CLAIM, "{\"b\": \"" + half + "12\"}").code()).isEqualTo(200);
+
     Rest.Answer tooLong = annotate(CLAIM, "{\"b\": \"" + half + "123\"}");
 
     assertThat(tooLong.code()).isEqualTo(422);

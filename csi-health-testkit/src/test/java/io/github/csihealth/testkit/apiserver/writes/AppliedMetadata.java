@@ -10,7 +10,10 @@ import java.util.List;
 public final class AppliedMetadata {
   private static final String CONFIG_MAPS = "/api/v1/namespaces/shop/configmaps";
 
-  /** Each letter stands for an item. If {@code applied} is null, the manager omits the list. */
+  /** In place of the letters, stands for a configuration without the list. */
+  private static final String OMITTED = "-";
+
+  /** What a manager applies, and what is stored then. Each letter stands for an item. */
   private record Step(String manager, String applied, String stored) {}
 
   /** The object is created with the item p. */
@@ -20,12 +23,13 @@ public final class AppliedMetadata {
           new Step("one", "a", "pa"),
           new Step("two", "ab", "pab"),
           new Step("one", "c", "pabc"),
-          new Step("two", null, "pc"),
+          new Step("two", OMITTED, "pc"),
           new Step("one", "", "p"),
-          new Step("one", null, "p"),
+          new Step("one", OMITTED, "p"),
           new Step("one", "b", "pb"),
           new Step("one", "ab", "pab"),
           new Step("two", "x", "pabx"),
+          // The applied items take the applied order, and x stays after b.
           new Step("one", "cba", "pcbxa"));
 
   private AppliedMetadata() {}
@@ -39,32 +43,34 @@ public final class AppliedMetadata {
         "{'apiVersion': 'v1', 'kind': 'Pod', 'name': 'owner', 'uid': '%c'}");
   }
 
-  private static void assertIsMerged(Rest server, String name, String field, String item) {
-    assertThat(server.post(CONFIG_MAPS, configMap(name, field, item, "p")).code()).isEqualTo(201);
+  private static void assertIsMerged(Rest server, String name, String field, String itemFormat) {
+    assertThat(server.post(CONFIG_MAPS, configMap(name, field, itemFormat, "p")).code())
+        .isEqualTo(201);
     for (Step step : STEPS) {
       Rest.Answer response =
           server.patch(
               CONFIG_MAPS + "/" + name + "?fieldManager=" + step.manager,
               Rest.APPLY,
-              configMap(name, field, item, step.applied));
+              configMap(name, field, itemFormat, step.applied));
 
       assertThat(response.json().path("metadata").path(field))
           .as("%s: %s", step, response.text())
-          .containsExactlyElementsOf(Rest.json(list(item, step.stored)));
+          .containsExactlyElementsOf(Rest.json(list(itemFormat, step.stored)));
     }
   }
 
-  private static String configMap(String name, String field, String item, String letters) {
-    String member = letters == null ? "" : ", '%s': %s".formatted(field, list(item, letters));
+  private static String configMap(String name, String field, String itemFormat, String letters) {
+    String member =
+        letters.equals(OMITTED) ? "" : ", '%s': %s".formatted(field, list(itemFormat, letters));
     return "{'apiVersion': 'v1', 'kind': 'ConfigMap', 'metadata': {'name': '%s'%s}}"
         .formatted(name, member)
         .replace('\'', '"');
   }
 
-  private static String list(String item, String letters) {
+  private static String list(String itemFormat, String letters) {
     return letters
         .chars()
-        .mapToObj(item::formatted)
+        .mapToObj(itemFormat::formatted)
         .collect(joining(",", "[", "]"))
         .replace('\'', '"');
   }

@@ -3,14 +3,19 @@ package io.github.csihealth.testkit.apiserver.writes;
 import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
-import io.github.csihealth.testkit.apiserver.ServerFixture;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class FeatureGateTest extends ServerFixture {
+/** What the feature gate CSIVolumeHealth does to writes of health. */
+class FeatureGateTest {
   private static final String POD = "/api/v1/namespaces/default/pods/p";
-  private static final String NODE = "/apis/storage.k8s.io/v1/csinodes/n";
+  private static final String CSI_NODE = "/apis/storage.k8s.io/v1/csinodes/n";
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Rest rest = new Rest(server);
 
   @BeforeEach
   void createObjects() {
@@ -27,7 +32,7 @@ class FeatureGateTest extends ServerFixture {
   }
 
   @Test
-  void newContentOfAPodIsDroppedWhileTheGateIsOff() {
+  void newHealthOfAPodIsDroppedWhileTheGateIsDisabled() {
     server.setVolumeHealthEnabled(false);
     String patch =
         "{\"status\": {\"phase\": \"Running\", \"volumeHealth\": [{\"name\": \"data\"}]}}";
@@ -40,42 +45,45 @@ class FeatureGateTest extends ServerFixture {
   }
 
   @Test
-  void storedContentOfANodeStillChangesWhileTheGateIsOff() {
-    rest.patch(NODE + "/status", MERGE, storageHealth("A"));
+  void storedHealthOfACsiNodeStillChangesWhileTheGateIsDisabled() {
+    rest.patch(CSI_NODE + "/status", MERGE, patchWithReason("A"));
     server.setVolumeHealthEnabled(false);
 
-    rest.patch(NODE + "/status", MERGE, storageHealth("B"));
+    rest.patch(CSI_NODE + "/status", MERGE, patchWithReason("B"));
 
-    assertThat(reason()).isEqualTo("B");
+    assertThat(storedReason()).isEqualTo("B");
   }
 
   @Test
-  void clearedContentOfANodeDoesNotComeBackWhileTheGateIsOff() {
-    rest.patch(NODE + "/status", MERGE, storageHealth("A"));
+  void clearedHealthOfACsiNodeDoesNotComeBackWhileTheGateIsDisabled() {
+    rest.patch(CSI_NODE + "/status", MERGE, patchWithReason("A"));
     server.setVolumeHealthEnabled(false);
-    rest.patch(NODE + "/status", MERGE, "{\"status\": {\"storageHealth\": null}}");
+    rest.patch(CSI_NODE + "/status", MERGE, "{\"status\": {\"storageHealth\": null}}");
 
-    rest.patch(NODE + "/status", MERGE, storageHealth("B"));
+    rest.patch(CSI_NODE + "/status", MERGE, patchWithReason("B"));
 
-    assertThat(rest.get(NODE).json().at("/status/storageHealth").isMissingNode()).isTrue();
+    assertThat(rest.get(CSI_NODE).json().at("/status/storageHealth").isMissingNode()).isTrue();
   }
 
   @Test
-  void contentIsKeptAgainOnceTheGateIsOn() {
+  void healthIsStoredAgainOnceTheGateIsEnabled() {
     server.setVolumeHealthEnabled(false);
-    rest.patch(NODE + "/status", MERGE, storageHealth("A"));
+    rest.patch(CSI_NODE + "/status", MERGE, patchWithReason("A"));
     server.setVolumeHealthEnabled(true);
 
-    rest.patch(NODE + "/status", MERGE, storageHealth("A"));
+    rest.patch(CSI_NODE + "/status", MERGE, patchWithReason("A"));
 
-    assertThat(reason()).isEqualTo("A");
+    assertThat(storedReason()).isEqualTo("A");
   }
 
-  private String reason() {
-    return rest.get(NODE).json().at("/status/storageHealth/0/healthConditions/0/reason").asText();
+  private String storedReason() {
+    return rest.get(CSI_NODE)
+        .json()
+        .at("/status/storageHealth/0/healthConditions/0/reason")
+        .asText();
   }
 
-  private static String storageHealth(String reason) {
+  private static String patchWithReason(String reason) {
     return """
         {"status": {"storageHealth": [{"name": "d.example.com", "healthConditions": [
           {"status": "StorageDegraded", "reason": "%s"}]}]}}

@@ -41,7 +41,7 @@ class RecordedFactsTest {
   }
 
   @Test
-  void allRecordsAreReplayed() throws IOException {
+  void theRecordingHasAll68Cases() throws IOException {
     assertThat(cases()).hasSize(68);
   }
 
@@ -60,7 +60,7 @@ class RecordedFactsTest {
       Rest rest = new Rest(server);
       int number = 0;
       for (JsonNode step : recorded.path("steps")) {
-        subject.take(rest, step, "step " + number++);
+        subject.replayAndAssert(rest, step, "step " + number++);
       }
     }
   }
@@ -105,7 +105,7 @@ class RecordedFactsTest {
               .replace('\'', '"'));
     }
 
-    void take(Rest rest, JsonNode step, String description) {
+    void replayAndAssert(Rest rest, JsonNode step, String description) {
       String before = rest.get(path).resourceVersion();
       String contentType = step.path("contentType").asText();
       String query = contentType.equals(Rest.APPLY) ? "?fieldManager=writer" : "";
@@ -114,7 +114,8 @@ class RecordedFactsTest {
       Rest.Answer stored = rest.get(path);
 
       assertThat(answer.code()).as(description).isEqualTo(step.path("code").asInt());
-      assertThat(!stored.resourceVersion().equals(before))
+      boolean isChanged = !stored.resourceVersion().equals(before);
+      assertThat(isChanged)
           .as(description + ": object changed")
           .isEqualTo(step.path("objectChanged").asBoolean());
       // As text, since the order of fields counts as well.

@@ -5,15 +5,20 @@ import static io.github.csihealth.testkit.apiserver.Rest.CLAIMS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
-import io.github.csihealth.testkit.apiserver.ServerFixture;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class ServerSideApplyTest extends ServerFixture {
-  private static final String TEN = "2026-11-29T10:00:00Z";
-  private static final String ELEVEN = "2026-11-29T11:00:00Z";
+/** Server-side apply by field managers such as "one" and "two". */
+class ServerSideApplyTest {
+  private static final String EARLIER = "2026-11-29T10:00:00Z";
+  private static final String LATER = "2026-11-29T11:00:00Z";
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Rest rest = new Rest(server);
 
   @BeforeEach
   void createObjects() {
@@ -21,9 +26,9 @@ class ServerSideApplyTest extends ServerFixture {
   }
 
   @Test
-  void managersWithOneTimeAndOtherConditionsShareTheList() {
-    apply("one", TEN, condition("Degraded", "A"));
-    Rest.Answer answer = apply("two", TEN, condition("Degraded", "B"));
+  void managersWithDifferentConditionsShareTheList() {
+    apply("one", EARLIER, condition("Degraded", "A"));
+    Rest.Answer answer = apply("two", EARLIER, condition("Degraded", "B"));
 
     assertThat(answer.code()).isEqualTo(200);
     assertThat(reasons(answer)).containsExactly("A", "B");
@@ -31,18 +36,18 @@ class ServerSideApplyTest extends ServerFixture {
 
   @Test
   void theLatestValueOfAFieldWins() {
-    apply("one", TEN, condition("Degraded", "A"));
-    Rest.Answer answer = apply("two", ELEVEN, condition("Degraded", "A"));
+    apply("one", EARLIER, condition("Degraded", "A"));
+    Rest.Answer answer = apply("two", LATER, condition("Degraded", "A"));
 
     assertThat(answer.code()).isEqualTo(200);
     assertThat(answer.json().at("/status/healthStatus/lastTransitionTime").asText())
-        .isEqualTo(ELEVEN);
+        .isEqualTo(LATER);
   }
 
   @Test
   void twoConditionsWithOneKeyAreRefused() {
     Rest.Answer answer =
-        apply("one", TEN, condition("Degraded", "A") + "," + condition("Degraded", "A"));
+        apply("one", EARLIER, condition("Degraded", "A") + "," + condition("Degraded", "A"));
 
     assertThat(answer.code()).isEqualTo(400);
     assertThat(answer.json().path("message").asText()).contains("same key");
@@ -50,17 +55,17 @@ class ServerSideApplyTest extends ServerFixture {
 
   @Test
   void whatAManagerNoLongerAppliesIsRemovedUnlessOthersOwnIt() {
-    apply("one", TEN, condition("Degraded", "A") + "," + condition("Inaccessible", "S"));
-    apply("two", TEN, condition("Inaccessible", "S"));
+    apply("one", EARLIER, condition("Degraded", "A") + "," + condition("Inaccessible", "S"));
+    apply("two", EARLIER, condition("Inaccessible", "S"));
 
-    Rest.Answer answer = apply("one", TEN, condition("DataLoss", "L"));
+    Rest.Answer answer = apply("one", EARLIER, condition("DataLoss", "L"));
 
     assertThat(reasons(answer)).containsExactly("S", "L");
   }
 
   @Test
   void leavingEverythingOutReleasesIt() {
-    apply("one", TEN, condition("Degraded", "A"));
+    apply("one", EARLIER, condition("Degraded", "A"));
     Rest.Answer answer = applyStatus("one", "{}");
 
     assertThat(answer.json().at("/status").has("healthStatus")).isFalse();
@@ -69,8 +74,8 @@ class ServerSideApplyTest extends ServerFixture {
 
   @Test
   void applyingTheSameAgainChangesNothing() {
-    Rest.Answer first = apply("one", TEN, condition("Degraded", "A"));
-    Rest.Answer second = apply("one", TEN, condition("Degraded", "A"));
+    Rest.Answer first = apply("one", EARLIER, condition("Degraded", "A"));
+    Rest.Answer second = apply("one", EARLIER, condition("Degraded", "A"));
 
     assertThat(second.text()).isEqualTo(first.text());
   }
@@ -78,7 +83,7 @@ class ServerSideApplyTest extends ServerFixture {
   @Test
   void ownershipIsRecordedInManagedFields() {
     JsonNode entry =
-        apply("one", TEN, condition("Degraded", "A")).json().at("/metadata/managedFields/0");
+        apply("one", EARLIER, condition("Degraded", "A")).json().at("/metadata/managedFields/0");
 
     assertThat(entry.path("manager").asText()).isEqualTo("one");
     assertThat(entry.path("operation").asText()).isEqualTo("Apply");
@@ -99,11 +104,11 @@ class ServerSideApplyTest extends ServerFixture {
         """);
 
     applyPodVolume("kubelet", "data");
-    Rest.Answer same = applyPodVolume("kubelet", "logs");
-    Rest.Answer other = applyPodVolume("monitor", "data");
+    Rest.Answer bySameManager = applyPodVolume("kubelet", "logs");
+    Rest.Answer byOtherManager = applyPodVolume("monitor", "data");
 
-    assertThat(same.json().at("/status/volumeHealth")).hasSize(1);
-    assertThat(other.json().at("/status/volumeHealth")).hasSize(2);
+    assertThat(bySameManager.json().at("/status/volumeHealth")).hasSize(1);
+    assertThat(byOtherManager.json().at("/status/volumeHealth")).hasSize(2);
   }
 
   private Rest.Answer applyPodVolume(String manager, String volume) {

@@ -2,15 +2,20 @@ package io.github.csihealth.testkit.apiserver.writes;
 
 import static io.github.csihealth.testkit.apiserver.Rest.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Strings;
 import io.github.csihealth.testkit.apiserver.BoundClaim;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
-import io.github.csihealth.testkit.apiserver.ServerFixture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class StatusWriteTest extends ServerFixture {
+/** Writes to the status subresource, and how they differ from writes to the object. */
+class StatusWriteTest {
   private static final String STATUS = CLAIMS + "/data/status";
   private static final String DEGRADED =
       """
@@ -18,6 +23,9 @@ class StatusWriteTest extends ServerFixture {
         "healthConditions": [{"status": "Degraded", "reason": "DiskSlow"}],
         "lastTransitionTime": "2026-11-29T10:00:00Z"}}}
       """;
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Rest rest = new Rest(server);
 
   private BoundClaim claim;
 
@@ -126,7 +134,7 @@ class StatusWriteTest extends ServerFixture {
   }
 
   @Test
-  void patchOfTheStatusOfANodeChangesNoLabels() {
+  void patchOfTheStatusOfACsiNodeChangesNoLabels() {
     server.create("{\"kind\": \"CSINode\", \"metadata\": {\"name\": \"n\"}}");
 
     Rest.Answer answer =
@@ -141,7 +149,7 @@ class StatusWriteTest extends ServerFixture {
   }
 
   @Test
-  void draftNameIsDroppedInSilence() {
+  void theFieldConditionsFromTheKepIsDroppedSilently() {
     Rest.Answer answer =
         rest.patch(
             STATUS,
@@ -193,7 +201,7 @@ class StatusWriteTest extends ServerFixture {
   }
 
   @Test
-  void bodyThatIsNotJsonByItsTypeIsRefused() {
+  void protobufIsAnUnsupportedMediaType() {
     String protobuf = "application/vnd.kubernetes.protobuf";
 
     assertThat(rest.send("POST", CLAIMS, protobuf, "k8s").code()).isEqualTo(415);
@@ -209,17 +217,13 @@ class StatusWriteTest extends ServerFixture {
 
   @Test
   void largestLegalHealthIsAccepted() {
-    StringBuilder conditions = new StringBuilder();
-    for (int i = 0; i < 16; i++) {
-      conditions
-          .append(i == 0 ? "" : ",")
-          .append("{\"status\": \"Inaccessible\", \"reason\": \"R")
-          .append((char) ('A' + i))
-          .append("x".repeat(254))
-          .append("\", \"message\": \"")
-          .append("é".repeat(512))
-          .append("\"}");
-    }
+    String condition = "{\"status\": \"Inaccessible\", \"reason\": \"%s\", \"message\": \"%s\"}";
+    String messageOf1024Bytes = "é".repeat(512);
+    String conditions =
+        IntStream.range(0, 16)
+            .mapToObj(i -> Strings.padEnd("R" + i, 256, 'x'))
+            .map(reasonOf256Bytes -> condition.formatted(reasonOf256Bytes, messageOf1024Bytes))
+            .collect(joining(","));
 
     Rest.Answer answer =
         rest.patch(
@@ -231,7 +235,7 @@ class StatusWriteTest extends ServerFixture {
   }
 
   @Test
-  void replacementOfTheStatusTakesAConflict() {
+  void aPutOfTheStatusNeedsTheCurrentResourceVersion() {
     String stale = rest.get(CLAIMS + "/data").text();
     rest.patch(STATUS, MERGE, DEGRADED);
     String fresh = rest.get(CLAIMS + "/data").text().replace("DiskSlow", "PathLost");
@@ -242,14 +246,15 @@ class StatusWriteTest extends ServerFixture {
   }
 
   @Test
-  void replacementOfAnotherObjectOfThatNameConflicts() {
-    String of = rest.get(CLAIMS + "/data").text().replace(claim.claimUid(), "another-uid");
+  void aPutWithAnotherUidConflicts() {
+    String ofAnotherObject =
+        rest.get(CLAIMS + "/data").text().replace(claim.claimUid(), "another-uid");
 
-    assertThat(rest.put(STATUS, of).code()).isEqualTo(409);
+    assertThat(rest.put(STATUS, ofAnotherObject).code()).isEqualTo(409);
   }
 
   @Test
-  void whatIsStoredIsNotCheckedAgain() {
+  void anUnsupportedStatusIsAcceptedOnlyIfItsConditionIsAlreadyStored() {
     server.create(
         """
         {"kind": "PersistentVolumeClaim", "metadata": {"name": "newer", "namespace": "shop"},
@@ -288,7 +293,7 @@ class StatusWriteTest extends ServerFixture {
   }
 
   @Test
-  void nodeWantsAResourceVersion() {
+  void aCsiNodeRejectsAPatchThatRemovesTheResourceVersion() {
     server.create("{\"kind\": \"CSINode\", \"metadata\": {\"name\": \"n\"}}");
 
     Rest.Answer answer =

@@ -11,10 +11,12 @@ import java.util.List;
 /**
  * What a kube-apiserver v1.37 does with a strategic merge patch of health.
  *
- * <p>The values are those of the health field, or members of the status for {@code patch}. In them,
- * {@code Degraded/A} stands for a condition with that status and reason.
+ * <p>The texts are JSON with single quotes, in which {@code Degraded/A} stands for a condition with
+ * that status and reason. Each example lists its name, the stored health, the patch and the result.
  *
  * @param stored the health before the patch
+ * @param patch the members of the status in the patch
+ * @param code the status code of the response
  * @param result the health after it; that before it if the patch is rejected
  */
 public record StrategicExample(
@@ -64,14 +66,14 @@ public record StrategicExample(
         claim(
             "the first write keeps two reasons with one status",
             "null",
-            list("Degraded/A, Degraded/B"),
-            list("Degraded/A, Degraded/B")),
-        claim("null removes health", list("Degraded/A"), "null", "null"),
+            health("Degraded/A, Degraded/B"),
+            health("Degraded/A, Degraded/B")),
+        claim("null removes health", health("Degraded/A"), "null", "null"),
         claim(
             "$patch: replace in an object replaces the object",
             "{'healthConditions': [Degraded/A], " + TIME + "}",
             "{'$patch': 'replace', 'healthConditions': [DataLoss/B]}",
-            list("DataLoss/B")),
+            health("DataLoss/B")),
         claim(
             "$patch: replace writes nothing if no health is stored",
             "null",
@@ -79,31 +81,31 @@ public record StrategicExample(
             "null"),
         claim(
             "$patch: delete leaves an empty object",
-            list("Degraded/A"),
+            health("Degraded/A"),
             "{'$patch': 'delete'}",
             "{}"),
         claim(
             "$retainKeys removes the other fields",
             "{'healthConditions': [Degraded/A], " + TIME + "}",
             "{'$retainKeys': ['healthConditions'], 'healthConditions': [DataLoss/B]}",
-            list("DataLoss/B, Degraded/A")),
+            health("DataLoss/B, Degraded/A")),
         claim(
             "$setElementOrder sorts the conditions",
-            list("Degraded/A, DataLoss/B"),
+            health("Degraded/A, DataLoss/B"),
             "{" + ORDER + ": [{'status': 'DataLoss'}, {'status': 'Degraded'}]}",
-            list("DataLoss/B, Degraded/A")),
+            health("DataLoss/B, Degraded/A")),
         claim(
             "with $setElementOrder, a new condition can take the place of a deleted one",
-            list("Degraded/A, DataLoss/B"),
+            health("Degraded/A, DataLoss/B"),
             "{"
                 + ORDER
                 + ": [{'status': 'Inaccessible'}], 'healthConditions':"
                 + " [Inaccessible/C, {'status': 'Degraded', '$patch': 'delete'}]}",
-            list("DataLoss/B, Inaccessible/C")),
-        rejected("a merge that makes a duplicate", list("Degraded/B"), 422),
-        rejected("a condition without the merge key", list("{'reason': 'A'}"), 500),
-        rejected("a deletion without the merge key", list("{'$patch': 'delete'}"), 500),
-        rejected("an unknown $patch in a list", list("{'$patch': 'merge'}"), 500),
+            health("DataLoss/B, Inaccessible/C")),
+        rejected("a merge that makes a duplicate", health("Degraded/B"), 422),
+        rejected("a condition without the merge key", health("{'reason': 'A'}"), 500),
+        rejected("a deletion without the merge key", health("{'$patch': 'delete'}"), 500),
+        rejected("an unknown $patch in a list", health("{'$patch': 'merge'}"), 500),
         rejected("an unknown $patch in an object", "{'$patch': 'merge'}", 500),
         rejected("$retainKeys that is no list", "{'$retainKeys': 'healthConditions'}", 400),
         rejected("a field that $retainKeys lacks", "{'$retainKeys': [], " + TIME + "}", 400),
@@ -156,18 +158,21 @@ public record StrategicExample(
             "[{'name': 'b'}]"));
   }
 
+  /** An accepted patch of a PVC, in which each text is a list of conditions. */
   private static StrategicExample conditions(
       String name, String stored, String patch, String result) {
-    return claim(name, list(stored), list(patch), list(result));
+    return claim(name, health(stored), health(patch), health(result));
   }
 
+  /** An accepted patch of a PVC, in which each text is a whole healthStatus. */
   private static StrategicExample claim(String name, String stored, String patch, String result) {
     return new StrategicExample(
         name, BuiltInTypes.CLAIM, stored, "'healthStatus': " + patch, 200, result);
   }
 
+  /** A rejected patch of a PVC that has two Degraded conditions. */
   private static StrategicExample rejected(String what, String patch, int code) {
-    String stored = list("Degraded/A, Degraded/B");
+    String stored = health("Degraded/A, Degraded/B");
     return new StrategicExample(
         what + " is rejected",
         BuiltInTypes.CLAIM,
@@ -177,7 +182,7 @@ public record StrategicExample(
         stored);
   }
 
-  private static String list(String conditions) {
+  private static String health(String conditions) {
     return "{'healthConditions': [" + conditions + "]}";
   }
 

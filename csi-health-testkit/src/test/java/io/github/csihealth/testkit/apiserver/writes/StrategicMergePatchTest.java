@@ -10,28 +10,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
-import io.github.csihealth.testkit.apiserver.ServerFixture;
 import io.github.csihealth.testkit.internal.apiserver.base.BuiltInTypes;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code DifferentialRealTest} sends the same examples to a real server. */
-class StrategicMergePatchTest extends ServerFixture {
+/**
+ * Strategic merge patches, in the notation of {@link StrategicExample}. {@code
+ * DifferentialRealTest} sends the same examples to a real server.
+ */
+class StrategicMergePatchTest {
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Rest rest = new Rest(server);
 
   @ParameterizedTest
   @MethodSource("io.github.csihealth.testkit.apiserver.writes.StrategicExample#all")
   void healthIsPatchedAsOnARealServer(StrategicExample example) {
-    String path = create(server, example.type(), "{}");
+    String path = createWithStatus(server, example.type(), "{}");
     example.setUp().forEach(patch -> rest.patch(path, MERGE, patch.toString()));
 
     Rest.Answer answer = rest.patch(path, STRATEGIC, example.body().toString());
 
     assertThat(answer.code()).as(answer.text()).isEqualTo(example.code());
-    JsonNode health = status(rest, path).get(example.type().healthField(V1_37).jsonName());
+    JsonNode health = storedStatus(rest, path).get(example.type().healthField(V1_37).jsonName());
     assertThat(String.valueOf(health)).isEqualTo(json(example.result()).toString());
   }
 
@@ -39,7 +44,7 @@ class StrategicMergePatchTest extends ServerFixture {
   void conditionsOfAPvcAreReplacedOnV138() {
     try (InMemoryApiServer newer = InMemoryApiServer.start(V1_38)) {
       String health = "{'healthStatus': {'healthConditions': [%s]}}";
-      String path = create(newer, BuiltInTypes.CLAIM, health.formatted("DataLoss/A"));
+      String path = createWithStatus(newer, BuiltInTypes.CLAIM, health.formatted("DataLoss/A"));
       String status = health.formatted("Degraded/A, Degraded/B");
 
       assertThat(patchStatus(new Rest(newer), path, status)).isEqualTo(json(status));
@@ -53,7 +58,8 @@ class StrategicMergePatchTest extends ServerFixture {
       String logs = "{'name': 'logs', 'healthStatus': {'healthConditions': [Degraded/B]}}";
       String changed = logs.replace("Degraded", "DataLoss");
       String volumes = "{'volumeStatuses': [%s]}";
-      String path = create(newer, BuiltInTypes.POD, volumes.formatted(data + ", " + logs));
+      String path =
+          createWithStatus(newer, BuiltInTypes.POD, volumes.formatted(data + ", " + logs));
 
       assertThat(patchStatus(new Rest(newer), path, volumes.formatted(changed)))
           .isEqualTo(json(volumes.formatted(data + ", " + changed)));
@@ -62,7 +68,8 @@ class StrategicMergePatchTest extends ServerFixture {
 
   @Test
   void otherFieldsAreMergedAlongWithHealth() {
-    String path = create(server, BuiltInTypes.CLAIM, "{'capacity': {'a': '1', 'b': '2'}}");
+    String path =
+        createWithStatus(server, BuiltInTypes.CLAIM, "{'capacity': {'a': '1', 'b': '2'}}");
     String health = "'healthStatus': {'healthConditions': [Degraded/A]}";
 
     assertThat(patchStatus(rest, path, "{'capacity': {'a': null, 'c': '3'}, " + health + "}"))
@@ -71,7 +78,7 @@ class StrategicMergePatchTest extends ServerFixture {
 
   @Test
   void unusedDirectivesAreNotStored() {
-    String path = create(server, BuiltInTypes.CLAIM, "{'phase': 'Bound'}");
+    String path = createWithStatus(server, BuiltInTypes.CLAIM, "{'phase': 'Bound'}");
 
     assertThat(patchStatus(rest, path, "{'$patch': 'replace', '$retainKeys': [], 'phase': 'Lost'}"))
         .isEqualTo(json("{'phase': 'Lost'}"));
@@ -125,7 +132,8 @@ class StrategicMergePatchTest extends ServerFixture {
   }
 
   private void assertUnsupported(ResourceType type, String patch) {
-    String path = create(server, type, "{'healthStatus': {'healthConditions': [Degraded/A]}}");
+    String path =
+        createWithStatus(server, type, "{'healthStatus': {'healthConditions': [Degraded/A]}}");
     JsonNode before = rest.get(path).json();
 
     Rest.Answer answer = rest.patch(path, STRATEGIC, json(patch).toString());
@@ -136,7 +144,8 @@ class StrategicMergePatchTest extends ServerFixture {
   }
 
   /** Creates an object, and returns the path of its status. */
-  private static String create(InMemoryApiServer server, ResourceType type, String status) {
+  private static String createWithStatus(
+      InMemoryApiServer server, ResourceType type, String status) {
     String object =
         """
         {'kind': '%s', 'metadata': {'name': 'a'},
@@ -150,11 +159,11 @@ class StrategicMergePatchTest extends ServerFixture {
   private static JsonNode patchStatus(Rest rest, String path, String status) {
     Rest.Answer answer = rest.patch(path, STRATEGIC, json("{'status': " + status + "}").toString());
     assertThat(answer.code()).as(answer.text()).isEqualTo(200);
-    return status(rest, path);
+    return storedStatus(rest, path);
   }
 
   /** The stored status, without the times that are not set. */
-  private static JsonNode status(Rest rest, String path) {
+  private static JsonNode storedStatus(Rest rest, String path) {
     JsonNode status = rest.get(path).json().path("status");
     Json.removeNulls(status);
     return status;

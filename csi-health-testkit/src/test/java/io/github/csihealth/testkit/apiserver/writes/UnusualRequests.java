@@ -20,20 +20,36 @@ public final class UnusualRequests {
   /** Stands for the status code of a request that the two servers reject with different ones. */
   private static final int ANY_ERROR = -1;
 
-  /** The response has the status code, and this JSON at the pointer. */
+  /**
+   * A request, and the status code that it must get. Unless {@code pointer} is empty, the response
+   * must also have {@code json} there.
+   */
   private record Exchange(
       String method, String path, String type, String body, int code, String pointer, String json) {
 
     Exchange returning(String at, String value) {
       return new Exchange(method, path, type, body, code, at, value);
     }
+
+    Exchange returningNo(String at) {
+      return returning(at, "");
+    }
   }
 
   private UnusualRequests() {}
 
+  /** Sends all requests in order, because most need what earlier ones have stored. */
   public static void assertResponses(Rest server) {
     var exchanges = new ArrayList<Exchange>();
-    List.of(namespace(), names(), emptyFields(), deletions(), patches(), events(), timeouts())
+    List.of(
+            namespace(),
+            names(),
+            emptyFields(),
+            deletions(),
+            evictions(),
+            patches(),
+            events(),
+            timeouts())
         .forEach(exchanges::addAll);
     assertSoftly(
         softly -> {
@@ -63,6 +79,7 @@ public final class UnusualRequests {
             .returning("/status/conditions/0/type", "'Odd'"));
   }
 
+  /** Roles, budgets and Events may have any name that fits in a path, unlike ConfigMaps. */
   private static List<Exchange> names() {
     return List.of(
         post(RBAC + "clusterroles", named("system:Monitor"), 201),
@@ -98,43 +115,54 @@ public final class UnusualRequests {
 
   private static List<Exchange> deletions() {
     String kept = BUDGETS + "/kept";
-    String another = "'preconditions': {'uid': 'another'}";
-    String pod =
-        "{'metadata': {'name': 'db'}, 'spec': {'containers': [{'name': 'a', 'image': 'a'}]}}";
-    String eviction =
-        "{'apiVersion': 'policy/v1', 'kind': 'Eviction', 'metadata': {'name': 'db'}, 'deleteOptions': {%s}}";
+    String anotherUid = "'preconditions': {'uid': 'another'}";
     return List.of(
         post(
                 BUDGETS,
                 "{'metadata': {'name': 'kept', 'generation': 7, 'finalizers': ['example.com/a']}}",
                 201)
             .returning("/metadata/generation", "1"),
+        // Dry runs and rejected deletions, which leave the budget alone.
         delete(kept, "{'dryRun': ['All']}", 200).returning("/metadata/generation", "2"),
-        delete(kept, "{'dryRun': ['All'], " + another + "}", 409),
+        delete(kept, "{'dryRun': ['All'], " + anotherUid + "}", 409),
         delete(kept, "{'dryRun': 'All'}", 400),
         delete(kept, "{'preconditions': {'uid': ''}}", 409),
         delete(kept + "?dryRun=true", "", 422),
         delete(kept + "?uid=another", "", 409),
         delete(BUDGETS + "?dryRun=All", "", 200),
         delete(BUDGETS, "{'dryRun': ['All']}", 200),
-        delete(BUDGETS, "{" + another + "}", 409),
-        get(kept, 200).returning("/metadata/deletionTimestamp", ""),
+        delete(BUDGETS, "{" + anotherUid + "}", 409),
+        get(kept, 200).returningNo("/metadata/deletionTimestamp"),
+        // This really deletes, because options in the body replace those in the query.
         delete(kept + "?dryRun=All", "{}", 200),
+        // The finalizer keeps the budget, and a second deletion is no new generation.
         delete(kept, "", 200),
         get(kept, 200).returning("/metadata/generation", "2"),
+        // During the deletion, finalizers can only be removed.
         patch(kept, "{'metadata': {'finalizers': ['example.com/a', 'example.com/b']}}", 422),
         patch(kept, "{'metadata': {'uid': '', 'finalizers': null}}", 200),
+        // Now the budget is gone, and an apply with a UID does not create it again.
         apply(
             kept,
             "policy/v1",
             "PodDisruptionBudget",
             "'metadata': {'name': 'kept', 'uid': 'old'}",
-            409),
+            409));
+  }
+
+  /** An eviction that is a dry run checks its preconditions, and leaves the pod alone. */
+  private static List<Exchange> evictions() {
+    String anotherUid = "'preconditions': {'uid': 'another'}";
+    String pod =
+        "{'metadata': {'name': 'db'}, 'spec': {'containers': [{'name': 'a', 'image': 'a'}]}}";
+    String eviction =
+        "{'apiVersion': 'policy/v1', 'kind': 'Eviction', 'metadata': {'name': 'db'}, 'deleteOptions': {%s}}";
+    return List.of(
         post(PODS, pod, 201),
         post(PODS + "/db/eviction?dryRun=All", eviction.formatted(""), 201),
-        post(PODS + "/db/eviction?dryRun=All", eviction.formatted(another), 409),
+        post(PODS + "/db/eviction?dryRun=All", eviction.formatted(anotherUid), 409),
         post(PODS + "/db/eviction", eviction.formatted("'dryRun': ['All']"), 201),
-        get(PODS + "/db", 200).returning("/metadata/deletionTimestamp", ""));
+        get(PODS + "/db", 200).returningNo("/metadata/deletionTimestamp"));
   }
 
   private static List<Exchange> patches() {
@@ -155,10 +183,12 @@ public final class UnusualRequests {
     return List.of(
         post(CONFIG_MAPS, owners, 201),
         new Exchange("PATCH", CONFIG_MAPS + "/moved", Rest.JSON_PATCH, move, 200, "", ""),
+        // The renewTime must have microseconds.
         apply(lease, "coordination.k8s.io/v1", "Lease", renewal.formatted(".000000"), 201),
         apply(lease, "coordination.k8s.io/v1", "Lease", renewal.formatted(""), ANY_ERROR));
   }
 
+  /** Each API group of Events has its own field selectors. */
   private static List<Exchange> events() {
     var exchanges = new ArrayList<Exchange>();
     exchanges.add(post(EVENTS, event("web.1", "web", "operator"), 201));

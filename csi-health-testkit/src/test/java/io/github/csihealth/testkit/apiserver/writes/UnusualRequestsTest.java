@@ -3,12 +3,17 @@ package io.github.csihealth.testkit.apiserver.writes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
-import io.github.csihealth.testkit.apiserver.ServerFixture;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-class UnusualRequestsTest extends ServerFixture {
+/** Rarely used parts of the API, over HTTP and through the methods of the server. */
+class UnusualRequestsTest {
   private static final String BUDGETS = "/apis/policy/v1/namespaces/default/poddisruptionbudgets";
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final Rest rest = new Rest(server);
 
   private JsonNode createBudget(String metadata) {
     String budget = "{'kind': 'PodDisruptionBudget', 'metadata': {'name': 'db', %s}}";
@@ -26,7 +31,7 @@ class UnusualRequestsTest extends ServerFixture {
   }
 
   @Test
-  void aTestKeepsTheGenerationThatItGives() {
+  void theMethodCreateKeepsAGivenGeneration() {
     JsonNode created = createBudget("'generation': 3");
 
     assertThat(created.at("/metadata/generation").asInt()).isEqualTo(3);
@@ -34,7 +39,7 @@ class UnusualRequestsTest extends ServerFixture {
   }
 
   @Test
-  void aTestMayAddAFinalizerDuringDeletion() {
+  void theMethodPatchMayAddAFinalizerDuringDeletion() {
     createBudget("'finalizers': ['example.com/a']");
     server.delete("poddisruptionbudgets", "default", "db");
 
