@@ -14,8 +14,8 @@ public final class Baselines {
   private Baselines() {}
 
   /**
-   * The newest one, if it released this file or folder. With the system property {@code
-   * csihealth.allReleases}, all that did.
+   * Returns the folder of the newest release, if it has this file or folder. With the system
+   * property {@code csihealth.allReleases}, returns the folders of all releases that have it.
    */
   public static Stream<Path> with(String file) throws IOException {
     List<String> commits = Files.readAllLines(Path.of("../../.ci/released/commits"));

@@ -42,6 +42,8 @@ class ChartRealTest {
           pod-security.kubernetes.io/enforce: privileged
       """;
 
+  private static final String DEFAULT_GROUP = "65533";
+
   private Shell shell;
 
   @BeforeEach
@@ -55,10 +57,9 @@ class ChartRealTest {
     Map<String, JsonNode> objects =
         assertGenerated(
             folder.resolve("agent.yaml"), HEADER, annotates ? "--set annotatePods=true" : "");
-    assertThat(objects.get("ClusterRole").toString().contains("pods/status"))
-        .isEqualTo(annotates)
-        .isEqualTo(objects.containsKey("ValidatingAdmissionPolicy"))
-        .isEqualTo(objects.containsKey("ValidatingAdmissionPolicyBinding"));
+    assertThat(objects.get("ClusterRole").toString().contains("pods/status")).isEqualTo(annotates);
+    assertThat(objects.containsKey("ValidatingAdmissionPolicy")).isEqualTo(annotates);
+    assertThat(objects.containsKey("ValidatingAdmissionPolicyBinding")).isEqualTo(annotates);
   }
 
   @ParameterizedTest
@@ -79,7 +80,7 @@ class ChartRealTest {
       throws Exception {
     String manifest =
         Pattern.compile("(?m)^---\n# Source: .*\n")
-            .splitAsStream(shell.run(TEMPLATE + IMAGE + flags))
+            .splitAsStream(render(flags))
             .filter(object -> !object.isBlank())
             // kubectl then creates the policy before the permission that it confines.
             .sorted(Comparator.comparing(object -> !object.contains("kind: ValidatingAdmission")))
@@ -136,13 +137,11 @@ class ChartRealTest {
   @Test
   void acceptsCommonValuesAndKeepsItsSelector() throws Exception {
     String digest = "sha256:" + "0".repeat(64);
-    JsonNode byDefault = byKind(shell.run(TEMPLATE + IMAGE)).get("DaemonSet");
+    JsonNode byDefault = byKind(render("")).get("DaemonSet");
     JsonNode set =
         byKind(
-                shell.run(
-                    TEMPLATE
-                        + IMAGE
-                        + "--set affinity=null,hostPID=false,podLabels.team=storage,image.digest="
+                render(
+                    "--set affinity=null,hostPID=false,podLabels.team=storage,image.digest="
                         + digest))
             .get("DaemonSet");
 
@@ -158,15 +157,14 @@ class ChartRealTest {
     assertThat(set.at("/spec/selector/matchLabels").fieldNames())
         .toIterable()
         .containsExactly("app.kubernetes.io/name", "app.kubernetes.io/instance");
-    assertThat(shell.run("! " + TEMPLATE + IMAGE + "--kube-version=1.29.0 2>&1"))
-        .contains("kubeVersion");
+    assertThat(errorOfRendering("--kube-version=1.29.0")).contains("kubeVersion");
   }
 
   @Test
   void aGroupForThePodReplacesThatOfTheChart() throws Exception {
-    assertThat(shell.run(TEMPLATE + IMAGE + "--set podSecurityContext.runAsGroup=2000000"))
+    assertThat(render("--set podSecurityContext.runAsGroup=2000000"))
         .contains("runAsGroup: 2000000")
-        .doesNotContain("65533");
+        .doesNotContain(DEFAULT_GROUP);
   }
 
   @Test
@@ -184,7 +182,7 @@ class ChartRealTest {
             prometheusRule: {enabled: true, disabledAlerts: [NodeVolumeUnknown, NodeHealthWritesFailing]}
             networkPolicy: {enabled: true, from: [{podSelector: {}}]}
             """);
-    Map<String, JsonNode> objects = byKind(shell.run(TEMPLATE + IMAGE + "-f " + values));
+    Map<String, JsonNode> objects = byKind(render("-f " + values));
     JsonNode agent = objects.get("DaemonSet").path("spec");
     assertThat(agent.path("updateStrategy")).hasToString("{\"type\":\"OnDelete\"}");
     assertThat(agent.findValue("env").findValuesAsText("name")).contains("NODE_NAME", "JAVA_OPTS");
@@ -193,14 +191,13 @@ class ChartRealTest {
         .contains("\"drop\":[\"ALL\"]", "\"add\":[\"DAC_READ_SEARCH\"]")
         .contains("\"fsGroup\":7", "\"supplementalGroups\":[0]");
     assertThat(objects.get("PodMonitor").findValuesAsText("interval")).containsExactly("15s");
-    List<String> all =
-        byKind(Files.readString(Path.of("chart/alerts.yaml"))).get("").findValuesAsText("alert");
+    List<String> all = rulesIn("alerts.yaml").findValuesAsText("alert");
     assertThat(objects.get("PrometheusRule").findValuesAsText("alert"))
         .isSubsetOf(all)
         .hasSize(all.size() - 2)
         .doesNotContain("NodeVolumeUnknown", "NodeHealthWritesFailing");
     assertThat(objects.get("NetworkPolicy").findValue("from")).hasSize(1);
-    assertThat(shell.run(TEMPLATE + IMAGE + "--set networkPolicy.enabled=true"))
+    assertThat(render("--set networkPolicy.enabled=true"))
         .contains("policyTypes: [Ingress]")
         .doesNotContain("ingress:");
   }
@@ -210,7 +207,7 @@ class ChartRealTest {
     String values =
         "--set 'prometheusRule.enabled=true,prometheusRule.volumeAlerts=true,"
             + "prometheusRule.disabledAlerts={CsiVolumeUnknown},prometheusRule.runbookUrl=https://wiki.example.com/$1'";
-    JsonNode rule = byKind(shell.run(TEMPLATE + IMAGE + values)).get("PrometheusRule");
+    JsonNode rule = byKind(render(values)).get("PrometheusRule");
 
     List<String> alerts = rule.findValuesAsText("alert");
     assertThat(alerts)
@@ -227,16 +224,16 @@ class ChartRealTest {
   @ParameterizedTest
   @CsvSource({"alerts.yaml, .*", "volume-alerts.yaml, .*", "volume-alerts.yaml, VolumeHealth.*"})
   void allAlertsOfAGroupCanBeDisabled(String file, String pattern) throws Exception {
-    Map<Boolean, List<String>> byIsDisabled =
-        byKind(Files.readString(Path.of("chart", file))).get("").findValuesAsText("alert").stream()
-            .collect(Collectors.partitioningBy(name -> name.matches(pattern)));
+    List<String> all = rulesIn(file).findValuesAsText("alert");
+    List<String> disabled = all.stream().filter(name -> name.matches(pattern)).toList();
+    List<String> others = all.stream().filter(name -> !name.matches(pattern)).toList();
     String values =
         "--set 'prometheusRule.enabled=true,prometheusRule.volumeAlerts=%s,prometheusRule.disabledAlerts={%s}'"
-            .formatted(file.startsWith("volume"), String.join(",", byIsDisabled.get(true)));
-    JsonNode rule = byKind(shell.run(TEMPLATE + IMAGE + values)).get("PrometheusRule");
+            .formatted(file.startsWith("volume"), String.join(",", disabled));
+    JsonNode rule = byKind(render(values)).get("PrometheusRule");
 
     assertThat(rule.findValues("rules")).isNotEmpty().allMatch(JsonNode::isArray);
-    assertThat(rule.findValuesAsText("alert")).isEqualTo(byIsDisabled.get(false));
+    assertThat(rule.findValuesAsText("alert")).isEqualTo(others);
   }
 
   /** Git on Windows checks the chart out with CRLF line endings. */
@@ -249,16 +246,16 @@ class ChartRealTest {
         Files.writeString(target, Files.readString(file).replaceAll("\r?\n", "\r\n"));
       }
     }
-    String render =
+    String command =
         TEMPLATE
             + IMAGE
             + "--set 'prometheusRule.enabled=true,prometheusRule.disabledAlerts={NodeVolumeUnknown}'";
 
-    Map<String, JsonNode> objects = byKind(shell.run("cd '" + copy + "'; " + render));
+    Map<String, JsonNode> objects = byKind(shell.run("cd '" + copy + "'; " + command));
     assertThat(objects.get("PrometheusRule").findValuesAsText("alert"))
         .isNotEmpty()
         .doesNotContain("NodeVolumeUnknown");
-    assertThat(objects).isEqualTo(byKind(shell.run(render)));
+    assertThat(objects).isEqualTo(byKind(shell.run(command)));
   }
 
   @Test
@@ -312,17 +309,15 @@ class ChartRealTest {
     "'driverSockets[0].name=disk,driverSockets[0].path=/csi.sock', path"
   })
   void invalidValuesAreRejected(String value, String message) throws Exception {
-    assertThat(shell.run("! " + TEMPLATE + IMAGE + "--set '" + value + "' 2>&1")).contains(message);
+    assertThat(errorOfRendering("--set '" + value + "'")).contains(message);
   }
 
   @Test
   void thePrometheusOperatorGetsThePodsAndTheAlerts() throws Exception {
     Map<String, JsonNode> objects =
         byKind(
-            shell.run(
-                TEMPLATE
-                    + IMAGE
-                    + "--set podMonitor.enabled=true,podMonitor.labels.release=a,"
+            render(
+                "--set podMonitor.enabled=true,podMonitor.labels.release=a,"
                     + "prometheusRule.enabled=true,prometheusRule.labels.release=b"));
     JsonNode pod = objects.get("DaemonSet").at("/spec/template");
     JsonNode monitor = objects.get("PodMonitor");
@@ -334,31 +329,44 @@ class ChartRealTest {
 
     String alerts = Files.readString(Path.of("chart/alerts.yaml"));
     JsonNode rule = objects.get("PrometheusRule");
-    assertThat(rule.path("spec")).isEqualTo(byKind(alerts).get(""));
+    assertThat(rule.path("spec")).isEqualTo(rulesIn("alerts.yaml"));
     assertThat(rule.at("/metadata/labels/release").asText()).isEqualTo("b");
     assertThat(alerts).contains("container=" + pod.at("/spec/containers/0/name"));
-  }
-
-  private static Map<String, JsonNode> byKind(String yaml) {
-    return Manifests.parse(yaml).stream()
-        .collect(Collectors.toMap(ChartRealTest::keyOf, object -> object));
-  }
-
-  private static String keyOf(JsonNode object) {
-    return object.path("kind").asText()
-        + (object.at("/metadata/name").asText().startsWith("lease.") ? " for Leases" : "");
   }
 
   @Test
   void onlyTheValuePrivilegedMakesTheAgentPrivileged() throws Exception {
     String others = "--set writeProbe=true,annotatePods=true,driverSockets[0].name=disk";
     JsonNode agent =
-        byKind(shell.run(TEMPLATE + IMAGE + others + ",driverSockets[0].path=/run/disk/csi.sock"))
-            .get("DaemonSet");
+        byKind(render(others + ",driverSockets[0].path=/run/disk/csi.sock")).get("DaemonSet");
 
     assertThat(agent.findValues("privileged")).isEmpty();
-    assertThat(agent.findValuesAsText("runAsGroup")).containsExactly("65533");
+    assertThat(agent.findValuesAsText("runAsGroup")).containsExactly(DEFAULT_GROUP);
     assertThat(agent.findValuesAsText("readOnly")).containsExactly("true", "true", "true");
-    assertThat(shell.run(TEMPLATE + IMAGE + "--set privileged=true")).contains("privileged: true");
+    assertThat(render("--set privileged=true")).contains("privileged: true");
+  }
+
+  private String render(String flags) throws Exception {
+    return shell.run(TEMPLATE + IMAGE + flags);
+  }
+
+  /** Asserts that Helm fails with these flags, and returns what it prints. */
+  private String errorOfRendering(String flags) throws Exception {
+    return shell.run("! " + TEMPLATE + IMAGE + flags + " 2>&1");
+  }
+
+  private static JsonNode rulesIn(String file) throws IOException {
+    return Yaml.parse(Files.readString(Path.of("chart", file)));
+  }
+
+  private static Map<String, JsonNode> byKind(String yaml) {
+    return Yaml.parseAll(yaml).stream()
+        .collect(Collectors.toMap(ChartRealTest::keyOf, object -> object));
+  }
+
+  /** The policy for Leases and its binding have the same kinds as those for pods. */
+  private static String keyOf(JsonNode object) {
+    return object.path("kind").asText()
+        + (object.at("/metadata/name").asText().startsWith("lease.") ? " for Leases" : "");
   }
 }

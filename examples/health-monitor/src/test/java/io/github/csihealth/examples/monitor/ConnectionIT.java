@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.kubernetes.KubeconfigFixture;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -17,7 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,59 +35,35 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class ConnectionIT {
 
-  /** The command line of {@code status}, before and after the place for system properties. */
-  private static final String[] COMMAND =
-      String.join(" ", Launcher.TESTED.command(List.of("OPTIONS"), "status ")).split("OPTIONS");
-
-  private static final String JAVA = COMMAND[0];
-  private static final String STATUS = COMMAND[1];
-
-  private final InMemoryApiServer server = InMemoryApiServer.start();
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
   @TempDir private Path folder;
-
-  @AfterEach
-  void close() {
-    server.close();
-  }
 
   private Program run(Map<String, String> environment, String input, String... command)
       throws Exception {
     var builder =
         new ProcessBuilder(command)
-            .redirectInput(Files.writeString(folder.resolve("in"), input).toFile())
-            .redirectOutput(folder.resolve("out").toFile())
-            .redirectError(folder.resolve("err").toFile());
+            .redirectInput(Files.writeString(folder.resolve("in"), input).toFile());
     builder
         .environment()
         .keySet()
         .removeIf(name -> name.toUpperCase(Locale.ROOT).endsWith("_PROXY"));
     builder.environment().put("KUBECONFIG", folder.resolve("config").toString());
     builder.environment().putAll(environment);
-    Process process = builder.start();
-    try {
-      return new Program(
-          process.waitFor(),
-          Files.readString(folder.resolve("out")),
-          Files.readString(folder.resolve("err")));
-    } finally {
-      process.destroyForcibly().onExit().join();
-    }
+    return Program.spawn(builder);
+  }
+
+  /** Returns a line for the shell that runs {@code status}. */
+  private static String statusCommand(String jvmOptions, String flags) {
+    return String.join(" ", Launcher.TESTED.command(List.of(jvmOptions), "status", flags));
   }
 
   private Program shell(Map<String, String> environment, String line) throws Exception {
     return run(environment, "", "sh", "-c", "exec " + line);
   }
 
-  private void kubeconfig(String url, String user) throws IOException {
+  private void writeKubeconfig(String url, String user) throws IOException {
     Files.writeString(
-        folder.resolve("config"),
-        """
-        clusters: [{name: c, cluster: {server: '%s'}}]
-        contexts: [{name: x, context: {cluster: c, user: u}}]
-        users: [{name: u, user: %s}]
-        current-context: x
-        """
-            .formatted(url, user));
+        folder.resolve("config"), KubeconfigFixture.text("{server: '" + url + "'}", user));
   }
 
   /** The proxy rejects every request, so the name of the server is never resolved. */
@@ -93,7 +71,7 @@ class ConnectionIT {
   @ValueSource(strings = {"--kubeconfig", "KUBECONFIG", "in-cluster"})
   void theProxyOfTheEnvironmentGetsItsCredentials(String source) throws Exception {
     if (!source.equals("in-cluster")) {
-      kubeconfig("https://api.invalid:6443", "{token: canary}");
+      writeKubeconfig("https://api.invalid:6443", "{token: canary}");
     }
     List<String> received = new CopyOnWriteArrayList<>();
     try (var proxy = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
@@ -108,7 +86,7 @@ class ConnectionIT {
       String flags = source.equals("--kubeconfig") ? "--kubeconfig=$KUBECONFIG" : "";
       // Never the service account of a pod that runs this test.
       Program program =
-          shell(environment, JAVA + "-Dkubernetes.auth.tryServiceAccount=false" + STATUS + flags);
+          shell(environment, statusCommand("-Dkubernetes.auth.tryServiceAccount=false", flags));
 
       assertThat(received)
           .contains(
@@ -116,7 +94,7 @@ class ConnectionIT {
               "Proxy-Authorization: Basic "
                   + Base64.getEncoder().encodeToString("me:canary+/".getBytes(UTF_8)))
           .noneMatch(line -> line.contains("Bearer"));
-      assertThat(program.code()).isEqualTo(8);
+      assertThat(program.code()).isEqualTo(Code.NO_API_SERVER.number);
       assertThat(program.err())
           .contains("through proxy " + address + " from https_proxy", "407")
           .doesNotContain("canary");
@@ -141,7 +119,12 @@ class ConnectionIT {
 
   @ParameterizedTest
   @EnabledOnOs(OS.LINUX)
-  @CsvSource({"Always, true, typed", "IfAvailable, true, typed", "Never, false, ''"})
+  @CsvSource({
+    // interactiveMode, is interactive, plugin reads
+    "Always,            true,           typed",
+    "IfAvailable,       true,           typed",
+    "Never,             false,          ''"
+  })
   void aPluginCanPromptInATerminal(String mode, boolean isInteractive, String read)
       throws Exception {
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "script(1) provides the terminal");
@@ -154,11 +137,11 @@ class ConnectionIT {
             echo "read <$line> with $KUBERNETES_EXEC_INFO" >&2
             echo '{"status": {"token": "canary"}}'
             """);
-    kubeconfig(
+    writeKubeconfig(
         server.url(),
         "{exec: {command: sh, args: ['%s'], interactiveMode: %s}}".formatted(plugin, mode));
     // A redirected standard output must not prevent the prompt.
-    String line = JAVA + STATUS + "> " + folder.resolve("table");
+    String line = statusCommand("", "> " + folder.resolve("table"));
     Program terminal = run(Map.of(), "typed\n", "script", "-qec", line, "/dev/null");
 
     assertThat(terminal.code()).as(terminal.out()).isZero();
@@ -177,20 +160,20 @@ class ConnectionIT {
              "status": {"healthStatus": {"healthConditions":
                [{"status": "Inaccessible", "reason": "Io", "message": "Größe 容量"}]}}}
             """);
-    String status = STATUS + "-f " + dump;
-    Program expected = shell(Map.of("LC_ALL", "C.UTF-8"), JAVA + status);
+    String flags = "-f " + dump;
+    Program expected = shell(Map.of("LC_ALL", "C.UTF-8"), statusCommand("", flags));
     assertThat(expected.out()).contains("Größe 容量");
     for (String locale : List.of("-Duser.language=tr", "-Duser.language=ar -Duser.country=EG")) {
-      assertThat(shell(Map.of("LC_ALL", "C"), JAVA + locale + status)).isEqualTo(expected);
+      assertThat(shell(Map.of("LC_ALL", "C"), statusCommand(locale, flags))).isEqualTo(expected);
     }
   }
 
   @Test
   void theKubectlPluginShowsItsOwnName() throws Exception {
-    String plugin = JAVA + "'-Dhealth-monitor.name=kubectl volume-health'" + STATUS;
-    assertThat(shell(Map.of(), plugin + "--help").out())
+    String name = "'-Dhealth-monitor.name=kubectl volume-health'";
+    assertThat(shell(Map.of(), statusCommand(name, "--help")).out())
         .startsWith("Usage: kubectl volume-health [");
-    assertThat(shell(Map.of(), plugin + "--wrong").err())
+    assertThat(shell(Map.of(), statusCommand(name, "--wrong")).err())
         .contains("(see kubectl volume-health --help)");
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("nightly")
 @EnabledIfSystemProperty(named = Launcher.NATIVE_PROPERTY, matches = "true")
 class NativeBinaryIT {
+  private static final int EXIT_ON_OUT_OF_MEMORY = 3;
   private static final List<Launcher> BOTH = List.of(Launcher.JAR, Launcher.BINARY);
 
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
@@ -43,7 +45,7 @@ class NativeBinaryIT {
     return Program.spawn(launcher.command(List.of(), line.split(" ")));
   }
 
-  private static String sameOutputOf(String line) {
+  private static String assertSameOutput(String line) {
     Program expected = run(Launcher.JAR, line);
     assertThat(run(Launcher.BINARY, line)).isEqualTo(expected);
     return expected.out();
@@ -61,7 +63,7 @@ class NativeBinaryIT {
         "check -o json /proc /proc/sys/kernel"
       })
   void aCommandPrintsTheSame(String line) {
-    assertThat(sameOutputOf(line)).isNotEmpty();
+    assertThat(assertSameOutput(line)).isNotEmpty();
   }
 
   @ParameterizedTest
@@ -76,7 +78,7 @@ class NativeBinaryIT {
     server.runPod("shop", "web", "node", "data");
     Path kubeconfig = Files.writeString(folder.resolve("config"), server.kubeconfig());
 
-    assertThat(sameOutputOf("status -o " + format + " --kubeconfig " + kubeconfig))
+    assertThat(assertSameOutput("status -o " + format + " --kubeconfig " + kubeconfig))
         .contains("DataLoss", "Größe", "web");
   }
 
@@ -105,12 +107,12 @@ class NativeBinaryIT {
   /** It is repeated, because the exit runs concurrently with the shutdown hooks. */
   @RepeatedTest(20)
   void aFailureKeepsItsExitCode() throws Exception {
-    server.failNext(99, request -> true, Fault.status(401, "Unauthorized"));
+    server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(401, "Unauthorized"));
 
     var monitor =
         MonitorProcess.start(server.kubeconfig(), driver.endpoint(), Duration.ofSeconds(1));
 
-    assertThat(monitor.exitCode()).as(monitor.output()).isEqualTo(9);
+    assertThat(monitor.exitCode()).as(monitor.output()).isEqualTo(Code.NO_PERMISSION.number);
   }
 
   @Test
@@ -138,7 +140,7 @@ class NativeBinaryIT {
       } finally {
         monitor.stop();
       }
-      assertThat(monitor.exitCode()).isEqualTo(143);
+      assertThat(monitor.exitCode()).as("128 + SIGTERM").isEqualTo(143);
       assertThat(monitor.output().lines()).allMatch(line -> line.startsWith("{"));
     }
   }
@@ -173,7 +175,7 @@ class NativeBinaryIT {
           launcher.command(List.of("-Xmx32m"), "run", "--csi-address=" + driver.endpoint());
       MonitorProcess monitor = MonitorProcess.start(command, server.kubeconfig());
       try {
-        assertThat(monitor.exitCode()).as(monitor.output()).isEqualTo(3);
+        assertThat(monitor.exitCode()).as(monitor.output()).isEqualTo(EXIT_ON_OUT_OF_MEMORY);
         assertThat(monitor.output()).contains("Terminating due to java.lang.OutOfMemoryError");
       } finally {
         monitor.kill();

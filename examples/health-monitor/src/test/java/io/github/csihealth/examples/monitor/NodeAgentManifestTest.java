@@ -38,6 +38,7 @@ class NodeAgentManifestTest {
   @CsvSource({"deploy/node, false", "deploy/node/annotations, true"})
   void itsOnlyWritesBesidesEventsHaveAnAdmissionPolicy(Path folder, boolean annotates)
       throws IOException {
+    // Only an agent that annotates pods may patch them.
     assertThat(permissions(folder, "ClusterRole"))
         .filteredOn(permission -> !(annotates && permission.equals("patch pods/status")))
         .containsExactlyInAnyOrder(
@@ -73,7 +74,7 @@ class NodeAgentManifestTest {
 
   private static List<JsonNode> objects(Path folder, String kind) throws IOException {
     String yaml = Files.readString(folder.resolve("agent.yaml"));
-    return Manifests.parse(yaml).stream()
+    return Yaml.parseAll(yaml).stream()
         .filter(object -> object.path("kind").asText().equals(kind))
         .toList();
   }

@@ -39,7 +39,7 @@ class PackageIT {
 
   @TempDir private static Path folder;
 
-  /** Names the program, and is elsewhere. */
+  /** A symbolic link to the launcher, outside of the package. */
   private static Path link;
 
   private static final Map<Path, Integer> MODES = new HashMap<>();
@@ -68,19 +68,14 @@ class PackageIT {
     return folder.resolve("a folder/health-monitor");
   }
 
-  private static Process start(Map<String, String> environment, String... arguments)
-      throws IOException {
+  private static ProcessBuilder command(Map<String, String> environment, String... arguments) {
     var builder = new ProcessBuilder(ObjectArrays.concat(link.toString(), arguments));
     builder.environment().putAll(environment);
-    return builder.directory(folder.toFile()).start();
+    return builder.directory(folder.toFile());
   }
 
-  private static Program run(Map<String, String> environment, String... arguments)
-      throws IOException, InterruptedException {
-    Process process = start(environment, arguments);
-    String out = new String(process.getInputStream().readAllBytes(), UTF_8);
-    String err = new String(process.getErrorStream().readAllBytes(), UTF_8);
-    return new Program(process.waitFor(), out, err);
+  private static Program run(Map<String, String> environment, String... arguments) {
+    return Program.spawn(command(environment, arguments));
   }
 
   @Test
@@ -103,22 +98,9 @@ class PackageIT {
 
   @Test
   void theNoticesNameEveryBundledLibrary() throws IOException {
-    var bundled = new ArrayList<String>();
+    List<String> bundled;
     try (var monitor = new ZipFile(home().resolve("health-monitor.jar").toFile())) {
-      for (String entry :
-          Splitter.on(File.pathSeparator).split(System.getProperty("java.class.path"))) {
-        if (entry.matches(".*[/\\\\](?!csi-health-|health-monitor)[^/\\\\]*\\.jar")) {
-          try (var jar = new ZipFile(entry)) {
-            if (jar.stream()
-                .map(ZipEntry::getName)
-                .anyMatch(name -> name.endsWith(".class") && monitor.getEntry(name) != null)) {
-              Path version = Path.of(entry).getParent();
-              bundled.add(
-                  ":%s:%s (".formatted(version.getParent().getFileName(), version.getFileName()));
-            }
-          }
-        }
-      }
+      bundled = librariesIn(monitor);
       assertThat(monitor.getInputStream(monitor.getEntry("META-INF/THIRD-PARTY.txt")))
           .hasBinaryContent(Files.readAllBytes(home().resolve("THIRD-PARTY.txt")));
       assertThat(monitor.getInputStream(monitor.getEntry("META-INF/LICENSE")))
@@ -128,6 +110,7 @@ class PackageIT {
     assertThat(home().resolve("THIRD-PARTY.txt"))
         .content(UTF_8)
         .contains(bundled)
+        .as("no list of licenses is empty")
         .doesNotContain(" ()\n");
   }
 
@@ -220,14 +203,15 @@ class PackageIT {
         var driver = FakeDriver.start()) {
       Files.writeString(folder.resolve("kubeconfig"), server.kubeconfig());
       Process monitor =
-          start(Map.of(), "run", "--kubeconfig=kubeconfig", "--csi-address=" + driver.endpoint());
+          command(Map.of(), "run", "--kubeconfig=kubeconfig", "--csi-address=" + driver.endpoint())
+              .start();
       try {
         BufferedReader log = monitor.errorReader(UTF_8);
         assertThat(log.readLine()).contains(" health-monitor ").containsPattern(", release \\d+$");
         // A shell would exit with the same code, and leave the JVM running.
         assertThat(monitor.descendants()).as("the JVM has replaced the launcher").isEmpty();
         monitor.destroy();
-        assertThat(monitor.waitFor()).isEqualTo(143);
+        assertThat(monitor.waitFor()).as("128 + SIGTERM").isEqualTo(143);
       } finally {
         monitor.descendants().forEach(ProcessHandle::destroyForcibly);
         monitor.destroyForcibly();
@@ -268,5 +252,28 @@ class PackageIT {
         monitor.kill();
       }
     }
+  }
+
+  /** Returns the third-party jars on the class path that have a class in the monitor's jar. */
+  private static List<String> librariesIn(ZipFile monitor) throws IOException {
+    var libraries = new ArrayList<String>();
+    for (String entry :
+        Splitter.on(File.pathSeparator).split(System.getProperty("java.class.path"))) {
+      String file = new File(entry).getName();
+      if (!file.endsWith(".jar") || file.matches("(csi-health-|health-monitor).*")) {
+        continue;
+      }
+      try (var jar = new ZipFile(entry)) {
+        if (jar.stream()
+            .map(ZipEntry::getName)
+            .anyMatch(name -> name.endsWith(".class") && monitor.getEntry(name) != null)) {
+          // Maven keeps a jar in <artifact>/<version>/. A notice has ":<artifact>:<version> (".
+          Path version = Path.of(entry).getParent();
+          libraries.add(
+              ":%s:%s (".formatted(version.getParent().getFileName(), version.getFileName()));
+        }
+      }
+    }
+    return libraries;
   }
 }

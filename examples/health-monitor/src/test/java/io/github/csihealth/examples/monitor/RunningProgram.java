@@ -31,7 +31,7 @@ public final class RunningProgram implements AutoCloseable {
   }
 
   /** Waits until it exits by itself. */
-  public Program end() {
+  public Program awaitExit() {
     return end.join();
   }
 

@@ -18,7 +18,7 @@ public final class Shell {
   private final Path folder;
 
   /**
-   * Runs nothing yet.
+   * Creates a shell with a kubeconfig of its own.
    *
    * @param folder for its files
    * @param kubeconfig empty for commands that need no cluster
@@ -28,13 +28,14 @@ public final class Shell {
     Files.writeString(folder.resolve("kubeconfig"), kubeconfig);
   }
 
-  /** Returns what the commands print, if all of them succeed. */
+  /** Runs the commands, asserts that all succeed, and returns their standard output. */
   public String run(String commands) throws IOException, InterruptedException {
     Path errors = folder.resolve("errors");
     var shell =
         new ProcessBuilder("bash", "-euo", "pipefail", "-c", commands)
             .redirectError(errors.toFile());
-    shell.environment().merge("PATH", System.getenv(KubeApiServer.ASSETS) + ":", (a, b) -> b + a);
+    String tools = System.getenv(KubeApiServer.ASSETS) + ":";
+    shell.environment().merge("PATH", tools, (path, prefix) -> prefix + path);
     shell.environment().put("KUBECONFIG", folder.resolve("kubeconfig").toString());
     shell.environment().put("KUBECACHEDIR", folder.resolve("cache").toString());
     Process process = shell.start();
@@ -46,7 +47,7 @@ public final class Shell {
   }
 
   /** The one example in docs/sidecar.md that has this part. */
-  public static String readme(String part) throws IOException {
+  public static String exampleInSidecarGuide(String part) throws IOException {
     return example(Path.of("../../docs/sidecar.md"), part);
   }
 

@@ -17,39 +17,53 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Which duplicates of an alert {@code chart/inhibit-rules.yaml} mutes. */
 @NeedsTools("alertmanager")
 class InhibitionRealTest {
   private static final List<String> STATUSES = List.of("DataLoss", "Inaccessible", "Degraded");
 
+  /** Where an alert has the namespace of its PVC. */
+  enum Scrape {
+    /** Only in {@code namespace}. */
+    HONORED,
+    /** Also in {@code exported_namespace}. */
+    EXPORTED,
+    /** Only in {@code exported_namespace}, and {@code namespace} is that of the monitor. */
+    ENFORCED_APART,
+    /** The same, but the agent and the sidecar share one namespace. */
+    ENFORCED_TOGETHER
+  }
+
   private final ArrayNode alerts = new JsonMapper().createArrayNode();
   private final List<JsonNode> notified = new ArrayList<>();
 
-  /** Labels are honored for both monitors, for the agent only, for neither, or are enforced. */
   @ParameterizedTest
   @CsvSource({
-    "honored, honored",
-    "honored, exported",
-    "exported, exported",
-    "node, driver",
-    "own, own"
+    "HONORED, HONORED",
+    "HONORED, EXPORTED",
+    "EXPORTED, EXPORTED",
+    "ENFORCED_APART, ENFORCED_APART",
+    "ENFORCED_TOGETHER, ENFORCED_TOGETHER"
   })
-  void oneAlertIsLeftOfEachFault(String agent, String sidecar, @TempDir Path folder)
+  void oneAlertIsLeftOfEachFault(Scrape agent, Scrape sidecar, @TempDir Path folder)
       throws IOException {
     for (String status : STATUSES) {
       String claim = "of-" + status;
-      notified.add(add("NodeVolume", status, agent, "shop", claim));
-      add("VolumeHealth", status, sidecar, "shop", claim);
-      notified.add(add("VolumeHealth", status, sidecar, "bank", claim));
-      notified.add(add("VolumeHealth", status, sidecar, "shop", "other"));
-      notified.add(add("VolumeHealth", status, sidecar, "shop", claim).put("cluster", "other"));
-      if (!status.equals("DataLoss")) {
-        add("NodeClaim", status, agent, "shop", claim);
-        notified.add(add("NodeClaim", status, agent, "jobs", claim));
-        add("VolumeHealth", status, sidecar, "jobs", claim);
+      expectNotified(alert("NodeVolume", status, agent, "shop", claim));
+      expectMuted(alert("VolumeHealth", status, sidecar, "shop", claim));
+      expectNotified(alert("VolumeHealth", status, sidecar, "bank", claim));
+      expectNotified(alert("VolumeHealth", status, sidecar, "shop", "other"));
+      expectNotified(alert("VolumeHealth", status, sidecar, "shop", claim).put("cluster", "other"));
+      if (!status.equals("DataLoss")) { // There is no alert NodeClaimDataLoss.
+
+        expectMuted(alert("NodeClaim", status, agent, "shop", claim));
+        expectNotified(alert("NodeClaim", status, agent, "jobs", claim));
+        expectMuted(alert("VolumeHealth", status, sidecar, "jobs", claim));
       }
     }
-    notified.add(add("NodeClaim", "Inaccessible", agent, "shop", "of-Degraded"));
-    notified.add(add("VolumeHealth", "DataLoss", sidecar, "shop", "of-Degraded"));
+    // An alert mutes none with another status.
+    expectNotified(alert("NodeClaim", "Inaccessible", agent, "shop", "of-Degraded"));
+    expectNotified(alert("VolumeHealth", "DataLoss", sidecar, "shop", "of-Degraded"));
 
     Files.writeString(
         folder.resolve("config.yaml"),
@@ -65,23 +79,35 @@ class InhibitionRealTest {
     }
   }
 
-  /** Adds an alert. The scrape is "honored", "exported", or the namespace that is enforced. */
-  private ObjectNode add(
-      String kind, String status, String scrape, String namespace, String claim) {
+  private void expectNotified(ObjectNode labels) {
+    alerts.addObject().set("labels", labels);
+    notified.add(labels);
+  }
+
+  private void expectMuted(ObjectNode labels) {
+    alerts.addObject().set("labels", labels);
+  }
+
+  /** Returns the labels of an alert. Those of the agent have names that begin with "Node". */
+  private static ObjectNode alert(
+      String kind, String status, Scrape scrape, String namespace, String claim) {
+    boolean isOfAgent = kind.startsWith("Node");
     ObjectNode labels =
-        alerts
-            .addObject()
-            .putObject("labels")
+        new JsonMapper()
+            .createObjectNode()
             .put("alertname", kind + status)
             .put("namespace", namespace)
             .put("persistentvolumeclaim", claim);
-    if (kind.startsWith("Node")) {
+    if (isOfAgent) {
       labels.put("status", status);
     }
+    if (scrape != Scrape.HONORED) {
+      labels.put("exported_namespace", namespace);
+    }
     return switch (scrape) {
-      case "honored" -> labels;
-      case "exported" -> labels.put("exported_namespace", namespace);
-      default -> labels.put("exported_namespace", namespace).put("namespace", scrape);
+      case HONORED, EXPORTED -> labels;
+      case ENFORCED_APART -> labels.put("namespace", isOfAgent ? "node" : "driver");
+      case ENFORCED_TOGETHER -> labels.put("namespace", "own");
     };
   }
 }

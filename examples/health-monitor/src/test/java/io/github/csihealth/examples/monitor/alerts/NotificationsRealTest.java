@@ -19,9 +19,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,8 +37,11 @@ import org.junit.jupiter.api.io.TempDir;
 class NotificationsRealTest {
   private static final Duration MINUTE = Duration.ofSeconds(5);
   private static final int RESTART_OF_PROMETHEUS = 16;
+  private static final Set<Integer> AGENT_IS_DOWN = Set.of(10, 11);
   private static final int REPAIR = 22;
   private static final int END = 38;
+
+  /** Besides the sidecar, these are node agents. "lossy" fails every tenth scrape. */
   private static final List<String> TARGETS = List.of("sidecar", "a", "b", "restarted", "lossy");
 
   /** A series that a target exports from one minute until before another. */
@@ -57,8 +62,10 @@ class NotificationsRealTest {
     }
   }
 
-  private static final List<Fault> FAULTS =
+  private static final List<Fault> NOTIFYING =
       List.of(
+          // PVC, scrape target, pod, [status, reason,] from, until
+
           new Fault("both", "sidecar", "", 3, REPAIR),
           new Fault("both", "a", "db-0", 2, REPAIR - 2),
           new Fault("recreated", "a", "web-1", 2, 10),
@@ -67,7 +74,11 @@ class NotificationsRealTest {
           new Fault("moved", "b", "db-1", "Inaccessible", "MountFailed", 14, REPAIR),
           new Fault("agent-restarts", "restarted", "db-2", 2, REPAIR),
           new Fault("scrapes-are-lost", "lossy", "db-3", 2, REPAIR),
-          new Fault("data-loss", "sidecar", "", "DataLoss", "", REPAIR - 1, REPAIR),
+          new Fault("data-loss", "sidecar", "", "DataLoss", "", REPAIR - 1, REPAIR));
+
+  /** These are too brief or too harmless for a notification. */
+  private static final List<Fault> QUIET =
+      List.of(
           new Fault("rolling-update", "b", "api-2", "Unknown", "VolumeInUse", 2, REPAIR),
           new Fault("drained", "b", "db-4", "Inaccessible", "MountFailed", 5, 8),
           new Fault("one-list", "sidecar", "", 3, 8),
@@ -98,8 +109,7 @@ class NotificationsRealTest {
     }
 
     assertThat(notifications.asMap())
-        .containsOnlyKeys(
-            "both", "recreated", "moved", "agent-restarts", "scrapes-are-lost", "data-loss")
+        .containsOnlyKeys(NOTIFYING.stream().map(Fault::pvc).distinct().toList())
         .allSatisfy(
             (pvc, received) -> assertThat(received).as(pvc).containsExactly("firing", "resolved"));
   }
@@ -123,7 +133,8 @@ class NotificationsRealTest {
     String guide = Files.readString(Path.of("../../docs/alerts.md"));
     int start = guide.indexOf("route:\n");
     String route = guide.substring(start, guide.indexOf("```", start));
-    write(folder.resolve("config.yaml"), route + "receivers: [{name: Default}, {name: Critical}]");
+    writeWithShortMinutes(
+        folder.resolve("config.yaml"), route + "receivers: [{name: Default}, {name: Critical}]");
     var alerts = new JsonMapper().createArrayNode();
     for (int i = 0; i < 50; i++) {
       alerts
@@ -147,7 +158,7 @@ class NotificationsRealTest {
 
   private static ToolServer startAlertmanager(Path folder, String receiver) throws IOException {
     Files.createDirectory(folder);
-    write(
+    writeWithShortMinutes(
         folder.resolve("config.yaml"),
         """
         route: {receiver: test, group_by: ['...'], group_wait: 30s, group_interval: 1m, repeat_interval: 4h}
@@ -166,8 +177,9 @@ class NotificationsRealTest {
                     "{job_name: %s, metrics_path: /metrics/%1$s, honor_labels: true, static_configs: [{targets: ['%s']}]}"
                         .formatted(name, targets))
             .collect(Collectors.joining(", "));
-    write(folder.resolve("rules.yaml"), Files.readString(Path.of("chart/volume-alerts.yaml")));
-    write(
+    writeWithShortMinutes(
+        folder.resolve("rules.yaml"), Files.readString(Path.of("chart/volume-alerts.yaml")));
+    writeWithShortMinutes(
         folder.resolve("config.yaml"),
         """
         global: {scrape_interval: 30s, evaluation_interval: 30s}
@@ -183,7 +195,7 @@ class NotificationsRealTest {
         ToolServer.withMinuteOf(MINUTE, "--rules.alert.resend-delay=1m"));
   }
 
-  private static void write(Path file, String text) throws IOException {
+  private static void writeWithShortMinutes(Path file, String text) throws IOException {
     Files.writeString(file, ToolServer.withMinuteOf(MINUTE, text));
   }
 
@@ -191,9 +203,9 @@ class NotificationsRealTest {
     String target = exchange.getRequestURI().getPath().substring("/metrics/".length());
     int now = minute.getAsInt();
     boolean isLost = target.equals("lossy") && lossyScrapes.incrementAndGet() % 10 == 0;
-    boolean isRestarting = target.equals("restarted") && now >= 10 && now < 12;
+    boolean isRestarting = target.equals("restarted") && AGENT_IS_DOWN.contains(now);
     String samples =
-        FAULTS.stream()
+        Stream.concat(NOTIFYING.stream(), QUIET.stream())
             .filter(
                 fault ->
                     fault.target().equals(target) && fault.from() <= now && now < fault.until())

@@ -33,11 +33,13 @@ final class RecordedMonitor {
   private final Semaphore isWaiting = new Semaphore(0);
   private final List<Map<String, String>> scrapes = new ArrayList<>();
   private final String instance;
+  private final int minutesPerPoll;
   private final ApiConnection connection;
   private final HealthMonitor.Builder builder;
   private HealthMonitor monitor;
 
-  RecordedMonitor(String instance, InMemoryApiServer server) throws Exception {
+  RecordedMonitor(String instance, InMemoryApiServer server, int minutesPerPoll) throws Exception {
+    this.minutesPerPoll = minutesPerPoll;
     this.instance = instance;
     connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()));
     builder =
@@ -84,7 +86,8 @@ final class RecordedMonitor {
     }
   }
 
-  void runUntil(int minute, int minutesPerPoll) throws InterruptedException {
+  /** Scrapes once a minute, and lets the monitor poll at its interval. */
+  void runUntil(int minute) throws InterruptedException {
     while (scrapes.size() < minute) {
       if (scrapes.size() % minutesPerPoll == 0) {
         mayPoll.release();

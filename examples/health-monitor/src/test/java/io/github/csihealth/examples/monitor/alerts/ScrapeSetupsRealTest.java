@@ -28,6 +28,11 @@ class ScrapeSetupsRealTest {
   private static final int FAULT_BEGINS = 90;
   private static final int ALERT_IS_DUE = 125;
   private static final int SCRAPE_IS_LOST = 130;
+
+  /** The minute of the lost scrape, and the 15 that an alert then needs to fire again. */
+  private static final int PAUSE = 16;
+
+  private static final int LAST_CHECK = 150;
   private static final int END = 160;
   private static final int ABSENT = -1;
   private static final String ANY = ".+";
@@ -40,6 +45,8 @@ class ScrapeSetupsRealTest {
   private static final String GET = "method='ControllerGetVolumeHealth'";
   private static final String ERROR = "result='error'";
   private static final String SUCCESS = "result='success'";
+  private static final String OF_SIDECAR = "csi_controller_volume_health_status";
+  private static final String OF_BACKEND = "csi_health_node_storage_status";
   private static final String PROBES = "csi_volume_health_probe_total";
   private static final String IS_LEADER = "csi_health_monitor_leader";
   private static final String UNCHECKED = "csi_health_monitor_unchecked_volumes";
@@ -68,7 +75,7 @@ class ScrapeSetupsRealTest {
   /** The value of each series in each minute. A series lacks its job and its closing brace. */
   private final Map<String, IntUnaryOperator> metrics = new HashMap<>();
 
-  private final AlertHistory history = new AlertHistory();
+  private final AlertHistory history = new AlertHistory(AlertHistory.RULES);
   @TempDir private Path folder;
 
   /** Two sidecars and an agent, which all work. */
@@ -103,13 +110,13 @@ class ScrapeSetupsRealTest {
   @ParameterizedTest
   @MethodSource("alertsAndSetups")
   void aLastingFaultRaisesOnlyItsAlert(String alert, Setup setup) throws Exception {
-    cause(alert);
+    addFaultThatRaises(alert);
     String others = alerts().stream().filter(other -> !other.equals(alert)).collect(joining("|"));
     history.expectQuiet(others, 0, END);
     history.expectQuiet(alert, 0, FAULT_BEGINS);
     history.expectFiring(alert, ALERT_IS_DUE, SCRAPE_IS_LOST);
     boolean mayPause = setup == Setup.LOST_SCRAPE && MAY_PAUSE.contains(alert);
-    history.expectFiring(alert, SCRAPE_IS_LOST + (mayPause ? 16 : 0), SCRAPE_IS_LOST + 20);
+    history.expectFiring(alert, SCRAPE_IS_LOST + (mayPause ? PAUSE : 0), LAST_CHECK);
     evaluate(setup);
   }
 
@@ -126,7 +133,7 @@ class ScrapeSetupsRealTest {
   @EnumSource
   void oneFailedCallOfAnHourlyPollIsQuiet(Setup setup) throws Exception {
     set(minute -> minute < 30 ? 1 : 2, PROBES, LEADER, LIST, SUCCESS);
-    set(changes(0, 1), PROBES, LEADER, LIST, ERROR);
+    set(changesAtFault(0, 1), PROBES, LEADER, LIST, ERROR);
     history.expectQuiet(ANY, 0, END);
     evaluate(setup);
   }
@@ -149,38 +156,45 @@ class ScrapeSetupsRealTest {
     backOff(LEADER);
     set(minute -> 1, IS_LEADER, LEADER, "cluster='other'");
     set(minute -> 0, UNCHECKED, LEADER, "cluster='other'");
-    history.expectFiring("VolumeHealthUnchecked", 25, END);
-    history.expectFiring("VolumeHealthProbesFailing", 60, END);
+    history.expectFiring("VolumeHealthUnchecked", /* from= */ 25, END);
+    history.expectFiring("VolumeHealthProbesFailing", /* from= */ 60, END);
     evaluate(setup);
   }
 
+  /** Makes the calls for three volumes fail once in 40 minutes. */
   private void backOff(String sidecar) {
     set(minute -> 3, UNCHECKED, sidecar);
     set(minute -> minute / 40 * 3, PROBES, sidecar, GET, ERROR);
   }
 
-  private void cause(String alert) {
-    IntUnaryOperator appears = changes(ABSENT, 1);
+  private void addFaultThatRaises(String alert) {
+    IntUnaryOperator appears = changesAtFault(ABSENT, 1);
     IntUnaryOperator grows = minute -> Math.max(0, minute - FAULT_BEGINS);
-    String status = "status='%s'".formatted(alert.replaceFirst("CsiVolume|Node", ""));
+
     switch (alert) {
-      case "CsiVolumeDataLoss", "CsiVolumeInaccessible", "CsiVolumeDegraded" ->
-          set(appears, "csi_controller_volume_health_status", "instance='leader'", PVC, status);
-      case "CsiVolumeUnknown" -> set(appears, "csi_health_node_volume_status", AGENT, PVC, status);
-      case "NodeStorageUnreachable", "NodeStorageDegraded" ->
-          set(appears, "csi_health_node_storage_status", AGENT, status);
+      case "CsiVolumeDataLoss" ->
+          set(appears, OF_SIDECAR, "instance='leader'", PVC, "status='DataLoss'");
+      case "CsiVolumeInaccessible" ->
+          set(appears, OF_SIDECAR, "instance='leader'", PVC, "status='Inaccessible'");
+      case "CsiVolumeDegraded" ->
+          set(appears, OF_SIDECAR, "instance='leader'", PVC, "status='Degraded'");
+      case "CsiVolumeUnknown" ->
+          set(appears, "csi_health_node_volume_status", AGENT, PVC, "status='Unknown'");
+      case "NodeStorageUnreachable" ->
+          set(appears, OF_BACKEND, AGENT, "status='StorageUnreachable'");
+      case "NodeStorageDegraded" -> set(appears, OF_BACKEND, AGENT, "status='StorageDegraded'");
       case "VolumeHealthUnknownCondition" ->
           set(grows, "csi_volume_health_unknown_condition_total", "instance='leader'");
       case "VolumeHealthProbesFailing" -> {
         set(minute -> Math.min(minute, FAULT_BEGINS), PROBES, LEADER, LIST, SUCCESS);
         set(grows, PROBES, LEADER, LIST, ERROR);
       }
-      case "VolumeHealthUnchecked" -> set(changes(0, 1), UNCHECKED, LEADER);
-      case "VolumeHealthNoProbes" -> set(changes(1, 0), IS_LEADER, LEADER);
+      case "VolumeHealthUnchecked" -> set(changesAtFault(0, 1), UNCHECKED, LEADER);
+      case "VolumeHealthNoProbes" -> set(changesAtFault(1, 0), IS_LEADER, LEADER);
       case "VolumeHealthMonitorMissing" ->
-          set(changes(1, ABSENT), BUILD_INFO, "instance='standby'");
+          set(changesAtFault(1, ABSENT), BUILD_INFO, "instance='standby'");
       case "VolumeHealthWritesRefused" ->
-          set(changes(0, 1), "csi_health_monitor_unwritten_claims", LEADER);
+          set(changesAtFault(0, 1), "csi_health_monitor_unwritten_claims", LEADER);
       case "VolumeHealthWritesDropped" -> {
         // This alert fires at once, and for only 30 minutes.
         IntUnaryOperator growsLate = minute -> Math.max(0, minute - ALERT_IS_DUE + 1);
@@ -193,14 +207,15 @@ class ScrapeSetupsRealTest {
               "instance='kubelet'",
               "method_name='/csi.v1.Node/NodeGetVolumeHealth'",
               "grpc_status_code='Internal'");
-      case "NodeHealthDriverDown" -> set(changes(1, 0), "csi_health_node_driver_up", AGENT);
-      case "NodeHealthAgentDown" -> set(changes(1, 0), "csi_health_node_ready", AGENT);
-      case "NodeHealthWritesFailing" -> set(changes(0, 1), "csi_health_node_pending_writes", AGENT);
+      case "NodeHealthDriverDown" -> set(changesAtFault(1, 0), "csi_health_node_driver_up", AGENT);
+      case "NodeHealthAgentDown" -> set(changesAtFault(1, 0), "csi_health_node_ready", AGENT);
+      case "NodeHealthWritesFailing" ->
+          set(changesAtFault(0, 1), "csi_health_node_pending_writes", AGENT);
       default -> throw new AssertionError("add a fault that raises " + alert);
     }
   }
 
-  private static IntUnaryOperator changes(int before, int after) {
+  private static IntUnaryOperator changesAtFault(int before, int after) {
     return minute -> minute < FAULT_BEGINS ? before : after;
   }
 

@@ -7,6 +7,7 @@ import static io.github.csihealth.testkit.support.Eventually.eventually;
 import com.google.common.collect.Maps;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
+import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.DriverFault;
@@ -30,7 +31,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The alerts on volumes that nothing checks, evaluated on the metrics of a real monitor. */
+/**
+ * The alerts on volumes that nothing checks, evaluated on the metrics of a real monitor. Times are
+ * in simulated minutes.
+ */
 @NeedsTools("promtool")
 @Timeout(600)
 class UncheckedVolumesRealTest {
@@ -63,11 +67,29 @@ class UncheckedVolumesRealTest {
     UNKNOWN_HEALTH
   }
 
+  private record Outage(Source source, int failingVolumes, Failure failure) {}
+
+  /** The outages that count as faults of the volumes. All others raise {@link #UNCHECKED}. */
+  private static final Map<Outage, String> OTHER_ALERTS =
+      Map.of(
+          // A VolumeCondition can only be normal or abnormal.
+          new Outage(Source.LEGACY, 1, Failure.UNKNOWN_HEALTH),
+          "CsiVolumeDegraded",
+          new Outage(Source.LEGACY, 3, Failure.UNKNOWN_HEALTH),
+          "CsiVolumeDegraded",
+          new Outage(Source.LEGACY, 6, Failure.UNKNOWN_HEALTH),
+          "CsiVolumeDegraded",
+          // NOT_FOUND proves a deletion, unless all volumes get it.
+          new Outage(Source.LEGACY, 1, Failure.NOT_FOUND),
+          "CsiVolumeInaccessible",
+          new Outage(Source.LEGACY, 3, Failure.NOT_FOUND),
+          "CsiVolumeInaccessible");
+
   private final InMemoryApiServer server = InMemoryApiServer.start();
   private final FakeDriver driver = FakeDriver.start();
   private final Map<String, VolumeHealthReport> vendor = new ConcurrentHashMap<>();
   private final List<RecordedMonitor> monitors = new ArrayList<>();
-  private final AlertHistory history = new AlertHistory();
+  private final AlertHistory history = new AlertHistory(AlertHistory.RULES);
   @TempDir private Path folder;
 
   @BeforeEach
@@ -90,7 +112,7 @@ class UncheckedVolumesRealTest {
       if (source == Source.CUSTOM) { // It has no status codes.
         failures = List.of(Failure.INTERNAL, Failure.UNKNOWN_HEALTH);
       }
-      for (int failing : List.of(1, VOLUMES.size() / 2, VOLUMES.size())) {
+      for (int failing : List.of(1, 3, 6)) {
         failures.forEach(failure -> all.add(Arguments.of(source, failing, failure)));
       }
     }
@@ -101,96 +123,88 @@ class UncheckedVolumesRealTest {
   @MethodSource("outages")
   void anAlertFiresUntilTheVolumesAreCheckedAgain(Source source, int failing, Failure failure)
       throws Exception {
-    RecordedMonitor monitor = start(source, 0);
-    monitor.runUntil(10, source.minutesPerPoll);
-    fail(source, VOLUMES.subList(0, failing), failure);
-    monitor.runUntil(130, source.minutesPerPoll);
+    RecordedMonitor monitor = start(source);
+    monitor.runUntil(10);
+    breakChecks(source, VOLUMES.subList(0, failing), failure);
+    monitor.runUntil(130);
     recover();
-    monitor.runUntil(180, source.minutesPerPoll);
+    monitor.runUntil(180);
 
-    expectQuiet(ANY, 0, 10);
-    expectFiring(alertFor(source, failing, failure), 45, 130);
-    expectQuiet(ANY, 165, 180);
+    history.expectQuiet(ANY, 0, 10);
+    history.expectFiring(
+        OTHER_ALERTS.getOrDefault(new Outage(source, failing, failure), UNCHECKED), 45, 130);
+    history.expectQuiet(ANY, 165, 180);
     evaluate();
-  }
-
-  private static String alertFor(Source source, int failing, Failure failure) {
-    if (source == Source.LEGACY && failure == Failure.UNKNOWN_HEALTH) {
-      return "CsiVolumeDegraded"; // A VolumeCondition can only be normal or abnormal.
-    }
-    boolean provesDeletion =
-        source == Source.LEGACY && failure == Failure.NOT_FOUND && failing < VOLUMES.size();
-    return provesDeletion ? "CsiVolumeInaccessible" : UNCHECKED;
   }
 
   /** The volume has left the list, and only its own call can confirm the recovery. */
   @Test
   void aBackoffIsNoRecovery() throws Exception {
-    driver.setHealth("vol-0", FakeDriver.entry(1, "Slow", ""));
-    RecordedMonitor monitor = start(Source.LISTS, 0);
-    monitor.runUntil(10, 5);
+    driver.setHealth("vol-0", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", ""));
+    RecordedMonitor monitor = start(Source.LISTS);
+    monitor.runUntil(10);
     driver.healthy("vol-0").fail(GET_VOLUME_HEALTH, Status.INTERNAL);
-    monitor.runUntil(250, 5);
+    monitor.runUntil(250);
     recover();
-    monitor.runUntil(330, 5);
+    monitor.runUntil(330);
 
-    expectFiring(PROBES_FAILING, 45, 250);
-    expectFiring(UNCHECKED, 45, 250);
-    expectQuiet(ANY, 310, 330);
+    history.expectFiring(PROBES_FAILING, 45, 250);
+    history.expectFiring(UNCHECKED, 45, 250);
+    history.expectQuiet(ANY, 310, 330);
     evaluate();
   }
 
   @ParameterizedTest
   @EnumSource
   void anOutageOfTenMinutesIsQuiet(Source source) throws Exception {
-    RecordedMonitor monitor = start(source, 0);
-    monitor.runUntil(10, source.minutesPerPoll);
-    fail(source, VOLUMES, Failure.INTERNAL);
-    monitor.runUntil(21, source.minutesPerPoll);
+    RecordedMonitor monitor = start(source);
+    monitor.runUntil(10);
+    breakChecks(source, VOLUMES, Failure.INTERNAL);
+    monitor.runUntil(21);
     recover();
-    monitor.runUntil(70, source.minutesPerPoll);
+    monitor.runUntil(70);
 
-    expectQuiet(UNCHECKED, 0, 70);
-    expectQuiet(ANY, 35, 70);
+    history.expectQuiet(UNCHECKED, 0, 70);
+    history.expectQuiet(ANY, 35, 70);
     evaluate();
   }
 
   @Test
   void aMonitorThatTakesOverAfterTenMinutesIsQuiet() throws Exception {
-    RecordedMonitor first = start(Source.PER_VOLUME, 0);
-    first.runUntil(20, 1);
+    RecordedMonitor first = start(Source.PER_VOLUME);
+    first.runUntil(20);
     first.stayDownUntil(60);
-    start(Source.PER_VOLUME, 30).runUntil(60, 1);
-    expectQuiet(ANY, 0, 60);
+    startAt(30, Source.PER_VOLUME).runUntil(60);
+    history.expectQuiet(ANY, 0, 60);
     evaluate();
   }
 
   /** Each poll meets a volume that was deleted after the poll began. */
   @Test
   void pvcsThatComeAndGoAreQuiet() throws Exception {
-    RecordedMonitor monitor = start(Source.PER_VOLUME, 0);
+    RecordedMonitor monitor = start(Source.PER_VOLUME);
     for (int minute = 1; minute <= 40; minute++) {
       String name = "job-" + minute;
       server.boundClaim("shop", name, driver.name(), name);
       eventually("it is monitored", () -> monitor.monitoredClaims() > VOLUMES.size());
-      monitor.runUntil(minute, 1);
+      monitor.runUntil(minute);
       server.delete("persistentvolumeclaims", "shop", name);
       eventually("it is gone", () -> monitor.monitoredClaims() == VOLUMES.size());
     }
-    expectQuiet(ANY, 0, 40);
+    history.expectQuiet(ANY, 0, 40);
     evaluate();
   }
 
   @Test
   void aDeletedVolumeHasOnlyItsOwnAlert() throws Exception {
-    RecordedMonitor monitor = start(Source.LEGACY, 0);
-    monitor.runUntil(10, 5);
+    RecordedMonitor monitor = start(Source.LEGACY);
+    monitor.runUntil(10);
     driver.forget("vol-0");
-    monitor.runUntil(150, 5);
+    monitor.runUntil(150);
 
-    expectFiring("CsiVolumeInaccessible", 30, 150);
-    expectQuiet(UNCHECKED, 0, 150);
-    expectQuiet(PROBES_FAILING, 60, 150);
+    history.expectFiring("CsiVolumeInaccessible", 30, 150);
+    history.expectQuiet(UNCHECKED, 0, 150);
+    history.expectQuiet(PROBES_FAILING, 60, 150);
     evaluate();
   }
 
@@ -199,14 +213,18 @@ class UncheckedVolumesRealTest {
     for (List<String> ofOtherNode : List.of(VOLUMES.subList(0, 3), VOLUMES.subList(3, 6))) {
       recover();
       ofOtherNode.forEach(driver::forget);
-      start(Source.PER_VOLUME, 0).runUntil(60, 1);
+      start(Source.PER_VOLUME).runUntil(60);
     }
-    expectQuiet(ANY, 0, 60);
+    history.expectQuiet(ANY, 0, 60);
     evaluate();
   }
 
-  private RecordedMonitor start(Source source, int minute) throws Exception {
-    var monitor = new RecordedMonitor("monitor-" + monitors.size(), server);
+  private RecordedMonitor start(Source source) throws Exception {
+    return startAt(0, source);
+  }
+
+  private RecordedMonitor startAt(int minute, Source source) throws Exception {
+    var monitor = new RecordedMonitor("monitor-" + monitors.size(), server, source.minutesPerPoll);
     monitors.add(monitor);
     monitor.stayDownUntil(minute);
     switch (source) {
@@ -226,9 +244,14 @@ class UncheckedVolumesRealTest {
   }
 
   /** A health list fails as a whole. A legacy list and a custom source omit the volumes. */
-  private void fail(Source source, List<String> volumes, Failure failure) {
+  private void breakChecks(Source source, List<String> volumes, Failure failure) {
     if (failure == Failure.UNKNOWN_HEALTH) {
-      volumes.forEach(name -> driver.setHealth(name, FakeDriver.entry(0, "HealthUnknown", "")));
+      volumes.forEach(
+          name ->
+              driver.setHealth(
+                  name,
+                  FakeDriver.entry(
+                      VolumeHealthErrorType.UNKNOWN_VOLUME_HEALTH_TYPE, "HealthUnknown", "")));
       volumes.forEach(name -> vendor.put(name, VolumeHealthReport.UNKNOWN));
       return;
     }
@@ -256,14 +279,6 @@ class UncheckedVolumesRealTest {
         .recover(ControllerGrpc.getControllerGetVolumeMethod());
     VOLUMES.forEach(driver::healthy);
     vendor.putAll(Maps.toMap(VOLUMES, name -> VolumeHealthReport.HEALTHY));
-  }
-
-  private void expectQuiet(String alerts, int from, int until) {
-    history.expectQuiet(alerts, from, until);
-  }
-
-  private void expectFiring(String alert, int from, int until) {
-    history.expectFiring(alert, from, until);
   }
 
   private void evaluate() throws Exception {

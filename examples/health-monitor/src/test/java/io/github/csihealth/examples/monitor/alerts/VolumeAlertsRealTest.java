@@ -2,16 +2,12 @@ package io.github.csihealth.examples.monitor.alerts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
 import io.github.csihealth.testkit.support.NeedsTools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +76,7 @@ class VolumeAlertsRealTest {
         """);
   }
 
+  /** The agent reports the wait of the new pod only after the first three minutes. */
   @Test
   void aForcedDetachAfterSixMinutesStaysQuiet() throws Exception {
     assertAlert(
@@ -127,31 +124,27 @@ class VolumeAlertsRealTest {
     }
   }
 
-  private void assertAlert(String status, String timeline) throws Exception {
+  /** Plays the timelines in two namespaces at once, with each kind of scrape. */
+  private void assertAlert(String status, String timelines) throws Exception {
     for (Scrape scrape : Scrape.values()) {
-      ObjectNode file = new JsonMapper().createObjectNode();
-      Path rules =
-          AlertsRealTest.copyRules("chart/volume-alerts.yaml", scrape == Scrape.OPENSHIFT, folder);
-      file.putArray("rule_files").add(rules.toString());
-      ObjectNode test = file.putArray("tests").addObject().put("interval", "1m");
+      var history =
+          new AlertHistory(
+              scrape == Scrape.OPENSHIFT
+                  ? AlertHistory.withEnforcedNamespace(AlertHistory.RULES, folder)
+                  : AlertHistory.RULES);
       for (String namespace : List.of("shop", "bank")) {
-        for (String row : timeline.lines().toList()) {
+        for (String row : timelines.lines().toList()) {
           List<String> cells = Splitter.onPattern(" {2,}").splitToList(row);
           String name = cells.get(0);
+          String timeline = cells.get(1);
           if (name.equals("alert")) {
-            expect(
-                test,
-                scrape == Scrape.OPENSHIFT ? "own" : namespace,
-                namespace,
-                status,
-                cells.get(1));
+            expectAlert(history, scrape, namespace, status, timeline);
           } else {
-            addSeries(test, series(scrape, name, namespace, status), cells.get(1));
+            history.addTimeline(series(scrape, name, namespace, status), timeline, "x");
           }
         }
       }
-      AlertsRealTest.assertPasses(
-          Files.writeString(folder.resolve("test.yaml"), file.toString()).toString());
+      history.evaluate(folder);
     }
   }
 
@@ -167,34 +160,14 @@ class VolumeAlertsRealTest {
         .formatted(scrape.agent.formatted(namespace), labels, source);
   }
 
-  private static void addSeries(ObjectNode test, String series, String marks) {
-    String values =
-        (marks + ".")
-            .chars()
-            .mapToObj(mark -> mark == 'x' ? "1" : "stale")
-            .collect(Collectors.joining(" "));
-    test.withArray("input_series").addObject().put("series", series).put("values", values);
-  }
-
-  private static void expect(
-      ObjectNode test, String namespaceLabel, String namespace, String status, String marks) {
+  private static void expectAlert(
+      AlertHistory history, Scrape scrape, String namespace, String status, String timeline) {
+    String query =
+        "count without (alertstate, severity) (ALERTS{exported_namespace='%s'})"
+            .formatted(namespace);
     String labels =
-        "alertname='CsiVolume%s', status='%1$s', namespace='%s', exported_namespace='%s', persistentvolumeclaim='data'"
-            .formatted(status, namespaceLabel, namespace);
-    for (int minute = 0; minute < MINUTES; minute++) {
-      ArrayNode samples =
-          test.withArray("promql_expr_test")
-              .addObject()
-              .put(
-                  "expr",
-                  "count without (alertstate, severity) (ALERTS{exported_namespace='"
-                      + namespace
-                      + "'})")
-              .put("eval_time", minute + "m")
-              .putArray("exp_samples");
-      if (minute < marks.length() && marks.charAt(minute) == '#') {
-        samples.addObject().put("labels", "{" + labels + "}").put("value", 1);
-      }
-    }
+        "{alertname='CsiVolume%s', status='%1$s', namespace='%s', exported_namespace='%s', persistentvolumeclaim='data'}"
+            .formatted(status, scrape == Scrape.OPENSHIFT ? "own" : namespace, namespace);
+    history.expectTimeline(query, labels, timeline, MINUTES);
   }
 }

@@ -2,7 +2,7 @@ package io.github.csihealth.examples.monitor.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.base.Ticker;
+import io.github.csihealth.examples.monitor.FakeTicker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,24 +10,18 @@ import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 
 class LogThrottleTest {
-  private int minute;
 
-  private final LogThrottle throttle =
-      new LogThrottle(
-          Duration.ofMinutes(10),
-          new Ticker() {
-            @Override
-            public long read() {
-              return Duration.ofMinutes(minute).toNanos();
-            }
-          });
+  private final FakeTicker ticker = new FakeTicker();
+  private final LogThrottle throttle = new LogThrottle(Duration.ofMinutes(10), ticker);
 
+  /** Tries once a minute for an hour, and returns the minutes in which a message was logged. */
   private List<Integer> loggedMinutes(IntPredicate isDue) {
     var minutes = new ArrayList<Integer>();
-    for (minute = 0; minute <= 60; minute++) {
+    for (int minute = 0; minute <= 60; minute++) {
       if (isDue.test(minute)) {
         minutes.add(minute);
       }
+      ticker.advanceSeconds(60);
     }
     return minutes;
   }
@@ -51,7 +45,8 @@ class LogThrottleTest {
         loggedMinutes(
             now -> {
               List.of("a", "b", "c", "d", "e").forEach(old -> throttle.tryAcquire("topic", old));
-              return now >= 45 && throttle.tryAcquire("topic", "new");
+              return now >= 45
+                  && throttle.tryAcquire("topic", "new"); // It first occurs in minute 45.
             });
     assertThat(minutes).startsWith(45);
   }

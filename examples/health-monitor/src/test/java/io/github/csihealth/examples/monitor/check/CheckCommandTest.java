@@ -21,21 +21,21 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 class CheckCommandTest {
 
-  private static final String PATIENT = "--mount-timeout=1m";
+  private static final String LONG_TIMEOUT = "--mount-timeout=1m";
 
   @TempDir private Path folder;
 
   @Test
   void healthyMountsExitWith0() {
-    Program program = Program.run("check", PATIENT, "/proc");
+    Program program = Program.run("check", LONG_TIMEOUT, "/proc");
     assertThat(program.code()).isZero();
-    assertThat(program.out().replaceAll(" +", " ").lines())
+    assertThat(program.table().lines())
         .containsExactly("PATH STATUS REASON MESSAGE", "/proc Healthy <none> <none>");
   }
 
   @Test
   void aPathThatCannotBeCheckedExitsWith14() {
-    Program program = Program.run("check", PATIENT, "/proc", folder + "/absent");
+    Program program = Program.run("check", LONG_TIMEOUT, "/proc", folder + "/absent");
     assertThat(program.code()).isEqualTo(14);
     assertThat(program.out()).containsPattern("absent +Unknown +PathNotFound");
   }
@@ -43,7 +43,8 @@ class CheckCommandTest {
   @Test
   void anUnhealthyMountExitsWith13AndJsonListsEachPath() throws IOException {
     Program program =
-        Program.run("check", PATIENT, "-o", "json", "/proc", folder + "/absent", folder.toString());
+        Program.run(
+            "check", LONG_TIMEOUT, "-o", "json", "/proc", folder + "/absent", folder.toString());
     assertThat(program.code()).isEqualTo(13);
     var json = new JsonMapper();
     assertThat(json.readTree(program.out()))
@@ -63,7 +64,7 @@ class CheckCommandTest {
 
   @Test
   void anEmptyPathIsRejected() {
-    Program.run("check", "").failed(Code.USAGE, "PATH is empty");
+    Program.run("check", "").assertFailed(Code.USAGE, "PATH is empty");
   }
 
   @Test
@@ -73,7 +74,8 @@ class CheckCommandTest {
         VolumeHealthReport.combine(
             List.of(VolumeHealthReport.UNKNOWN, VolumeHealthReport.of(fault)));
 
-    var item = CheckCommand.Item.of(folder, new MountInspection(report, List.of(), false));
+    var item =
+        CheckCommand.Item.of(folder, new MountInspection(report, List.of(), /* isStuck= */ false));
 
     assertThat(item.health()).isEqualTo("Unhealthy");
     assertThat(item.conditions())

@@ -11,6 +11,7 @@ import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.examples.monitor.LoggingProgram;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.kubernetes.KubeconfigFixture;
 import io.github.csihealth.examples.monitor.telemetry.Logs;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
@@ -28,7 +29,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,9 +41,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How the program ends: by its code, and by one line that says what is wrong and what to do. */
+/**
+ * How the program fails: with an exit code, and one line that says what is wrong and what to do.
+ */
 @Timeout(600)
-@SuppressWarnings("try") // A server is of use by being there.
+@SuppressWarnings("try") // A server only has to listen.
 @Isolated("The program configures logging for the JVM.")
 class CommandLineTest {
 
@@ -77,20 +79,13 @@ class CommandLineTest {
     return LoggingProgram.run(arguments.toArray(String[]::new));
   }
 
-  private String kubeconfig(String content) throws IOException {
+  private String kubeconfigFlag(String content) throws IOException {
     return "--kubeconfig=" + Files.writeString(folder.resolve("config"), content);
   }
 
-  /** Of one server and one user, whose credentials are YAML in one line. */
-  private String kubeconfig(String server, String user) throws IOException {
-    return kubeconfig(
-        """
-        clusters: [{name: test, cluster: {server: "%s"}}]
-        contexts: [{name: test, context: {cluster: test, user: test}}]
-        users: [{name: test, user: %s}]
-        current-context: test
-        """
-            .formatted(server, user));
+  /** Writes a kubeconfig whose user is this line of YAML, and returns the flag for it. */
+  private String kubeconfigFlag(String server, String user) throws IOException {
+    return kubeconfigFlag(KubeconfigFixture.text("{server: '" + server + "'}", user));
   }
 
   // ---- Flags
@@ -102,7 +97,7 @@ class CommandLineTest {
         "start | 'start'",
         "run --leader-elect | '--leader-elect'",
         "run -leader-elect | '--leader-elect'",
-        "run --csi-address tcp://10.0.0.1:80 | only unix: is supported",
+        "run --csi-address tcp://driver.invalid:80 | only unix: is supported",
         "run --timeout 15 | '15' is not a duration greater than 0: write it like 300ms, 15s or"
             + " 1m30s",
         "run --timeout 0 | '0' is not a duration",
@@ -120,14 +115,14 @@ class CommandLineTest {
         "status -o xml | table, json, yaml"
       })
   void badUsageIsExplained(String arguments, String part) {
-    LoggingProgram.run(arguments.split(" ")).failed(Code.USAGE, part);
+    LoggingProgram.run(arguments.split(" ")).assertFailed(Code.USAGE, part);
   }
 
   @Test
   void anUnsupportedUpstreamFlagIsIgnoredWithAWarning() {
     Program program =
         run(socket, "--timeout=1ms", "-node-list-add-interval", "5m", "--automaxprocs");
-    program.failed(Code.NO_DRIVER, socket);
+    program.assertFailed(Code.NO_DRIVER, socket);
     assertThat(program.err())
         .contains("are ignored: --node-list-add-interval --automaxprocs")
         .contains("docs/compatibility.md");
@@ -135,14 +130,16 @@ class CommandLineTest {
 
   @Test
   void theLastOfSeveralFlagsCounts() {
-    String[] flags = {"-timeout=1h", "--leader-election=T", "--timeout=1ms", "-leader-election=0"};
     Program program =
         run(
-            "/first",
-            Stream.concat(Stream.of("--csi-address=/last"), Stream.of(flags))
-                .toArray(String[]::new));
-    program.failed(Code.NO_DRIVER, "/last");
-    assertThat(program.err()).doesNotContain("/first", "picocli");
+            socket + ".first",
+            "--csi-address=" + socket,
+            "-timeout=1h",
+            "--leader-election=T",
+            "--timeout=1ms",
+            "-leader-election=0");
+    program.assertFailed(Code.NO_DRIVER, socket);
+    assertThat(program.err()).doesNotContain(".first", "picocli");
   }
 
   @Test
@@ -173,61 +170,62 @@ class CommandLineTest {
   @Test
   void aVariableSetsAFlagThatIsNotGiven() {
     var environment =
-        Map.of("HEALTH_MONITOR_CSI_ADDRESS", "/from/variable", "HEALTH_MONITOR_TIMEOUT", "1ms");
-    LoggingProgram.run(environment, "run", NO_CLUSTER).failed(Code.NO_DRIVER, "/from/variable");
-    LoggingProgram.run(environment, "run", NO_CLUSTER, "-csi-address=/from/flag")
-        .failed(Code.NO_DRIVER, "/from/flag");
+        Map.of("HEALTH_MONITOR_CSI_ADDRESS", socket + ".variable", "HEALTH_MONITOR_TIMEOUT", "1ms");
+    LoggingProgram.run(environment, "run", NO_CLUSTER)
+        .assertFailed(Code.NO_DRIVER, socket + ".variable");
+    LoggingProgram.run(environment, "run", NO_CLUSTER, "-csi-address=" + socket + ".flag")
+        .assertFailed(Code.NO_DRIVER, socket + ".flag");
   }
 
   @Test
   void anAddressInUseCannotBeServedOn() throws IOException {
     try (var taken = new ServerSocket(0)) {
       run(socket, "--http-endpoint=:" + taken.getLocalPort())
-          .failed(Code.HTTP_ADDRESS, ":" + taken.getLocalPort(), "--http-endpoint");
+          .assertFailed(Code.HTTP_ADDRESS, ":" + taken.getLocalPort(), "--http-endpoint");
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"metrics", "", "/healthz", "/readyz"})
   void aBadMetricsPathIsNamed(String path) throws IOException {
-    String kubeconfig = kubeconfig("http://127.0.0.1:1", "{}");
+    String kubeconfig = kubeconfigFlag("http://127.0.0.1:1", "{}");
     run(socket, kubeconfig, "--http-endpoint=127.0.0.1:0", "--metrics-path=" + path)
-        .failed(Code.HTTP_ADDRESS, "--metrics-path");
+        .assertFailed(Code.HTTP_ADDRESS, "--metrics-path");
   }
 
   @Test
   @EnabledOnOs(OS.LINUX)
   void aWrongKubeletDirectoryIsExplained() {
     LoggingProgram.run("node", "--node-name=node", "--kubelet-dir=" + folder)
-        .failed(Code.KUBELET_DIRECTORY, "--root-dir");
+        .assertFailed(Code.KUBELET_DIRECTORY, "--root-dir");
   }
 
   @Test
   @DisabledOnOs(OS.LINUX)
   void theNodeAgentSaysThatItNeedsLinux() {
     LoggingProgram.run("node", "--node-name=node", "--kubelet-dir=" + folder)
-        .failed(Code.KUBELET_DIRECTORY, "the node agent needs Linux");
+        .assertFailed(Code.KUBELET_DIRECTORY, "the node agent needs Linux");
   }
 
   // ---- The driver
 
   @Test
   void exitsIfNoDriverListens() {
-    run(socket, "--timeout=300ms").failed(Code.NO_DRIVER, socket, "--csi-address");
+    run(socket, "--timeout=300ms").assertFailed(Code.NO_DRIVER, socket, "--csi-address");
   }
 
   @Test
   void exitsIfTheSocketNeverResponds() throws IOException {
     try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(socket));
-      run(socket, "--timeout=300ms").failed(Code.NOT_CSI, socket, "--csi-address");
+      run(socket, "--timeout=300ms").assertFailed(Code.NOT_CSI, socket, "--csi-address");
     }
   }
 
   @Test
   void exitsIfTheGrpcServerIsNotADriver() throws IOException {
     try (var server = UnixServer.builder(UnixEndpoint.parse(socket)).start()) {
-      run(socket).failed(Code.NOT_CSI, socket, "UNIMPLEMENTED");
+      run(socket).assertFailed(Code.NOT_CSI, socket, "UNIMPLEMENTED");
     }
   }
 
@@ -236,7 +234,7 @@ class CommandLineTest {
     try (FakeDriver driver = FakeDriver.start()) {
       String address = driver.endpoint().toString();
       driver.fail(CsiMethods.GET_PLUGIN_INFO, Status.INTERNAL);
-      run(address).failed(Code.NOT_CSI, address, "INTERNAL");
+      run(address).assertFailed(Code.NOT_CSI, address, "INTERNAL");
     }
   }
 
@@ -245,9 +243,9 @@ class CommandLineTest {
     try (FakeDriver driver = FakeDriver.start()) {
       String address = driver.endpoint().toString();
       driver.controllerCapabilities(RPC.Type.CREATE_DELETE_VOLUME);
-      run(address).failed(Code.NO_CAPABILITY, driver.name(), "GET_VOLUME_HEALTH");
+      run(address).assertFailed(Code.NO_CAPABILITY, driver.name(), "GET_VOLUME_HEALTH");
       driver.controllerCapabilities(RPC.Type.LIST_VOLUME_HEALTH);
-      run(address).failed(Code.LIST_WITHOUT_GET, driver.name(), "without GET_VOLUME_HEALTH");
+      run(address).assertFailed(Code.LIST_WITHOUT_GET, driver.name(), "without GET_VOLUME_HEALTH");
       assertThat(driver.calls(CsiMethods.LIST_VOLUME_HEALTH)).isZero();
       assertThat(driver.calls(CsiMethods.GET_VOLUME_HEALTH)).isZero();
     }
@@ -258,7 +256,7 @@ class CommandLineTest {
   @Test
   void aMissingKubeconfigIsAUsageError() {
     Path none = folder.resolve("none");
-    run(socket, "--kubeconfig=" + none).failed(Code.USAGE, none + " does not exist");
+    run(socket, "--kubeconfig=" + none).assertFailed(Code.USAGE, none + " does not exist");
   }
 
   @ParameterizedTest
@@ -272,19 +270,19 @@ class CommandLineTest {
         "{\"apiVersion\": \"v1\", \"users\": [{\"token\": \"" + SECRET
       })
   void aFileThatIsNotAKubeconfigIsNotQuoted(String content) throws IOException {
-    Program program = run(socket, kubeconfig(content));
-    program.failed(Code.USAGE, folder.resolve("config").toString());
+    Program program = run(socket, kubeconfigFlag(content));
+    program.assertFailed(Code.USAGE, folder.resolve("config").toString());
     assertThat(program.err()).doesNotContain(SECRET);
   }
 
-  /** With one, the client would go to the cluster that it happens to be in. */
+  /** Otherwise the client would fall back to the cluster in which it runs. */
   @ParameterizedTest
-  @CsvSource({"current-context: test, ''", "current-context: test, current-context: other"})
-  void aKubeconfigWithoutAServerIsAUsageError(String part, String replacement) throws IOException {
-    kubeconfig("http://127.0.0.1:1", "{}");
+  @ValueSource(strings = {"", "current-context: other"})
+  void aKubeconfigWithoutAServerIsAUsageError(String replacement) throws IOException {
+    kubeconfigFlag("http://127.0.0.1:1", "{}");
     String whole = Files.readString(folder.resolve("config"));
-    run(socket, kubeconfig(whole.replace(part, replacement)))
-        .failed(Code.USAGE, folder.resolve("config").toString());
+    run(socket, kubeconfigFlag(whole.replace("current-context: x", replacement)))
+        .assertFailed(Code.USAGE, folder.resolve("config").toString());
   }
 
   @ParameterizedTest
@@ -302,9 +300,9 @@ class CommandLineTest {
   void credentialsThatCannotBeUsedAreNotQuoted(Code code, String user) throws IOException {
     try (FakeDriver driver = FakeDriver.start();
         InMemoryApiServer server = InMemoryApiServer.start()) {
-      server.failNext(9, request -> true, Fault.status(401, "Unauthorized"));
-      Program program = run(driver.endpoint().toString(), kubeconfig(server.url(), user));
-      program.failed(code, code == Code.USAGE ? "--kubeconfig" : "credential plugin 'sh'");
+      server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(401, "Unauthorized"));
+      Program program = run(driver.endpoint().toString(), kubeconfigFlag(server.url(), user));
+      program.assertFailed(code, code == Code.USAGE ? "--kubeconfig" : "credential plugin 'sh'");
       assertThat(program.err()).doesNotContain(SECRET);
     }
   }
@@ -316,8 +314,8 @@ class CommandLineTest {
     try (FakeDriver driver = FakeDriver.start();
         InMemoryApiServer server = InMemoryApiServer.start()) {
       server.failNext(1, ApiRequest.matching("list", CLAIMS, ""), fault);
-      run(driver.endpoint().toString(), kubeconfig(server.kubeconfig()))
-          .failed(code, server.url(), status + " the words of the server");
+      run(driver.endpoint().toString(), kubeconfigFlag(server.kubeconfig()))
+          .assertFailed(code, server.url(), status + " the words of the server");
     }
   }
 }

@@ -10,17 +10,16 @@ import io.github.csihealth.examples.monitor.LoggingProgram;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.runtime.Metric;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,11 +34,12 @@ import picocli.CommandLine;
 @Isolated("The program configures logging for the JVM.")
 class DeployFilesTest {
 
-  /** Metrics, labels in selectors and lists, and labels in texts. */
-  private static final Pattern NAMES =
-      Pattern.compile(
-          "\\b((?:csi|kubelet)_\\w+?)(?:_bucket)?\\b|(\\w+)!?=~?\\\\?\"|by \\((?:le, )?([^()]+)\\)"
-              + "|labels\\.(\\w+)|\\{\\{(\\w+)}}");
+  private static final Pattern METRIC =
+      Pattern.compile("\\b((?:csi|kubelet)_\\w+?)(?:_bucket)?\\b");
+  private static final Pattern LABEL_IN_SELECTOR = Pattern.compile("(\\w+)!?=~?\\\\?\"");
+  private static final Pattern LABELS_IN_BY_CLAUSE = Pattern.compile("by \\((?:le, )?([^()]+)\\)");
+  private static final Pattern LABEL_IN_ALERT_TEXT = Pattern.compile("labels\\.(\\w+)");
+  private static final Pattern LABEL_IN_LEGEND = Pattern.compile("\\{\\{(\\w+)}}");
 
   /** The labels that a Prometheus adds. */
   private static final Set<String> OF_PROMETHEUS =
@@ -71,8 +71,10 @@ class DeployFilesTest {
             .flatMap(
                 metric -> Stream.concat(Stream.of(metric.metricName()), metric.labels().stream()))
             .collect(Collectors.toSet());
+    String scrape =
+        PrometheusTextFormatWriter.create().toDebugString(MetricNames.nodeMetrics().collect());
     Set<String> node =
-        Sets.union(namesIn("NodeMetrics.java"), Sets.union(OF_KUBELET, OF_PROMETHEUS_FOR_NODES));
+        Sets.union(Set.copyOf(namesIn(scrape)), Sets.union(OF_KUBELET, OF_PROMETHEUS_FOR_NODES));
     return Stream.of(
         Arguments.of("deploy/alerts.yaml", controller),
         Arguments.of("chart/alerts.yaml", node),
@@ -83,27 +85,20 @@ class DeployFilesTest {
         Arguments.of("deploy/dashboard.json", Sets.union(controller, node)));
   }
 
-  private static Set<String> namesIn(String file) throws IOException {
-    String source = "src/main/java/io/github/csihealth/examples/monitor/node";
-    return Pattern.compile("\"(\\w+)\"")
-        .matcher(Files.readString(Path.of(source, file)))
-        .results()
-        .map(match -> match.group(1))
-        .collect(Collectors.toSet());
+  /** Returns the metrics and labels that a text names. */
+  private static List<String> namesIn(String text) {
+    return Stream.of(
+            METRIC, LABEL_IN_SELECTOR, LABELS_IN_BY_CLAUSE, LABEL_IN_ALERT_TEXT, LABEL_IN_LEGEND)
+        .flatMap(pattern -> pattern.matcher(text).results())
+        .flatMap(match -> Stream.of(match.group(1).split(", ")))
+        .toList();
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("filesAndTheirMetrics")
   void alertsAndDashboardUseOnlyExistingMetricsAndLabels(String file, Set<String> known)
       throws IOException {
-    List<String> used =
-        NAMES
-            .matcher(Files.readString(Path.of(file)))
-            .results()
-            .flatMap(match -> IntStream.rangeClosed(1, 5).mapToObj(match::group))
-            .filter(Objects::nonNull)
-            .flatMap(names -> Stream.of(names.split(", ")))
-            .toList();
+    List<String> used = namesIn(Files.readString(Path.of(file)));
     assertThat(used).hasSizeGreaterThan(20);
     assertThat(Sets.union(known, OF_PROMETHEUS)).containsAll(used);
   }
@@ -126,6 +121,7 @@ class DeployFilesTest {
             time -> GoFlags.toDuration(time.group(1)).compareTo(interval.multipliedBy(2)) >= 0);
   }
 
+  /** The program looks for its driver only once it has accepted all flags. */
   @Test
   void theSidecarManifestUsesOnlyExistingFlags(@TempDir Path folder) throws IOException {
     String socket = folder.resolve("s").toString();
@@ -139,7 +135,7 @@ class DeployFilesTest {
             Stream.of(Stream.of("run", NO_CLUSTER, "--timeout=1ms"), flags)
                 .flatMap(arguments -> arguments)
                 .toArray(String[]::new))
-        .failed(Code.NO_DRIVER, socket);
+        .assertFailed(Code.NO_DRIVER, socket);
   }
 
   @Test
@@ -167,7 +163,7 @@ class DeployFilesTest {
                     match -> match.group(2).replace("/csi/csi.sock", socket)));
     assertThat(variables).hasSize(4);
     LoggingProgram.run(variables, "run", NO_CLUSTER, "--timeout=1ms")
-        .failed(Code.NO_DRIVER, socket);
+        .assertFailed(Code.NO_DRIVER, socket);
   }
 
   @ParameterizedTest

@@ -3,13 +3,13 @@ package io.github.csihealth.examples.monitor.cli;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.google.common.base.Splitter;
+import com.google.common.collect.ObjectArrays;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.examples.monitor.FakeMounts;
 import io.github.csihealth.examples.monitor.LoggingProgram;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
@@ -29,13 +29,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -56,33 +56,37 @@ class LargestDurationsTest {
   private static final String ELECTION =
       "run --leader-election --leader-election-lease-duration=9223372036s ";
 
-  private static final List<String> COMMAND_LINES =
+  private static final List<String> RUN =
       List.of(
           "run --timeout=" + MAX,
           "run --list-volumes-interval=" + MAX,
           "run --monitor-interval=" + MAX,
           ELECTION + "--leader-election-renew-deadline=1h",
           ELECTION + "--leader-election-renew-deadline=9223372035s",
+          // The deadline must exceed 1.2 times the retry period.
           ELECTION
-              + "--leader-election-renew-deadline=9223372035s --leader-election-retry-period=7686143362s",
-          "node --check-interval=" + MAX,
-          "node --timeout=" + MAX,
-          "node --mount-timeout=" + MAX,
-          "status --request-timeout=" + MAX,
-          "check --mount-timeout=" + MAX);
+              + "--leader-election-renew-deadline=9223372035s --leader-election-retry-period=7686143362s");
+  private static final List<String> NODE =
+      List.of("--check-interval", "--timeout", "--mount-timeout");
+  private static final String STATUS = "status --request-timeout=" + MAX;
+  private static final String CHECK = "check --mount-timeout=" + MAX;
 
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
   @AutoClose private final FakeDriver driver = FakeDriver.start();
   @TempDir private Path folder;
 
   @Test
-  void theTableHasEachDurationFlag() {
+  void eachDurationFlagIsTested() {
+    var commandLines = new ArrayList<>(RUN);
+    NODE.forEach(flag -> commandLines.add("node " + flag + "=" + MAX));
+    commandLines.addAll(List.of(STATUS, CHECK));
+
     Set<Class<?>> durations = Set.of(Duration.class, RequestTimeout.class);
     var commands = new CommandLine(MainCommand.class).getSubcommands();
     for (CommandLine command : commands.values()) {
       for (OptionSpec option : command.getCommandSpec().options()) {
         if (durations.contains(option.type())) {
-          assertThat(COMMAND_LINES)
+          assertThat(commandLines)
               .filteredOn(line -> line.startsWith(command.getCommandName()))
               .anySatisfy(line -> assertThat(line).contains(option.longestName() + "="));
         }
@@ -90,22 +94,20 @@ class LargestDurationsTest {
     }
   }
 
-  @ParameterizedTest
-  @FieldSource("COMMAND_LINES")
-  void theCommandWorks(String commandLine) throws Exception {
-    List<String> words = Splitter.on(' ').splitToList(commandLine);
-    switch (words.get(0)) {
-      case "run" -> expectStoredHealth(words);
-      case "node" -> expectPublishedReport(words.get(1));
-      case "status" -> expectSuccess(run(words, kubeconfigFlag()));
-      default -> {
-        assumeTrue(OS.LINUX.isCurrentOs());
-        expectSuccess(run(words, "/proc"));
-      }
-    }
+  @Test
+  void statusSucceeds() throws IOException {
+    assertSucceeds(STATUS, kubeconfigFlag());
   }
 
-  private void expectStoredHealth(List<String> words) throws Exception {
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void checkSucceeds() {
+    assertSucceeds(CHECK, "/proc");
+  }
+
+  @ParameterizedTest
+  @FieldSource("RUN")
+  void theSidecarStoresHealth(String commandLine) throws Exception {
     server.boundClaim("shop", "data", driver.name(), "vol-1");
     driver.setHealth("vol-1", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "DiskSlow", ""));
     String kubeconfig = kubeconfigFlag();
@@ -113,18 +115,17 @@ class LargestDurationsTest {
         () ->
             stored("persistentvolumeclaims").contains("DiskSlow")
                 && stored("leases").contains("heartbeat"),
-        () -> {
-          expectSuccess(run(words, kubeconfig, "--csi-address=" + driver.endpoint()));
-          return true;
-        });
-    expectValidLeases();
+        () -> assertSucceeds(commandLine, kubeconfig, "--csi-address=" + driver.endpoint()));
+    assertLeasesAreValid();
   }
 
   /** The command needs a shared mount, so this starts the agent as the command would. */
-  private void expectPublishedReport(String flag) throws Exception {
-    assumeTrue(OS.LINUX.isCurrentOs());
+  @ParameterizedTest
+  @FieldSource("NODE")
+  @EnabledOnOs(OS.LINUX)
+  void theNodeAgentPublishesItsReport(String largestFlag) throws Exception {
     Function<String, Duration> valueOf =
-        name -> GoFlags.toDuration(flag.equals(name + "=" + MAX) ? MAX : "1m");
+        flag -> GoFlags.toDuration(flag.equals(largestFlag) ? MAX : "1m");
     var settings =
         new NodeAgent.Settings(
             "node",
@@ -136,7 +137,7 @@ class LargestDurationsTest {
             Map.of(driver.name(), driver.endpoint()),
             valueOf.apply("--timeout"));
     runPodWithLostMount();
-    var place = new ReportPublisher.Place("storage", "", "");
+    var place = new ReportPublisher.Place("storage", /* podName= */ "", /* podUid= */ "");
     runUntil(
         () ->
             stored("leases").contains("MountMissing")
@@ -146,26 +147,20 @@ class LargestDurationsTest {
               var agent = new NodeAgent(connection, settings, Optional.of(place))) {
             assertThatThrownBy(agent::run).isInstanceOf(InterruptedException.class);
           }
-          return true;
         });
-    expectValidLeases();
+    assertLeasesAreValid();
   }
 
   private void runPodWithLostMount() throws IOException {
     String volume = server.boundClaim("shop", "data", driver.name(), "vol-1").volumeName();
     driver.healthy("vol-1");
     String pod = server.runPod("shop", "web", "node", "data").uid();
-    Path directory = folder.resolve("pods/" + pod + "/volumes/kubernetes.io~csi/" + volume);
-    Files.createDirectories(directory.resolve("mount"));
-    Files.writeString(
-        directory.resolve("vol_data.json"),
-        "{\"driverName\": \"%s\", \"volumeHandle\": \"vol-1\"}".formatted(driver.name()));
+    FakeMounts.createLost(folder, pod, volume, driver.name(), "vol-1");
   }
 
   /** Runs a program on another thread, and interrupts it once it has done its work. */
-  private static void runUntil(BooleanSupplier hasWorked, Callable<Boolean> program)
-      throws Exception {
-    var result = new FutureTask<>(program);
+  private static void runUntil(BooleanSupplier hasWorked, Runnable program) throws Exception {
+    var result = new FutureTask<Void>(program, null);
     var thread = new Thread(result);
     thread.start();
     try {
@@ -173,12 +168,13 @@ class LargestDurationsTest {
     } finally {
       thread.interrupt();
     }
-    assertThat(result.get()).isTrue();
+    result.get(); // Throws if the program has failed.
+
     assertThat(hasWorked.getAsBoolean()).isTrue();
   }
 
   /** kube-apiserver rejects a duration that is not a positive 32-bit number. */
-  private void expectValidLeases() throws IOException {
+  private void assertLeasesAreValid() throws IOException {
     for (String lease : server.list("leases")) {
       assertThat(new JsonMapper().readTree(lease).at("/spec/leaseDurationSeconds").asLong())
           .as(lease)
@@ -186,7 +182,9 @@ class LargestDurationsTest {
     }
   }
 
-  private static void expectSuccess(Program program) {
+  private static void assertSucceeds(String commandLine, String... more) {
+    Program program =
+        LoggingProgram.run(ObjectArrays.concat(commandLine.split(" "), more, String.class));
     assertThat(program.code()).as(program.err()).isZero();
     assertThat(program.err()).doesNotContain("ArithmeticException", "ERROR");
   }
@@ -197,11 +195,5 @@ class LargestDurationsTest {
 
   private String kubeconfigFlag() throws IOException {
     return "--kubeconfig=" + Files.writeString(folder.resolve("config"), server.kubeconfig());
-  }
-
-  private static Program run(List<String> words, String... more) {
-    var arguments = new ArrayList<>(words);
-    arguments.addAll(List.of(more));
-    return LoggingProgram.run(arguments.toArray(String[]::new));
   }
 }

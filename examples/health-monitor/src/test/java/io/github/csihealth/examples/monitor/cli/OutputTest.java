@@ -59,6 +59,7 @@ class OutputTest {
   void theDemoBlamesOnlyTheStepThatFailed() {
     var steps = new AtomicInteger();
     var out = new StringWriter();
+    // The second step does not get its expected result.
     var demo = new CommandLine(new DemoCommand(result -> steps.incrementAndGet() != 2));
 
     assertThat(demo.setOut(new PrintWriter(out)).execute()).isEqualTo(1);

@@ -8,11 +8,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
-import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
-import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.authorization.v1.SubjectAccessReviewBuilder;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
 import io.fabric8.kubernetes.api.model.rbac.ClusterRoleBinding;
@@ -21,14 +19,11 @@ import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.examples.monitor.MonitorProcess;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.ByteArrayInputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -37,28 +32,26 @@ import java.util.stream.Stream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 
-/** What the monitor may do, does, and says if it may not. */
+/** Which permissions the sidecar needs and uses, and how it exits without them. */
 @OnRealCluster
 class AccessRealIT {
-
-  private static final int NO_PERMISSION = 9;
 
   private final RealCluster cluster = RealCluster.shared();
 
   @Test
   void aFaultAndItsRecoveryEmitTwoEventsAndUseEveryGrantedPermission() throws Exception {
     createAccountWithTheDeployedRoles("audited");
-    try (var monitor = new Replica(cluster)) {
+    try (var monitor = new ReplicaFixture(cluster)) {
       monitor.bind("data");
       monitor.startAs("audited", "--leader-election", "--leader-election-namespace=" + DEPLOYED);
       for (int i = 0; i < 2; i++) {
         monitor.driver.setHealth("data", entry(DEGRADED, "DiskSlow", "5 s"));
         monitor.untilStored("data", "Degraded/DiskSlow: 5 s");
         monitor.driver.healthy("data");
-        monitor.untilStored("data");
+        monitor.untilCleared("data");
       }
       monitor.until(
-          "two Events count",
+          "each Event has the count 2",
           () ->
               events(monitor.namespace)
                   .equals(
@@ -72,18 +65,20 @@ class AccessRealIT {
     assertThat(
             requests.stream()
                 .map(request -> request.path("verb").asText() + " " + resource(request))
-                .filter(right -> !right.equals("create selfsubjectaccessreviews")) // Open to all.
+                .filter(
+                    permission ->
+                        !permission.equals("create selfsubjectaccessreviews")) // Open to all.
                 .collect(Collectors.toSet()))
-        .isEqualTo(granted());
+        .isEqualTo(grantedPermissions());
   }
 
   /** Other test classes use the deployed account, so its audit log has their requests too. */
   private void createAccountWithTheDeployedRoles(String account) {
     var name = new ObjectMetaBuilder().withNamespace(DEPLOYED).withName(account).build();
-    ClusterRoleBinding clusterBinding = object(ClusterRoleBinding.class);
+    ClusterRoleBinding clusterBinding = deployed(ClusterRoleBinding.class);
     clusterBinding.setMetadata(name);
     clusterBinding.getSubjects().get(0).setName(account);
-    RoleBinding binding = object(RoleBinding.class);
+    RoleBinding binding = deployed(RoleBinding.class);
     binding.setMetadata(name);
     binding.getSubjects().get(0).setName(account);
     cluster
@@ -112,7 +107,7 @@ class AccessRealIT {
             .withNamespace(DEPLOYED)
             .withGroup(group)
             .withResource(resource)
-            .withName("mine") // The only Lease that the role in UPSTREAM allows.
+            .withName("mine") // The only Lease that the role in UPSTREAM_RBAC allows.
             .withVerb(verb)
             .endResourceAttributes()
             .endSpec()
@@ -127,40 +122,11 @@ class AccessRealIT {
         .getAllowed();
   }
 
+  /** Returns the type, reason and count of each Event. */
   private Set<String> events(String namespace) {
     return cluster.admin.v1().events().inNamespace(namespace).list().getItems().stream()
         .map(event -> event.getType() + " " + event.getReason() + " " + event.getCount())
         .collect(Collectors.toSet());
-  }
-
-  @Test
-  void theSidecarJoinsTheDeploymentOfADriverAndItsPodsNeedNoPrivilege() throws Exception {
-    Path sidecar = Path.of("deploy/component/sidecar.yaml");
-    Deployment deployment =
-        cluster
-            .admin
-            .apps()
-            .deployments()
-            .inNamespace(DEPLOYED)
-            .withName("csi-driver-controller")
-            .patch(
-                new PatchContext.Builder()
-                    .withPatchType(PatchType.STRATEGIC_MERGE) // As in kustomize.
-                    .withFieldValidation("Strict")
-                    .build(),
-                Files.readString(sidecar).replace("name: any", "name: csi-driver-controller"));
-    PodTemplateSpec template = deployment.getSpec().getTemplate();
-    assertThat(template.getSpec().getContainers()).hasSize(2);
-    template.getMetadata().setName("pod");
-    template.getMetadata().setNamespace(DEPLOYED); // It admits restricted pods only.
-    cluster
-        .admin
-        .resource(
-            new PodBuilder()
-                .withMetadata(template.getMetadata())
-                .withSpec(template.getSpec())
-                .build())
-        .create();
   }
 
   private static String resource(JsonNode request) {
@@ -169,18 +135,21 @@ class AccessRealIT {
     return object.path("resource").asText() + (part.isEmpty() ? "" : "/" + part);
   }
 
-  private Set<String> granted() {
+  private Set<String> grantedPermissions() {
     return cluster.manifest("component/rbac.yaml").stream()
-        .flatMap(
-            object ->
-                object instanceof ClusterRole clusterRole
-                    ? clusterRole.getRules().stream()
-                    : object instanceof Role role ? role.getRules().stream() : Stream.empty())
-        .flatMap(AccessRealIT::rights)
+        .flatMap(object -> rulesOf(object).stream())
+        .flatMap(AccessRealIT::permissionsOf)
         .collect(Collectors.toSet());
   }
 
-  private static Stream<String> rights(PolicyRule rule) {
+  private static List<PolicyRule> rulesOf(HasMetadata object) {
+    if (object instanceof ClusterRole role) {
+      return role.getRules();
+    }
+    return object instanceof Role role ? role.getRules() : List.of();
+  }
+
+  private static Stream<String> permissionsOf(PolicyRule rule) {
     return rule.getResources().stream()
         .flatMap(resource -> rule.getVerbs().stream().map(verb -> verb + " " + resource));
   }
@@ -188,10 +157,10 @@ class AccessRealIT {
   @Test
   void exitsAndNamesTheMissingWritePermission() throws Exception {
     var name = new ObjectMetaBuilder().withNamespace(DEPLOYED).withName("reader").build();
-    ClusterRole role = object(ClusterRole.class);
+    ClusterRole role = deployed(ClusterRole.class);
     role.getRules().removeIf(rule -> rule.getVerbs().equals(List.of("patch")));
     role.setMetadata(name);
-    ClusterRoleBinding binding = object(ClusterRoleBinding.class);
+    ClusterRoleBinding binding = deployed(ClusterRoleBinding.class);
     binding.setMetadata(name);
     binding.getRoleRef().setName("reader");
     binding.getSubjects().get(0).setName("reader");
@@ -199,11 +168,12 @@ class AccessRealIT {
         .admin
         .resourceList(new ServiceAccountBuilder().withMetadata(name).build(), role, binding)
         .create();
-    endsBecauseOf(cluster.token("reader"), "no permission to patch persistentvolumeclaims");
+    assertExitsForLackOfPermission(
+        cluster.token("reader"), "no permission to patch persistentvolumeclaims");
   }
 
   /** The first role is that of external-health-monitor v0.18.0 with the last line added. */
-  private static final String UPSTREAM =
+  private static final String UPSTREAM_RBAC =
       """
       apiVersion: v1
       kind: List
@@ -242,9 +212,9 @@ class AccessRealIT {
 
   @Test
   void upstreamRbacSufficesWithOneMorePermissionAndOneLease() throws Exception {
-    cluster.admin.load(new ByteArrayInputStream(UPSTREAM.getBytes(UTF_8))).create();
+    cluster.admin.load(new ByteArrayInputStream(UPSTREAM_RBAC.getBytes(UTF_8))).create();
     awaitRoles("upstream");
-    try (var monitor = new Replica(cluster)) {
+    try (var monitor = new ReplicaFixture(cluster)) {
       monitor.bind("data", entry(DEGRADED, "DiskSlow", "5 s"));
       monitor.startAs(
           "upstream",
@@ -259,18 +229,17 @@ class AccessRealIT {
         .doesNotContain(401, 403);
   }
 
-  /** Claims elsewhere are refused one by one. */
   @Test
   void theWritePermissionMayBeLimitedToOneNamespace() throws Exception {
-    try (var monitor = new Replica(cluster)) {
+    try (var monitor = new ReplicaFixture(cluster)) {
       var name =
           new ObjectMetaBuilder().withNamespace(monitor.namespace).withName("writer").build();
-      ClusterRole all = object(ClusterRole.class);
+      ClusterRole all = deployed(ClusterRole.class);
       var rules =
           all.getRules().stream().filter(rule -> rule.getVerbs().contains("patch")).toList();
       all.getRules().removeAll(rules);
       all.setMetadata(new ObjectMetaBuilder().withName("lister").build());
-      ClusterRoleBinding binding = object(ClusterRoleBinding.class);
+      ClusterRoleBinding binding = deployed(ClusterRoleBinding.class);
       binding.setMetadata(all.getMetadata());
       binding.getRoleRef().setName("lister");
       binding.getSubjects().get(0).setName("writer");
@@ -294,7 +263,8 @@ class AccessRealIT {
     }
   }
 
-  private <T> T object(Class<T> type) {
+  /** Returns a new copy of the first object of this type in the RBAC of the deployment. */
+  private <T> T deployed(Class<T> type) {
     return cluster.manifest("component/rbac.yaml").stream()
         .filter(type::isInstance)
         .map(type::cast)
@@ -304,14 +274,14 @@ class AccessRealIT {
 
   @Test
   void exitsOnAnUnknownToken() throws Exception {
-    endsBecauseOf("unknown", "401 Unauthorized");
+    assertExitsForLackOfPermission("unknown", "401 Unauthorized");
   }
 
-  private void endsBecauseOf(String token, String problem) throws Exception {
+  private void assertExitsForLackOfPermission(String token, String problem) throws Exception {
     String kubeconfig = KubeApiServer.kubeconfig(cluster.server.url(), token);
     try (var driver = FakeDriver.start()) {
       var monitor = MonitorProcess.start(kubeconfig, driver.endpoint(), Duration.ofSeconds(1));
-      assertThat(monitor.exitCode()).as(monitor.output()).isEqualTo(NO_PERMISSION);
+      assertThat(monitor.exitCode()).as(monitor.output()).isEqualTo(Code.NO_PERMISSION.number);
       assertThat(monitor.output().lines().filter(line -> line.startsWith("error: ")))
           .singleElement(InstanceOfAssertFactories.STRING)
           .contains(problem, cluster.server.url());

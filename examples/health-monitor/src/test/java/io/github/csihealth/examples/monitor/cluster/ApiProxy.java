@@ -29,10 +29,12 @@ import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 
 /**
- * Stands between a monitor and the API server. It notes what the monitor sends, and lets a test
- * answer some of it in another way.
+ * A proxy between a monitor and the API server. It records the monitor's requests, and lets a test
+ * handle some of them.
  */
 final class ApiProxy implements AutoCloseable {
+
+  private static final String HEARTBEAT_PREFIX = "volume-health-";
 
   /**
    * A request of the monitor.
@@ -47,9 +49,13 @@ final class ApiProxy implements AutoCloseable {
           && path.endsWith("/persistentvolumeclaims/" + claim + "/status");
     }
 
-    /** Of leader election, not of the heartbeat. */
-    boolean isOfLease() {
-      return path.contains("/leases") && !(path + body).contains("volume-health-");
+    boolean isOfLeaderLease() {
+      return path.contains("/leases") && !isOfHeartbeat();
+    }
+
+    /** A request that creates a Lease has the name only in its body. */
+    private boolean isOfHeartbeat() {
+      return (path + body).contains(HEARTBEAT_PREFIX);
     }
   }
 

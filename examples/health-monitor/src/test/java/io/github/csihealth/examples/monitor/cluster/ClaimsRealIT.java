@@ -6,6 +6,7 @@ import static io.github.csihealth.csi.v1.VolumeHealthErrorType.INACCESSIBLE;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -26,11 +27,11 @@ class ClaimsRealIT {
   private static final VolumeHealthEntry SLOW = entry(DEGRADED, "DiskSlow", "5 s");
   private static final VolumeHealthEntry LOST = entry(INACCESSIBLE, "PathLost", "no path");
 
-  private Replica monitor;
+  private ReplicaFixture monitor;
 
   @BeforeAll
   void start() throws Exception {
-    monitor = new Replica(RealCluster.shared()).start();
+    monitor = new ReplicaFixture(RealCluster.shared()).start();
     monitor.awaitPolls(1);
   }
 
@@ -44,29 +45,29 @@ class ClaimsRealIT {
     monitor.bind("data", SLOW);
     monitor.untilStored("data", "Degraded/DiskSlow: 5 s");
     PersistentVolumeClaim before = withoutHealth("data");
-    Instant firstWrite = since("data");
+    Instant firstWrite = transitionTime("data");
     // Stored times are whole seconds, so a new time could equal that of the first write.
     Instant anHourEarlier = firstWrite.minus(Duration.ofHours(1));
-    setSince("data", anHourEarlier);
+    setTransitionTime("data", anHourEarlier);
 
     monitor.driver.setHealth("data", entry(DEGRADED, "DiskSlow", "7 s"));
     monitor.untilStored("data", "Degraded/DiskSlow: 7 s");
-    assertThat(since("data")).as("only the message has changed").isEqualTo(anHourEarlier);
+    assertThat(transitionTime("data")).as("only the message has changed").isEqualTo(anHourEarlier);
 
     monitor.driver.setHealth("data", SLOW, entry(DATA_LOSS, "BlocksLost", "17 blocks"));
     monitor.untilStored("data", "DataLoss/BlocksLost: 17 blocks", "Degraded/DiskSlow: 5 s");
-    assertThat(since("data")).isBetween(firstWrite, Instant.now());
+    assertThat(transitionTime("data")).isBetween(firstWrite, Instant.now());
 
     monitor.driver.setHealth(
         "data",
         IntStream.range(0, 20)
             .mapToObj(i -> entry(DEGRADED, "not a legal reason " + i, "é".repeat(1000)))
             .toList());
-    monitor.until("as much as is legal is stored", () -> monitor.conditions("data").size() == 16);
+    monitor.until("the maximum of 16 is stored", () -> monitor.conditions("data").size() == 16);
 
     monitor.driver.healthy("data");
     monitor.until("the health is removed", () -> health("data") == null);
-    assertThat(monitor.patches("data")).hasSize(5);
+    assertThat(monitor.patches("data")).as("one for each change above").hasSize(5);
     assertThat(withoutHealth("data")).isEqualTo(before);
   }
 
@@ -74,13 +75,13 @@ class ClaimsRealIT {
     return monitor.claim(claim).get().getStatus().getHealthStatus();
   }
 
-  private Instant since(String claim) {
+  private Instant transitionTime(String claim) {
     return Instant.parse(
         monitor.claim(claim).get().getStatus().getHealthStatus().getLastTransitionTime());
   }
 
   /** Changes the stored lastTransitionTime, and waits until the monitor has seen that. */
-  private void setSince(String claim, Instant time) {
+  private void setTransitionTime(String claim, Instant time) {
     monitor.patchStatus(
         claim,
         "{\"status\": {\"healthStatus\": {\"lastTransitionTime\": \"%s\"}}}".formatted(time));
@@ -109,7 +110,7 @@ class ClaimsRealIT {
     monitor.process().stop();
     monitor.driver.healthy("recovering");
     monitor.start();
-    monitor.untilStored("recovering");
+    monitor.untilCleared("recovering");
     monitor.awaitPolls(10);
     assertThat(monitor.patches("steady-0")).hasSize(1);
     assertThat(monitor.patches("steady-1")).hasSize(1);
@@ -132,12 +133,12 @@ class ClaimsRealIT {
 
   @Test
   void aWriteDoesNotReachARecreatedClaim() throws Exception {
-    var isMadeAnew = new CountDownLatch(1);
+    var isRecreated = new CountDownLatch(1);
     monitor.bind("anew");
     monitor.api.divert(
         request -> request.isPatchOf("anew"),
         exchange -> {
-          await(isMadeAnew);
+          Uninterruptibles.awaitUninterruptibly(isRecreated);
           monitor.api.pass(exchange);
         });
     monitor.driver.setHealth("anew", SLOW);
@@ -145,18 +146,10 @@ class ClaimsRealIT {
     String volume = monitor.claim("anew").get().getSpec().getVolumeName();
     monitor.claim("anew").delete();
     String uid = monitor.create("anew", volume);
-    isMadeAnew.countDown();
+    isRecreated.countDown();
     monitor.awaitPolls(5);
     assertThat(health("anew")).isNull();
     assertThat(monitor.patches("anew")).extracting(Request::body).noneMatch(b -> b.contains(uid));
-  }
-
-  private static void await(CountDownLatch latch) {
-    try {
-      latch.await();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   @Test
@@ -177,7 +170,7 @@ class ClaimsRealIT {
     monitor.untilStored("twin-0", "Degraded/DiskSlow: 5 s");
     monitor.untilStored("twin-1", "Degraded/DiskSlow: 5 s");
     monitor.driver.healthy("twin-0");
-    monitor.untilStored("twin-0");
-    monitor.untilStored("twin-1");
+    monitor.untilCleared("twin-0");
+    monitor.untilCleared("twin-1");
   }
 }

@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor.cluster;
 import static com.google.common.collect.Iterables.filter;
 import static com.google.common.collect.Iterables.getOnlyElement;
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
+import static io.github.csihealth.examples.monitor.cluster.RealCluster.DEPLOYED;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -11,7 +12,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.examples.monitor.Shell;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -31,6 +35,9 @@ class InstallRealIT {
 
   private static final String DRIVERS = "src/test/resources/drivers/";
 
+  private static final List<String> BOTH_GRANTED = List.of("yes", "yes");
+  private static final List<String> BOTH_REVOKED = List.of("no", "no");
+
   private final RealCluster cluster = RealCluster.shared();
   @TempDir private Path folder;
   private Shell shell;
@@ -47,22 +54,22 @@ class InstallRealIT {
       shell.run("kubectl apply -k " + kustomization(driver));
     }
     shell.run("kubectl apply -f " + DRIVERS + "deployment.yaml");
-    String pods =
+    String getPodTemplate =
         "kubectl get -n storage deployment/disk-csi-controller -o jsonpath={.spec.template}";
-    String before = shell.run(pods);
-    shell.run(Shell.readme("--type=json"));
-    assertThat(shell.run(pods)).contains("\"image\":\"health-monitor:latest\"");
-    awaitPermissions("storage:disk-csi-controller-sa", "yes", "yes");
-    awaitPermissions("file-csi:file-csi", "yes", "yes");
+    String before = shell.run(getPodTemplate);
+    shell.run(Shell.exampleInSidecarGuide("--type=json"));
+    assertThat(shell.run(getPodTemplate)).contains("\"image\":\"health-monitor:latest\"");
+    awaitPermissions("storage:disk-csi-controller-sa", BOTH_GRANTED);
+    awaitPermissions("file-csi:file-csi", BOTH_GRANTED);
 
-    shell.run(Shell.readme("kubectl delete"));
+    shell.run(Shell.exampleInSidecarGuide("kubectl delete"));
     shell.run("kubectl delete -k " + folder.resolve("scraped"));
-    assertThat(shell.run(pods)).isEqualTo(before);
-    awaitPermissions("storage:disk-csi-controller-sa", "no", "no");
-    awaitPermissions("file-csi:file-csi", "no", "no");
+    assertThat(shell.run(getPodTemplate)).isEqualTo(before);
+    awaitPermissions("storage:disk-csi-controller-sa", BOTH_REVOKED);
+    awaitPermissions("file-csi:file-csi", BOTH_REVOKED);
     assertThat(
             List.of("storage:nas-csi", "storage:pool-csi", "block-csi:block-csi-driver-controller"))
-        .allSatisfy(account -> assertThat(permissions(account)).containsExactly("yes", "yes"));
+        .allSatisfy(account -> assertThat(permissions(account)).isEqualTo(BOTH_GRANTED));
   }
 
   @ParameterizedTest
@@ -93,7 +100,7 @@ class InstallRealIT {
 
   @Test
   void statusIsAKubectlPlugin() throws Exception {
-    try (var monitor = new Replica(cluster)) {
+    try (var monitor = new ReplicaFixture(cluster)) {
       monitor.bind("data");
       String commands =
           """
@@ -108,6 +115,60 @@ class InstallRealIT {
     }
   }
 
+  @Test
+  void theSidecarJoinsTheDeploymentOfADriverAndItsPodsNeedNoPrivilege() throws Exception {
+    Path sidecar = Path.of("deploy/component/sidecar.yaml");
+    Deployment deployment =
+        cluster
+            .admin
+            .apps()
+            .deployments()
+            .inNamespace(DEPLOYED)
+            .withName("csi-driver-controller")
+            .patch(
+                new PatchContext.Builder()
+                    .withPatchType(PatchType.STRATEGIC_MERGE) // As in kustomize.
+                    .withFieldValidation("Strict")
+                    .build(),
+                Files.readString(sidecar).replace("name: any", "name: csi-driver-controller"));
+    PodTemplateSpec template = deployment.getSpec().getTemplate();
+    assertThat(template.getSpec().getContainers()).hasSize(2);
+    template.getMetadata().setName("pod");
+    template.getMetadata().setNamespace(DEPLOYED);
+    // The namespace admits only restricted pods, so this fails if the pod needs a privilege.
+    cluster
+        .admin
+        .resource(
+            new PodBuilder()
+                .withMetadata(template.getMetadata())
+                .withSpec(template.getSpec())
+                .build())
+        .create();
+  }
+
+  @Test
+  void theCommandsOfTheSidecarGuideClearLeftoverHealth() throws Exception {
+    try (var monitor = new ReplicaFixture(cluster)) {
+      monitor.bind("data", entry(DEGRADED, "DiskSlow", "5 s"));
+      monitor.bind("healthy");
+      var provisioned = monitor.claim("data").get().getMetadata().getAnnotations();
+      monitor.start();
+      monitor.untilStored("data", "Degraded/DiskSlow: 5 s");
+      monitor.process().stop();
+      shell.run(
+          "kubectl annotate pvc -n %s data csihealth.github.io/health=x"
+              .formatted(monitor.namespace));
+
+      for (String command : List.of("--subresource=status", "kubectl annotate")) {
+        String here = "--namespace=" + monitor.namespace; // Other tests store health, too.
+        shell.run(Shell.exampleInSidecarGuide(command).replace("--all-namespaces", here));
+      }
+      assertThat(monitor.conditions("data")).isEmpty();
+      assertThat(monitor.claim("data").get().getStatus().getPhase()).isEqualTo("Bound");
+      assertThat(monitor.claim("data").get().getMetadata().getAnnotations()).isEqualTo(provisioned);
+    }
+  }
+
   private Path kustomization(String driver) throws IOException {
     Path kustomization = Files.createDirectory(folder.resolve(driver)).toRealPath();
     Files.copy(Path.of(DRIVERS, driver + ".yaml"), kustomization.resolve("driver.yaml"));
@@ -118,8 +179,7 @@ class InstallRealIT {
     return kustomization;
   }
 
-  private void awaitPermissions(String account, String mayWriteHealth, String mayUpdateLease) {
-    List<String> expected = List.of(mayWriteHealth, mayUpdateLease);
+  private void awaitPermissions(String account, List<String> expected) {
     eventually(
         "the permissions of " + account + " are " + expected,
         () -> permissions(account).equals(expected));
@@ -143,29 +203,6 @@ class InstallRealIT {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
-    }
-  }
-
-  @Test
-  void theReadmeCommandsClearLeftoverHealth() throws Exception {
-    try (var monitor = new Replica(cluster)) {
-      monitor.bind("data", entry(DEGRADED, "DiskSlow", "5 s"));
-      monitor.bind("healthy");
-      var provisioned = monitor.claim("data").get().getMetadata().getAnnotations();
-      monitor.start();
-      monitor.untilStored("data", "Degraded/DiskSlow: 5 s");
-      monitor.process().stop();
-      shell.run(
-          "kubectl annotate pvc -n %s data csihealth.github.io/health=x"
-              .formatted(monitor.namespace));
-
-      for (String command : List.of("--subresource=status", "kubectl annotate")) {
-        String here = "--namespace=" + monitor.namespace; // Other tests store health, too.
-        shell.run(Shell.readme(command).replace("--all-namespaces", here));
-      }
-      assertThat(monitor.conditions("data")).isEmpty();
-      assertThat(monitor.claim("data").get().getStatus().getPhase()).isEqualTo("Bound");
-      assertThat(monitor.claim("data").get().getMetadata().getAnnotations()).isEqualTo(provisioned);
     }
   }
 }

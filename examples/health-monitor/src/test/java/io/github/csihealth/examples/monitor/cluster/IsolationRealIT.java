@@ -26,13 +26,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What one tenant stores, or a new CA, does not end the monitoring. */
+/** Monitoring goes on despite a tenant's oversized metadata, or a new CA of the API server. */
 @OnRealCluster
 class IsolationRealIT {
   private static final VolumeHealthEntry LOST = entry(INACCESSIBLE, "PathLost", "no path");
   private static final String STORED = "Inaccessible/PathLost: no path";
   private static final String LONG_KEY = "x".repeat(60_000);
-  private static final String ODD_METADATA =
+  private static final String LONG_AND_DEEP_METADATA =
       """
       {"metadata": {"managedFields": [{"manager": "tool", "operation": "Update", "apiVersion": "v1",
         "fieldsType": "FieldsV1", "fieldsV1": {"f:%s": %s}}]}}"""
@@ -49,7 +49,7 @@ class IsolationRealIT {
   void oddObjectsAreListedWatchedAndWrittenBesideAFailedVolume(@TempDir Path folder)
       throws Exception {
     Path config = Files.writeString(folder.resolve("config"), cluster.server.kubeconfig());
-    try (var monitor = new Replica(cluster);
+    try (var monitor = new ReplicaFixture(cluster);
         var connection = ApiConnection.open(config)) {
       KubernetesApi api = connection.api();
       String namespace = monitor.namespace;
@@ -94,7 +94,7 @@ class IsolationRealIT {
         .anyMatch(finding -> finding.condition().reason().equals(LOST.getReason()));
   }
 
-  private void addOddClaimAndPod(Replica monitor, String name) throws Exception {
+  private void addOddClaimAndPod(ReplicaFixture monitor, String name) throws Exception {
     // On a busy machine, the API server needs longer for such an object than the runtime waits.
     Rest admin = cluster.server.admin();
     String path = "/api/v1/namespaces/" + monitor.namespace;
@@ -107,7 +107,8 @@ class IsolationRealIT {
             .formatted(name);
     assertThat(admin.post(path + "/pods", pod).code()).isEqualTo(201);
     for (String resource : List.of("/pods/", "/persistentvolumeclaims/")) {
-      String stored = admin.patch(path + resource + name, Rest.MERGE, ODD_METADATA).text();
+      String stored =
+          admin.patch(path + resource + name, Rest.MERGE, LONG_AND_DEEP_METADATA).text();
       assertThat(stored).contains(LONG_KEY, "}".repeat(3000));
     }
   }
@@ -123,7 +124,7 @@ class IsolationRealIT {
   void connectionsFollowARotatedCaOnceTheirFileHasIt(@TempDir Path folder) throws Exception {
     Path authority = Files.write(folder.resolve("ca.crt"), cluster.server.authority());
     Path embedding = Files.writeString(folder.resolve("config"), withEmbeddedAuthority());
-    try (var replica = new Replica(cluster);
+    try (var replica = new ReplicaFixture(cluster);
         var connection = ApiConnection.open(embedding)) {
       replica.bind("data", LOST);
       String config = kubeconfig("certificate-authority: " + authority);

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.examples.monitor.cluster.ApiProxy.Request;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,7 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A leader and a standby, whose drivers report something else at each poll, so that the leader
- * always writes. Each test ends the leader.
+ * always writes. Each test ends the leader. Times are those at which the proxies received the
+ * requests, by {@link System#nanoTime}.
  */
 @OnRealCluster
 @Order(1)
@@ -46,17 +48,15 @@ class LeaderElectionRealIT {
    */
   private static final int MAX_READS_OF_A_LEASE = 12;
 
-  private static final int LEASE_LOST = 11;
-
   private final RealCluster cluster = RealCluster.shared();
   private final AtomicInteger changes = new AtomicInteger();
-  private Replica leader;
-  private Replica standby;
+  private ReplicaFixture leader;
+  private ReplicaFixture standby;
 
   @BeforeEach
   void createReplicas() throws IOException {
-    leader = new Replica(cluster);
-    standby = new Replica(cluster, leader.namespace);
+    leader = new ReplicaFixture(cluster);
+    standby = new ReplicaFixture(cluster, leader.namespace);
     leader.bindTo("data", "vol-1");
   }
 
@@ -66,25 +66,92 @@ class LeaderElectionRealIT {
     standby.close();
   }
 
+  @Test
+  void aStandbyLeadsAtOnceAfterTheLeaderIsTerminated() throws Exception {
+    startBoth(LONG_LEASE, LONG_DEADLINE);
+    leader.process().stop();
+    // The leader has released the Lease, so the first read after its exit finds the Lease free.
+    assertThat(readsBeforeTakeover(System.nanoTime())).isLessThanOrEqualTo(1);
+    assertOnlyOneHasWrittenAtATime();
+  }
+
+  /** The Lease outlasts any pause of the machine, but not the leader's stall timeout. */
+  @Test
+  void aLeaderThatCannotRenewWritesNoMoreAndEndsBeforeTheLeaseDoes() throws Exception {
+    startBoth(Duration.ofMinutes(1), SHORT_DEADLINE);
+    String identity = holder();
+    var end = new CountDownLatch(1);
+    long blockedSince = System.nanoTime();
+    leader.api.divert(
+        Request::isOfLeaderLease, exchange -> Uninterruptibles.awaitUninterruptibly(end));
+    try {
+      assertThat(leader.process().exitCode()).isEqualTo(Code.LEASE_LOST.number);
+    } finally {
+      end.countDown();
+    }
+    long ended = System.nanoTime();
+    assertThat(holder()).as("the Lease has not expired").isEqualTo(identity);
+    long renewed = leaseWriteTimes(leader).filter(time -> time < blockedSince).max().orElseThrow();
+    // The renew deadline starts between the read and the write of a renewal.
+    long read = leaseReadTimes(leader).filter(time -> time < renewed).max().orElseThrow();
+    assertThat(ended - read).isGreaterThanOrEqualTo(SHORT_DEADLINE.toNanos());
+    assertThat(leader.process().output()).contains("error: Lease " + RealCluster.DEPLOYED);
+
+    releaseLease();
+    assertThat(lastPatchTime(leader)).isLessThan(awaitTakeover());
+    assertOnlyOneHasWrittenAtATime();
+  }
+
+  @Test
+  void aLeaderExitsWhenItsLeaseIsTaken() throws Exception {
+    startBoth(LONG_LEASE, LONG_DEADLINE);
+    setHolder("somebody else");
+    assertThat(leader.process().exitCode()).isEqualTo(Code.LEASE_LOST.number);
+
+    releaseLease();
+    assertOnlyOneHasWrittenAtATime();
+  }
+
+  /** For the others, it is the same as if the leader was killed. */
+  @Test
+  void aLeaderThatIsSuspendedIsReplacedAfterTheLeaseAndWritesNothingWhenItGoesOn()
+      throws Exception {
+    startBoth(SHORT_LEASE, SHORT_DEADLINE);
+    leader.driver.recover(LIST_VOLUME_HEALTH); // So that no write is under way.
+    leader.awaitPolls(2);
+    leader.process().signal("STOP");
+    long takeover = awaitTakeover();
+    long renewed = leaseWriteTimes(leader).max().orElseThrow();
+    assertThat(takeover - renewed).isGreaterThanOrEqualTo(SHORT_LEASE.toNanos());
+    assertThat(readsBeforeTakeover(renewed)).isLessThanOrEqualTo(MAX_READS_OF_A_LEASE);
+
+    int writes = leader.patches("data").size();
+    reportChanges(leader);
+    leader.process().signal("CONT");
+    assertThat(leader.process().exitCode()).isEqualTo(Code.LEASE_LOST.number);
+    assertThat(leader.patches("data")).hasSize(writes);
+    assertOnlyOneHasWrittenAtATime();
+  }
+
   /**
    * Starts both replicas, with this timing for the leader. The standby starts first, so that the
    * leader need not meet a short deadline while another JVM starts. Until the leader has written,
    * the standby cannot reach the Lease.
    */
-  private void start(Duration lease, Duration renewDeadline) throws IOException {
+  private void startBoth(Duration lease, Duration renewDeadline) throws IOException {
     standby.api.divert(
-        request -> request.isOfLease() && leader.patches("data").isEmpty(),
+        request -> request.isOfLeaderLease() && leader.patches("data").isEmpty(),
         exchange -> exchange.sendResponseHeaders(503, -1));
     startReplica(standby, LONG_LEASE, LONG_DEADLINE);
-    standby.until("the standby tries to read the Lease", () -> reads(standby).count() > 0);
+    standby.until("the standby tries to read the Lease", () -> leaseReadTimes(standby).count() > 0);
     startReplica(leader, lease, renewDeadline);
     leader.until("the leader writes", () -> !leader.patches("data").isEmpty());
     standby.until(
         "the standby reads the Lease",
-        () -> reads(standby).anyMatch(time -> time > firstWrite(leader)));
+        () -> leaseReadTimes(standby).anyMatch(time -> time > firstPatchTime(leader)));
   }
 
-  private void startReplica(Replica replica, Duration lease, Duration renewDeadline)
+  private void startReplica(ReplicaFixture replica, Duration lease, Duration renewDeadline)
       throws IOException {
     reportChanges(replica);
     replica.start(
@@ -95,7 +162,8 @@ class LeaderElectionRealIT {
         "--leader-election-retry-period=1s");
   }
 
-  private void reportChanges(Replica replica) {
+  /** Makes the driver report a new reason at each poll. */
+  private void reportChanges(ReplicaFixture replica) {
     replica.driver.answer(
         LIST_VOLUME_HEALTH,
         request ->
@@ -109,41 +177,41 @@ class LeaderElectionRealIT {
   private void assertOnlyOneHasWrittenAtATime() {
     awaitStandbyWrites();
     assertThat(leader.process().isAlive()).isFalse();
-    assertThat(lastWrite(leader)).isLessThan(firstWrite(standby));
+    assertThat(lastPatchTime(leader)).isLessThan(firstPatchTime(standby));
   }
 
-  private static long firstWrite(Replica replica) {
+  private static long firstPatchTime(ReplicaFixture replica) {
     return replica.patches("data").get(0).time();
   }
 
-  private static long lastWrite(Replica replica) {
+  private static long lastPatchTime(ReplicaFixture replica) {
     return replica.patches("data").stream().mapToLong(Request::time).max().orElseThrow();
   }
 
   /** When the replica took or renewed the lease, or tried to. */
-  private static LongStream renewals(Replica replica) {
-    return replica.api.requests(Request::isOfLease).stream()
+  private static LongStream leaseWriteTimes(ReplicaFixture replica) {
+    return replica.api.requests(Request::isOfLeaderLease).stream()
         .filter(request -> !request.method().equals("GET"))
         .mapToLong(Request::time);
   }
 
-  /** When the replica read the Lease. */
-  private static LongStream reads(Replica replica) {
-    return replica.api.requests(Request::isOfLease).stream()
+  private static LongStream leaseReadTimes(ReplicaFixture replica) {
+    return replica.api.requests(Request::isOfLeaderLease).stream()
         .filter(request -> request.method().equals("GET"))
         .mapToLong(Request::time);
   }
 
   /** Waits until the standby leads, and returns when it took the Lease. */
-  private long takeover() {
+  private long awaitTakeover() {
     awaitStandbyWrites();
-    return standby.api.requests(Request::isOfLease).stream()
+    return standby.api.requests(Request::isOfLeaderLease).stream()
         .filter(this::isAcquisition)
         .mapToLong(Request::time)
         .max()
         .orElseThrow();
   }
 
+  /** The write that takes a Lease sets its acquireTime and renewTime to the same time. */
   private boolean isAcquisition(Request request) {
     if (request.method().equals("GET")) {
       return false;
@@ -155,8 +223,8 @@ class LeaderElectionRealIT {
 
   /** How often the standby read the Lease from this time until it took the Lease. */
   private long readsBeforeTakeover(long since) {
-    long takeover = takeover();
-    return reads(standby).filter(time -> time > since && time < takeover).count();
+    long takeover = awaitTakeover();
+    return leaseReadTimes(standby).filter(time -> time > since && time < takeover).count();
   }
 
   private String holder() {
@@ -181,71 +249,5 @@ class LeaderElectionRealIT {
         .leases()
         .inNamespace(RealCluster.DEPLOYED)
         .withName("external-health-monitor-leader-" + leader.namespace + "-csihealth-example");
-  }
-
-  @Test
-  void aStandbyLeadsAtOnceAfterTheLeaderIsTerminated() throws Exception {
-    start(LONG_LEASE, LONG_DEADLINE);
-    leader.process().stop();
-    // The leader has released the Lease, so the first read after its exit finds the Lease free.
-    assertThat(readsBeforeTakeover(System.nanoTime())).isLessThanOrEqualTo(1);
-    assertOnlyOneHasWrittenAtATime();
-  }
-
-  /** The Lease outlasts any pause of the machine, but not the leader's stall timeout. */
-  @Test
-  void aLeaderThatCannotRenewWritesNoMoreAndEndsBeforeTheLeaseDoes() throws Exception {
-    start(Duration.ofMinutes(1), SHORT_DEADLINE);
-    String identity = holder();
-    var end = new CountDownLatch(1);
-    long start = System.nanoTime();
-    leader.api.divert(Request::isOfLease, exchange -> Uninterruptibles.awaitUninterruptibly(end));
-    try {
-      assertThat(leader.process().exitCode()).isEqualTo(LEASE_LOST);
-    } finally {
-      end.countDown();
-    }
-    long ended = System.nanoTime();
-    assertThat(holder()).as("the Lease has not expired").isEqualTo(identity);
-    long renewed = renewals(leader).filter(time -> time < start).max().orElseThrow();
-    // The renew deadline starts between the read and the write of a renewal.
-    long read = reads(leader).filter(time -> time < renewed).max().orElseThrow();
-    assertThat(ended - read).isGreaterThanOrEqualTo(SHORT_DEADLINE.toNanos());
-    assertThat(leader.process().output()).contains("error: Lease " + RealCluster.DEPLOYED);
-
-    releaseLease();
-    assertThat(lastWrite(leader)).isLessThan(takeover());
-    assertOnlyOneHasWrittenAtATime();
-  }
-
-  @Test
-  void aLeaderExitsWhenItsLeaseIsTaken() throws Exception {
-    start(LONG_LEASE, LONG_DEADLINE);
-    setHolder("somebody else");
-    assertThat(leader.process().exitCode()).isEqualTo(LEASE_LOST);
-
-    releaseLease();
-    assertOnlyOneHasWrittenAtATime();
-  }
-
-  /** For the others, it is the same as if the leader was killed. */
-  @Test
-  void aLeaderThatIsSuspendedIsReplacedAfterTheLeaseAndWritesNothingWhenItGoesOn()
-      throws Exception {
-    start(SHORT_LEASE, SHORT_DEADLINE);
-    leader.driver.recover(LIST_VOLUME_HEALTH); // So that no write is under way.
-    leader.awaitPolls(2);
-    leader.process().signal("STOP");
-    long takeover = takeover();
-    long renewed = renewals(leader).max().orElseThrow();
-    assertThat(takeover - renewed).isGreaterThanOrEqualTo(SHORT_LEASE.toNanos());
-    assertThat(readsBeforeTakeover(renewed)).isLessThanOrEqualTo(MAX_READS_OF_A_LEASE);
-
-    int writes = leader.patches("data").size();
-    reportChanges(leader);
-    leader.process().signal("CONT");
-    assertThat(leader.process().exitCode()).isEqualTo(LEASE_LOST);
-    assertThat(leader.patches("data")).hasSize(writes);
-    assertOnlyOneHasWrittenAtATime();
   }
 }

@@ -59,45 +59,60 @@ class NodePermissionsRealIT {
   @ValueSource(booleans = {false, true})
   void theAgentMayWriteOnlyHealthOfItsOwnNode(boolean isOldest, @TempDir Path folder)
       throws Exception {
-    cluster = isOldest ? RealCluster.withoutHealth(true) : new RealCluster();
+    cluster = isOldest ? RealCluster.oldest() : new RealCluster();
     shell = new Shell(folder, cluster.server.kubeconfig());
     runExample("docs/node-agent.md", "helm install");
     KubernetesClient agent = agentOn("node-1");
-    Pod pod = runningPod(unchanged -> {});
-    assertThat(Serialization.asJson(pod.getStatus()).contains("Slow")).isEqualTo(!isOldest);
-    assertThat(response(agent, pod, ANNOTATE)).contains("cannot patch resource \"pods/status\"");
+    Pod pod = createRunningPod();
+    assertThat(Serialization.asJson(pod.getStatus()).contains("Slow"))
+        .as("the server stores the health in pod.yaml")
+        .isEqualTo(!isOldest);
+    assertThat(tryPatch(agent, pod, ANNOTATE)).contains("cannot patch resource \"pods/status\"");
 
+    upgradeToAnnotatePods(agent);
+    assertMayWriteItsAnnotation(agent, pod);
+    assertMayWriteItsAnnotation(
+        agent,
+        createRunningPod(
+            bare ->
+                bare.setMetadata(
+                    new ObjectMetaBuilder().withNamespace("default").withName("bare").build())));
+    assertMayChangeNothingElse(agent, pod);
+    assertWritesNeedANode(agent, pod);
+    assertMayWriteOnlyItsOwnLease(agent);
+    assertHasNoOtherPermission(agent);
+    assertTheKubeletMayStillWrite(pod);
+
+    uninstallAndApplyThePlainManifests();
+  }
+
+  /** Upgrades with and without privileges, and waits until the policy for pods is enforced. */
+  private void upgradeToAnnotatePods(KubernetesClient agent) throws Exception {
     for (boolean privileged : List.of(true, false)) {
       shell.run(
           "\"$HELM\" upgrade %s chart -n %s -f src/test/resources/node/values.yaml --set privileged=%s"
               .formatted(AGENT, AGENT, privileged));
     }
-    Pod elsewhere = runningPod(other -> other.getSpec().setNodeName("node-2"));
+    Pod elsewhere = createRunningPod(other -> other.getSpec().setNodeName("node-2"));
     eventually(
-        "the policy is enforced", () -> response(agent, elsewhere, ANNOTATE).contains("same node"));
+        "the policy is enforced", () -> tryPatch(agent, elsewhere, ANNOTATE).contains("same node"));
+  }
 
-    writesItsAnnotation(agent, pod);
-    writesItsAnnotation(
-        agent,
-        runningPod(
-            bare ->
-                bare.setMetadata(
-                    new ObjectMetaBuilder().withNamespace("default").withName("bare").build())));
-    changesNothingElse(agent, pod);
-    needsANode(agent, pod);
-    speaksOnlyForItsNode(agent);
-    hasNoOtherPermission(agent);
+  private void assertTheKubeletMayStillWrite(Pod pod) throws Exception {
     KubernetesClient kubelet = client(cluster.server.kubeconfigOfNode());
     assertThat(patch(kubelet, pod, "{'status':{'message':'new'}}").getStatus().getMessage())
         .isEqualTo("new");
+  }
 
+  private void uninstallAndApplyThePlainManifests() throws Exception {
     runExample("examples/health-monitor/chart/README.md", "helm uninstall");
     assertThat(shell.run("kubectl get clusterroles,validatingadmissionpolicies -o name"))
         .doesNotContain(AGENT);
+    // The shell asserts that the API server accepts both.
     shell.run("kubectl apply -f deploy/node/agent.yaml; kubectl apply -k deploy/node/annotations");
   }
 
-  private void writesItsAnnotation(KubernetesClient agent, Pod pod) {
+  private void assertMayWriteItsAnnotation(KubernetesClient agent, Pod pod) {
     assertThat(patch(agent, pod, ANNOTATE).getMetadata().getAnnotations())
         .containsEntry(HEALTH, "[]");
     String withUid =
@@ -109,7 +124,7 @@ class NodePermissionsRealIT {
         .isEqualTo(pod.getMetadata().getAnnotations());
   }
 
-  private void changesNothingElse(KubernetesClient agent, Pod pod) {
+  private void assertMayChangeNothingElse(KubernetesClient agent, Pod pod) {
     Pod before = patch(agent, pod, ANNOTATE);
     for (String annotations :
         List.of(
@@ -118,7 +133,7 @@ class NodePermissionsRealIT {
             "{'team':null}",
             "null",
             "{'" + HEALTH + "':'new','new':''}")) {
-      assertThat(response(agent, pod, "{'metadata':{'annotations':" + annotations + "}}"))
+      assertThat(tryPatch(agent, pod, "{'metadata':{'annotations':" + annotations + "}}"))
           .as(annotations)
           .contains("may change no annotation but");
     }
@@ -130,7 +145,7 @@ class NodePermissionsRealIT {
             "'finalizers':['example.com/backup','example.com/new']",
             "'finalizers':null",
             "'generateName':'web-'")) {
-      assertThat(response(agent, pod, "{'metadata':{" + metadata + "}}"))
+      assertThat(tryPatch(agent, pod, "{'metadata':{" + metadata + "}}"))
           .as(metadata)
           .contains("may not change labels");
     }
@@ -146,7 +161,7 @@ class NodePermissionsRealIT {
       statuses.add("'volumeHealth':null");
     }
     for (String status : statuses) {
-      assertThat(response(agent, pod, "{'status':{" + status + "}}"))
+      assertThat(tryPatch(agent, pod, "{'status':{" + status + "}}"))
           .as(status)
           .contains("may not change the status");
     }
@@ -161,23 +176,24 @@ class NodePermissionsRealIT {
     }
   }
 
-  private void needsANode(KubernetesClient agent, Pod pod) throws Exception {
-    Pod unscheduled = runningPod(other -> other.getSpec().setNodeName(null));
-    assertThat(response(agent, unscheduled, ANNOTATE)).contains("same node");
-    for (KubernetesClient withoutNode : List.of(withToken(""), agentOn(""))) {
-      assertThat(response(withoutNode, pod, annotate("null"))).contains("same node");
-      assertThat(response(withoutNode, unscheduled, ANNOTATE)).contains("same node");
+  private void assertWritesNeedANode(KubernetesClient agent, Pod pod) throws Exception {
+    Pod unscheduled = createRunningPod(other -> other.getSpec().setNodeName(null));
+    assertThat(tryPatch(agent, unscheduled, ANNOTATE)).contains("same node");
+    for (KubernetesClient withoutNode : List.of(withUnboundToken(), agentOn(""))) {
+      assertThat(tryPatch(withoutNode, pod, annotate("null"))).contains("same node");
+      assertThat(tryPatch(withoutNode, unscheduled, ANNOTATE)).contains("same node");
     }
   }
 
-  private void speaksOnlyForItsNode(KubernetesClient agent) throws Exception {
+  private void assertMayWriteOnlyItsOwnLease(KubernetesClient agent) throws Exception {
     eventually(
         "the policy is enforced",
-        () -> createLease(agent, "generateName", "lease-").contains("only the Lease"));
-    assertThat(createLease(agent, "name", AGENT + ".node-2")).contains("only the Lease");
-    assertThat(createLease(withToken(""), "name", AGENT + ".node-1")).contains("only the Lease");
-    assertThat(createLease(agent, "name", AGENT + ".node-1")).isEqualTo("accepted");
-    assertThat(createLease(agentOn("node-2"), "name", AGENT + ".node-2")).isEqualTo("accepted");
+        () -> tryCreateLease(agent, "generateName", "lease-").contains("only the Lease"));
+    assertThat(tryCreateLease(agent, "name", AGENT + ".node-2")).contains("only the Lease");
+    assertThat(tryCreateLease(withUnboundToken(), "name", AGENT + ".node-1"))
+        .contains("only the Lease");
+    assertThat(tryCreateLease(agent, "name", AGENT + ".node-1")).isEqualTo("accepted");
+    assertThat(tryCreateLease(agentOn("node-2"), "name", AGENT + ".node-2")).isEqualTo("accepted");
     var merge = PatchContext.of(PatchType.JSON_MERGE);
     var other = cluster.admin.leases().inNamespace(AGENT).withName(AGENT + ".node-2").get();
     assertThatThrownBy(
@@ -185,7 +201,7 @@ class NodePermissionsRealIT {
         .hasMessageContaining("only the Lease");
   }
 
-  private static String createLease(KubernetesClient client, String field, String name) {
+  private static String tryCreateLease(KubernetesClient client, String field, String name) {
     try {
       client
           .resource(
@@ -199,7 +215,7 @@ class NodePermissionsRealIT {
     }
   }
 
-  private void hasNoOtherPermission(KubernetesClient agent) throws Exception {
+  private void assertHasNoOtherPermission(KubernetesClient agent) throws Exception {
     assertThat(Sets.difference(permissions(AGENT), permissions("other")))
         .containsExactlyInAnyOrder(
             "pods [] [] [list watch]",
@@ -254,6 +270,10 @@ class NodePermissionsRealIT {
     return withToken("--bound-object-kind=Pod --bound-object-name=" + name);
   }
 
+  private KubernetesClient withUnboundToken() throws Exception {
+    return withToken("");
+  }
+
   private KubernetesClient withToken(String flags) throws Exception {
     String token = shell.run("kubectl create token %s -n %s %s".formatted(AGENT, AGENT, flags));
     return client(KubeApiServer.kubeconfig(cluster.server.url(), token.strip()));
@@ -266,7 +286,12 @@ class NodePermissionsRealIT {
     return client;
   }
 
-  private Pod runningPod(Consumer<Pod> edit) throws IOException {
+  private Pod createRunningPod() throws IOException {
+    return createRunningPod(unchanged -> {});
+  }
+
+  /** Creates the pod of pod.yaml, which is on node-1, after this edit. */
+  private Pod createRunningPod(Consumer<Pod> edit) throws IOException {
     Pod pod =
         Serialization.unmarshal(
             Files.readString(Path.of("src/test/resources/node/pod.yaml")), Pod.class);
@@ -281,6 +306,7 @@ class NodePermissionsRealIT {
     return "{'metadata':{'annotations':{'" + HEALTH + "':" + value + "}}}";
   }
 
+  /** Patches the pod's status. The JSON has single quotes in place of double quotes. */
   private static Pod patch(KubernetesClient client, Pod pod, String json) {
     return client
         .resource(pod)
@@ -288,7 +314,8 @@ class NodePermissionsRealIT {
         .patch(PatchContext.of(PatchType.JSON_MERGE), json.replace('\'', '"'));
   }
 
-  private static String response(KubernetesClient client, Pod pod, String json) {
+  /** Returns "accepted", or the error of the API server. */
+  private static String tryPatch(KubernetesClient client, Pod pod, String json) {
     try {
       patch(client, pod, json);
       return "accepted";

@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests that share a monitor on a real API server, each with claims of its own. */
+/** Marks tests that need a real API server. The tests of a class share one instance. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @NeedsTools({"etcd", "kube-apiserver", "kubectl"})

@@ -41,7 +41,7 @@ final class RealCluster implements AutoCloseable {
   final KubernetesClient admin;
 
   RealCluster() {
-    this(server -> server.start(true));
+    this(server -> server.start(/* volumeHealth= */ true));
   }
 
   private RealCluster(Start start) {
@@ -58,9 +58,13 @@ final class RealCluster implements AutoCloseable {
     }
   }
 
-  /** A cluster whose API server is the oldest that is supported, or has a closed feature gate. */
-  static RealCluster withoutHealth(boolean isOldest) {
-    return new RealCluster(isOldest ? KubeApiServer::startOldest : server -> server.start(false));
+  /** Starts the oldest supported API server, which has no fields for health. */
+  static RealCluster oldest() {
+    return new RealCluster(KubeApiServer::startOldest);
+  }
+
+  static RealCluster withFeatureGateDisabled() {
+    return new RealCluster(server -> server.start(/* volumeHealth= */ false));
   }
 
   static RealCluster shared() {

@@ -12,8 +12,10 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.examples.monitor.Baselines;
+import io.github.csihealth.examples.monitor.FakeMounts;
 import io.github.csihealth.examples.monitor.NeedsHelm;
 import io.github.csihealth.examples.monitor.Shell;
+import io.github.csihealth.examples.monitor.Yaml;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.node.NodeAgent;
 import io.github.csihealth.examples.monitor.node.discovery.Exclusions;
@@ -21,7 +23,6 @@ import io.github.csihealth.model.PodHealthAnnotation;
 import io.github.csihealth.runtime.ProbeResult;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,8 +39,6 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** The values and the RBAC of a released chart keep working. */
 @OnRealCluster
@@ -82,11 +81,9 @@ class ReleasedChartRealIT {
 
   /** Parses manifests into one tree, with a field for each object. */
   private static JsonNode objects(String manifests) {
-    var json = new JsonMapper();
-    ObjectNode objects = json.createObjectNode();
-    for (Object each : new Load(LoadSettings.builder().build()).loadAllFromString(manifests)) {
-      if (each != null) {
-        JsonNode object = json.valueToTree(each);
+    ObjectNode objects = new JsonMapper().createObjectNode();
+    for (JsonNode object : Yaml.parseAll(manifests)) {
+      if (object.isObject()) {
         objects.set(
             object.path("kind").asText() + " " + object.at("/metadata/name").asText(), object);
       }
@@ -145,15 +142,7 @@ class ReleasedChartRealIT {
     Pod pod = runPod(namespace, node, "default");
     String volume =
         shell.run("kubectl get pvc data -o jsonpath={.spec.volumeName} -n " + namespace);
-    // A plain folder is a lost mount, and a link to /proc a healthy one.
-    Path mount =
-        Files.createDirectories(
-            folder.resolve(
-                "pods/%s/volumes/kubernetes.io~csi/%s/mount"
-                    .formatted(pod.getMetadata().getUid(), volume)));
-    Files.writeString(
-        mount.resolveSibling("vol_data.json"),
-        "{\"driverName\": \"plain\", \"volumeHandle\": \"data\"}");
+    Path mount = FakeMounts.createLost(folder, pod.getMetadata().getUid(), volume, "plain", "data");
 
     var thread = Executors.newSingleThreadExecutor();
     try (var connection = ApiConnection.open(Config.fromKubeconfig(kubeconfigOfAgentOn(node)));
@@ -168,14 +157,12 @@ class ReleasedChartRealIT {
         for (int count = 1; count <= 2; count++) {
           awaitEvent(namespace, "VolumeHealthAbnormal", count);
           eventually("the pod is annotated", () -> isAnnotated(pod));
-          Files.delete(mount);
-          Files.createSymbolicLink(mount, Path.of("/proc"));
+          FakeMounts.makeHealthy(mount);
           awaitEvent(namespace, "VolumeHealthRecovered", count);
           eventually("the annotation is removed", () -> !isAnnotated(pod));
-          Files.delete(mount);
-          Files.createDirectory(mount);
+          FakeMounts.makeLost(mount);
         }
-        assertThat(agent.readiness()).isEqualTo(new ProbeResult(true, "ok"));
+        assertThat(agent.readiness()).isEqualTo(new ProbeResult(/* isOk= */ true, "ok"));
       } finally {
         thread.shutdownNow();
         eventually("the agent stops", thread::isTerminated);
@@ -191,7 +178,7 @@ class ReleasedChartRealIT {
         folder,
         Duration.ofMillis(100),
         MountHealth.defaults().withTimeout(Duration.ofMinutes(1)),
-        true,
+        /* annotates= */ true,
         new Exclusions(Set.of(), Set.of("health=off")),
         Map.of(),
         Duration.ofMinutes(1));

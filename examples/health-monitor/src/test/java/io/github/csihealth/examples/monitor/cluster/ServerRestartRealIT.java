@@ -22,10 +22,10 @@ class ServerRestartRealIT {
     cluster.close();
   }
 
-  /** While the gate is closed, claims that hold health take changes of it. */
+  /** With the feature gate disabled, a PVC that already has health still accepts changes of it. */
   @Test
   void healthThatChangesDuringARestartIsWritten() throws Exception {
-    try (var monitor = new Replica(cluster)) {
+    try (var monitor = new ReplicaFixture(cluster)) {
       monitor.bind("holder", SLOW);
       monitor.start();
       monitor.untilStored("holder", "Degraded/DiskSlow: 5 s");
@@ -33,7 +33,7 @@ class ServerRestartRealIT {
       cluster.server.kill();
       monitor.driver.setHealth("holder", LOST);
       monitor.until("a write fails", () -> monitor.patches("holder").size() > 1);
-      cluster.server.start(false);
+      cluster.server.start(/* volumeHealth= */ false);
       monitor.untilStored("holder", "Inaccessible/PathLost: no path");
 
       monitor.bind("new", SLOW);
@@ -41,7 +41,7 @@ class ServerRestartRealIT {
           "the monitor says what is missing",
           () -> monitor.process().output().contains("its feature gate CSIVolumeHealth"));
       monitor.driver.healthy("holder");
-      monitor.untilStored("holder");
+      monitor.untilCleared("holder");
     }
   }
 }

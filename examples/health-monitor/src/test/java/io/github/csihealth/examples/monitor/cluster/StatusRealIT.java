@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.Shell;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.model.HealthPatch;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.StorageHealthCondition;
@@ -43,11 +44,12 @@ class StatusRealIT {
   }
 
   @Test
-  void theHealthOfPodsAndNodesIsStoredAndShown(@TempDir Path folder) throws Exception {
+  void theHealthOfPodsAndNodesIsStoredAndShown() throws Exception {
     var volume = new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, "DiskSlow", "5 s");
     storeInPod(volume);
     var storage =
         new StorageHealthCondition(StorageHealthStatusType.STORAGE_UNREACHABLE, "PathLost", "");
+    // A CSINode has no namespace, so it takes that unique name as its own.
     var health = new StorageHealthStatus(List.of(storage.since(LONG_AGO)));
     store(
         """
@@ -57,8 +59,7 @@ class StatusRealIT {
             .formatted(namespace, DRIVER),
         node -> HealthPatch.ofCsiNode(node, DRIVER, health, version));
 
-    Path config = Files.writeString(folder.resolve("kubeconfig"), cluster.server.kubeconfig());
-    Program status = Program.run("status", "--kubeconfig=" + config);
+    Program status = Program.status(cluster.server.kubeconfig());
     assertThat(status.code()).as(status.err()).isZero();
     assertThat(
             status
@@ -75,14 +76,14 @@ class StatusRealIT {
   }
 
   @Test
-  void aWatchStartsWithWhatIsAlreadyStored(@TempDir Path folder) throws Exception {
+  void aWatchStartsWithWhatIsAlreadyStored() throws Exception {
     var lost = new VolumeHealthCondition(VolumeHealthStatusType.DATA_LOSS, "DisksLost", "");
     storeInPod(lost);
-    Path config = Files.writeString(folder.resolve("kubeconfig"), cluster.server.kubeconfig());
+
     Program status =
-        Program.run(
-            "status", "--kubeconfig=" + config, "-n", namespace, "--watch", "--fail-on=DataLoss");
-    assertThat(status.code()).as(status.err()).isEqualTo(13);
+        Program.status(
+            cluster.server.kubeconfig(), "-n", namespace, "--watch", "--fail-on=DataLoss");
+    assertThat(status.code()).as(status.err()).isEqualTo(Code.UNHEALTHY.number);
     assertThat(status.out()).contains("DisksLost").doesNotContain("cannot list");
   }
 

@@ -4,7 +4,6 @@ import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DATA_LOSS;
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.INACCESSIBLE;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Iterables;
@@ -14,13 +13,13 @@ import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.examples.monitor.Baselines;
 import io.github.csihealth.examples.monitor.Launcher;
+import io.github.csihealth.examples.monitor.Shell;
 import io.github.csihealth.examples.monitor.cluster.ApiProxy.Request;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
-import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
     disabledReason = "it must name the folder that .ci/released/build prints")
 class TakeoverRealIT {
 
+  /** The first two releases in {@code .ci/released/commits}, which write no heartbeat. */
   private static final Set<String> WITHOUT_HEARTBEAT = Set.of("1b3f7fe", "3641310");
 
   private static final List<String> ELECTION =
@@ -80,7 +80,7 @@ class TakeoverRealIT {
   @ParameterizedTest
   @MethodSource("baselinesWithAnnotations")
   void healthInAnnotationsIsContinued(Path baseline) throws Exception {
-    try (var cluster = RealCluster.withoutHealth(false)) {
+    try (var cluster = RealCluster.withFeatureGateDisabled()) {
       deploy(cluster, baseline, "resources: [%1$s]\ncomponents: [%1$s/annotations]");
       takeOver(cluster, baseline, HealthPlace.ANNOTATION, "--annotate-claims");
     }
@@ -110,46 +110,30 @@ class TakeoverRealIT {
       RealCluster cluster, Launcher from, Launcher to, HealthPlace place, String... moreFlags)
       throws Exception {
     String[] flags = Stream.concat(ELECTION.stream(), Stream.of(moreFlags)).toArray(String[]::new);
-    try (var released = new Replica(cluster);
-        var current = new Replica(cluster, released.namespace)) {
+    try (var released = new ReplicaFixture(cluster);
+        var current = new ReplicaFixture(cluster, released.namespace)) {
       released.bind("orders", UNHEALTHY);
       released.bind("media", UNHEALTHY);
       released.startReleased(from, flags);
-      for (String name : List.of("orders", "media")) {
-        released.until("health is stored", () -> claim(released, name).place() == place);
-        released.until("there is an Event", () -> !events(released, name).isEmpty());
-      }
-      Claim stored = claim(released, "orders");
-      assertThat(stored.problems()).isEmpty();
-      assertThat(stored.health().lastTransitionTime()).isNotNull();
-      assertThat(stored.health().conditions())
-          .hasSameSizeAs(UNHEALTHY)
-          .isEqualTo(HealthMapping.toReport(FakeDriver.health("orders", UNHEALTHY)).conditions());
+      Claim stored = awaitStoredFaults(released, place);
       LeaseSpec held = lease(cluster);
-      if (!WITHOUT_HEARTBEAT.contains(from.file().getParent().getFileName().toString())) {
+      String commit = from.file().getParent().getFileName().toString();
+      if (!WITHOUT_HEARTBEAT.contains(commit)) {
         released.until("the released heartbeat is read", () -> isFresh(released, "orders"));
       }
 
       // One volume recovers during the upgrade, so only the stored health shows that it failed.
       current.driver.setHealth("orders", UNHEALTHY).healthy("media");
       current.startAs(to, RealCluster.ACCOUNT, flags);
-      current.until("it waits", () -> current.api.requests(Request::isOfLease).size() > 3);
-      assertThat(lease(cluster).getHolderIdentity()).isEqualTo(held.getHolderIdentity());
-      assertThat(current.api.requests(request -> request.method().equals("PATCH"))).isEmpty();
+      assertStandsBy(current, held);
 
       released.process().stop();
-      List<Event> events = events(current, "orders");
+      List<Event> events = current.events("orders");
       awaitRecovery(current, "media");
       current.awaitPolls(5);
       assertThat(lease(cluster).getHolderIdentity()).isNotIn(null, held.getHolderIdentity());
       assertThat(lease(cluster).getLeaseTransitions()).isEqualTo(held.getLeaseTransitions() + 1);
-      assertThat(claim(current, "orders").healthByPlace()).isEqualTo(stored.healthByPlace());
-      assertThat(claim(current, "orders").annotations()).isEqualTo(stored.annotations());
-      assertThat(events(current, "orders")).isEqualTo(events);
-      assertThat(current.api.requests(request -> request.path().endsWith("/orders"))).isEmpty();
-      // With annotations, one status patch finds out whether the feature gate is still disabled.
-      assertThat(current.patches("orders"))
-          .hasSizeLessThanOrEqualTo(place == HealthPlace.ANNOTATION ? 1 : 0);
+      assertOrdersIsUntouched(current, stored, events);
 
       current.until("the heartbeat vouches", () -> isFresh(current, "orders"));
       assertThat(heartbeats(cluster)).as("both versions use the same Lease").hasSize(1);
@@ -159,14 +143,47 @@ class TakeoverRealIT {
     }
   }
 
-  private static void awaitRecovery(Replica monitor, String name) {
-    monitor.until(name + " recovers", () -> claim(monitor, name).health().conditions().isEmpty());
-    assertThat(claim(monitor, name).annotations().keySet())
+  /** Waits until both PVCs have their health and an Event, and returns the PVC "orders". */
+  private static Claim awaitStoredFaults(ReplicaFixture monitor, HealthPlace place) {
+    for (String name : List.of("orders", "media")) {
+      monitor.until("health is stored", () -> monitor.readClaim(name).place() == place);
+      monitor.until("there is an Event", () -> !monitor.events(name).isEmpty());
+    }
+    Claim stored = monitor.readClaim("orders");
+    assertThat(stored.problems()).isEmpty();
+    assertThat(stored.health().lastTransitionTime()).isNotNull();
+    assertThat(stored.health().conditions())
+        .hasSameSizeAs(UNHEALTHY)
+        .isEqualTo(HealthMapping.toReport(FakeDriver.health("orders", UNHEALTHY)).conditions());
+    return stored;
+  }
+
+  private static void assertStandsBy(ReplicaFixture monitor, LeaseSpec held) {
+    monitor.until("it waits", () -> monitor.api.requests(Request::isOfLeaderLease).size() > 3);
+    assertThat(lease(monitor.cluster).getHolderIdentity()).isEqualTo(held.getHolderIdentity());
+    assertThat(monitor.api.requests(request -> request.method().equals("PATCH"))).isEmpty();
+  }
+
+  private static void assertOrdersIsUntouched(
+      ReplicaFixture monitor, Claim before, List<Event> eventsBefore) {
+    assertThat(monitor.readClaim("orders").healthByPlace()).isEqualTo(before.healthByPlace());
+    assertThat(monitor.readClaim("orders").annotations()).isEqualTo(before.annotations());
+    assertThat(monitor.events("orders")).isEqualTo(eventsBefore);
+    assertThat(monitor.api.requests(request -> request.path().endsWith("/orders"))).isEmpty();
+    // With annotations, one status patch finds out whether the feature gate is still disabled.
+    assertThat(monitor.patches("orders"))
+        .hasSizeLessThanOrEqualTo(before.place() == HealthPlace.ANNOTATION ? 1 : 0);
+  }
+
+  private static void awaitRecovery(ReplicaFixture monitor, String name) {
+    monitor.until(
+        name + " recovers", () -> monitor.readClaim(name).health().conditions().isEmpty());
+    assertThat(monitor.readClaim(name).annotations().keySet())
         .noneMatch(key -> key.startsWith("csihealth.github.io/"));
     monitor.until(
         "the recovery has an Event",
         () ->
-            events(monitor, name).stream()
+            monitor.events(name).stream()
                 .anyMatch(event -> event.getReason().equals("VolumeHealthRecovered")));
   }
 
@@ -177,24 +194,12 @@ class TakeoverRealIT {
     Files.writeString(
         folder.resolve("kustomization.yaml"),
         kustomization.formatted(folder.relativize(baseline.resolve("deploy"))));
-    Path config = Files.writeString(folder.resolve("kubeconfig"), cluster.server.kubeconfig());
-    String kubectl = Path.of(System.getenv(KubeApiServer.ASSETS), "kubectl").toString();
-    Process process =
-        new ProcessBuilder(kubectl, "--kubeconfig=" + config, "apply", "-k", folder.toString())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
+    new Shell(folder, cluster.server.kubeconfig()).run("kubectl apply -k '" + folder + "'");
   }
 
-  private static Claim claim(Replica monitor, String name) {
-    String path = "/api/v1/namespaces/" + monitor.namespace + "/persistentvolumeclaims/" + name;
-    return Claim.parse(monitor.cluster.admin.raw(path));
-  }
-
-  private static boolean isFresh(Replica monitor, String name) {
+  private static boolean isFresh(ReplicaFixture monitor, String name) {
     List<Heartbeat> heartbeats = heartbeats(monitor.cluster);
-    Claim claim = claim(monitor, name);
+    Claim claim = monitor.readClaim(name);
     String volume = monitor.cluster.admin.raw("/api/v1/persistentvolumes/" + claim.volumeName());
     Set<String> trusted = Set.of(RealCluster.DEPLOYED);
     return Freshness.of(claim, PersistentVolume.parse(volume), heartbeats, trusted, Instant.now())
@@ -203,11 +208,6 @@ class TakeoverRealIT {
 
   private static List<Heartbeat> heartbeats(RealCluster cluster) {
     return Heartbeat.parseList(cluster.admin.raw("/apis/coordination.k8s.io/v1/leases"));
-  }
-
-  private static List<Event> events(Replica monitor, String claim) {
-    var events = monitor.cluster.admin.v1().events().inNamespace(monitor.namespace);
-    return events.withField("involvedObject.name", claim).list().getItems();
   }
 
   /** Both versions must use the same Lease, or both would lead. */

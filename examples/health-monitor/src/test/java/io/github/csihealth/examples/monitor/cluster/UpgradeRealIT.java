@@ -2,21 +2,20 @@ package io.github.csihealth.examples.monitor.cluster;
 
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.INACCESSIBLE;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Event;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.Shell;
+import io.github.csihealth.examples.monitor.alerts.Prometheus;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.HealthPlace;
-import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.support.NeedsTools;
 import io.github.csihealth.testkit.support.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -47,12 +46,13 @@ class UpgradeRealIT {
   @ValueSource(booleans = {true, false})
   void anUnhealthyVolumeAlertsAndItsHealthMovesToTheStatusSilently(boolean isOldest)
       throws Exception {
-    cluster = RealCluster.withoutHealth(isOldest);
-    kubectl("apply", "-k", withAnnotations().toString());
-    int metrics = Ports.free();
-    String[] flags = {"--annotate-claims", "--http-endpoint=127.0.0.1:" + metrics};
-    try (var monitor = new Replica(cluster);
-        var prometheus = new Prometheus(metrics, folder, isOldest)) {
+    cluster = isOldest ? RealCluster.oldest() : RealCluster.withFeatureGateDisabled();
+    kubectl("apply -k " + withAnnotations());
+    int metricsPort = Ports.free();
+    String[] flags = {"--annotate-claims", "--http-endpoint=127.0.0.1:" + metricsPort};
+    boolean honorsLabels = isOldest; // Unrelated, but this covers both settings in two runs.
+    try (var monitor = new ReplicaFixture(cluster);
+        var prometheus = new Prometheus(metricsPort, folder, honorsLabels)) {
       monitor.driver.playVolumeConditions();
       monitor.bind("orders", LOST);
       monitor.bind("media", LOST);
@@ -66,9 +66,10 @@ class UpgradeRealIT {
                   .containsAll(List.of(alert.formatted("orders"), alert.formatted("media"))));
       for (String name : List.of("orders", "media")) {
         monitor.until(
-            "the health is stored", () -> claim(monitor, name).place() == HealthPlace.ANNOTATION);
+            "the health is stored",
+            () -> monitor.readClaim(name).place() == HealthPlace.ANNOTATION);
       }
-      monitor.until("there are Events", () -> events(monitor, "orders").size() == 1);
+      monitor.until("there are Events", () -> monitor.events("orders").size() == 1);
       assertThat(describe(monitor, "orders"))
           .contains("csihealth.github.io/health:", "PathLost: no path", "VolumeHealthAbnormal");
       assertThat(status(monitor))
@@ -83,18 +84,19 @@ class UpgradeRealIT {
           "the recovery Event", () -> describe(monitor, "media").contains("VolumeHealthRecovered"));
       assertThat(status(monitor)).noneMatch(line -> line.contains(" media "));
 
-      Claim before = claim(monitor, "orders");
-      List<Event> events = events(monitor, "orders");
+      // The upgrade to an API server that stores health.
+      Claim before = monitor.readClaim("orders");
+      List<Event> events = monitor.events("orders");
       cluster.server.kill();
-      cluster.server.start(true);
+      cluster.server.start(/* volumeHealth= */ true);
       monitor.process().stop(); // Otherwise it would find out within five minutes.
       monitor.start(flags);
       monitor.until(
-          "the health has moved", () -> claim(monitor, "orders").place() == HealthPlace.STATUS);
+          "the health has moved", () -> monitor.readClaim("orders").place() == HealthPlace.STATUS);
       monitor.until(
           "no annotation", () -> !describe(monitor, "orders").contains("csihealth.github.io"));
-      assertThat(claim(monitor, "orders").health()).isEqualTo(before.health());
-      assertThat(events(monitor, "orders")).isEqualTo(events);
+      assertThat(monitor.readClaim("orders").health()).isEqualTo(before.health());
+      assertThat(monitor.events("orders")).isEqualTo(events);
       monitor.until("an alert", () -> prometheus.alerts().contains(alert.formatted("orders")));
     }
   }
@@ -109,47 +111,20 @@ class UpgradeRealIT {
     return here;
   }
 
-  private static Claim claim(Replica monitor, String name) {
-    var client = monitor.cluster.admin;
-    return Claim.parse(client.getKubernetesSerialization().asJson(monitor.claim(name).get()));
-  }
-
-  private static List<Event> events(Replica monitor, String claim) {
-    return monitor
-        .cluster
-        .admin
-        .v1()
-        .events()
-        .inNamespace(monitor.namespace)
-        .withField("involvedObject.name", claim)
-        .list()
-        .getItems();
-  }
-
-  private List<String> status(Replica monitor) throws IOException {
-    Path config = Files.writeString(folder.resolve("kubeconfig"), cluster.server.kubeconfig());
-    return Program.run("status", "--kubeconfig=" + config, "-n", monitor.namespace)
+  private List<String> status(ReplicaFixture monitor) {
+    return Program.status(cluster.server.kubeconfig(), "-n", monitor.namespace)
         .out()
         .lines()
         .toList();
   }
 
-  private String describe(Replica monitor, String claim) {
-    return kubectl("describe", "pvc", claim, "--namespace=" + monitor.namespace);
+  private String describe(ReplicaFixture monitor, String claim) {
+    return kubectl("describe pvc " + claim + " --namespace=" + monitor.namespace);
   }
 
-  /** What kubectl prints. */
-  private String kubectl(String... arguments) {
+  private String kubectl(String arguments) {
     try {
-      Path config = Files.writeString(folder.resolve("kubeconfig"), cluster.server.kubeconfig());
-      var command = new ArrayList<String>();
-      command.add(Path.of(System.getenv(KubeApiServer.ASSETS), "kubectl").toString());
-      command.add("--kubeconfig=" + config);
-      command.addAll(List.of(arguments));
-      Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-      assertThat(process.waitFor()).as(output).isZero();
-      return output;
+      return new Shell(folder, cluster.server.kubeconfig()).run("kubectl " + arguments);
     } catch (IOException | InterruptedException e) {
       throw new IllegalStateException(e);
     }

@@ -1,6 +1,6 @@
 package io.github.csihealth.examples.monitor.conformance;
 
-import static io.github.csihealth.examples.monitor.conformance.Scene.degraded;
+import static io.github.csihealth.examples.monitor.conformance.SidecarFixture.degraded;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.FakeDriver.health;
@@ -20,30 +20,30 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 
-/** How the driver is called. */
+/** The deadlines, order and choice of the calls that the packaged sidecar makes to its driver. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
 class DriverCallsIT {
 
-  @AutoClose private final Scene scene = new Scene();
+  @AutoClose private final SidecarFixture sidecar = new SidecarFixture();
 
   @AfterEach
-  void answerAsEver() {
-    scene.driver.recover(GET_VOLUME_HEALTH);
-    scene.listAndGet();
+  void resetDriver() {
+    sidecar.driver.recover(GET_VOLUME_HEALTH);
+    sidecar.offerListAndGet();
   }
 
   /** Strict servers refuse a call whose :authority is the path of the socket. */
   @Test
   void eachCallHasADeadlineAndALegalAuthority() throws Exception {
-    scene.bind("called", degraded("DiskSlow"));
-    scene.start();
-    scene.untilStored("called", "Degraded/DiskSlow");
-    scene.report("called");
-    scene.untilStored("called");
-    assertThat(scene.driver.calls(LIST_VOLUME_HEALTH)).isPositive();
-    assertThat(scene.gets("called")).isPositive();
-    assertThat(scene.driver.recordedCalls())
+    sidecar.bind("called", degraded("DiskSlow"));
+    sidecar.start();
+    sidecar.untilStored("called", "Degraded/DiskSlow");
+    sidecar.setHealth("called");
+    sidecar.untilCleared("called");
+    assertThat(sidecar.driver.calls(LIST_VOLUME_HEALTH)).isPositive();
+    assertThat(sidecar.getCallsFor("called")).isPositive();
+    assertThat(sidecar.driver.recordedCalls())
         .allSatisfy(
             call -> {
               assertThat(call.timeLeft()).as(call.method()).isPresent();
@@ -53,12 +53,12 @@ class DriverCallsIT {
 
   @Test
   void callsForOneVolumeDoNotOverlap() throws Exception {
-    scene.getOnly();
-    scene.bind("slow");
+    sidecar.offerOnlyGet();
+    sidecar.bind("slow");
     var free = new Semaphore(1);
     var overlap = new AtomicBoolean();
     var checkedCalls = new AtomicInteger();
-    scene.driver.answer(
+    sidecar.driver.answer(
         GET_VOLUME_HEALTH,
         (ControllerGetVolumeHealthRequest request) -> {
           if (request.getVolumeId().equals("slow")) {
@@ -72,19 +72,19 @@ class DriverCallsIT {
               .setVolumeHealth(health(request.getVolumeId()))
               .build();
         });
-    scene.start();
-    scene.until("the volume is polled again", () -> checkedCalls.get() > 1);
+    sidecar.start();
+    sidecar.until("the volume is polled again", () -> checkedCalls.get() > 1);
     assertThat(overlap).isFalse();
   }
 
   @Test
   void aDriverWithGetAloneIsAskedForEachVolume() throws Exception {
-    scene.getOnly();
-    scene.start();
-    scene.awaitPolls(1);
-    int lists = scene.driver.calls(LIST_VOLUME_HEALTH);
-    scene.bind("got", degraded("DiskSlow"));
-    scene.untilStored("got", "Degraded/DiskSlow");
-    assertThat(scene.driver.calls(LIST_VOLUME_HEALTH)).isEqualTo(lists);
+    sidecar.offerOnlyGet();
+    sidecar.start();
+    sidecar.awaitPolls(1);
+    int lists = sidecar.driver.calls(LIST_VOLUME_HEALTH);
+    sidecar.bind("got", degraded("DiskSlow"));
+    sidecar.untilStored("got", "Degraded/DiskSlow");
+    assertThat(sidecar.driver.calls(LIST_VOLUME_HEALTH)).isEqualTo(lists);
   }
 }

@@ -1,6 +1,6 @@
 package io.github.csihealth.examples.monitor.conformance;
 
-import static io.github.csihealth.examples.monitor.conformance.Scene.degraded;
+import static io.github.csihealth.examples.monitor.conformance.SidecarFixture.degraded;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Nothing that goes wrong with the driver clears health, and the next good answer counts. */
+/** No fault of the driver clears stored health, and the next good response counts. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Order(1)
 @Tag("slow")
@@ -52,44 +52,46 @@ class DriverFaultsIT {
                       .answer(LIST_VOLUME_HEALTH, request -> FakeDriver.page(""))
                       .fail(GET_VOLUME_HEALTH, Status.UNAVAILABLE));
 
-  private static final Set<String> faults = FAULTS.keySet();
+  private static final int FUTURE_STATUS = 99;
+
+  private static final Set<String> FAULT_NAMES = FAULTS.keySet();
 
   private static Consumer<FakeDriver> failing(DriverFault fault) {
     return driver -> driver.fail(LIST_VOLUME_HEALTH, fault).fail(GET_VOLUME_HEALTH, fault);
   }
 
-  @AutoClose private final Scene scene = new Scene();
+  @AutoClose private final SidecarFixture sidecar = new SidecarFixture();
   private final int metricsPort = Ports.free();
 
   @BeforeAll
   void start() throws Exception {
-    scene.bind("sick");
-    scene.bind("fine");
+    sidecar.bind("unhealthy");
+    sidecar.bind("healthy");
     // A short --timeout would also limit the first call, which waits for a JVM that is starting.
-    scene.start("--http-endpoint=127.0.0.1:" + metricsPort);
+    sidecar.start("--http-endpoint=127.0.0.1:" + metricsPort);
   }
 
   @BeforeEach
-  void oneClaimIsSick() throws Exception {
-    scene.report("sick", degraded("DiskSlow"));
-    scene.report("fine");
-    scene.untilStored("sick", "Degraded/DiskSlow");
-    scene.untilStored("fine");
+  void makeOneVolumeUnhealthy() throws Exception {
+    sidecar.setHealth("unhealthy", degraded("DiskSlow"));
+    sidecar.setHealth("healthy");
+    sidecar.untilStored("unhealthy", "Degraded/DiskSlow");
+    sidecar.untilCleared("healthy");
   }
 
   @AfterEach
   void endFaults() {
-    scene.driver.recover(LIST_VOLUME_HEALTH).recover(GET_VOLUME_HEALTH);
-    scene.listAndGet();
+    sidecar.driver.recover(LIST_VOLUME_HEALTH).recover(GET_VOLUME_HEALTH);
+    sidecar.offerListAndGet();
   }
 
   @ParameterizedTest
-  @FieldSource("faults")
+  @FieldSource("FAULT_NAMES")
   void aDriverFaultClearsNothingAndPollingResumes(String fault) throws Exception {
-    clearsNothing(
+    assertClearsNothing(
         () -> {
-          FAULTS.get(fault).accept(scene.driver);
-          scene.awaitPolls(5);
+          FAULTS.get(fault).accept(sidecar.driver);
+          sidecar.awaitPolls(5);
         },
         this::endFaults);
   }
@@ -97,12 +99,17 @@ class DriverFaultsIT {
   @Test
   void aCallThatHangsClearsNothingAndPollingResumes() throws Exception {
     var hungCalls = new AtomicInteger();
-    Predicate<Object> counted = request -> hungCalls.incrementAndGet() > 0;
-    clearsNothing(
+    // The driver's own count includes calls that began just before the fault, and so do not hang.
+    Predicate<Object> countEachCall =
+        request -> {
+          hungCalls.incrementAndGet();
+          return true;
+        };
+    assertClearsNothing(
         () -> {
-          scene.driver.fail(LIST_VOLUME_HEALTH, DriverFault.hang(), counted);
-          scene.driver.fail(GET_VOLUME_HEALTH, DriverFault.hang(), counted);
-          scene.until("a call hangs", () -> hungCalls.get() > 0);
+          sidecar.driver.fail(LIST_VOLUME_HEALTH, DriverFault.hang(), countEachCall);
+          sidecar.driver.fail(GET_VOLUME_HEALTH, DriverFault.hang(), countEachCall);
+          sidecar.until("a call hangs", () -> hungCalls.get() > 0);
         },
         this::endFaults);
   }
@@ -110,16 +117,16 @@ class DriverFaultsIT {
   @Test
   void aDriverThatIsKilledIsFoundAgainOnItsSocket() throws Exception {
     try {
-      clearsNothing(
+      assertClearsNothing(
           () -> {
             double before = failedCalls();
-            scene.driver.stop();
+            sidecar.driver.stop();
             // One call is enough, because each poll waits for the driver until its timeout.
-            scene.until("a call fails", () -> failedCalls() > before);
+            sidecar.until("a call fails", () -> failedCalls() > before);
           },
-          scene.driver::restart);
+          sidecar.driver::restart);
     } finally {
-      scene.driver.restart(); // For the other tests, if this one fails.
+      sidecar.driver.restart(); // For the other tests, if this one fails.
     }
   }
 
@@ -138,50 +145,50 @@ class DriverFaultsIT {
    *
    * @param fault injects the fault, and waits until the monitor has met it
    */
-  private void clearsNothing(Runnable fault, Runnable end) throws Exception {
+  private void assertClearsNothing(Runnable fault, Runnable end) throws Exception {
     int writes = writes();
     fault.run();
     assertThat(writes()).isEqualTo(writes);
-    scene.expectStored("sick", "Degraded/DiskSlow");
+    sidecar.assertStored("unhealthy", "Degraded/DiskSlow");
 
-    scene.report("sick", degraded("PathLost"));
-    scene.report("fine", degraded("DiskSlow"));
+    sidecar.setHealth("unhealthy", degraded("PathLost"));
+    sidecar.setHealth("healthy", degraded("DiskSlow"));
     end.run();
-    scene.untilStoredSoon("sick", "Degraded/PathLost");
-    scene.untilStoredSoon("fine", "Degraded/DiskSlow");
+    sidecar.untilStoredSoon("unhealthy", "Degraded/PathLost");
+    sidecar.untilStoredSoon("healthy", "Degraded/DiskSlow");
     assertThat(writes()).isEqualTo(writes + 2);
   }
 
   private int writes() {
-    return scene.writes("sick").size() + scene.writes("fine").size();
+    return sidecar.writes("unhealthy").size() + sidecar.writes("healthy").size();
   }
 
   /** Each poll waits until the hung call times out, so the next check of the others is late. */
   @Test
   void aVolumeThatHangsKeepsItsHealthAndTheOthersAreStillChecked() throws Exception {
-    scene.getOnly();
-    scene.driver.fail(
-        GET_VOLUME_HEALTH, DriverFault.hang(), get -> get.getVolumeId().equals("sick"));
-    scene.awaitPolls(1); // The poll under way may still list, or call for the volume.
-    scene.report("sick", degraded("PathLost"));
-    scene.report("fine", degraded("DiskSlow"));
-    scene.untilStored("fine", "Degraded/DiskSlow");
-    scene.report("fine");
-    scene.untilStored("fine");
-    scene.expectStored("sick", "Degraded/DiskSlow");
-    scene.driver.recover(GET_VOLUME_HEALTH);
-    scene.untilStored("sick", "Degraded/PathLost");
+    sidecar.offerOnlyGet();
+    sidecar.driver.fail(
+        GET_VOLUME_HEALTH, DriverFault.hang(), get -> get.getVolumeId().equals("unhealthy"));
+    sidecar.awaitPolls(1); // The poll under way may still list, or call for the volume.
+    sidecar.setHealth("unhealthy", degraded("PathLost"));
+    sidecar.setHealth("healthy", degraded("DiskSlow"));
+    sidecar.untilStored("healthy", "Degraded/DiskSlow");
+    sidecar.setHealth("healthy");
+    sidecar.untilCleared("healthy");
+    sidecar.assertStored("unhealthy", "Degraded/DiskSlow");
+    sidecar.driver.recover(GET_VOLUME_HEALTH);
+    sidecar.untilStored("unhealthy", "Degraded/PathLost");
   }
 
   @Test
   void pollingResumesAfterUnimplemented() throws Exception {
-    scene.getOnly();
-    scene.driver.fail(GET_VOLUME_HEALTH, Status.UNIMPLEMENTED);
-    scene.awaitPolls(3);
-    scene.expectStored("sick", "Degraded/DiskSlow");
-    scene.driver.recover(GET_VOLUME_HEALTH);
-    scene.report("sick");
-    scene.untilStored("sick");
+    sidecar.offerOnlyGet();
+    sidecar.driver.fail(GET_VOLUME_HEALTH, Status.UNIMPLEMENTED);
+    sidecar.awaitPolls(3);
+    sidecar.assertStored("unhealthy", "Degraded/DiskSlow");
+    sidecar.driver.recover(GET_VOLUME_HEALTH);
+    sidecar.setHealth("unhealthy");
+    sidecar.untilCleared("unhealthy");
   }
 
   private interface Answer
@@ -189,6 +196,7 @@ class DriverFaultsIT {
 
   @Test
   void onlyAHealthyAnswerClearsHealth() throws Exception {
+    // Each PVC is named after the response that it gets.
     Map<String, Answer> answers = new HashMap<>();
     for (Status.Code code : Status.Code.values()) {
       if (code != Status.Code.OK) {
@@ -200,31 +208,33 @@ class DriverFaultsIT {
       }
     }
     answers.put("nothing", request -> ControllerGetVolumeHealthResponse.getDefaultInstance());
-    answers.put("another-volume", request -> answer(health("data-2")));
-    answers.put("unknown-status", request -> answer(health("unknown-status", entry(99, "A", ""))));
+    answers.put("another-volume", request -> responseWith(health("data-2")));
+    answers.put(
+        "unknown-status",
+        request -> responseWith(health("unknown-status", entry(FUTURE_STATUS, "A", ""))));
 
-    scene.getOnly();
-    answers.keySet().forEach(claim -> scene.bind(claim, degraded("DiskSlow")));
+    sidecar.offerOnlyGet();
+    answers.keySet().forEach(claim -> sidecar.bind(claim, degraded("DiskSlow")));
     for (String claim : answers.keySet()) {
-      scene.untilStored(claim, "Degraded/DiskSlow");
+      sidecar.untilStored(claim, "Degraded/DiskSlow");
     }
-    scene.driver.answer(
+    sidecar.driver.answer(
         GET_VOLUME_HEALTH,
         (ControllerGetVolumeHealthRequest request) -> {
           String volume = request.getVolumeId();
-          if (volume.equals("sick")) { // A recovery would be written during the next test.
-            return answer(health(volume, degraded("DiskSlow")));
+          if (volume.equals("unhealthy")) { // A recovery would be written during the next test.
+            return responseWith(health(volume, degraded("DiskSlow")));
           }
           Answer answer = answers.get(volume);
-          return answer == null ? answer(health(volume)) : answer.apply(request);
+          return answer == null ? responseWith(health(volume)) : answer.apply(request);
         });
-    scene.awaitPolls(3);
+    sidecar.awaitPolls(3);
     for (String claim : answers.keySet()) {
-      scene.expectStored(claim, "Degraded/DiskSlow");
+      sidecar.assertStored(claim, "Degraded/DiskSlow");
     }
   }
 
-  private static ControllerGetVolumeHealthResponse answer(VolumeHealth health) {
+  private static ControllerGetVolumeHealthResponse responseWith(VolumeHealth health) {
     return ControllerGetVolumeHealthResponse.newBuilder().setVolumeHealth(health).build();
   }
 }

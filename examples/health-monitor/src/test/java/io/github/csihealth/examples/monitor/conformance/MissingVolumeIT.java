@@ -1,6 +1,6 @@
 package io.github.csihealth.examples.monitor.conformance;
 
-import static io.github.csihealth.examples.monitor.conformance.Scene.degraded;
+import static io.github.csihealth.examples.monitor.conformance.SidecarFixture.degraded;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -10,16 +10,16 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class MissingVolumeIT {
 
-  @AutoClose private final Scene scene = new Scene();
+  @AutoClose private final SidecarFixture sidecar = new SidecarFixture();
 
   @Test
   void aDeletedVolumeGetsAConditionOnRequest() throws Exception {
-    scene.bind("deleted", degraded("DiskSlow"));
-    scene.start("--missing-volume-condition");
-    scene.untilStored("deleted", "Degraded/DiskSlow");
-    scene.driver.forget("deleted");
-    scene.untilStored("deleted", "Degraded/DiskSlow", "Inaccessible/VolumeNotFound");
-    scene.report("deleted");
-    scene.untilStored("deleted");
+    sidecar.bind("deleted", degraded("DiskSlow"));
+    sidecar.start("--missing-volume-condition");
+    sidecar.untilStored("deleted", "Degraded/DiskSlow");
+    sidecar.driver.forget("deleted");
+    sidecar.untilStored("deleted", "Degraded/DiskSlow", "Inaccessible/VolumeNotFound");
+    sidecar.setHealth("deleted");
+    sidecar.untilCleared("deleted");
   }
 }

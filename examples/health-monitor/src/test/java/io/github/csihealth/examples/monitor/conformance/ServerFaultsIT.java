@@ -1,7 +1,7 @@
 package io.github.csihealth.examples.monitor.conformance;
 
-import static io.github.csihealth.examples.monitor.conformance.Scene.degraded;
-import static io.github.csihealth.examples.monitor.conformance.Scene.writesOf;
+import static io.github.csihealth.examples.monitor.conformance.SidecarFixture.degraded;
+import static io.github.csihealth.examples.monitor.conformance.SidecarFixture.writesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.testkit.apiserver.Fault;
@@ -18,24 +18,24 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 @Tag("slow")
 class ServerFaultsIT {
 
-  @AutoClose private final Scene scene = new Scene();
+  @AutoClose private final SidecarFixture sidecar = new SidecarFixture();
 
   @Test
   void aWriteThatIsStoredWithoutAnAnswerIsNotSentAgain() throws Exception {
-    scene.api.failNext(1, writesOf("unanswered"), Fault.answerLost());
-    scene.bind("unanswered", degraded("DiskSlow"));
-    scene.start();
-    scene.untilStored("unanswered", "Degraded/DiskSlow");
-    scene.awaitPolls(15); // The next attempt would follow after a second.
-    assertThat(scene.writes("unanswered")).hasSize(1);
+    sidecar.api.failNext(1, writesOf("unanswered"), Fault.answerLost());
+    sidecar.bind("unanswered", degraded("DiskSlow"));
+    sidecar.start();
+    sidecar.untilStored("unanswered", "Degraded/DiskSlow");
+    sidecar.awaitPolls(15); // The next attempt would follow after a second.
+    assertThat(sidecar.writes("unanswered")).hasSize(1);
   }
 
   @Test
   void aWriteThatHangsTimesOutAndIsRetried() throws Exception {
-    scene.api.failNext(1, writesOf("hanging"), Fault.hang());
-    scene.bind("hanging", degraded("DiskSlow"));
-    scene.start();
-    scene.untilStored("hanging", "Degraded/DiskSlow");
-    assertThat(scene.api.unusedFaults()).isEmpty();
+    sidecar.api.failNext(1, writesOf("hanging"), Fault.hang());
+    sidecar.bind("hanging", degraded("DiskSlow"));
+    sidecar.start();
+    sidecar.untilStored("hanging", "Degraded/DiskSlow");
+    assertThat(sidecar.api.unusedFaults()).isEmpty();
   }
 }

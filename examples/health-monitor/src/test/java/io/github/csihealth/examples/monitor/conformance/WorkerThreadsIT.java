@@ -1,7 +1,7 @@
 package io.github.csihealth.examples.monitor.conformance;
 
-import static io.github.csihealth.examples.monitor.conformance.Scene.degraded;
-import static io.github.csihealth.examples.monitor.conformance.Scene.writesOf;
+import static io.github.csihealth.examples.monitor.conformance.SidecarFixture.degraded;
+import static io.github.csihealth.examples.monitor.conformance.SidecarFixture.writesOf;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,23 +18,25 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class WorkerThreadsIT {
 
-  @AutoClose private final Scene scene = new Scene();
+  @AutoClose private final SidecarFixture sidecar = new SidecarFixture();
 
   @AfterEach
   void killMonitor() {
-    scene.killMonitor();
+    sidecar.killMonitor();
   }
 
   @Test
   void aCallThatHangsHoldsUpNoOtherCallOfItsPoll() throws Exception {
-    scene.getOnly();
-    scene.driver.fail(GET_VOLUME_HEALTH, DriverFault.hang());
-    scene.bind("first");
-    scene.bind("second");
+    sidecar.offerOnlyGet();
+    sidecar.driver.fail(GET_VOLUME_HEALTH, DriverFault.hang());
+    sidecar.bind("first");
+    sidecar.bind("second");
 
-    scene.start("--timeout=1h");
+    sidecar.start("--timeout=1h");
 
-    scene.until("both calls hang", () -> scene.gets("first") > 0 && scene.gets("second") > 0);
+    sidecar.until(
+        "both calls hang",
+        () -> sidecar.getCallsFor("first") > 0 && sidecar.getCallsFor("second") > 0);
   }
 
   /**
@@ -43,14 +45,15 @@ class WorkerThreadsIT {
    */
   @Test
   void writesThatHangHoldUpNoOtherWrite() throws Exception {
-    startAndStoreOnePvc("--worker-threads=51");
+    startAndStoreOnePvc("--worker-threads=51"); // One more than the writes that hang.
+
     for (int i = 0; i < 50; i++) {
       bindPvcWhoseWriteHangs("hanging-" + i);
     }
-    scene.until("all 50 writes have arrived", () -> scene.api.unusedFaults().isEmpty());
+    sidecar.until("all 50 writes have arrived", () -> sidecar.api.unusedFaults().isEmpty());
 
-    scene.bind("other", degraded("DiskSlow"));
-    scene.untilStored("other", "Degraded/DiskSlow");
+    sidecar.bind("other", degraded("DiskSlow"));
+    sidecar.untilStored("other", "Degraded/DiskSlow");
   }
 
   @Test
@@ -58,23 +61,23 @@ class WorkerThreadsIT {
     startAndStoreOnePvc("--worker-threads=1");
     var waited = Stopwatch.createStarted();
     bindPvcWhoseWriteHangs("hanging");
-    scene.until("the write hangs", () -> !scene.writes("hanging").isEmpty());
+    sidecar.until("the write hangs", () -> !sidecar.writes("hanging").isEmpty());
 
-    scene.bind("other", degraded("DiskSlow"));
-    scene.untilStored("other", "Degraded/DiskSlow");
+    sidecar.bind("other", degraded("DiskSlow"));
+    sidecar.untilStored("other", "Degraded/DiskSlow");
 
     assertThat(waited.elapsed()).isGreaterThanOrEqualTo(Duration.ofSeconds(10));
   }
 
   /** The first write tests the feature gate, and other writes wait for it. */
   private void startAndStoreOnePvc(String flag) throws Exception {
-    scene.bind("trial", degraded("DiskSlow"));
-    scene.start(flag);
-    scene.untilStored("trial", "Degraded/DiskSlow");
+    sidecar.bind("trial", degraded("DiskSlow"));
+    sidecar.start(flag);
+    sidecar.untilStored("trial", "Degraded/DiskSlow");
   }
 
   private void bindPvcWhoseWriteHangs(String claim) {
-    scene.api.failNext(1, writesOf(claim), Fault.hang());
-    scene.bind(claim, degraded("DiskSlow"));
+    sidecar.api.failNext(1, writesOf(claim), Fault.hang());
+    sidecar.bind(claim, degraded("DiskSlow"));
   }
 }

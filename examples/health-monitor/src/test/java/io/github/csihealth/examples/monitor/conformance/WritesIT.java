@@ -1,10 +1,9 @@
 package io.github.csihealth.examples.monitor.conformance;
 
-import static io.github.csihealth.examples.monitor.conformance.Scene.CLAIMS;
-import static io.github.csihealth.examples.monitor.conformance.Scene.NAMESPACE;
-import static io.github.csihealth.examples.monitor.conformance.Scene.degraded;
-import static io.github.csihealth.examples.monitor.conformance.Scene.timeIn;
-import static io.github.csihealth.examples.monitor.conformance.Scene.writesOf;
+import static io.github.csihealth.examples.monitor.conformance.SidecarFixture.CLAIMS;
+import static io.github.csihealth.examples.monitor.conformance.SidecarFixture.NAMESPACE;
+import static io.github.csihealth.examples.monitor.conformance.SidecarFixture.degraded;
+import static io.github.csihealth.examples.monitor.conformance.SidecarFixture.writesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -13,6 +12,7 @@ import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
@@ -25,27 +25,27 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("slow")
 class WritesIT {
 
-  private final Scene scene = Scene.shared();
+  private final SidecarFixture sidecar = SidecarFixture.shared();
 
   /** A strategic merge patch would leave old conditions behind, whose status is the merge key. */
   @Test
   void aWriteIsAMergePatchWithTheUidAndTheHealthAlone() throws Exception {
-    scene.bind("patched");
-    scene.api.patchStatus(
+    sidecar.bind("patched");
+    sidecar.api.patchStatus(
         CLAIMS,
         NAMESPACE,
         "patched",
         "{\"status\":{\"conditions\":[{\"type\":\"Resizing\",\"status\":\"True\"}]}}");
     ObjectNode before = withoutHealth("patched");
-    scene.report("patched", degraded("DiskSlow"));
-    scene.start();
-    scene.untilStored("patched", "Degraded/DiskSlow");
-    scene.report("patched");
-    scene.untilStored("patched");
+    sidecar.setHealth("patched", degraded("DiskSlow"));
+    sidecar.start();
+    sidecar.untilStored("patched", "Degraded/DiskSlow");
+    sidecar.setHealth("patched");
+    sidecar.untilCleared("patched");
 
     assertThat(withoutHealth("patched")).isEqualTo(before);
-    for (ApiRequest write : scene.writes("patched")) {
-      JsonNode body = Scene.parse(write.body());
+    for (ApiRequest write : sidecar.writes("patched")) {
+      JsonNode body = SidecarFixture.parse(write.body());
       assertThat(write.subresource()).isEqualTo("status");
       assertThat(write.contentType()).isEqualTo("application/merge-patch+json");
       assertThat(body.at("/metadata/uid")).isEqualTo(before.at("/metadata/uid"));
@@ -56,7 +56,7 @@ class WritesIT {
   }
 
   private ObjectNode withoutHealth(String name) {
-    ObjectNode claim = scene.object(CLAIMS, name);
+    ObjectNode claim = sidecar.object(CLAIMS, name);
     claim.withObject("/metadata").remove(List.of("resourceVersion", "managedFields"));
     claim.withObject("/status").remove("healthStatus");
     return claim;
@@ -65,42 +65,43 @@ class WritesIT {
   /** What another writer stored meanwhile is not overwritten with the old decision. */
   @Test
   void aConflictingWriteIsRecomputed() throws Exception {
-    Instant theirs = timeIn(Duration.ofHours(-1));
-    scene.failNextWrite(
+    Instant theirs = Instant.now().minus(Duration.ofHours(1)).truncatedTo(ChronoUnit.SECONDS);
+    sidecar.failNextWrite(
         "overtaken",
         Fault.status(409, "Conflict"),
-        () -> scene.seed("overtaken", theirs, "DiskSlow", ""));
-    scene.bind("overtaken", degraded("DiskSlow"));
-    scene.start();
-    scene.untilStored("overtaken", "Degraded/DiskSlow");
-    scene.awaitPolls(15); // Polls are 100 ms apart, and a retry would come after a second.
-    assertThat(scene.time("overtaken")).isEqualTo(theirs);
-    assertThat(scene.writes("overtaken")).hasSize(1);
+        () -> sidecar.writeAsAnotherController("overtaken", theirs, "DiskSlow"));
+    sidecar.bind("overtaken", degraded("DiskSlow"));
+    sidecar.start();
+    sidecar.untilStored("overtaken", "Degraded/DiskSlow");
+    sidecar.awaitPolls(15); // Polls are 100 ms apart, and a retry would come after a second.
+    assertThat(sidecar.transitionTime("overtaken")).isEqualTo(theirs);
+    assertThat(sidecar.writes("overtaken")).hasSize(1);
   }
 
   @Test
   void refusedContentIsNotSentAgain() throws Exception {
-    scene.api.failNext(1, writesOf("refused"), Fault.status(422, "Invalid"));
-    scene.bind("refused", degraded("DiskSlow"));
-    scene.start();
-    scene.until("a write is refused", () -> !scene.writes("refused").isEmpty());
-    scene.expectNoWrites("refused", 12);
-    scene.report("refused", degraded("PathLost"));
-    scene.untilStored("refused", "Degraded/PathLost");
+    sidecar.api.failNext(1, writesOf("refused"), Fault.status(422, "Invalid"));
+    sidecar.bind("refused", degraded("DiskSlow"));
+    sidecar.start();
+    sidecar.until("a write is refused", () -> !sidecar.writes("refused").isEmpty());
+    sidecar.assertNoWritesForPolls("refused", 12); // A retry would come after ten polls.
+
+    sidecar.setHealth("refused", degraded("PathLost"));
+    sidecar.untilStored("refused", "Degraded/PathLost");
   }
 
   @Test
   void retryAfterIsRespected() throws Exception {
     var rejectedAt = new AtomicLong();
-    scene.failNextWrite(
+    sidecar.failNextWrite(
         "later",
         Fault.status(429, "TooManyRequests").withRetryAfter(2),
         () -> rejectedAt.set(System.nanoTime()));
-    scene.bind("later", degraded("DiskSlow"));
-    scene.start();
-    scene.untilStored("later", "Degraded/DiskSlow");
+    sidecar.bind("later", degraded("DiskSlow"));
+    sidecar.start();
+    sidecar.untilStored("later", "Degraded/DiskSlow");
     assertThat(Duration.ofNanos(System.nanoTime() - rejectedAt.get()))
         .isGreaterThan(Duration.ofMillis(1900));
-    assertThat(scene.writes("later")).extracting(ApiRequest::code).startsWith(429, 200);
+    assertThat(sidecar.writes("later")).extracting(ApiRequest::code).startsWith(429, 200);
   }
 }

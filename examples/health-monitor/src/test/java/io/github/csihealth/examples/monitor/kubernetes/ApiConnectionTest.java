@@ -13,11 +13,14 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.github.csihealth.reconcile.ApiAnswer;
+import io.github.csihealth.runtime.ApiException;
 import io.github.csihealth.runtime.KubernetesApi;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -29,8 +32,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The timeouts, headers and errors of requests to the API server. */
 @Timeout(600)
 class ApiConnectionTest {
 
@@ -95,7 +100,7 @@ class ApiConnectionTest {
   /**
    * One thread fires all of OkHttp's timeouts in order, so this one follows that of the request.
    */
-  private static void outlastRequestTimeout(long millis) {
+  private static void outlastRequestTimeout(long timeoutMillis) {
     var fired = new CountDownLatch(1);
     var later =
         new AsyncTimeout() {
@@ -104,7 +109,7 @@ class ApiConnectionTest {
             fired.countDown();
           }
         };
-    later.timeout(millis + 1, TimeUnit.MILLISECONDS);
+    later.timeout(timeoutMillis + 1, TimeUnit.MILLISECONDS);
     later.enter();
     Uninterruptibles.awaitUninterruptibly(fired);
   }
@@ -139,5 +144,14 @@ class ApiConnectionTest {
     assertThatThrownBy(() -> api.send("GET", "/", "", ""))
         .hasMessage("the Authorization header has a control character")
         .satisfies(e -> assertThat(Throwables.getStackTraceAsString(e)).doesNotContain("hunter2"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"400, check --selector", "403, rbac.yaml", "500, check --kubeconfig"})
+  void onlyARejectedListBlamesTheSelector(int status, String hint) throws Exception {
+    serve(HttpExchange::close);
+    var error = ApiException.of(new ApiAnswer(status, Map.of(), "{}"));
+    assertThat(connection.selectorFailure(error, "--selector")).hasMessageEndingWith(hint);
+    assertThat(connection.failure(error)).hasMessageNotContaining("selector");
   }
 }

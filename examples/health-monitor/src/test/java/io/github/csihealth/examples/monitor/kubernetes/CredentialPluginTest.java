@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.examples.monitor.Yaml;
 import io.github.csihealth.examples.monitor.kubernetes.FakePlugin.Behavior;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,16 +28,16 @@ class CredentialPluginTest {
 
   @TempDir private Path folder;
 
-  private CredentialPlugin plugin(Behavior behavior, String fields, String cluster)
+  private CredentialPlugin plugin(Behavior behavior, String execFields, String cluster)
       throws Exception {
-    var exec = (ObjectNode) KubeconfigTextTest.parse("{" + fields + "}");
+    var exec = (ObjectNode) Yaml.parse("{" + execFields + "}");
     exec.put("command", FakePlugin.JAVA);
     FakePlugin.javaArguments(behavior, folder).forEach(exec.putArray("args")::add);
-    return new CredentialPlugin(exec, KubeconfigTextTest.parse(cluster));
+    return new CredentialPlugin(exec, Yaml.parse(cluster));
   }
 
-  private JsonNode run(Behavior behavior, String fields) throws Exception {
-    return plugin(behavior, fields, "{}").run(CredentialPlugin.DEFAULT_TIMEOUT);
+  private JsonNode run(Behavior behavior, String execFields) throws Exception {
+    return plugin(behavior, execFields, "{}").run(CredentialPlugin.DEFAULT_TIMEOUT);
   }
 
   @ParameterizedTest
@@ -54,8 +55,10 @@ class CredentialPluginTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      useHeadersInDisplayName = true,
       textBlock =
           """
+          plugin         | its output                                           | error
           FAILS          | secret                                               | failed with exit code 3
           SUCCEEDS       | {"status": {"token": "secret"                        | valid ExecCredential
           SUCCEEDS       | status: {token: secret, expirationTimestamp: secret} | valid ExecCredential
@@ -95,16 +98,14 @@ class CredentialPluginTest {
 
     plugin(Behavior.RECORDS_ITS_INPUT, "apiVersion: v", cluster)
         .run(CredentialPlugin.DEFAULT_TIMEOUT);
-    assertThat(info())
-        .isEqualTo(
-            KubeconfigTextTest.parse(
-                "{kind: ExecCredential, apiVersion: v, spec: {interactive: false}}"));
+    assertThat(recordedExecInfo())
+        .isEqualTo(Yaml.parse("{kind: ExecCredential, apiVersion: v, spec: {interactive: false}}"));
 
     plugin(Behavior.RECORDS_ITS_INPUT, "provideClusterInfo: true", cluster)
         .run(CredentialPlugin.DEFAULT_TIMEOUT);
-    assertThat(info().at("/spec/cluster"))
+    assertThat(recordedExecInfo().at("/spec/cluster"))
         .isEqualTo(
-            KubeconfigTextTest.parse(
+            Yaml.parse(
                 """
                 server: https://api.example.com
                 certificate-authority-data: YWJj
@@ -113,7 +114,7 @@ class CredentialPluginTest {
                 """));
   }
 
-  private JsonNode info() throws IOException {
+  private JsonNode recordedExecInfo() throws IOException {
     return new JsonMapper().readTree(Files.readString(folder.resolve("info")));
   }
 

@@ -23,7 +23,7 @@ class CredentialsTest {
 
   @Test
   void aTokenIsUsedUntilItExpires() throws ExitException {
-    Credentials credentials = expiringAt(Instant.ofEpochSecond(3600));
+    Credentials credentials = expiringAt(Instant.EPOCH.plus(Duration.ofHours(1)));
     clock.advance(Duration.ofSeconds(3599));
     assertThat(credentials.getToken()).isEqualTo("1");
     clock.advance(Duration.ofSeconds(2));

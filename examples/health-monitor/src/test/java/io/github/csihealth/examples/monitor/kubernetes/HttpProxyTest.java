@@ -15,6 +15,11 @@ class HttpProxyTest {
 
   private static final String API = "https://api.example.com";
 
+  private static String select(String server, Map<String, String> environment)
+      throws ExitException {
+    return select(server, /* proxyUrl= */ "", environment);
+  }
+
   private static String select(String server, String proxyUrl, Map<String, String> environment)
       throws ExitException {
     return HttpProxy.select(URI.create(server), proxyUrl, environment)
@@ -25,42 +30,44 @@ class HttpProxyTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      useHeadersInDisplayName = true,
       textBlock =
           """
-          https://api.example.com       | ''                       | true
-          https://api.example.com       | a, * ,b                  | false
-          https://API.example.com       | Example.COM              | false
-          https://example.com           | example.com              | false
-          https://notexample.com        | example.com              | true
-          https://api.example.com       | .example.com             | false
-          https://example.com           | .example.com             | true
-          https://api.example.com       | *.example.com            | false
-          https://example.com           | *.example.com            | true
-          https://api.example.com       | example.com:443          | false
-          https://api.example.com:6443  | example.com:443          | true
-          https://api.example.com       | :443,a:b,[,http://x,/,,  | true
-          https://my_api:6443           | my_api                   | false
-          https://192.0.2.1             | 192.0.2.1                | false
-          https://192.0.2.11            | 192.0.2.1                | true
-          https://192.0.2.1             | 2.1                      | true
-          https://192.0.2.1:6443        | 192.0.2.1:6443           | false
-          https://192.0.2.1             | 192.0.2.1:6443           | true
-          https://192.0.2.127           | 192.0.2.5/25             | false
-          https://192.0.2.128           | 192.0.2.0/25             | true
-          https://192.0.2.1             | 0.0.0.0/0                | false
-          https://192.0.2.1             | ::/0,192.0.2.1/33        | true
-          https://api.example.com       | 0.0.0.0/0                | true
-          https://[2001:db8::1]:6443    | 2001:db8::/32            | false
-          https://[2001:db8::1]         | 2001:DB8:0::1            | false
-          https://[2001:db8::1]:6443    | [2001:db8::1]:6443       | false
-          https://[2001:db8::1]         | [2001:db8::1]:6443       | true
-          https://localhost:6443        | ''                       | false
-          https://127.0.0.9:6443        | ''                       | false
-          https://[::1]:6443            | ''                       | false
+          server                       | NO_PROXY                | is proxied
+          https://api.example.com      | ''                      | true
+          https://api.example.com      | a, * ,b                 | false
+          https://API.example.com      | Example.COM             | false
+          https://example.com          | example.com             | false
+          https://notexample.com       | example.com             | true
+          https://api.example.com      | .example.com            | false
+          https://example.com          | .example.com            | true
+          https://api.example.com      | *.example.com           | false
+          https://example.com          | *.example.com           | true
+          https://api.example.com      | example.com:443         | false
+          https://api.example.com:6443 | example.com:443         | true
+          https://api.example.com      | :443,a:b,[,http://x,/,, | true
+          https://my_api:6443          | my_api                  | false
+          https://192.0.2.1            | 192.0.2.1               | false
+          https://192.0.2.11           | 192.0.2.1               | true
+          https://192.0.2.1            | 2.1                     | true
+          https://192.0.2.1:6443       | 192.0.2.1:6443          | false
+          https://192.0.2.1            | 192.0.2.1:6443          | true
+          https://192.0.2.127          | 192.0.2.5/25            | false
+          https://192.0.2.128          | 192.0.2.0/25            | true
+          https://192.0.2.1            | 0.0.0.0/0               | false
+          https://192.0.2.1            | ::/0,192.0.2.1/33       | true
+          https://api.example.com      | 0.0.0.0/0               | true
+          https://[2001:db8::1]:6443   | 2001:db8::/32           | false
+          https://[2001:db8::1]        | 2001:DB8:0::1           | false
+          https://[2001:db8::1]:6443   | [2001:db8::1]:6443      | false
+          https://[2001:db8::1]        | [2001:db8::1]:6443      | true
+          https://localhost:6443       | ''                      | false
+          https://127.0.0.9:6443       | ''                      | false
+          https://[::1]:6443           | ''                      | false
           """)
   void noProxyFollowsKubectl(String server, String noProxy, boolean isProxied) throws Exception {
     for (String variable : new String[] {"NO_PROXY", "no_proxy"}) {
-      assertThat(select(server, "", Map.of("HTTPS_PROXY", "p:1", variable, noProxy)))
+      assertThat(select(server, Map.of("HTTPS_PROXY", "p:1", variable, noProxy)))
           .isEqualTo(isProxied ? "p:1 from HTTPS_PROXY" : "direct");
     }
   }
@@ -68,11 +75,11 @@ class HttpProxyTest {
   @Test
   void theSchemeOfTheServerSelectsTheVariable() throws Exception {
     var both = Map.of("HTTP_PROXY", "a", "HTTPS_PROXY", "b", "https_proxy", "c");
-    assertThat(select("http://api.example.com", "", both)).isEqualTo("a:80 from HTTP_PROXY");
-    assertThat(select(API, "", both)).isEqualTo("b:80 from HTTPS_PROXY");
-    assertThat(select(API, "", Map.of("HTTPS_PROXY", "", "https_proxy", "c")))
+    assertThat(select("http://api.example.com", both)).isEqualTo("a:80 from HTTP_PROXY");
+    assertThat(select(API, both)).isEqualTo("b:80 from HTTPS_PROXY");
+    assertThat(select(API, Map.of("HTTPS_PROXY", "", "https_proxy", "c")))
         .isEqualTo("c:80 from https_proxy");
-    assertThat(select(API, "", Map.of("HTTP_PROXY", "a", "ALL_PROXY", "b"))).isEqualTo("direct");
+    assertThat(select(API, Map.of("HTTP_PROXY", "a", "ALL_PROXY", "b"))).isEqualTo("direct");
   }
 
   @Test
@@ -90,8 +97,7 @@ class HttpProxyTest {
     "http://user@[2001:db8::1]:8080, [2001:db8::1]:8080"
   })
   void urlsAreParsedLeniently(String url, String address) throws Exception {
-    assertThat(select(API, "", Map.of("HTTPS_PROXY", url)))
-        .isEqualTo(address + " from HTTPS_PROXY");
+    assertThat(select(API, Map.of("HTTPS_PROXY", url))).isEqualTo(address + " from HTTPS_PROXY");
   }
 
   @ParameterizedTest
@@ -104,10 +110,10 @@ class HttpProxyTest {
     "http://user:secret@, not a valid proxy URL"
   })
   void anUnusableProxyIsAnErrorOnlyIfItIsSelected(String url, String problem) throws Exception {
-    assertThatThrownBy(() -> select(API, "", Map.of("HTTPS_PROXY", url)))
+    assertThatThrownBy(() -> select(API, Map.of("HTTPS_PROXY", url)))
         .hasMessageContainingAll("HTTPS_PROXY", problem)
         .hasMessageNotContaining("secret");
-    assertThat(select(API, "", Map.of("HTTPS_PROXY", url, "NO_PROXY", "example.com")))
+    assertThat(select(API, Map.of("HTTPS_PROXY", url, "NO_PROXY", "example.com")))
         .isEqualTo("direct");
   }
 }

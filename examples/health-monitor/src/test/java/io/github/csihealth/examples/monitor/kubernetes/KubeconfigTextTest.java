@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.examples.monitor.Yaml;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import java.io.RandomAccessFile;
 import java.nio.charset.Charset;
@@ -31,10 +31,6 @@ class KubeconfigTextTest {
 
   @TempDir private Path folder;
 
-  static JsonNode parse(String text) {
-    return KubectlYaml.parse("config", text);
-  }
-
   private static String withUser(String user) {
     return START + "- {name: u, user: " + user + "}\n";
   }
@@ -43,8 +39,10 @@ class KubeconfigTextTest {
     return Files.writeString(folder.resolve("config"), text, charset);
   }
 
+  /** Returns the token field of the user "u", or an empty string if it has none. */
   private static String tokenIn(Path file) throws Exception {
-    ApiConnection.open(file).close();
+    ApiConnection.open(file).close(); // This throws if any part of the file is unusable.
+
     return KubeconfigFiles.findIn(KubeconfigText.read(file).parse(), "user", "u")
         .orElseThrow()
         .path("token")
@@ -54,19 +52,21 @@ class KubeconfigTextTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      useHeadersInDisplayName = true,
       textBlock =
           """
-          {<<: *a}                  | of-a
-          {<<: *a, token: own}      | own
-          {token: own, <<: *a}      | of-a
-          {<<: [*a, *b]}            | of-a
-          {<<: *a, <<: *b}          | of-b
-          {<<: {<<: *b}}            | of-b
-          {token: old, token: new}  | new
-          {<<: *a, token: ~}        | ''
-          {token: "null"}           | null
+          user                     | token
+          {<<: *a}                 | of-a
+          {<<: *a, token: own}     | own
+          {token: own, <<: *a}     | of-a
+          {<<: [*a, *b]}           | of-a
+          {<<: *a, <<: *b}         | of-b
+          {<<: {<<: *b}}           | of-b
+          {token: old, token: new} | new
+          {<<: *a, token: ~}       | ''
+          {token: "null"}          | null
           """)
-  void mergesAndDuplicateKeys(String user, String token) throws Exception {
+  void mergesAndDuplicateKeysAreResolvedInOrder(String user, String token) throws Exception {
     assertThat(tokenIn(file(withUser(user), UTF_8))).isEqualTo(token);
   }
 
@@ -81,7 +81,7 @@ class KubeconfigTextTest {
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void aByteOrderMarkGivesTheEncoding(Charset charset) throws Exception {
     String yaml = withUser("{token: t}");
-    for (String text : new String[] {yaml, parse(yaml).toPrettyString().replace("  ", "\t")}) {
+    for (String text : new String[] {yaml, Yaml.parse(yaml).toPrettyString().replace("  ", "\t")}) {
       Path file = file("\uFEFF" + text.replace("\n", "\r\n"), charset);
 
       assertThat(tokenIn(file)).isEqualTo("t");
@@ -96,12 +96,6 @@ class KubeconfigTextTest {
 
     assertThat(tokenIn(file(withUser("{token: t}") + large + aliases + "---\n", UTF_8)))
         .isEqualTo("t");
-  }
-
-  @Test
-  void aWordIsABooleanOnlyWhereOneIsExpected() {
-    assertThat(parse("{name: no, insecure-skip-tls-verify: Yes, port: 1, on: true}"))
-        .hasToString("{\"name\":\"no\",\"insecure-skip-tls-verify\":true,\"port\":1,\"on\":true}");
   }
 
   @ParameterizedTest
@@ -126,35 +120,11 @@ class KubeconfigTextTest {
   }
 
   @Test
-  void aliasesCannotExhaustTheMemory() {
-    var yaml = new StringBuilder("a0: &a0 [x, x]\n");
-    for (int i = 1; i < 60; i++) {
-      yaml.append("a%s: &a%s [*a%s, *a%s]\n".formatted(i, i, i - 1, i - 1));
-    }
-    assertThatThrownBy(() -> parse(yaml.toString())).hasMessageContaining("2000000 values");
-  }
-
-  @Test
   void aHugeFileIsRejected() throws Exception {
     Path file = folder.resolve("config");
     try (var sparse = new RandomAccessFile(file.toFile(), "rw")) {
       sparse.setLength(1L << 32);
     }
     assertThatThrownBy(() -> tokenIn(file)).hasMessageContaining("is larger than 64 MiB");
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {5_000, 100_000})
-  void deepNestingGetsAMessage(int depth) {
-    for (String text : new String[] {"- ".repeat(depth), "[".repeat(depth) + "]".repeat(depth)}) {
-      assertThatThrownBy(() -> parse(text)).hasMessageContaining("200 levels");
-    }
-  }
-
-  @Test
-  void aLetterCanBeABoolean() {
-    assertThat(parse("{name: y, insecure-skip-tls-verify: y, disable-compression: N}"))
-        .hasToString(
-            "{\"name\":\"y\",\"insecure-skip-tls-verify\":true,\"disable-compression\":false}");
   }
 }

@@ -1,18 +1,21 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.Yaml;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -26,8 +29,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** An issuer that accepts each refresh token once. */
+/** The refresh of OIDC tokens, with an issuer that accepts each refresh token once. */
 @Timeout(600)
 class OidcLoginTest {
   private static final String YAML =
@@ -57,10 +62,14 @@ class OidcLoginTest {
   private final HttpServer server =
       HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
   private final String url = "http://127.0.0.1:" + server.getAddress().getPort();
-  private volatile boolean rotates = true;
+  private volatile boolean rotatesRefreshToken = true;
 
   OidcLoginTest() throws IOException {
-    server.createContext("/", this::respond);
+    server.createContext(
+        "/.well-known/openid-configuration",
+        exchange -> respond(exchange, 200, "{\"token_endpoint\": \"" + url + "/token\"}"));
+    server.createContext("/token", this::issueToken);
+    server.createContext("/api", OidcLoginTest::echoAuthorization);
     server.start();
   }
 
@@ -77,31 +86,40 @@ class OidcLoginTest {
   private static final String EXPIRED = idToken(Instant.now().minusSeconds(100));
   private static final String VALID = idToken(Instant.now().plusSeconds(3600));
 
-  private void respond(HttpExchange exchange) throws IOException {
+  private void issueToken(HttpExchange exchange) throws IOException {
     String form = new String(exchange.getRequestBody().readAllBytes(), UTF_8) + "&";
-    String path = exchange.getRequestURI().getPath();
-    int status = 200;
-    String body = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
-    if (path.endsWith("openid-configuration")) {
-      body = "{\"token_endpoint\": \"" + url + "/token\"}";
-    } else if (path.equals("/token") && form.contains("=refresh-" + refreshes.get() + "&")) {
-      String next =
-          rotates ? ", \"refresh_token\": \"refresh-" + refreshes.incrementAndGet() + '"' : "";
-      body = "{\"id_token\": \"" + VALID + '"' + next + "}";
-    } else if (path.equals("/token")) {
-      status = 400;
-      body = "{\"error\": \"invalid_grant\"}";
+    if (!form.contains("=refresh-" + refreshes.get() + "&")) {
+      respond(exchange, 400, "{\"error\": \"invalid_grant\"}");
+      return;
     }
+    ObjectNode tokens = new JsonMapper().createObjectNode().put("id_token", VALID);
+    if (rotatesRefreshToken) {
+      tokens.put("refresh_token", "refresh-" + refreshes.incrementAndGet());
+    }
+    respond(exchange, 200, tokens.toString());
+  }
+
+  /** Stands in for the API server. */
+  private static void echoAuthorization(HttpExchange exchange) throws IOException {
+    respond(exchange, 200, String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")));
+  }
+
+  private static void respond(HttpExchange exchange, int status, String body) throws IOException {
     exchange.sendResponseHeaders(status, 0);
     exchange.getResponseBody().write(body.getBytes(UTF_8));
     exchange.close();
+  }
+
+  /** A value that is replaced gets double quotes. */
+  private String kubeconfigWithNewIdToken() {
+    return kubeconfig(VALID).replace('\'', '"');
   }
 
   private String kubeconfig(String idToken) {
     return YAML.replace("URL", url).replace("ID", idToken);
   }
 
-  private String authorization(Path file) throws Exception {
+  private String authorizationSentFor(Path file) throws Exception {
     try (var connection = ApiConnection.open(file, new ConnectionFlags())) {
       return connection.api().send("GET", "/api", "", "").body();
     }
@@ -111,11 +129,10 @@ class OidcLoginTest {
   void newTokensAreStoredAndNothingElseChanges() throws Exception {
     Path file = Files.writeString(folder.resolve("config"), kubeconfig(EXPIRED));
     Path link = Files.createSymbolicLink(folder.resolve("link"), file);
-    assertThat(authorization(link)).isEqualTo("Bearer " + VALID);
-    assertThat(authorization(link)).isEqualTo("Bearer " + VALID);
+    assertThat(authorizationSentFor(link)).isEqualTo("Bearer " + VALID);
+    assertThat(authorizationSentFor(link)).isEqualTo("Bearer " + VALID);
     assertThat(refreshes).hasValue(1);
-    assertThat(file)
-        .hasContent(kubeconfig(VALID).replace('\'', '"').replace("refresh-0 ", "\"refresh-1\" "));
+    assertThat(file).hasContent(kubeconfigWithNewIdToken().replace("refresh-0 ", "\"refresh-1\" "));
   }
 
   /** This runs the whole command, so that it also covers the native binary. */
@@ -134,28 +151,22 @@ class OidcLoginTest {
 
   @Test
   void aKubeconfigMayBeJsonAndLackAnIdToken() throws Exception {
-    String json = KubeconfigTextTest.parse(kubeconfig("").replace("id-token: ''", "")).toString();
+    String json = Yaml.parse(kubeconfig("").replace("id-token: ''", "")).toString();
     Path file = Files.writeString(folder.resolve("config"), json);
-    assertThat(authorization(file)).isEqualTo("Bearer " + VALID);
+    assertThat(authorizationSentFor(file)).isEqualTo("Bearer " + VALID);
     assertThat(file).hasContent(json.replace("\"refresh-0\"", "\"refresh-1\""));
   }
 
-  @Test
-  void aRefreshKeepsTheEncoding() throws Exception {
-    rotates = false;
+  @ParameterizedTest
+  @CsvSource({"UTF-8, ''", "UTF-16LE, \uFEFF"})
+  void aRefreshOfOnlyTheIdTokenKeepsTheEncoding(Charset charset, String byteOrderMark)
+      throws Exception {
+    rotatesRefreshToken = false;
     Path file =
-        Files.writeString(folder.resolve("config"), "\uFEFF" + kubeconfig(EXPIRED), UTF_16LE);
-    assertThat(authorization(file)).isEqualTo("Bearer " + VALID);
-    assertThat(Files.readString(file, UTF_16LE))
-        .isEqualTo("\uFEFF" + kubeconfig(VALID).replace('\'', '"'));
-  }
-
-  @Test
-  void anIssuerMayKeepTheRefreshToken() throws Exception {
-    rotates = false;
-    Path file = Files.writeString(folder.resolve("config"), kubeconfig(EXPIRED));
-    assertThat(authorization(file)).isEqualTo("Bearer " + VALID);
-    assertThat(file).hasContent(kubeconfig(VALID).replace('\'', '"'));
+        Files.writeString(folder.resolve("config"), byteOrderMark + kubeconfig(EXPIRED), charset);
+    assertThat(authorizationSentFor(file)).isEqualTo("Bearer " + VALID);
+    assertThat(Files.readString(file, charset))
+        .isEqualTo(byteOrderMark + kubeconfigWithNewIdToken());
   }
 
   @Test
@@ -163,7 +174,7 @@ class OidcLoginTest {
     String folded =
         kubeconfig(EXPIRED).replace("refresh-0 # Keep this secret.", ">-\n            refresh-0");
     Path file = Files.writeString(folder.resolve("config"), folded);
-    assertThatThrownBy(() -> authorization(file))
+    assertThatThrownBy(() -> authorizationSentFor(file))
         .hasMessageContainingAll("user 'me'", "run any kubectl command")
         .hasMessageNotContaining("refresh-0");
     assertThat(refreshes).hasValue(0);
@@ -171,9 +182,10 @@ class OidcLoginTest {
 
   @Test
   void aRejectedRefreshChangesNothing() throws Exception {
-    refreshes.set(5);
+    refreshes.set(1); // The refresh token in the file has been spent.
+
     Path file = Files.writeString(folder.resolve("config"), kubeconfig(EXPIRED));
-    assertThatThrownBy(() -> authorization(file))
+    assertThatThrownBy(() -> authorizationSentFor(file))
         .isInstanceOfSatisfying(
             ExitException.class,
             e -> assertThat(e.code).isEqualTo(ExitException.Code.NO_PERMISSION));
@@ -187,11 +199,12 @@ class OidcLoginTest {
         kubeconfig(EXPIRED)
             .replace("client-id:", "idp-certificate-authority: absent.pem" + indent + "client-id:");
     Path file = Files.writeString(folder.resolve("config"), withFile);
-    assertThatThrownBy(() -> authorization(file)).hasMessageContaining("NoSuchFileException");
+    assertThatThrownBy(() -> authorizationSentFor(file))
+        .hasMessageContaining("NoSuchFileException");
 
     String data = "idp-certificate-authority-data: " + anyCertificate();
     Files.writeString(file, withFile.replace("client-id:", data + indent + "client-id:"));
-    assertThat(authorization(file)).isEqualTo("Bearer " + VALID);
+    assertThat(authorizationSentFor(file)).isEqualTo("Bearer " + VALID);
   }
 
   /** Returns one of the JDK's CA certificates as a PEM file in Base64. */
@@ -199,10 +212,7 @@ class OidcLoginTest {
     var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     factory.init((KeyStore) null);
     var trust = (X509TrustManager) factory.getTrustManagers()[0];
-    String pem =
-        "-----BEGIN CERTIFICATE-----\n"
-            + Base64.getMimeEncoder().encodeToString(trust.getAcceptedIssuers()[0].getEncoded())
-            + "\n-----END CERTIFICATE-----\n";
+    String pem = TestKeys.pem("CERTIFICATE", trust.getAcceptedIssuers()[0].getEncoded());
     return Base64.getEncoder().encodeToString(pem.getBytes(UTF_8));
   }
 }

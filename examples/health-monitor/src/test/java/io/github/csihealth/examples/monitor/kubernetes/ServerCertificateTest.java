@@ -98,18 +98,14 @@ class ServerCertificateTest {
   }
 
   private Path writeKubeconfig(String host, KeyStore ca) throws Exception {
-    String pem = TestKeys.pem("CERTIFICATE", ca.getCertificate("key").getEncoded());
-    return Files.writeString(
-        folder.resolve("config"),
-        """
-        clusters: [{name: c, cluster: {server: 'https://%s:%s', certificate-authority-data: %s}}]
-        contexts: [{name: x, context: {cluster: c, user: u}}]
-        users: [{name: u, user: {token: secret}}]
-        current-context: x
-        """
+    String pem = TestKeys.certificatePem(ca);
+    String cluster =
+        "{server: 'https://%s:%s', certificate-authority-data: %s}"
             .formatted(
                 host,
                 server.getAddress().getPort(),
-                Base64.getEncoder().encodeToString(pem.getBytes(UTF_8))));
+                Base64.getEncoder().encodeToString(pem.getBytes(UTF_8)));
+    return Files.writeString(
+        folder.resolve("config"), KubeconfigFixture.text(cluster, "{token: secret}"));
   }
 }

@@ -3,6 +3,7 @@ package io.github.csihealth.examples.monitor.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.Base64;
 
@@ -33,6 +34,14 @@ final class TestKeys {
             file.toString());
     assertThat(keytool.start().waitFor()).isZero();
     return KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
+  }
+
+  static String certificatePem(KeyStore store) throws GeneralSecurityException {
+    return pem("CERTIFICATE", store.getCertificate("key").getEncoded());
+  }
+
+  static String privateKeyPem(KeyStore store) throws GeneralSecurityException {
+    return pem("PRIVATE KEY", store.getKey("key", PASSWORD.toCharArray()).getEncoded());
   }
 
   static String pem(String type, byte[] content) {

@@ -4,71 +4,158 @@ import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.github.csihealth.csi.mount.MountHealth;
 import io.github.csihealth.csi.unix.UnixEndpoint;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
+import io.github.csihealth.csi.v1.StorageHealthErrorType;
+import io.github.csihealth.examples.monitor.FakeMounts;
+import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.node.discovery.Exclusions;
+import io.github.csihealth.examples.monitor.node.lease.ReportPublisher;
+import io.github.csihealth.runtime.KubernetesApi;
+import io.github.csihealth.runtime.ProbeResult;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.Stream;
 
 /**
- * A node for an agent without root: a link to /proc is a healthy volume, and a plain folder is a
- * lost mount.
+ * A node agent on the node "node", with its API server and {@link FakeMounts}. It polls the driver
+ * "polled", has no socket of the driver "plain", and excludes the driver "excluded" and the label
+ * {@code health=off}.
  */
-abstract class AgentFixture {
-
-  @AutoClose final InMemoryApiServer server = InMemoryApiServer.start();
-  @AutoClose final FakeDriver driver = FakeDriver.start().named("polled");
+final class AgentFixture implements AutoCloseable {
+  private final InMemoryApiServer server = InMemoryApiServer.start();
+  private final FakeDriver driver = FakeDriver.start().named("polled");
+  private final Map<String, UnixEndpoint> sockets =
+      new HashMap<>(Map.of("polled", driver.endpoint()));
+  private final ExecutorService thread = Executors.newSingleThreadExecutor();
+  private final Path kubelet;
 
   /** Its requests never time out, so an agent that waits for a hung request stays blocked. */
-  @AutoClose
-  final ApiConnection connection =
-      ApiConnection.open(
-          new ConfigBuilder(Config.fromKubeconfig(server.kubeconfig()))
-              .withRequestTimeout((int) NEVER.toMillis())
-              .build());
+  private final ApiConnection connection;
 
-  private final ExecutorService thread = Executors.newSingleThreadExecutor();
-  @TempDir Path kubelet;
-
-  /** Each test class creates it. */
-  NodeAgent agent;
+  private NodeAgent agent;
 
   /** Null unless the agent should be running. */
   private Future<?> result;
 
-  NodeAgent.Settings settings(Duration interval, boolean annotatesPods) {
-    return settings(interval, annotatesPods, Map.of("polled", driver.endpoint()));
+  AgentFixture() {
+    try {
+      kubelet = Files.createTempDirectory("kubelet");
+      connection =
+          ApiConnection.open(
+              new ConfigBuilder(Config.fromKubeconfig(server.kubeconfig()))
+                  .withRequestTimeout((int) NEVER.toMillis())
+                  .build());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
-  NodeAgent.Settings settings(
-      Duration interval, boolean annotatesPods, Map<String, UnixEndpoint> sockets) {
-    return new NodeAgent.Settings(
-        "node",
-        kubelet,
-        interval,
-        MountHealth.defaults().withTimeout(Duration.ofMinutes(1)),
-        annotatesPods,
-        new Exclusions(Set.of("excluded"), Set.of("health=off")),
-        sockets,
-        Duration.ofMinutes(5));
+  InMemoryApiServer server() {
+    return server;
   }
 
-  void start() {
+  FakeDriver driver() {
+    return driver;
+  }
+
+  KubernetesApi api() {
+    return connection.api();
+  }
+
+  Path kubeletDirectory() {
+    return kubelet;
+  }
+
+  // ---- Volumes
+
+  /** Runs a pod whose PVC and volume have its name, and returns the path of its mount. */
+  Path runPodWithLostMount(String name, String driverName) throws IOException {
+    String volume = server.boundClaim("shop", name, driverName, name).volumeName();
+    String uid = server.runPod("shop", name, "node", name).uid();
+    return FakeMounts.createLost(kubelet, uid, volume, driverName, name);
+  }
+
+  Path runPodWithHealthyMount(String name, String driverName) throws IOException {
+    return FakeMounts.makeHealthy(runPodWithLostMount(name, driverName));
+  }
+
+  /** Makes the driver "polled" report one condition of its backend. */
+  void setBackendHealth(StorageHealthErrorType status, String reason, String message) {
+    driver.setStorageHealth(
+        NodeGetStorageHealthResponse.StorageBackendHealth.newBuilder()
+            .setStatus(status)
+            .setReason(reason)
+            .setMessage(message)
+            .build());
+  }
+
+  // ---- Start and stop
+
+  /** Lets the agent poll another driver. Call this before the start. */
+  void addSocketOf(FakeDriver other) {
+    sockets.put(other.name(), other.endpoint());
+  }
+
+  /** Starts an agent that annotates pods, and has no Lease. */
+  void startAnnotating() {
+    start(Duration.ofMillis(50), /* annotates= */ true, Optional.empty());
+  }
+
+  /** Starts an agent that runs in this pod, and publishes its results in a Lease. */
+  void startWithLease(String podName, String podUid, Duration interval) {
+    var place = new ReportPublisher.Place("storage", podName, podUid);
+    start(interval, /* annotates= */ false, Optional.of(place));
+  }
+
+  void startWithLease() {
+    startWithLease("agent", "1", Duration.ofMillis(100));
+  }
+
+  /** Returns once the first round is published. */
+  void startAndAwaitLease() {
+    startAndAwaitLease(Duration.ofMillis(100));
+  }
+
+  void startAndAwaitLease(Duration interval) {
+    startWithLease("agent", "1", interval);
+    eventually("it is published", () -> !server.list("leases").isEmpty());
+  }
+
+  private void start(Duration interval, boolean annotates, Optional<ReportPublisher.Place> lease) {
+    var settings =
+        new NodeAgent.Settings(
+            "node",
+            kubelet,
+            interval,
+            MountHealth.defaults().withTimeout(Duration.ofMinutes(1)),
+            annotates,
+            new Exclusions(Set.of("excluded"), Set.of("health=off")),
+            sockets,
+            Duration.ofMinutes(5));
+    agent = new NodeAgent(connection, settings, lease);
     result =
         thread.submit(
             () -> {
@@ -88,7 +175,6 @@ abstract class AgentFixture {
   }
 
   /** Stops the agent, and fails if it had already exited. */
-  @AfterEach
   void stop() {
     thread.shutdownNow();
     if (result != null) {
@@ -99,25 +185,61 @@ abstract class AgentFixture {
     }
   }
 
-  /** Runs a pod whose PVC and volume have its name, and returns its mount, which is lost. */
-  Path publish(String name, String driverName) throws IOException {
-    String volume = server.boundClaim("shop", name, driverName, name).volumeName();
-    return mountIn(server.runPod("shop", name, "node", name).uid(), volume, driverName, name);
+  @Override
+  public void close() throws IOException {
+    try (server;
+        driver;
+        connection) {
+      stop();
+    } finally {
+      MoreFiles.deleteRecursively(kubelet, RecursiveDeleteOption.ALLOW_INSECURE);
+    }
   }
 
-  /** Creates what the kubelet keeps for a pod's volume. */
-  Path mountIn(String podUid, String volume, String driverName, String handle) throws IOException {
-    Path mount =
-        Files.createDirectories(
-            kubelet.resolve("pods/" + podUid + "/volumes/kubernetes.io~csi/" + volume + "/mount"));
-    Files.writeString(
-        mount.resolveSibling("vol_data.json"),
-        "{\"driverName\": \"%s\", \"volumeHandle\": \"%s\"}".formatted(driverName, handle));
-    return mount;
+  // ---- What the agent reports
+
+  ProbeResult readiness() {
+    return agent.readiness();
   }
 
-  static void link(Path mount, String target) throws IOException {
-    Files.delete(mount);
-    Files.createSymbolicLink(mount, Path.of(target));
+  Program status(String... flags) {
+    return Program.status(server.kubeconfig(), flags);
+  }
+
+  String metrics() {
+    return PrometheusTextFormatWriter.create().toDebugString(agent.registry().scrape());
+  }
+
+  /** Returns the pod, status, reason and driver of each condition in the metrics. */
+  List<String> conditions() {
+    return points("csi_health_node_volume_status")
+        .map(DataPointSnapshot::getLabels)
+        .map(
+            labels ->
+                String.join(
+                    " ",
+                    labels.get("pod"),
+                    labels.get("status"),
+                    labels.get("reason"),
+                    labels.get("driver_name")))
+        .toList();
+  }
+
+  /** Waits for two whole rounds after the one that is under way. */
+  void awaitRounds() {
+    double before = rounds();
+    eventually("two rounds", () -> rounds() > before + 2);
+  }
+
+  private double rounds() {
+    return points("csi_health_node_rounds")
+        .mapToDouble(point -> ((CounterDataPointSnapshot) point).getValue())
+        .sum();
+  }
+
+  private Stream<DataPointSnapshot> points(String name) {
+    return agent.registry().scrape().stream()
+        .filter(metric -> metric.getMetadata().getName().startsWith(name))
+        .flatMap(metric -> metric.getDataPoints().stream());
   }
 }

@@ -33,6 +33,7 @@ class FailedMountsTest {
     assertThat(reasonInRoundAt(181, volume)).isEqualTo("MountFailed");
   }
 
+  /** The first pod was last seen at 1000. Its successor has only just begun to wait. */
   @ParameterizedTest
   @CsvSource({"1179, MountFailed", "1181, ''"})
   void aNewPodInheritsAFaultForThreeMinutes(int time, String reason) throws Exception {
@@ -100,6 +101,12 @@ class FailedMountsTest {
                     .formatted(time, Instant.ofEpochSecond(time)));
     Pod pod = Pod.fromTree(json);
     return new AwaitedVolume(
-        pod, pod.volumes().get(0), PodMounts.of(json), "pv", "plain", true, List.of());
+        pod,
+        pod.volumes().get(0),
+        PodMounts.of(json),
+        "pv",
+        "plain",
+        /* isForOneNode= */ true,
+        List.of());
   }
 }

@@ -4,17 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
 import io.github.csihealth.examples.monitor.Launcher;
 import io.github.csihealth.examples.monitor.MonitorProcess;
 import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,12 +26,16 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Timeout(600)
 @Tag("nightly")
 @EnabledIfSystemProperty(named = Launcher.NATIVE_PROPERTY, matches = "true")
-class NativeAgentIT extends AgentFixture {
+class NativeAgentIT {
+
+  @AutoClose private final AgentFixture agent = new AgentFixture();
+  private final InMemoryApiServer server = agent.server();
+  private final FakeDriver driver = agent.driver();
 
   @Test
   void eachTakesOverTheLeaseAndReadsTheOthersReport() throws Exception {
-    link(publish("healthy", "plain"), "/proc");
-    publish("lost", "plain");
+    agent.runPodWithHealthyMount("healthy", "plain");
+    agent.runPodWithLostMount("lost", "plain");
     var uids = new HashSet<String>();
     var reports = new ArrayList<String>();
 
@@ -38,6 +44,7 @@ class NativeAgentIT extends AgentFixture {
       JsonNode metadata = runUntilReported(launcher, reason).path("metadata");
       uids.add(metadata.path("uid").asText());
       String report = metadata.path("annotations").path("csihealth.github.io/node-report").asText();
+      // The reason and the times differ in each run.
       reports.add(report.replace(reason, "").replaceAll("\\d{4}-[^Z]+Z", "TIME"));
     }
 
@@ -47,17 +54,13 @@ class NativeAgentIT extends AgentFixture {
 
   /** Returns the Lease, once the agent has stored a backend's fault with this reason in it. */
   private JsonNode runUntilReported(Launcher launcher, String reason) throws Exception {
-    driver.setStorageHealth(
-        StorageBackendHealth.newBuilder()
-            .setStatus(StorageHealthErrorType.STORAGE_UNREACHABLE)
-            .setReason(reason)
-            .build());
+    agent.setBackendHealth(StorageHealthErrorType.STORAGE_UNREACHABLE, reason, "");
     List<String> command =
         MonitorProcess.command(
             launcher,
             "node",
             "--node-name=node",
-            "--kubelet-dir=" + kubelet,
+            "--kubelet-dir=" + agent.kubeletDirectory(),
             "--check-interval=100ms",
             "--lease-namespace=storage",
             "--annotate-pods",
@@ -85,7 +88,8 @@ class NativeAgentIT extends AgentFixture {
   private List<String> onASharedMount(List<String> command) {
     String script = "mount --bind --make-shared \"$0\" \"$0\" && exec \"$@\"";
     var words =
-        new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", script, kubelet.toString()));
+        new ArrayList<>(
+            List.of("unshare", "--mount", "sh", "-c", script, agent.kubeletDirectory().toString()));
     words.addAll(command);
     return words;
   }
@@ -95,7 +99,8 @@ class NativeAgentIT extends AgentFixture {
   }
 
   private String status(Launcher launcher) throws IOException {
-    Path kubeconfig = Files.writeString(kubelet.resolve("kubeconfig"), server.kubeconfig());
+    Path kubeconfig =
+        Files.writeString(agent.kubeletDirectory().resolve("kubeconfig"), server.kubeconfig());
     return Program.spawn(
             MonitorProcess.command(launcher, "status", "-o=json", "--kubeconfig=" + kubeconfig))
         .out();

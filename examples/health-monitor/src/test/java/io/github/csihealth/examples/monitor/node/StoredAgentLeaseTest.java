@@ -6,17 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
-import io.github.csihealth.examples.monitor.Program;
-import io.github.csihealth.examples.monitor.node.lease.ReportPublisher;
+import io.github.csihealth.examples.monitor.FakeMounts;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -27,9 +25,12 @@ import org.junit.jupiter.api.condition.OS;
  * fixture, so never change it: add another for a new format.
  */
 @EnabledOnOs(OS.LINUX)
-class StoredAgentLeaseTest extends AgentFixture {
+class StoredAgentLeaseTest {
 
-  /** The hashes are those of the volume "data" in the pods healthy, lost and excluded. */
+  /**
+   * It names the volume "data" by a hash: 3e59959a in the pod "healthy", 9f25a8fd in "lost", and
+   * 472bd990 in "excluded".
+   */
   private static final String LEASE =
       """
       {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
@@ -57,27 +58,29 @@ class StoredAgentLeaseTest extends AgentFixture {
 
   private static final JsonMapper JSON = new JsonMapper();
 
+  @AutoClose private final AgentFixture agent = new AgentFixture();
+  private final InMemoryApiServer server = agent.server();
+
   private JsonNode released;
 
   @BeforeEach
   void store() throws IOException {
-    link(runPod("healthy", "plain"), "/proc");
-    runPod("lost", "plain");
-    runPod("excluded", "excluded");
+    FakeMounts.makeHealthy(runPodWithLostMount("healthy", "plain"));
+    runPodWithLostMount("lost", "plain");
+    runPodWithLostMount("excluded", "excluded");
     String now = Instant.now().truncatedTo(SECONDS).toString().replace("Z", ".000000Z");
     released = JSON.readTree(server.create(LEASE.formatted(now)));
   }
 
-  private Path runPod(String name, String driverName) throws IOException {
+  private Path runPodWithLostMount(String name, String driverName) throws IOException {
     String volume = server.boundClaim("shop", name, driverName, name).volumeName();
     server.create(POD.formatted(name));
-    return mountIn("uid-" + name, volume, driverName, name);
+    return FakeMounts.createLost(agent.kubeletDirectory(), "uid-" + name, volume, driverName, name);
   }
 
   @Test
   void statusShowsTheStoredFaultsAndExclusions() throws IOException {
-    Path kubeconfig = Files.writeString(kubelet.resolve("kubeconfig"), server.kubeconfig());
-    String table = Program.run("status", "--kubeconfig=" + kubeconfig).out().replaceAll(" +", " ");
+    String table = agent.status().table();
 
     assertThat(table)
         .containsPattern("shop lost data Inaccessible MountMissing agent")
@@ -90,15 +93,8 @@ class StoredAgentLeaseTest extends AgentFixture {
   /** A released {@code status} may still read the Lease, so its report keeps the same form. */
   @Test
   void theNextAgentTakesItOverAndWritesTheSameReport() throws IOException {
-    driver.setStorageHealth(
-        NodeGetStorageHealthResponse.StorageBackendHealth.newBuilder()
-            .setStatus(StorageHealthErrorType.STORAGE_UNREACHABLE)
-            .setReason("ArrayDown")
-            .setMessage("no path")
-            .build());
-    var place = new ReportPublisher.Place("storage", "next", "uid-next");
-    agent = new NodeAgent(connection, settings(Duration.ofMillis(100), false), Optional.of(place));
-    start();
+    agent.setBackendHealth(StorageHealthErrorType.STORAGE_UNREACHABLE, "ArrayDown", "no path");
+    agent.startWithLease("next", "uid-next", Duration.ofMillis(100));
     eventually(
         "the next agent has reported the backend and the volumes",
         () ->

@@ -1,104 +1,98 @@
 package io.github.csihealth.examples.monitor.node;
 
-import static io.github.csihealth.testkit.support.Eventually.eventually;
-
-import io.github.csihealth.examples.monitor.Program;
-import io.github.csihealth.examples.monitor.node.lease.ReportPublisher;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.github.csihealth.examples.monitor.FakeMounts;
+import io.github.csihealth.examples.monitor.Yaml;
 import io.github.csihealth.model.Pod;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.DataPointSnapshot;
+import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 
-/** An agent with a Lease, pods that use one PVC, and what the metrics and {@code status} show. */
-abstract class WaitingPodFixture extends AgentFixture {
-  static final String MOUNTS_DATA =
-      "\"volumeMounts\": [{\"name\": \"data\", \"mountPath\": \"/data\"}]";
+/**
+ * Creates the PVC "orders", and pods that use it, on the node of an {@link AgentFixture}. The node
+ * also runs a pod with another volume, which is healthy.
+ */
+final class WaitingPodFixture {
 
-  private Path kubeconfig;
+  /** A pod's wait begins to count as a failed mount after three minutes. */
+  static final Duration OVERDUE = Duration.ofMinutes(10);
 
-  @BeforeEach
-  void create() throws IOException {
-    kubeconfig = Files.writeString(kubelet.resolve("kubeconfig"), server.kubeconfig());
-    link(publish("other", "plain"), "/proc");
+  /** The age of a pod whose three minutes cannot end while the test waits. */
+  static final Duration NEVER_OVERDUE = Duration.ofHours(-1);
+
+  private final InMemoryApiServer server;
+  private final Path kubelet;
+
+  WaitingPodFixture(AgentFixture agent) {
+    server = agent.server();
+    kubelet = agent.kubeletDirectory();
+    try {
+      agent.runPodWithHealthyMount("other", "plain");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
-  void startAgent(Duration interval) {
-    var lease = new ReportPublisher.Place("storage", "agent", "1");
-    agent = new NodeAgent(connection, settings(interval, false), Optional.of(lease));
-    start();
-    eventually("it is published", () -> !server.list("leases").isEmpty());
-  }
-
-  /** Creates a pod with the PVC "orders", and returns its UID. */
-  String createPod(String name, boolean hasSandbox, int ageSeconds, String container, String spec) {
-    server.create(
-        """
-        {"kind": "Pod", "metadata": {"namespace": "shop", "name": "%s"},
-         "spec": {"nodeName": "node", "containers": [{%s}], %s
-           "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]},
-         "status": {"phase": "%s", "conditions": [
-           {"type": "PodReadyToStartContainers", "status": "%s", "lastTransitionTime": "%s"}]}}
-        """
-            .formatted(
-                name,
-                container,
-                spec,
-                hasSandbox ? "Running" : "Pending",
-                hasSandbox ? "True" : "False",
-                Instant.now().minusSeconds(ageSeconds)));
-    return Pod.parse(server.get("pods", "shop", name).orElseThrow()).uid();
-  }
-
+  /** Returns the name of its PV. */
   String createClaim(String driverName) {
     return server.boundClaim("shop", "orders", driverName, "orders").volumeName();
   }
 
-  List<String> series() {
-    return points("csi_health_node_volume_status")
-        .map(DataPointSnapshot::getLabels)
-        .map(
-            labels ->
-                String.join(
-                    " ",
-                    labels.get("pod"),
-                    labels.get("status"),
-                    labels.get("reason"),
-                    labels.get("driver_name")))
-        .toList();
+  /** Creates a pod that has had no sandbox for this long, and returns its UID. */
+  String createWaiting(String name, Duration age) {
+    return create(waiting(name, age));
   }
 
-  private double rounds() {
-    return points("csi_health_node_rounds")
-        .mapToDouble(point -> ((CounterDataPointSnapshot) point).getValue())
-        .sum();
+  /** Creates a pod that has had its sandbox for this long, and returns its UID. */
+  String createRunning(String name, Duration age) {
+    return create(running(name, age));
   }
 
-  private Stream<DataPointSnapshot> points(String name) {
-    return agent.registry().scrape().stream()
-        .filter(metric -> metric.getMetadata().getName().startsWith(name))
-        .flatMap(metric -> metric.getDataPoints().stream());
+  static ObjectNode waiting(String name, Duration age) {
+    return pod(name, "Pending", "False", age);
   }
 
-  Program status(String... flags) {
-    return Program.run(
-        Stream.concat(Stream.of("status", "--kubeconfig=" + kubeconfig), Stream.of(flags))
-            .toArray(String[]::new));
+  static ObjectNode running(String name, Duration age) {
+    return pod(name, "Running", "True", age);
   }
 
-  void awaitRounds() {
-    double before = rounds();
-    eventually("two rounds", () -> rounds() > before + 2);
+  static ObjectNode withoutVolumeMounts(ObjectNode pod) {
+    pod.withObject("/spec/containers/0").remove("volumeMounts");
+    return pod;
   }
 
-  void emit(String podUid, String message) {
+  private static ObjectNode pod(String name, String phase, String hasSandbox, Duration age) {
+    return (ObjectNode)
+        Yaml.parse(
+            """
+        {"kind": "Pod", "metadata": {"namespace": "shop", "name": "%s"},
+         "spec": {"nodeName": "node", "containers": [{"volumeMounts": [{"name": "data", "mountPath": "/data"}]}],
+           "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]},
+         "status": {"phase": "%s", "conditions": [
+           {"type": "PodReadyToStartContainers", "status": "%s", "lastTransitionTime": "%s"}]}}
+        """
+                .formatted(name, phase, hasSandbox, Instant.now().minus(age)));
+  }
+
+  /** Returns the UID of the pod. */
+  String create(ObjectNode pod) {
+    return Pod.parse(server.create(pod.toString())).uid();
+  }
+
+  /** Creates the pod's directory for a PV of the driver "plain", and returns the mount's path. */
+  Path createLostMount(String podUid, String volume) throws IOException {
+    return FakeMounts.createLost(kubelet, podUid, volume, "plain", "orders");
+  }
+
+  Path createHealthyMount(String podUid, String volume) throws IOException {
+    return FakeMounts.makeHealthy(createLostMount(podUid, volume));
+  }
+
+  /** Creates a Warning about the pod "db", as when its volume cannot be attached. */
+  void emitWarning(String podUid, String message) {
     server.create(
         """
         {"kind": "Event", "metadata": {"namespace": "shop", "name": "db.%s"}, "type": "Warning", "reason": "FailedAttachVolume", "message": "%s",

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The driver says the secrets that it gets wherever it can, and nobody hears them. */
+/** The driver echoes its secrets in every response, and the sidecar passes none of them on. */
 @Isolated("It reads all that is logged.")
 @Timeout(600)
 class SecrecyTest {
@@ -42,7 +42,8 @@ class SecrecyTest {
 
   @AutoClose private RunningProgram running;
 
-  private static void report(InMemoryApiServer server, String claim) {
+  /** The sidecar calls ControllerGetVolumeHealth for an unhealthy volume that is not listed. */
+  private static void storeOldFault(InMemoryApiServer server, String claim) {
     server.patchStatus(
         CLAIMS,
         "shop",
@@ -56,7 +57,7 @@ class SecrecyTest {
         var driver = FakeDriver.start()) {
       for (String claim : new String[] {"listed", "answered", "failed"}) {
         server.boundClaim("shop", claim, driver.name(), claim);
-        report(server, claim);
+        storeOldFault(server, claim);
         TestSecrets.nameSecret(server, claim, "volume");
       }
       TestSecrets.secret(server, "volume", "key", OF_VOLUME);
@@ -64,19 +65,19 @@ class SecrecyTest {
       driver.answer(
           LIST_VOLUME_HEALTH,
           (ControllerListVolumeHealthRequest list) -> {
-            String said = list.getSecretsOrThrow("key");
-            return page("", health("listed", entry(DEGRADED, said, "wrong key " + said)));
+            String secret = list.getSecretsOrThrow("key");
+            return page("", health("listed", entry(DEGRADED, secret, "wrong key " + secret)));
           });
       driver.answer(
           GET_VOLUME_HEALTH,
           (ControllerGetVolumeHealthRequest get) -> {
-            String said = get.getSecretsOrThrow("key");
+            String secret = get.getSecretsOrThrow("key");
             if (get.getVolumeId().equals("failed")) {
-              throw Status.INTERNAL.withDescription("wrong key " + said).asRuntimeException();
+              throw Status.INTERNAL.withDescription("wrong key " + secret).asRuntimeException();
             }
             return io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse.newBuilder()
                 .setVolumeHealth(
-                    health(get.getVolumeId(), entry(DEGRADED, said, "wrong key " + said)))
+                    health(get.getVolumeId(), entry(DEGRADED, secret, "wrong key " + secret)))
                 .build();
           });
 
@@ -89,7 +90,7 @@ class SecrecyTest {
               "--use-volume-secrets",
               "--list-volumes-secret=storage/lists",
               "--v=10");
-      eventually("claims and Events tell", () -> server.list("events").size() >= 2);
+      eventually("two PVCs have an Event", () -> server.list("events").size() >= 2);
       eventually("more polls", () -> driver.calls(LIST_VOLUME_HEALTH) > 5);
       String metrics = MetricsPage.read(running.port);
       Program program = running.stop();

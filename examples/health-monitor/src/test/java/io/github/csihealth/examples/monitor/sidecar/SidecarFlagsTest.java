@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.examples.monitor.MetricsPage;
 import io.github.csihealth.examples.monitor.RunningProgram;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
@@ -68,7 +69,7 @@ class SidecarFlagsTest {
     server.patch("leases", "storage", "leader", "{\"spec\": {\"holderIdentity\": \"other\"}}");
 
     eventually("it halts", () -> !sidecar.halts().isEmpty());
-    assertThat(sidecar.halts()).containsExactly(11);
+    assertThat(sidecar.halts()).containsExactly(Code.LEASE_LOST.number);
     assertThat(sidecar.stop().err()).contains("error: Lease storage/leader was lost: exiting");
   }
 
@@ -83,8 +84,9 @@ class SidecarFlagsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "--use-volume-secrets=true, true",
-    "--use-volume-secrets=false, false",
+    // flag,                               is sent
+    "--use-volume-secrets=true,            true",
+    "--use-volume-secrets=false,           false",
     "--list-volumes-secret=storage/volume, false"
   })
   void theSecretOfAPvIsSentOnlyOnRequest(String flag, boolean isSent) throws IOException {

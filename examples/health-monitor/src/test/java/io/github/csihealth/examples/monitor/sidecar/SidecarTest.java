@@ -1,6 +1,7 @@
 package io.github.csihealth.examples.monitor.sidecar;
 
 import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH;
+import static io.github.csihealth.examples.monitor.Permissions.forbid;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +10,7 @@ import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.RunningProgram;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.runtime.LeaderElection;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
@@ -35,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A monitor whose driver or API server is not available. */
+/** The life cycle of the sidecar: when it waits, leads, stands by and exits. */
 @Timeout(600)
 @Isolated("The program configures logging for the JVM.")
 @Tag("slow")
@@ -65,7 +67,11 @@ class SidecarTest {
     server.close();
   }
 
-  private void start(String url, String... flags) throws IOException {
+  private void start(String... flags) throws IOException {
+    startAgainst(server.url(), flags);
+  }
+
+  private void startAgainst(String url, String... flags) throws IOException {
     Path kubeconfig =
         Files.writeString(folder.resolve("config"), server.kubeconfig().replace(server.url(), url));
     monitor =
@@ -85,6 +91,7 @@ class SidecarTest {
     return page("/readyz");
   }
 
+  /** Returns the body of a page, or an empty string while the sidecar serves none. */
   private String page(String path) {
     var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + monitor.port + path));
     try {
@@ -99,8 +106,8 @@ class SidecarTest {
   void aBusyServerIsWaitedFor(int status) throws Exception {
     Fault busy = Fault.status(status, "Busy").withMessage("too many requests");
     server.failNext(Integer.MAX_VALUE, request -> true, busy);
-    start(server.url());
-    eventually("it tells", () -> readiness().contains(status + " too many requests"));
+    start();
+    eventually("the probe says why", () -> readiness().contains(status + " too many requests"));
     server.clearFaults();
     server.failNext(2, ApiRequest.matching("list", CLAIMS, ""), busy);
     eventually("it is ready", () -> readiness().startsWith("ok"));
@@ -111,23 +118,25 @@ class SidecarTest {
   }
 
   @Test
-  void aServerThatIsAwayIsWaitedFor() throws Exception {
-    start("http://127.0.0.1:" + Ports.free());
-    eventually("it tells", () -> readiness().contains("waiting for the API server: "));
+  void anUnreachableServerIsWaitedFor() throws Exception {
+    startAgainst("http://127.0.0.1:" + Ports.free());
+    eventually("the probe says why", () -> readiness().contains("waiting for the API server: "));
     assertThat(monitor.stop().code()).isZero();
   }
 
+  /** The warning gives the flag with which this sidecar and the upstream one share a Lease. */
   @ParameterizedTest
   @CsvSource({
-    "csi-disk.example.com, '', true",
-    "csi-disk.example.com, mine, false",
-    "disk.example.com, '', false",
-    "Disk.example.com, '', false"
+    // driver,             name in the flag, warns
+    "csi-disk.example.com, '',               true",
+    "csi-disk.example.com, mine,             false",
+    "disk.example.com,     '',               false",
+    "Disk.example.com,     '',               false"
   })
   void aLeaseThatDiffersFromUpstreamIsLogged(String name, String lease, boolean warns)
       throws Exception {
     driver.named(name);
-    start(server.url(), "--leader-election", "--leader-election-lease-name=" + lease);
+    start("--leader-election", "--leader-election-lease-name=" + lease);
     eventually("it is ready", () -> readiness().startsWith("ok"));
     assertThat(monitor.stop().err().lines().filter(line -> line.contains("both sidecars")))
         .hasSize(warns ? 1 : 0)
@@ -144,19 +153,19 @@ class SidecarTest {
         Integer.MAX_VALUE,
         request -> true,
         Fault.status(403, "Forbidden").withMessage("User \"system:anonymous\" cannot"));
-    start(server.url(), "--leader-election");
-    Program program = monitor.end();
-    assertThat(program.code()).isEqualTo(9);
+    start("--leader-election");
+    Program program = monitor.awaitExit();
+    assertThat(program.code()).isEqualTo(Code.NO_PERMISSION.number);
     assertThat(program.err()).contains("system:anonymous\" cannot): check --kubeconfig");
   }
 
   @Test
   void aDriverThatIsReplacedEndsTheSidecar() throws Exception {
-    start(server.url(), "--list-volumes-interval=20ms");
+    start("--list-volumes-interval=20ms");
     eventually("it polls", () -> driver.calls(CsiMethods.LIST_VOLUME_HEALTH) > 0);
     driver.named("other.example.com");
-    Program program = monitor.end();
-    assertThat(program.code()).isEqualTo(10);
+    Program program = monitor.awaitExit();
+    assertThat(program.code()).isEqualTo(Code.OTHER_DRIVER.number);
     assertThat(program.err())
         .contains("replaced by driver other.example.com on " + driver.endpoint());
   }
@@ -165,7 +174,7 @@ class SidecarTest {
   void aRejectedAccessReviewDoesNotStopTheSidecar() throws Exception {
     server.failNext(
         1, ApiRequest.matching("create", ApiRequest.ANY, ""), Fault.status(403, "Forbidden"));
-    start(server.url());
+    start();
     eventually("it is ready", () -> readiness().startsWith("ok"));
     assertThat(monitor.stop().code()).isZero();
   }
@@ -173,8 +182,10 @@ class SidecarTest {
   @Test
   void aDriverThatDoesNotReportHealthIsWaitedFor() throws Exception {
     driver.controllerCapabilities();
-    start(server.url());
-    eventually("it tells", () -> readiness().contains("waiting for a driver that reports health"));
+    start();
+    eventually(
+        "the probe says why",
+        () -> readiness().contains("waiting for a driver that reports health"));
     driver.controllerCapabilities(GET_VOLUME_HEALTH);
     eventually("it is ready", () -> readiness().startsWith("ok"));
     assertThat(monitor.stop().code()).isZero();
@@ -184,7 +195,7 @@ class SidecarTest {
   @Test
   void aSelectorRenamesTheHeartbeatButNotTheLeadersLease() throws Exception {
     String selector = "volume-health!=off";
-    start(server.url(), "--leader-election", "--claim-selector=" + selector);
+    start("--leader-election", "--claim-selector=" + selector);
     eventually("both Leases exist", () -> server.list("leases").size() == 2);
     assertThat(server.list("leases").toString())
         .contains('"' + LeaderElection.defaultLeaseName(driver.name()) + '"')
@@ -195,7 +206,6 @@ class SidecarTest {
   @Test
   void aLeaderKeepsItsLeaseWhileItsDriverRestarts() throws Exception {
     start(
-        server.url(),
         "--leader-election",
         "--leader-election-lease-duration=2h",
         "--leader-election-renew-deadline=1h",
@@ -206,9 +216,9 @@ class SidecarTest {
     int calls = driver.calls(CsiMethods.GET_PLUGIN_INFO);
     driver.restart();
     eventually("it reconnects", () -> driver.calls(CsiMethods.GET_PLUGIN_INFO) > calls + 1);
-    assertThat(lease()).contains("holderIdentity", "\"leaseTransitions\":0");
+    assertThat(leaderLease()).contains("holderIdentity", "\"leaseTransitions\":0");
     assertThat(monitor.stop().code()).isZero();
-    assertThat(lease()).doesNotContain("holderIdentity");
+    assertThat(leaderLease()).doesNotContain("holderIdentity");
     assertThat(monitor.halts()).isEmpty();
   }
 
@@ -216,26 +226,26 @@ class SidecarTest {
   void aReplicaLeadsOnlyWhileItHasADriver() throws Exception {
     server.boundClaim("shop", "data", driver.name(), "vol-1");
     driver.setHealth("vol-1", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", ""));
-    start(server.url(), SHORT_LEASE);
+    start(SHORT_LEASE);
     String leaderMetric = "csi_health_monitor_leader{driver_name=\"" + driver.name() + "\"} ";
     try {
       eventually("health is stored", () -> !server.claim("shop", "data").health().isHealthy());
       stopDriverAndAwaitRelease();
       assertThat(readiness()).startsWith("waiting for the driver");
       assertThat(page("/healthz")).startsWith("ok");
-      assertThat(page("/metrics")).contains(leaderMetric + 0).doesNotContain("Degraded");
+      assertThat(page("/metrics")).contains(leaderMetric + "0").doesNotContain("Degraded");
       // A stopped driver cannot count calls, so this one runs and rejects them.
       int checks = driver.calls(CsiMethods.GET_PLUGIN_INFO);
       driver.fail(CsiMethods.GET_PLUGIN_INFO, Status.UNAVAILABLE).restart();
       eventually(
           "the sidecar keeps checking the driver",
           () -> driver.calls(CsiMethods.GET_PLUGIN_INFO) > checks + 2);
-      assertThat(lease()).doesNotContain("holderIdentity");
+      assertThat(leaderLease()).doesNotContain("holderIdentity");
 
       driver.healthy("vol-1").recover(CsiMethods.GET_PLUGIN_INFO);
       eventually("it writes again", () -> server.claim("shop", "data").health().isHealthy());
       eventually("it is ready", () -> readiness().equals("ok\n"));
-      eventually("it leads", () -> page("/metrics").contains(leaderMetric + 1));
+      eventually("it leads", () -> page("/metrics").contains(leaderMetric + "1"));
     } finally {
       assertThat(monitor.stop().code()).isZero();
     }
@@ -244,13 +254,10 @@ class SidecarTest {
   @Test
   void aRecoveryWhileTheDriverWasLostIsAnnouncedWithoutListingEvents() throws Exception {
     server.setVolumeHealthEnabled(false);
-    server.failNext(
-        Integer.MAX_VALUE,
-        ApiRequest.matching("list", "events", ""),
-        Fault.status(403, "Forbidden"));
+    forbid(server, "list", "events");
     server.boundClaim("shop", "data", driver.name(), "vol-1");
     driver.setHealth("vol-1", SLOW);
-    start(server.url(), SHORT_LEASE);
+    start(SHORT_LEASE);
     try {
       eventually(
           "a Warning", () -> server.list("events").toString().contains("VolumeHealthAbnormal"));
@@ -265,17 +272,16 @@ class SidecarTest {
 
   @ParameterizedTest
   @CsvSource({
-    "--leader-election, false",
-    "--central-controller, true",
+    // flags,                                is found
+    "--leader-election,                      false",
+    "--central-controller,                   true",
     "--leader-election --central-controller, true",
-    "--leader-election=false, false"
+    "--leader-election=false,                false"
   })
   void onlyACentralControllerFindsAVolumeDeletedBeforeStartup(String flags, boolean isFound)
       throws Exception {
     server.boundClaim("shop", "data", driver.name(), "deleted");
-    start(
-        server.url(),
-        (flags + " --missing-volume-condition --list-volumes-interval=20ms").split(" "));
+    start((flags + " --missing-volume-condition --list-volumes-interval=20ms").split(" "));
     try {
       if (isFound) {
         eventually("it is stored", () -> !server.claim("shop", "data").health().isHealthy());
@@ -292,7 +298,7 @@ class SidecarTest {
   void decisionsAreLoggedAtVerbosityFour() throws Exception {
     server.boundClaim("shop", "data", driver.name(), "vol-1");
     driver.setHealth("vol-1", SLOW);
-    start(server.url(), "--v=4");
+    start("--v=4");
     eventually("it is stored", () -> !server.claim("shop", "data").health().isHealthy());
     assertThat(monitor.stop().err())
         .containsPattern("DEBUG .*PVC shop/data: WRITE \\{.*\"reason\":\"DiskSlow\"");
@@ -309,7 +315,7 @@ class SidecarTest {
       driver.stop();
       eventually(
           "the Lease is released or lost",
-          () -> !lease().contains("holderIdentity") || monitor.halts().size() > losses);
+          () -> !leaderLease().contains("holderIdentity") || monitor.halts().size() > losses);
       if (monitor.halts().size() == losses) {
         return;
       }
@@ -323,8 +329,11 @@ class SidecarTest {
     eventually("it keeps renewing", () -> leaseUpdates() > renewals + 2);
   }
 
-  private String lease() {
-    return server.list("leases").get(0);
+  private String leaderLease() {
+    return server.list("leases").stream()
+        .filter(lease -> lease.contains('"' + LeaderElection.defaultLeaseName(driver.name()) + '"'))
+        .findFirst()
+        .orElseThrow();
   }
 
   private long leaseUpdates() {

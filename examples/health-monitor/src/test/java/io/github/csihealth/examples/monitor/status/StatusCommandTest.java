@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.status;
 
+import static io.github.csihealth.examples.monitor.Permissions.forbid;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,7 +19,6 @@ import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
-import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -31,7 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +44,7 @@ import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import picocli.CommandLine;
 
+/** What {@code status} prints in each format, from a cluster or a file, and how it fails. */
 @Timeout(600)
 class StatusCommandTest {
 
@@ -51,16 +52,16 @@ class StatusCommandTest {
 
   private static final String INCOMPLETE = "; incomplete, see the gaps above";
 
-  private final InMemoryApiServer server = InMemoryApiServer.start();
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
   @TempDir private Path folder;
 
   @BeforeEach
-  void fill() {
-    claim("orders", "Inaccessible", "2026-01-01T00:00:00Z");
-    claim("old", "Degraded", "2020-01-01T00:00:00Z");
+  void createObjects() {
+    createUnhealthyPvc("orders", "Inaccessible", "2026-01-01T00:00:00Z");
+    createUnhealthyPvc("old", "Degraded", "2020-01-01T00:00:00Z");
     server.boundClaim("other", "quiet", "disk.example.com", "vol-quiet");
-    pod("web", "Running");
-    pod("job", "Succeeded");
+    createDegradedPod("web", "Running");
+    createDegradedPod("job", "Succeeded");
     server.create(
         """
         {"apiVersion": "storage.k8s.io/v1", "kind": "CSINode", "metadata": {"name": "node-1"},
@@ -73,17 +74,13 @@ class StatusCommandTest {
         """);
   }
 
-  @AfterEach
-  void close() {
-    server.close();
-  }
-
-  private void claim(String name, String status, String time) {
+  private void createUnhealthyPvc(String name, String status, String time) {
     server.boundClaim("shop", name, "disk.example.com", "vol-" + name);
     server.patchStatus(
         CLAIMS, "shop", name, "{\"status\":{\"healthStatus\":" + health(status, time) + "}}");
   }
 
+  /** The message has an escape sequence and a line break, which the table must not print. */
   private static String health(String status, String time) {
     return """
     {"lastTransitionTime": "%s", "healthConditions": [
@@ -92,7 +89,7 @@ class StatusCommandTest {
         .formatted(time, status);
   }
 
-  private void pod(String name, String phase) {
+  private void createDegradedPod(String name, String phase) {
     server.create(
         """
         {"apiVersion": "v1", "kind": "Pod", "metadata": {"namespace": "shop", "name": "%s"},
@@ -107,11 +104,8 @@ class StatusCommandTest {
                     .replaceFirst("\\{", "{\"name\": \"data\", ")));
   }
 
-  private Program status(String... more) throws Exception {
-    Path kubeconfig = Files.writeString(folder.resolve("config"), server.kubeconfig());
-    var arguments = new ArrayList<>(List.of("status", "--kubeconfig=" + kubeconfig));
-    arguments.addAll(List.of(more));
-    return Program.run(arguments.toArray(String[]::new));
+  private Program status(String... flags) {
+    return Program.status(server.kubeconfig(), flags);
   }
 
   private static Stream<String> conditionsAndSummary(Program status) {
@@ -124,6 +118,7 @@ class StatusCommandTest {
   void theWorstConditionsComeFirst() throws Exception {
     assertThat(
             conditionsAndSummary(status())
+                // The names of PVs and the ages vary.
                 .map(
                     line ->
                         line.replaceAll("pvc-\\S+", "pvc")
@@ -229,7 +224,7 @@ class StatusCommandTest {
     thread.start();
     eventually("it prints or ends", () -> out.toString().endsWith("\n") || !thread.isAlive());
     assertThat(thread.isAlive()).as("it watches: %s", err).isTrue();
-    claim("late", "DataLoss", "2026-01-03T00:00:00Z");
+    createUnhealthyPvc("late", "DataLoss", "2026-01-03T00:00:00Z");
     eventually(
         "it prints again",
         () -> out.toString().contains("\"late\"") && out.toString().endsWith("\n"));
@@ -243,7 +238,7 @@ class StatusCommandTest {
 
   @Test
   void aMissingPermissionIsNamedAndTheRestIsShown() throws Exception {
-    forbid("pods");
+    forbid(server, "list", "pods");
     Program program = status();
     assertThat(program.code()).isEqualTo(Code.NO_PERMISSION.number);
     assertThat(program.out())
@@ -252,36 +247,26 @@ class StatusCommandTest {
   }
 
   @Test
-  void withoutAnyRightThereIsNothingToShow() throws Exception {
-    forbid("persistentvolumeclaims");
-    forbid("pods");
-    forbid("csinodes");
+  void withoutAnyPermissionThereIsNothingToShow() throws Exception {
+    forbid(server, "list", "persistentvolumeclaims");
+    forbid(server, "list", "pods");
+    forbid(server, "list", "csinodes");
     status()
-        .failed(
+        .assertFailed(
             Code.NO_PERMISSION,
             server.url(),
             "cannot list persistentvolumeclaims (403 ",
             "cannot list csinodes.storage.k8s.io (403 ");
   }
 
-  private void forbid(String resource) {
-    server.failNext(
-        Integer.MAX_VALUE,
-        ApiRequest.matching("list", resource, ""),
-        Fault.status(403, "Forbidden"));
-  }
-
   @Test
-  void theRightToWatchIsNotNeeded() throws Exception {
-    server.failNext(
-        Integer.MAX_VALUE,
-        ApiRequest.matching("watch", ApiRequest.ANY, ""),
-        Fault.status(403, "Forbidden"));
+  void thePermissionToWatchIsNotNeeded() throws Exception {
+    forbid(server, "watch", ApiRequest.ANY);
     assertThat(status().code()).isZero();
   }
 
   @Test
-  void aLongMessageIsCutInTheTable() throws Exception {
+  void aLongMessageIsTruncatedTo80CharactersInTheTable() throws Exception {
     String message = "m".repeat(1024);
     server.patchStatus(
         CLAIMS,
@@ -302,7 +287,8 @@ class StatusCommandTest {
     "UTF-16LE, \uFEFF, '\r\n'",
     "UTF-16BE, \uFEFF, '\r\n'"
   })
-  void aSavedFileShowsTheSame(String charset, String mark, String lineEnd) throws Exception {
+  void aSavedFileShowsTheSame(String charset, String byteOrderMark, String lineEnd)
+      throws Exception {
     var items = new ArrayList<JsonNode>();
     for (String type : List.of("persistentvolumeclaims", "persistentvolumes", "pods", "csinodes")) {
       for (String json : server.list(type)) {
@@ -310,22 +296,21 @@ class StatusCommandTest {
       }
     }
     var list = Map.of("apiVersion", "v1", "kind", "List", "items", items);
-    String yaml = new Dump(DumpSettings.builder().build()).dumpToString(plain(list));
+    String yaml =
+        new Dump(DumpSettings.builder().build())
+            .dumpToString(new JsonMapper().convertValue(list, Object.class));
     for (String text : List.of(new JsonMapper().valueToTree(list).toPrettyString(), yaml)) {
-      byte[] content = (mark + text.replace("\n", lineEnd)).getBytes(Charset.forName(charset));
+      byte[] content =
+          (byteOrderMark + text.replace("\n", lineEnd)).getBytes(Charset.forName(charset));
       String file = Files.write(folder.resolve("saved"), content).toString();
-      assertThat(conditionsAndSummary(read(file)))
+      assertThat(conditionsAndSummary(statusOfFile(file)))
           .containsExactlyElementsOf(conditionsAndSummary(status()).toList());
-      assertThat(conditionsAndSummary(read(file, "-n", "shop")))
+      assertThat(conditionsAndSummary(statusOfFile(file, "-n", "shop")))
           .containsExactlyElementsOf(conditionsAndSummary(status("-n", "shop")).toList());
     }
   }
 
-  private static Object plain(Object value) {
-    return new JsonMapper().convertValue(value, Object.class);
-  }
-
-  private static Program read(String file, String... more) {
+  private static Program statusOfFile(String file, String... more) {
     return Program.run(
         Stream.concat(Stream.of("status", "--filename", file), Stream.of(more))
             .toArray(String[]::new));
@@ -342,13 +327,13 @@ class StatusCommandTest {
       })
   void aFileWithoutObjectsIsNotHealthy(String text) throws Exception {
     Path file = Files.writeString(folder.resolve("saved"), text);
-    read(file.toString()).failed(Code.USAGE, file.toString(), "kubectl get");
+    statusOfFile(file.toString()).assertFailed(Code.USAGE, file.toString(), "kubectl get");
   }
 
   @Test
   void aFileIsNotWatchedAndMustExist() {
-    read("-", "--watch").failed(Code.USAGE, "--watch");
-    read(folder.resolve("none").toString()).failed(Code.USAGE, "none", "NoSuchFile");
+    statusOfFile("-", "--watch").assertFailed(Code.USAGE, "--watch");
+    statusOfFile(folder.resolve("none").toString()).assertFailed(Code.USAGE, "none", "NoSuchFile");
   }
 
   @Test
@@ -376,10 +361,8 @@ class StatusCommandTest {
     gateway.start();
     try {
       String url = "http://127.0.0.1:" + gateway.getAddress().getPort();
-      Path kubeconfig =
-          Files.writeString(
-              folder.resolve("config"), server.kubeconfig().replace(server.url(), url));
-      Program.run("status", "--kubeconfig=" + kubeconfig).failed(Code.NO_API_SERVER, url);
+      Program.status(server.kubeconfig().replace(server.url(), url))
+          .assertFailed(Code.NO_API_SERVER, url);
     } finally {
       gateway.stop(0);
     }

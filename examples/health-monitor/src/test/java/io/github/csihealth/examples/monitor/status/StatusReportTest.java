@@ -8,7 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.fabric8.kubernetes.client.Config;
 import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.Yaml;
 import io.github.csihealth.examples.monitor.base.ExitException;
+import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
 import io.github.csihealth.examples.monitor.status.inventory.Scope;
 import io.github.csihealth.examples.monitor.status.inventory.Snapshot;
@@ -35,7 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,8 +45,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** What {@code status} makes of the health, Events and heartbeats that a real controller writes. */
 @Timeout(600)
@@ -53,7 +53,14 @@ class StatusReportTest {
   private static final String CLAIMS = "persistentvolumeclaims";
   private static final JsonMapper JSON = new JsonMapper();
 
-  private final InMemoryApiServer server = InMemoryApiServer.start();
+  private static final String EVENT =
+      """
+      {"kind": "Event", "metadata": {"namespace": "shop", "generateName": "orders.", "annotations": {%s}},
+       "involvedObject": {"kind": "PersistentVolumeClaim", "namespace": "shop", "name": "orders"},
+       "reason": "%s", "message": "%s", "firstTimestamp": "%s", "lastTimestamp": "%s"}
+      """;
+
+  @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
   @TempDir private Path folder;
 
   @BeforeEach
@@ -61,17 +68,13 @@ class StatusReportTest {
     server.boundClaim("shop", "orders", DRIVER, "vol");
   }
 
-  @AfterEach
-  void close() {
-    server.close();
+  /** Plays a sidecar whose driver reports these statuses for the PVC "orders"; none is healthy. */
+  private void runSidecar(VolumeHealthStatusType... statuses) throws Exception {
+    runSidecar("storage", Instant.now(), statuses);
   }
 
-  private void monitor(VolumeHealthStatusType... statuses) throws Exception {
-    monitor("storage", Instant.now(), statuses);
-  }
-
-  /** Runs a controller for the 12 seconds before this time. */
-  private void monitor(String namespace, Instant end, VolumeHealthStatusType... statuses)
+  /** Plays three polls of a sidecar, of which the last is at this time. */
+  private void runSidecar(String namespace, Instant end, VolumeHealthStatusType... statuses)
       throws Exception {
     var controller =
         ClaimHealthController.builder(DRIVER).heartbeat(namespace, Duration.ofMinutes(1)).build();
@@ -94,37 +97,39 @@ class StatusReportTest {
     }
   }
 
-  private void pod(String name, String phase) {
+  private void createPod(String name, String phase) {
     server.create(
-"""
-{"kind": "Pod", "metadata": {"namespace": "shop", "name": "%s", "labels": {"app": "web", "pod-template-hash": "5d9"},
-  "ownerReferences": [{"kind": "ReplicaSet", "name": "web-5d9", "uid": "1", "controller": true}]},
- "spec": {"nodeName": "node-1", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]}, "status": {"phase": "%s"}}
-"""
+        """
+        {"kind": "Pod", "metadata": {"namespace": "shop", "name": "%s", "labels": {"app": "web", "pod-template-hash": "5d9"},
+          "ownerReferences": [{"kind": "ReplicaSet", "name": "web-5d9", "uid": "1", "controller": true}]},
+         "spec": {"nodeName": "node-1", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]}, "status": {"phase": "%s"}}
+        """
             .formatted(name, phase));
   }
 
-  private void lease(String namespace, String name, Instant renewed) {
+  private void createLease(String namespace, String name, Instant renewed) {
     server.create(
-"""
-{"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"namespace": "%s", "name": "%s"},
- "spec": {"holderIdentity": "a", "leaseDurationSeconds": 120, "renewTime": "%s"}}
-"""
+        """
+        {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"namespace": "%s", "name": "%s"},
+         "spec": {"holderIdentity": "a", "leaseDurationSeconds": 120, "renewTime": "%s"}}
+        """
             .formatted(namespace, name, renewed));
   }
 
-  private Program status(String... flags) throws IOException {
-    Path kubeconfig = Files.writeString(folder.resolve("config"), server.kubeconfig());
-    return Program.run(
-        Stream.concat(Stream.of("status", "--kubeconfig=" + kubeconfig), Stream.of(flags))
-            .toArray(String[]::new));
+  private Program status(String... flags) {
+    return Program.status(server.kubeconfig(), flags);
   }
 
-  private String table(String... flags) throws IOException {
-    return status(flags).out().replaceAll(" +", " ");
+  private String table(String... flags) {
+    return status(flags).table();
   }
 
-  private String dump(String... resources) throws IOException {
+  private String driverRow(String... flags) {
+    return status(flags).rowOfDriver(DRIVER);
+  }
+
+  /** Saves these resources as they are now, and returns the flag that reads the file. */
+  private String dumpFlag(String... resources) throws IOException {
     return "--filename="
         + Files.write(
             Files.createTempFile(folder, "dump", ".json"),
@@ -133,31 +138,36 @@ class StatusReportTest {
 
   @Test
   void anAllClearNeedsAHeartbeat() throws Exception {
-    assertThat(table())
-        .contains(DRIVER + " 1 not-found 0 0 <none>", "Install the sidecar", "incomplete");
+    assertThat(driverRow())
+        .contains("PVCS=1 SIDECAR=not-found FRESH=0 NODE-AGENT=0 STORED-IN=<none>");
+    assertThat(table()).contains("Install the sidecar", "incomplete");
     assertThat(status().code()).isZero();
-    assertThat(status("--fail-on-gaps").code()).isEqualTo(14);
+    assertThat(status("--fail-on-gaps").code()).isEqualTo(Code.HEALTH_UNKNOWN.number);
     assertThat(status("-o", "json").err()).contains("warning: the report is incomplete");
-    monitor();
-    assertThat(table()).contains(DRIVER + " 1 running(storage) 1 0").doesNotContain("gap");
+    runSidecar();
+    assertThat(driverRow()).contains("PVCS=1 SIDECAR=running(storage) FRESH=1 NODE-AGENT=0");
+    assertThat(table()).doesNotContain("gap");
     assertThat(status("--fail-on-gaps").code()).isZero();
     server.boundClaim("shop", "unpolled", DRIVER, "other");
-    monitor();
+    runSidecar();
     assertThat(table()).contains("1 of 2 PVCs is unknown", "has not confirmed");
   }
 
   @Test
   void aTenantsHeartbeatHidesNoStoppedMonitor() throws Exception {
-    monitor("storage", Instant.now().minusSeconds(600));
-    assertThat(table()).contains("stopped(storage) 0", "no longer renews");
-    monitor("shop", Instant.now());
-    assertThat(table()).contains("(shop,storage) 0", "incomplete");
-    assertThat(table("--heartbeat-namespace=storage")).contains("stopped(storage) 0");
+    runSidecar("storage", Instant.now().minusSeconds(600));
+    assertThat(driverRow()).contains("SIDECAR=stopped(storage) FRESH=0");
+    assertThat(table()).contains("no longer renews");
+    runSidecar("shop", Instant.now());
+    assertThat(driverRow()).contains("(shop,storage) FRESH=0");
+    assertThat(table()).contains("incomplete");
+    assertThat(driverRow("--heartbeat-namespace=storage"))
+        .contains("SIDECAR=stopped(storage) FRESH=0");
   }
 
   @Test
   void aTrustedNamespaceWithoutAHeartbeatIsAGap() throws Exception {
-    monitor();
+    runSidecar();
     assertThat(table("--heartbeat-namespace=storage")).doesNotContain("gap");
     assertThat(table("--heartbeat-namespace=storage,storgae"))
         .contains("No heartbeat was found in namespace storgae.");
@@ -165,8 +175,9 @@ class StatusReportTest {
 
   @Test
   void aSidecarWithoutAHeartbeatIsRecognized() throws Exception {
-    lease("storage", "external-health-monitor-leader-disk-example-com", Instant.now());
-    assertThat(table()).contains("no-heartbeat(storage) 0", "incomplete");
+    createLease("storage", "external-health-monitor-leader-disk-example-com", Instant.now());
+    assertThat(driverRow()).contains("SIDECAR=no-heartbeat(storage) FRESH=0");
+    assertThat(table()).contains("incomplete");
   }
 
   @Test
@@ -179,10 +190,10 @@ class StatusReportTest {
     assertThat(table()).contains("runs in storage/a", "not-found").doesNotContain("Install");
 
     String leaseName = "external-health-monitor-leader-disk-example-com";
-    lease("storage", leaseName, Instant.now());
+    createLease("storage", leaseName, Instant.now());
     assertThat(table())
         .contains("no-heartbeat(storage)", "csi-external-health-monitor-controller writes")
-        .doesNotContain("pgrade", "Install");
+        .doesNotContain("Upgrade", "upgrade", "Install");
 
     server.boundClaim("bank", "data", "other.example.com", "vol");
     assertThat(table()).doesNotContain("unattributed-sidecar");
@@ -212,7 +223,7 @@ class StatusReportTest {
         {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "bank", "name": "new"},
          "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}, "status": {"phase": "Pending"}}
         """);
-    monitor();
+    runSidecar();
     assertThat(table("-n", "bank"))
         .contains("No unhealthy volume was found.")
         .doesNotContain("are healthy");
@@ -227,7 +238,7 @@ class StatusReportTest {
            "annotations": {"csihealth.github.io/replaced-since": "2026-03-01T10:00:00Z"}},
          "spec": {"capacity": {"storage": "8Gi"}, "claimRef": {"namespace": "shop", "name": "orders"}}, "status": {"phase": "Released"}}
         """);
-    monitor();
+    runSidecar();
     assertThat(table())
         .contains("All volumes are healthy.", "old 8Gi Released shop orders 2026-03-01T10:00:00Z");
     assertThat(status("--fail-on-gaps").code()).isZero();
@@ -240,7 +251,7 @@ class StatusReportTest {
   void theWideTableHasTheNodeThePvcAndTheWholeMessage() throws Exception {
     String message = "long ".repeat(40) + "end";
     var slow = new VolumeHealthCondition(DEGRADED, "Slow", message);
-    pod("web", "Running");
+    createPod("web", "Running");
     server.setHealth("shop", "orders", Instant.EPOCH, slow);
     server.setPodHealth("shop", "web", "data", Instant.EPOCH, slow);
     assertThat(table()).doesNotContain(message);
@@ -257,7 +268,7 @@ class StatusReportTest {
     Instant time = Instant.parse("2020-01-01T00:00:00Z");
     var lost = new VolumeHealthCondition(DATA_LOSS, "Lost", "");
     var slow = new VolumeHealthCondition(DEGRADED, "Slow", "");
-    pod("web", "Running");
+    createPod("web", "Running");
     server.setHealth("shop", "orders", time, lost, slow);
     server.setPodHealth("shop", "web", "data", time, slow);
     assertThat(table())
@@ -275,31 +286,46 @@ class StatusReportTest {
         .containsOnly(time.toString());
   }
 
-  @ParameterizedTest
-  @CsvSource({"renewed, >3d", "returned, >5h", "reused, >10m"})
-  void theAgeOfAnEventCountsFromWhenItsFaultBegan(String history, String age) throws Exception {
+  @Test
+  void theAgeOfARenewedEventCountsFromItsFirstTimestamp() {
+    createWarningOfThreeDays(/* annotations= */ "");
+    assertAgeOfEventMatches(">3d");
+  }
+
+  @Test
+  void theAgeOfAFaultThatReturnedCountsFromItsAnnotation() {
+    createRecoverySixHoursAgo();
+    Instant since = Instant.now().minus(Duration.ofHours(5));
+    createWarningOfThreeDays("\"csihealth.github.io/since\": \"%s\"".formatted(since));
+    assertAgeOfEventMatches(">5h");
+  }
+
+  @Test
+  void withoutTheAnnotationTheAgeOfAFaultThatReturnedCountsFromItsLastTimestamp() {
+    createRecoverySixHoursAgo();
+    createWarningOfThreeDays(/* annotations= */ "");
+    assertAgeOfEventMatches(">1\\dm");
+  }
+
+  /** Creates a Warning that was first seen three days ago, and last seen ten minutes ago. */
+  private void createWarningOfThreeDays(String annotations) {
     Instant now = Instant.now();
-    String event =
-        """
-        {"kind": "Event", "metadata": {"namespace": "shop", "generateName": "orders.", "annotations": {%s}},
-         "involvedObject": {"kind": "PersistentVolumeClaim", "namespace": "shop", "name": "orders"},
-         "reason": "%s", "message": "%s", "firstTimestamp": "%s", "lastTimestamp": "%s"}
-        """;
-    if (!history.equals("renewed")) {
-      Instant recovery = now.minus(Duration.ofHours(6));
-      server.create(
-          event.formatted("", "VolumeHealthRecovered", "No condition", recovery, recovery));
-    }
-    String since =
-        "\"csihealth.github.io/since\": \"%s\"".formatted(now.minus(Duration.ofHours(5)));
     server.create(
-        event.formatted(
-            history.equals("returned") ? since : "",
+        EVENT.formatted(
+            annotations,
             "VolumeHealthAbnormal",
             "The driver reports Degraded/Slow",
             now.minus(Duration.ofDays(3)),
-            now.minusSeconds(600)));
-    assertThat(table()).containsPattern("Degraded Slow event " + age.replace("10m", "1\\dm"));
+            now.minus(Duration.ofMinutes(10))));
+  }
+
+  private void createRecoverySixHoursAgo() {
+    Instant time = Instant.now().minus(Duration.ofHours(6));
+    server.create(EVENT.formatted("", "VolumeHealthRecovered", "No condition", time, time));
+  }
+
+  private void assertAgeOfEventMatches(String pattern) {
+    assertThat(table()).containsPattern("Degraded Slow event " + pattern);
     assertThat(status("-o", "json").out()).contains("\"lastSeen\":", "\"firstSeen\":");
   }
 
@@ -320,8 +346,13 @@ class StatusReportTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"600, 30, true", "60, 30, false", "600, 0, false"})
-  void aPodThatIsOverdueToTerminateIsNamed(int overdue, int gracePeriod, boolean isNamed)
+  @CsvSource({
+    // seconds past, deletionGracePeriodSeconds, is named
+    "600,            30,                         true",
+    "60,             30,                         false",
+    "600,            0,                          false"
+  })
+  void aPodFiveMinutesPastItsGracePeriodIsNamed(int secondsPast, int gracePeriod, boolean isNamed)
       throws Exception {
     Path dump =
         Files.writeString(
@@ -330,15 +361,15 @@ class StatusReportTest {
             {"kind": "Pod", "metadata": {"namespace": "shop", "name": "web", "deletionTimestamp": "%s", "deletionGracePeriodSeconds": %s},
              "spec": {"nodeName": "node-1", "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": "orders"}}]}, "status": {"phase": "Succeeded"}}
             """
-                .formatted(Instant.now().minusSeconds(overdue), gracePeriod));
+                .formatted(Instant.now().minusSeconds(secondsPast), gracePeriod));
     assertThat(table("-f", dump.toString()).contains("Pods cannot terminate: shop/web."))
         .isEqualTo(isNamed);
   }
 
   @Test
   void aPodThatWaitsForAVolumeIsAGapThatNoSidecarCloses() throws Exception {
-    monitor();
-    pod("web", "Pending");
+    runSidecar();
+    createPod("web", "Pending");
     assertThat(status("--fail-on-gaps").code()).isZero();
     for (String message :
         List.of("the superblock is damaged", "Unable to attach or mount volumes: timed out")) {
@@ -351,7 +382,7 @@ class StatusReportTest {
     }
     assertThat(table())
         .containsPattern("Pod shop/web waits for a volume.* the superblock is damaged");
-    assertThat(status("--fail-on-gaps").code()).isEqualTo(14);
+    assertThat(status("--fail-on-gaps").code()).isEqualTo(Code.HEALTH_UNKNOWN.number);
     server.patchStatus("pods", "shop", "web", "{\"status\": {\"phase\": \"Running\"}}");
     assertThat(status("--fail-on-gaps").code()).isZero();
 
@@ -362,30 +393,28 @@ class StatusReportTest {
         """
         {"status": {"conditions": [{"type": "PodReadyToStartContainers", "status": "False", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}}
         """);
-    assertThat(table(dump("pods"))).contains("no sandbox since 2020-01-01");
+    assertThat(table(dumpFlag("pods"))).contains("no sandbox since 2020-01-01");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"table", "json", "yaml"})
   void noControlOrDirectionCharacterIsPrinted(String format) throws Exception {
-    String message =
-        "a"
-            + new String(new int[] {0x1b, '\n', 0x7f, 0x9b, 0x202e, 0x2066, 0x200f, 0x2028}, 0, 8)
-            + "z";
+    // Escape, line feed, delete, a C1 control, three direction marks and a line separator.
+    int[] odd = {0x1b, '\n', 0x7f, 0x9b, 0x202e, 0x2066, 0x200f, 0x2028};
+    String message = "a" + new String(odd, 0, odd.length) + "z";
     server.setHealth(
         "shop", "orders", Instant.EPOCH, new VolumeHealthCondition(DEGRADED, "Odd", message));
     String out = status("-o", format).out();
-    assertThat(out).contains("Odd").matches("[ -~\\r\\n]*");
+    assertThat(out).contains("Odd").as("only printable ASCII").matches("[ -~\\r\\n]*");
     if (!format.equals("table")) {
-      JsonNode report =
-          JSON.valueToTree(new Load(LoadSettings.builder().build()).loadFromString(out));
+      JsonNode report = Yaml.parse(out);
       assertThat(report.at("/items/0/message").asText()).isEqualTo(message);
     }
   }
 
   @Test
   void aGapHasNoControlCharacterOfAnEvent() throws Exception {
-    pod("web", "Pending");
+    createPod("web", "Pending");
     server.create(
         """
         {"kind": "Event", "metadata": {"namespace": "shop", "name": "web.1"}, "reason": "FailedMount", "message": "one\\u001b[31m\\ntwo",
@@ -398,10 +427,10 @@ class StatusReportTest {
   @Test
   void aWatchThatLosesItsConnectionDoesNotBlameTheSidecar() throws Exception {
     var clock = new ManualClock(Instant.now());
-    monitor("storage", clock.instant());
-    var scope = new Scope("", null, Set.of(), Set.of());
+    runSidecar("storage", clock.instant());
+    var scope = new Scope(Scope.ALL_NAMESPACES, /* selector= */ null, Set.of(), Set.of());
     try (var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()));
-        var cluster = new ClusterSource(connection, true, clock)) {
+        var cluster = new ClusterSource(connection, /* isWatching= */ true, clock)) {
       cluster.load(scope);
       assertThat(StatusReport.of(cluster.takeSnapshot(), scope).gaps()).isEmpty();
 
@@ -423,18 +452,18 @@ class StatusReportTest {
   @Test
   void healthInEventsIsMarkedAndEndsWithTheRecovery() throws Exception {
     server.setVolumeHealthEnabled(false);
-    monitor(DATA_LOSS);
+    runSidecar(DATA_LOSS);
     assertThat(table())
         .containsPattern("orders \\S+ DataLoss DiskFault event >\\d+s a disk has failed")
         .contains("--annotate-claims");
-    assertThat(status("--fail-on=DataLoss").code()).isEqualTo(13);
-    monitor();
+    assertThat(status("--fail-on=DataLoss").code()).isEqualTo(Code.UNHEALTHY.number);
+    runSidecar();
     assertThat(table()).contains("0 conditions").doesNotContain("gap");
   }
 
   @Test
   void aBrokenMountIsShownFromTheEventsOfTheNodeAgent() throws Exception {
-    pod("web", "Running");
+    createPod("web", "Running");
     JsonNode pod = JSON.readTree(server.list("pods").get(0));
     var agent = NodeHealthController.builder("node-1").build();
     agent.observePod(pod);
@@ -459,8 +488,10 @@ class StatusReportTest {
 
   @Test
   void anEventEndsWithItsPvc() throws Exception {
-    monitor(DATA_LOSS);
-    assertThat(table()).contains("1 condition in", "running(storage) 1 0 status");
+    runSidecar(DATA_LOSS);
+    assertThat(table()).contains("1 condition in");
+    assertThat(driverRow())
+        .contains("SIDECAR=running(storage) FRESH=1 NODE-AGENT=0 STORED-IN=status");
     server.delete(CLAIMS, "shop", "orders");
     assertThat(table()).contains("0 conditions");
     server.boundClaim("shop", "orders", DRIVER, "new");
@@ -469,44 +500,37 @@ class StatusReportTest {
 
   @Test
   void affectedPodsHaveTheirWorkloadAndNode() throws Exception {
-    pod("web-5d9-x", "Pending");
-    pod("finished", "Succeeded");
-    monitor(DEGRADED, DATA_LOSS);
+    createPod("web-5d9-x", "Pending");
+    createPod("finished", "Succeeded");
+    runSidecar(DEGRADED, DATA_LOSS);
     String row = "shop web-5d9-x Deployment/web node-1 data orders DataLoss DiskFault";
     assertThat(table()).contains(row).doesNotContain("finished");
-    assertThat(table(dump("pods", "events"))).contains(row, "were not read: shop/orders");
+    assertThat(table(dumpFlag("pods", "events"))).contains(row, "were not read: shop/orders");
   }
 
   @Test
   void aNamespaceHidesNoUnreachableBackend() throws Exception {
-    pod("web", "Running");
+    createPod("web", "Running");
     server.create(
-"""
-{"apiVersion": "storage.k8s.io/v1", "kind": "CSINode", "metadata": {"name": "node-1"}, "spec": {"drivers": [{"name": "disk.example.com"}]},
- "status": {"storageHealth": [{"name": "disk.example.com", "healthConditions": [{"status": "StorageUnreachable", "reason": "NoPath"}]}]}}
-""");
+        """
+        {"apiVersion": "storage.k8s.io/v1", "kind": "CSINode", "metadata": {"name": "node-1"}, "spec": {"drivers": [{"name": "disk.example.com"}]},
+         "status": {"storageHealth": [{"name": "disk.example.com", "healthConditions": [{"status": "StorageUnreachable", "reason": "NoPath"}]}]}}
+        """);
     assertThat(table("-n", "shop"))
         .contains("orders StorageUnreachable NoPath", "unhealthy on node node-1");
-    assertThat(status("-n", "shop", "--fail-on=Inaccessible").code()).isEqualTo(13);
+    assertThat(status("-n", "shop", "--fail-on=Inaccessible").code())
+        .isEqualTo(Code.UNHEALTHY.number);
   }
 
   @Test
   void aSelectorFindsThePvcsOfAPod() throws Exception {
-    pod("web", "Running");
-    monitor(DEGRADED);
+    createPod("web", "Running");
+    runSidecar(DEGRADED);
     assertThat(table("-l", "app in (web,db)"))
         .contains("1 condition in 1 PersistentVolumeClaim, 1 Pod");
     assertThat(table("-l", "app=typo")).contains("0 conditions", "No PVC was found");
     assertThat(table("-n", "typo", "-A")).contains("1 condition in");
-    status("-l", "app:web").failed(ExitException.Code.USAGE, "--selector", "app:web");
-  }
-
-  private void label(String claim, String key, String value) {
-    server.patch(
-        CLAIMS,
-        "shop",
-        claim,
-        "{\"metadata\": {\"labels\": {\"%s\": \"%s\"}}}".formatted(key, value));
+    status("-l", "app:web").assertFailed(ExitException.Code.USAGE, "--selector", "app:web");
   }
 
   @ParameterizedTest
@@ -519,10 +543,12 @@ class StatusReportTest {
         "shop", "excluded", Instant.now(), new VolumeHealthCondition(DATA_LOSS, "Old", ""));
     server.runPod("shop", "web", "node-1", "orders", "excluded");
     server.patch("pods", "shop", "web", "{\"metadata\": {\"labels\": {\"app\": \"web\"}}}");
-    monitor();
+    runSidecar();
 
-    assertThat(status("-l", "app=web", "--fail-on-gaps").code()).isEqualTo(14);
-    assertThat(status("-l", "app=web", "--fail-on=DataLoss").code()).isEqualTo(13);
+    assertThat(status("-l", "app=web", "--fail-on-gaps").code())
+        .isEqualTo(Code.HEALTH_UNKNOWN.number);
+    assertThat(status("-l", "app=web", "--fail-on=DataLoss").code())
+        .isEqualTo(Code.UNHEALTHY.number);
     assertThat(table("-l", selector))
         .contains("1 PersistentVolumeClaim, 1 Pod")
         .doesNotContain("excluded");
@@ -532,33 +558,35 @@ class StatusReportTest {
   @ParameterizedTest
   @ValueSource(strings = {"app=web", "app=storage"})
   void aPodAndItsPvcSelectEachOtherDespiteDifferentLabels(String selector) throws Exception {
-    pod("web", "Running");
+    createPod("web", "Running");
     label("orders", "app", "storage");
-    monitor(DEGRADED);
+    runSidecar(DEGRADED);
 
     assertThat(table("-l", selector))
         .contains("1 condition in 1 PersistentVolumeClaim, 1 Pod", "node-1 data orders Degraded");
   }
 
+  /** The exit code is 13 for an unhealthy volume, 14 for unknown health, and 2 for bad usage. */
   @ParameterizedTest
   @CsvSource({
-    "DEGRADED, Inaccessible, 0",
+    // reported,   --fail-on,    exit code
+    "DEGRADED,     Inaccessible, 0",
     "INACCESSIBLE, inaccessible, 13",
-    "DATA_LOSS, Degraded, 13",
-    "UNKNOWN, DataLoss, 14",
-    "UNKNOWN, Unknown, 13",
-    "DEGRADED, Bad, 2"
+    "DATA_LOSS,    Degraded,     13",
+    "UNKNOWN,      DataLoss,     14",
+    "UNKNOWN,      Unknown,      13",
+    "DEGRADED,     Bad,          2"
   })
   void failOnIsAThreshold(VolumeHealthStatusType reported, String threshold, int code)
       throws Exception {
-    monitor(reported);
+    runSidecar(reported);
     assertThat(status("--fail-on=" + threshold).code()).isEqualTo(code);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"leases", "events", "persistentvolumes"})
   void anOptionalPermissionIsOnlyAGap(String resource) throws Exception {
-    monitor(DEGRADED);
+    runSidecar(DEGRADED);
     server.failNext(1, ApiRequest.matching("list", resource, ""), Fault.status(403, "Forbidden"));
     Program status = status("--fail-on=DataLoss");
     assertThat(status.code()).isZero();
@@ -568,40 +596,48 @@ class StatusReportTest {
   @Test
   void freshnessInADumpIsAsOfItsTime() throws Exception {
     Instant then = Instant.now().minus(Duration.ofDays(3));
-    monitor("storage", then);
-    assertThat(table(dump("leases", CLAIMS, "persistentvolumes"))).contains("stopped(storage) 0");
-    lease("kube-node-lease", "node-1", then);
-    assertThat(table(dump("leases", CLAIMS, "persistentvolumes")))
-        .contains("running(storage) 1", "The dump has no pods, csinodes.storage.k8s.io, events.");
+    runSidecar("storage", then);
+    assertThat(driverRow(dumpFlag("leases", CLAIMS, "persistentvolumes")))
+        .contains("SIDECAR=stopped(storage) FRESH=0");
+
+    // The Lease of a node shows when the dump was taken.
+
+    createLease("kube-node-lease", "node-1", then);
+    Program status = status(dumpFlag("leases", CLAIMS, "persistentvolumes"));
+    assertThat(status.rowOfDriver(DRIVER)).contains("SIDECAR=running(storage) FRESH=1");
+    assertThat(status.table()).contains("The dump has no pods, csinodes.storage.k8s.io, events.");
   }
 
   @Test
   void theNewestCopyInDumpsCounts() throws Exception {
-    String healthy = dump(CLAIMS);
-    monitor(DATA_LOSS);
-    String failed = dump(CLAIMS);
+    String healthy = dumpFlag(CLAIMS);
+    runSidecar(DATA_LOSS);
+    String failed = dumpFlag(CLAIMS);
     Path stripped =
         Files.writeString(
             folder.resolve("old-client.json"),
             server.list(CLAIMS).get(0).replace("healthStatus", "other"));
-    assertThat(table(failed, healthy, "-f" + stripped)).contains("1 condition in 1 P");
-    monitor();
-    assertThat(table(dump(CLAIMS), failed)).contains("0 conditions in 1 P");
+    assertThat(table(failed, healthy, "-f" + stripped))
+        .contains("1 condition in 1 PersistentVolumeClaim");
+    runSidecar();
+    assertThat(table(dumpFlag(CLAIMS), failed)).contains("0 conditions in 1 PersistentVolumeClaim");
   }
 
   @Test
   void aDamagedDumpFailsAndShowsTheRest() throws Exception {
-    monitor(DEGRADED);
+    runSidecar(DEGRADED);
     Program status =
-        status(dump(CLAIMS), "-f" + Files.writeString(folder.resolve("cut.json"), "{\"items\": ["));
-    assertThat(status.code()).isEqualTo(2);
+        status(
+            dumpFlag(CLAIMS),
+            "-f" + Files.writeString(folder.resolve("cut.json"), "{\"items\": ["));
+    assertThat(status.code()).isEqualTo(Code.USAGE.number);
     assertThat(status.out()).contains("DiskFault", "incomplete");
     assertThat(status.err()).contains("cut.json");
   }
 
   @Test
   void malformedHealthIsAGap() throws Exception {
-    monitor(DEGRADED);
+    runSidecar(DEGRADED);
     Path file =
         Files.writeString(
             folder.resolve("pvc.json"),
@@ -614,14 +650,12 @@ class StatusReportTest {
 
   @Test
   void yamlAndJsonHaveTheSameContent() throws Exception {
-    pod("web", "Running");
-    monitor(DEGRADED);
+    createPod("web", "Running");
+    runSidecar(DEGRADED);
     JsonNode json = JSON.readTree(status("-o", "json").out());
     assertThat(json.at("/affectedPods/0/workload").asText()).isEqualTo("Deployment/web");
     assertThat(json.at("/drivers/0/sidecar").asText()).isEqualTo("running");
-    JsonNode yaml =
-        JSON.valueToTree(
-            new Load(LoadSettings.builder().build()).loadFromString(status("-o", "yaml").out()));
+    JsonNode yaml = Yaml.parse(status("-o", "yaml").out());
     assertThat(yaml).isEqualTo(json);
   }
 
@@ -643,5 +677,13 @@ class StatusReportTest {
         .singleElement()
         .asString()
         .contains(reason);
+  }
+
+  private void label(String claim, String key, String value) {
+    server.patch(
+        CLAIMS,
+        "shop",
+        claim,
+        "{\"metadata\": {\"labels\": {\"%s\": \"%s\"}}}".formatted(key, value));
   }
 }

@@ -1,11 +1,11 @@
 package io.github.csihealth.examples.monitor.telemetry;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import io.github.csihealth.examples.monitor.Program;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -86,10 +86,9 @@ class DefaultLogLevelIT {
     command.addAll(List.of(options));
     command.add("--class-path=target/health-monitor.jar" + File.pathSeparator + folder);
     command.add(Host.class.getName());
-    Process host = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String log = new String(host.getInputStream().readAllBytes(), UTF_8);
-    assertThat(host.waitFor()).as(log).isZero();
-    return log.lines().toList();
+    Program host = Program.spawn(new ProcessBuilder(command).redirectErrorStream(true));
+    assertThat(host.code()).as(host.out()).isZero();
+    return host.out().lines().toList();
   }
 
   /** Copies a class, because its own folder also has the tests' Logback configuration. */

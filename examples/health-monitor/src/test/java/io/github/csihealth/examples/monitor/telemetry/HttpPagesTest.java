@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What a probe and a Prometheus see of a run, from its start to its end. */
+/** The probes and metrics of a sidecar, from its start to its exit. */
 @Timeout(600)
 @Isolated("The program configures logging for the JVM.")
 class HttpPagesTest {
@@ -34,7 +34,7 @@ class HttpPagesTest {
       FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "DiskSlow", "");
 
   /** What a Prometheus asks for, depending on its settings. */
-  private static final List<String> FORMS =
+  private static final List<String> MEDIA_TYPES =
       List.of(
           "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited",
           "application/openmetrics-text;version=1.0.0",
@@ -75,6 +75,7 @@ class HttpPagesTest {
               "--kubeconfig=" + kubeconfig,
               "--metrics-path=/numbers");
       port = program.port;
+      // While it waits for the driver, it is live but not ready.
       eventually("it serves", this::isServed);
       assertThat(get("/readyz").statusCode()).isEqualTo(503);
       assertThat(get("/readyz").body()).isEqualTo("waiting for the driver\n");
@@ -109,16 +110,16 @@ class HttpPagesTest {
                   + driver.name()
                   + "\",grpc_status_code=\"OK\","
                   + "method_name=\"/csi.v1.Controller/ControllerListVolumeHealth\"} 1");
-      for (String form : FORMS) {
-        var answer = get("/numbers", form + ";q=0.6,*/*;q=0.1");
+      for (String mediaType : MEDIA_TYPES) {
+        var answer = get("/numbers", mediaType + ";q=0.6,*/*;q=0.1");
         assertThat(answer.headers().firstValue("Content-Type").orElseThrow())
-            .startsWith(form.substring(0, form.indexOf(';')));
+            .startsWith(mediaType.substring(0, mediaType.indexOf(';')));
         assertThat(answer.body()).contains("csi_controller_volume_health_status", "Degraded");
       }
 
       assertThat(program.stop().code()).isZero();
       assertThat(isServed()).isFalse();
-      assertThat(program.end().err()).contains("metrics are served on /127.0.0.1:" + port);
+      assertThat(program.awaitExit().err()).contains("metrics are served on /127.0.0.1:" + port);
     }
   }
 

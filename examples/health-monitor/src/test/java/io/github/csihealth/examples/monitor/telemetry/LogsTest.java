@@ -16,7 +16,8 @@ class LogsTest {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogsTest.class);
 
-  private static String logged(int verbosity, Logs.Format format) {
+  /** Logs five sample messages with these settings, and returns the output. */
+  private static String logSamples(int verbosity, Logs.Format format) {
     PrintStream before = System.err;
     var out = new ByteArrayOutputStream();
     System.setErr(new PrintStream(out, true, UTF_8));
@@ -36,7 +37,7 @@ class LogsTest {
 
   @Test
   void aMessageIsOneLineOfText() {
-    assertThat(logged(0, Logs.Format.text).lines())
+    assertThat(logSamples(0, Logs.Format.text).lines())
         .satisfiesExactly(
             line ->
                 assertThat(line)
@@ -51,7 +52,7 @@ class LogsTest {
 
   @Test
   void aMessageIsOneLineOfJson() throws Exception {
-    var lines = logged(0, Logs.Format.json).lines().toList();
+    var lines = logSamples(0, Logs.Format.json).lines().toList();
     assertThat(lines).hasSize(3);
     var json = new JsonMapper().readTree(lines.get(0));
     assertThat(json.path("level").asText()).isEqualTo("INFO");
@@ -61,12 +62,12 @@ class LogsTest {
 
   @Test
   void verbosityFourEnablesDebugLogs() {
-    assertThat(logged(3, Logs.Format.text)).doesNotContain("DEBUG");
-    assertThat(logged(4, Logs.Format.text)).contains("DEBUG", "details");
+    assertThat(logSamples(3, Logs.Format.text)).doesNotContain("DEBUG");
+    assertThat(logSamples(4, Logs.Format.text)).contains("DEBUG", "details");
   }
 
   @Test
   void debugLogsOfLibrariesStayDisabled() {
-    assertThat(logged(10, Logs.Format.text)).contains("details").doesNotContain("headers");
+    assertThat(logSamples(10, Logs.Format.text)).contains("details").doesNotContain("headers");
   }
 }

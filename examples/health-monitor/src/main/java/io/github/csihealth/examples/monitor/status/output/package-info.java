@@ -1,4 +1,8 @@
-/** Prints a report as tables, JSON or YAML. */
+/**
+ * Prints a report as tables, JSON or YAML.
+ *
+ * <p>Tests: {@code StatusCommandTest} and {@code StatusReportTest}.
+ */
 @NullMarked
 package io.github.csihealth.examples.monitor.status.output;
 

@@ -1,4 +1,8 @@
-/** Takes snapshots of a cluster or a dump. */
+/**
+ * Takes snapshots of a cluster or a dump.
+ *
+ * <p>Tests: {@code StatusCommandTest} and {@code StatusReportTest}.
+ */
 @NullMarked
 package io.github.csihealth.examples.monitor.status.source;
 

@@ -13,9 +13,15 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The agent's reads on a simulated clock, while the API server is silent for some objects. */
+/**
+ * The agent's reads on a simulated clock. While the API server is down, an object named "silent"
+ * times out, and one named "refused" gets a 503. One named "slow" always uses up the round.
+ */
 class ApiReadsTest {
   private static final String OBJECT = "{\"metadata\": {\"name\": \"data\"}}";
+
+  /** The reads of one round may take ten seconds. */
+  private static final Duration MORE_THAN_A_ROUND = Duration.ofMillis(10_001);
 
   private Duration now = Duration.ZERO;
   private boolean isDown = true;
@@ -33,11 +39,11 @@ class ApiReadsTest {
             throws IOException {
           requests++;
           if (isDown && path.contains("silent")) {
-            now = now.plusMillis(10_001);
+            now = now.plus(MORE_THAN_A_ROUND);
             throw new SocketTimeoutException();
           }
           if (path.contains("slow")) {
-            now = now.plusMillis(10_001);
+            now = now.plus(MORE_THAN_A_ROUND);
           }
           return new ApiAnswer(isDown && path.contains("refused") ? 503 : 200, Map.of(), OBJECT);
         }
@@ -59,7 +65,7 @@ class ApiReadsTest {
           });
 
   /** Reads these objects in one round, and returns those that could be read. */
-  private List<String> round(String... names) throws InterruptedException {
+  private List<String> runRound(String... names) throws InterruptedException {
     reads.startRound();
     var found = new ArrayList<String>();
     for (String name : names) {
@@ -76,37 +82,37 @@ class ApiReadsTest {
   @Test
   void silentObjectsDoNotKeepLaterOnesFromBeingRead() throws InterruptedException {
     String[] names = {"silent-1", "silent-2", "working"};
-    assertThat(round(names)).isEmpty();
-    assertThat(round(names)).isEmpty();
-    assertThat(round(names)).containsExactly("working");
+    assertThat(runRound(names)).isEmpty();
+    assertThat(runRound(names)).isEmpty();
+    assertThat(runRound(names)).containsExactly("working");
     isDown = false;
-    assertThat(round(names)).containsExactly(names);
+    assertThat(runRound(names)).containsExactly(names);
   }
 
   @Test
   void refusedObjectsDelayNothingAndAreRetriedInEachRound() throws InterruptedException {
-    assertThat(round("refused", "working")).containsExactly("working");
+    assertThat(runRound("refused", "working")).containsExactly("working");
     isDown = false;
-    assertThat(round("refused", "working")).containsExactly("refused", "working");
+    assertThat(runRound("refused", "working")).containsExactly("refused", "working");
   }
 
   @Test
   void aFailedReadIsRetriedEvenIfEveryRoundRunsOutOfTime() throws InterruptedException {
     String[] names = {"refused", "slow", "last"};
-    assertThat(round(names)).containsExactly("slow");
+    assertThat(runRound(names)).containsExactly("slow");
     isDown = false;
-    assertThat(round(names)).containsExactly("slow");
-    assertThat(round(names)).containsExactly("refused", "slow");
+    assertThat(runRound(names)).containsExactly("slow");
+    assertThat(runRound(names)).containsExactly("refused", "slow");
   }
 
   @Test
   void anHourOfSilenceCostsOneTimeoutInEachRound() throws InterruptedException {
     String[] names = {"silent-1", "silent-2", "silent-3", "silent-4", "silent-5", "silent-6"};
     for (int round = 1; round <= 120; round++) {
-      assertThat(round(names)).isEmpty();
+      assertThat(runRound(names)).isEmpty();
       assertThat(requests).isEqualTo(round);
     }
     isDown = false;
-    assertThat(round(names)).containsExactly(names);
+    assertThat(runRound(names)).containsExactly(names);
   }
 }

@@ -3,7 +3,9 @@ package io.github.csihealth.examples.monitor.node.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.fabric8.kubernetes.client.Config;
+import io.github.csihealth.csi.mount.VolumeAccess;
 import io.github.csihealth.examples.monitor.FakeTicker;
 import io.github.csihealth.examples.monitor.Gateway;
 import io.github.csihealth.examples.monitor.kubernetes.ApiConnection;
@@ -12,13 +14,16 @@ import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/** How the agent reads and caches the PVCs of its pods, and their PVs. */
 class ClaimCacheTest {
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
 
@@ -31,11 +36,6 @@ class ClaimCacheTest {
   private final ClaimCache claims = new ClaimCache(gateway, ticker);
   private final String volume = server.boundClaim("shop", "data", "plain", "vol").volumeName();
   private final Pod pod = server.runPod("shop", "web", "node", "data");
-
-  private String driverInNextRound() throws Exception {
-    claims.startRound(List.of(pod));
-    return claims.getOrReadVolume(claims.getOrRead(pod, "data", entry -> false)).driver();
-  }
 
   @ParameterizedTest
   @MethodSource(Gateway.RESPONSES)
@@ -78,11 +78,6 @@ class ClaimCacheTest {
     assertThat(labelsInNextRound()).isEqualTo(Map.of("a", "b"));
   }
 
-  private Map<String, String> labelsInNextRound() throws Exception {
-    claims.startRound(List.of(pod));
-    return claims.getOrRead(pod, "data", entry -> true).labels();
-  }
-
   @Test
   void aForbiddenPvIsReadAgainAfterFiveMinutes() throws Exception {
     server.failNext(
@@ -108,5 +103,70 @@ class ClaimCacheTest {
         new ApiAnswer(200, Map.of(), claim));
 
     assertThat(driverInNextRound()).isEqualTo("plain");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // access mode, readOnly of the PV, mount option,      access
+    "ReadWriteOnce, false,              errors=remount-ro, READ_WRITE",
+    "ReadOnlyMany,  false,              rw,                READ_ONLY",
+    "ReadWriteOnce, true,               rw,                READ_ONLY",
+    "ReadWriteOnce, false,              'noatime,ro',      READ_ONLY",
+    "ReadWriteOnce, false,              read-only,         READ_ONLY"
+  })
+  void thePvcAndThePvDecideTheAccess(
+      String mode, boolean isReadOnly, String option, VolumeAccess expected) throws Exception {
+    assertAccessIsReadOnce(runPodWithVolume(mode, isReadOnly, option), expected);
+  }
+
+  @Test
+  void withAForbiddenPvTheAccessIsThatOfTheMount() throws Exception {
+    server.failNext(
+        1, ApiRequest.matching("get", "persistentvolumes", ""), Fault.status(403, "Forbidden"));
+    assertAccessIsReadOnce(
+        runPodWithVolume("ReadWriteOnce", /* isReadOnly= */ false, "rw"), VolumeAccess.AS_MOUNTED);
+  }
+
+  @Test
+  void anInTreeSourceCanBeReadOnly() throws IOException {
+    var pv = new JsonMapper().readTree("{\"spec\": {\"gcePersistentDisk\": {\"readOnly\": true}}}");
+    assertThat(ClaimCache.Volume.of(pv).access()).isEqualTo(VolumeAccess.READ_ONLY);
+  }
+
+  private Pod runPodWithVolume(String accessMode, boolean isReadOnly, String mountOption) {
+    server.create(
+        """
+        {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "c"}, "spec": {"volumeName": "pv", "accessModes": ["%s"]}}
+        """
+            .formatted(accessMode));
+    server.create(
+        """
+        {"kind": "PersistentVolume", "metadata": {"name": "pv"}, "spec": {"csi": {"readOnly": %s}, "mountOptions": ["%s"]}}
+        """
+            .formatted(isReadOnly, mountOption));
+    return server.runPod("shop", "db", "node", "c");
+  }
+
+  private void assertAccessIsReadOnce(Pod user, VolumeAccess expected) throws Exception {
+    for (int round = 0; round < 2; round++) {
+      claims.startRound(List.of(user));
+      assertThat(
+              claims.getOrReadAccess(
+                  claims.getOrRead(user, "c", /* labelsMatter= */ entry -> false)))
+          .isEqualTo(expected);
+    }
+    assertThat(server.requests()).as("the PVC and the PV").hasSizeLessThanOrEqualTo(2);
+  }
+
+  private String driverInNextRound() throws Exception {
+    claims.startRound(List.of(pod));
+    return claims
+        .getOrReadVolume(claims.getOrRead(pod, "data", /* labelsMatter= */ entry -> false))
+        .driver();
+  }
+
+  private Map<String, String> labelsInNextRound() throws Exception {
+    claims.startRound(List.of(pod));
+    return claims.getOrRead(pod, "data", /* labelsMatter= */ entry -> true).labels();
   }
 }

@@ -20,19 +20,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/**
+ * Whether a pod's wait is excused because another pod, the holder, has yet to release the volume.
+ */
 class HandoversTest {
   private static final Instant START = Instant.parse("2026-01-01T12:00:00Z");
 
   @Test
   void aRunningHolderExcusesTheWaitThroughALongOutageOfTheApiServer() throws Exception {
-    assertThat(isExcusedAfterAnOutage("", Duration.ofHours(1))).isTrue();
+    assertThat(isExcusedAfterAnOutage(/* holderMetadata= */ "", Duration.ofHours(1))).isTrue();
   }
 
   @Test
   void anOutageDoesNotExtendTheExcuseOfATerminatingHolder() throws Exception {
     String terminating =
         "\"deletionTimestamp\": \"%s\", \"deletionGracePeriodSeconds\": 30,"
-            .formatted(START.minusSeconds(175));
+            .formatted(START.minusSeconds(175)); // Five seconds of the three minutes are left.
 
     assertThat(isExcusedAfterAnOutage(terminating, Duration.ofSeconds(4))).isTrue();
     assertThat(isExcusedAfterAnOutage(terminating, Duration.ofSeconds(5))).isFalse();
@@ -115,7 +118,13 @@ class HandoversTest {
                   """);
     Pod pod = Pod.fromTree(json);
     return new AwaitedVolume(
-        pod, pod.volumes().get(0), PodMounts.of(json), "pv", "plain", true, List.of());
+        pod,
+        pod.volumes().get(0),
+        PodMounts.of(json),
+        "pv",
+        "plain",
+        /* isForOneNode= */ true,
+        List.of());
   }
 
   private static Handovers handoversOn(InMemoryApiServer server) {

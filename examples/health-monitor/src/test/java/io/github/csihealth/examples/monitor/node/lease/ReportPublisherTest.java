@@ -15,13 +15,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Two agents on one node, as during an update with maxSurge. */
+/** How an agent writes its Lease, also while a second agent runs on its node during an update. */
 class ReportPublisherTest {
 
   private static final String LEASE = "csi-health-node.node";
@@ -35,11 +36,12 @@ class ReportPublisherTest {
   private final Gateway gateway = new Gateway(connection.api());
   private final FakeTicker ticker = new FakeTicker();
 
-  private ReportPublisher start(String pod) throws InterruptedException {
-    return start(pod, Duration.ofSeconds(30));
+  private ReportPublisher startAndPublish(String pod) throws InterruptedException {
+    return startAndPublish(pod, Duration.ofSeconds(30));
   }
 
-  private ReportPublisher start(String pod, Duration interval) throws InterruptedException {
+  private ReportPublisher startAndPublish(String pod, Duration interval)
+      throws InterruptedException {
     var place = new ReportPublisher.Place("storage", pod, pod);
     var publisher = new ReportPublisher(gateway, place, "node", interval, ticker);
     publisher.publish(report("first of " + pod));
@@ -56,8 +58,9 @@ class ReportPublisherTest {
 
   @Test
   void anUnchangedReportIsWrittenOnceAMinute() throws Exception {
-    ReportPublisher publisher = start("agent");
-    ticker.advanceSeconds(54);
+    ReportPublisher publisher = startAndPublish("agent");
+    ticker.advanceSeconds(54); // A renewal is due after 55 seconds.
+
     publisher.publish(report("first of agent"));
     assertThat(server.requests()).map(ApiRequest::verb).containsExactly("patch", "create");
 
@@ -68,10 +71,15 @@ class ReportPublisherTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"30, 180", "59, 180", "61, 183"})
+  @CsvSource({
+    // interval in seconds, duration of the Lease
+    "30,                    180",
+    "59,                    180",
+    "61,                    183"
+  })
   void theLeaseLastsThreeMinutesOrThreeIntervals(int intervalSeconds, int leaseSeconds)
       throws Exception {
-    start("agent", Duration.ofSeconds(intervalSeconds));
+    startAndPublish("agent", Duration.ofSeconds(intervalSeconds));
     assertThat(new JsonMapper().readTree(lease()).at("/spec/leaseDurationSeconds").asInt())
         .isEqualTo(leaseSeconds);
   }
@@ -79,7 +87,7 @@ class ReportPublisherTest {
   @Test
   void aForbiddenWriteIsRetriedAfterTwoMinutes() throws Exception {
     server.failNext(1, request -> true, Fault.status(403, "Forbidden"));
-    ReportPublisher publisher = start("agent");
+    ReportPublisher publisher = startAndPublish("agent");
     ticker.advanceSeconds(119);
     publisher.publish(report("changed"));
     assertThat(server.requests()).hasSize(1);
@@ -92,7 +100,7 @@ class ReportPublisherTest {
   @Test
   void anOutageFromTheStartCostsOneRequestInEachRoundAndEndsByItself() throws Exception {
     server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(500, "InternalError"));
-    ReportPublisher publisher = start("agent");
+    ReportPublisher publisher = startAndPublish("agent");
     for (int round = 1; round < 20; round++) {
       publisher.publish(report("unchanged"));
     }
@@ -104,8 +112,8 @@ class ReportPublisherTest {
 
   @Test
   void theOldAgentNeitherOverwritesNorReleasesTheLeaseOfItsSuccessor() throws Exception {
-    ReportPublisher old = start("old");
-    start("new");
+    ReportPublisher old = startAndPublish("old");
+    startAndPublish("new");
     String ofSuccessor = lease();
     old.publish(report("second of old"));
     old.release();
@@ -114,23 +122,26 @@ class ReportPublisherTest {
 
   @Test
   void theOldAgentLeavesALeaseAloneThatItCannotReadAfterAConflict() throws Exception {
-    ReportPublisher old = start("old");
-    start("new");
+    ReportPublisher old = startAndPublish("old");
+    startAndPublish("new");
     String ofSuccessor = lease();
-    server.failNext(1, request -> request.body().equals("{}"), Fault.status(500, "InternalError"));
+    // The agent may not get its Lease, so it reads it with an empty patch.
+    Predicate<ApiRequest> isRead = request -> request.body().equals("{}");
+    server.failNext(1, isRead, Fault.status(500, "InternalError"));
     old.publish(report("second of old"));
     old.release();
+    assertThat(server.unusedFaults()).isEmpty();
     assertThat(lease()).isEqualTo(ofSuccessor);
   }
 
   @Test
   void theOldAgentGoesOnOnceItsSuccessorHasStoppedOrExpired() throws Exception {
-    ReportPublisher old = start("old");
-    start("new").release();
+    ReportPublisher old = startAndPublish("old");
+    startAndPublish("new").release();
     old.publish(report("second of old"));
     assertThat(lease()).contains("second of old");
 
-    start("newer");
+    startAndPublish("newer");
     server.patch(
         "leases",
         "storage",
@@ -142,7 +153,7 @@ class ReportPublisherTest {
 
   @Test
   void theWritesOfAnEarlierReleaseDoNotStopItsSuccessor() throws Exception {
-    ReportPublisher successor = start("new");
+    ReportPublisher successor = startAndPublish("new");
     server.patch("leases", "storage", LEASE, "{\"spec\": {\"leaseDurationSeconds\": 181}}");
     successor.publish(report("second of new"));
     assertThat(lease()).contains("second of new");
@@ -154,13 +165,13 @@ class ReportPublisherTest {
 
   @Test
   void aLeaseWhoseOwnerCannotBeChangedIsTakenOverInTheSameRound() throws Exception {
-    start("old");
+    startAndPublish("old");
     server.failNext(
         Integer.MAX_VALUE,
         request -> request.body().contains("ownerReferences"),
         Fault.status(403, "Forbidden").withMessage("cannot set an ownerRef"));
 
-    start("new");
+    startAndPublish("new");
 
     assertThat(lease()).contains("first of new");
   }
@@ -169,7 +180,7 @@ class ReportPublisherTest {
   @MethodSource(Gateway.RESPONSES)
   void aReportThatAGatewayRespondedToIsSentAgainInTheNextRound(ApiAnswer response)
       throws Exception {
-    ReportPublisher publisher = start("agent");
+    ReportPublisher publisher = startAndPublish("agent");
     for (String intercepted : List.of("PATCH", "PATCH|POST")) {
       gateway.intercept(request -> request.matches("(" + intercepted + ") .*"), response);
       publisher.publish(report("after " + intercepted));
@@ -183,8 +194,8 @@ class ReportPublisherTest {
   @MethodSource(Gateway.RESPONSES)
   void aGatewaysResponseDoesNotMakeTheOldAgentOverwriteItsSuccessor(ApiAnswer response)
       throws Exception {
-    ReportPublisher old = start("old");
-    start("new");
+    ReportPublisher old = startAndPublish("old");
+    startAndPublish("new");
     String ofSuccessor = lease();
     gateway.intercept(request -> true, response);
     old.publish(report("second of old"));
@@ -192,15 +203,18 @@ class ReportPublisherTest {
     old.publish(report("third of old"));
 
     var requests = new AtomicInteger();
-    gateway.intercept(request -> requests.incrementAndGet() == 2, response); // After the conflict.
+    // The first request meets the conflict, and the second reads the Lease.
+    Predicate<String> isSecond = request -> requests.incrementAndGet() == 2;
+    gateway.intercept(isSecond, response);
     old.publish(report("fourth of old"));
+    assertThat(requests).hasValueGreaterThanOrEqualTo(2);
     assertThat(lease()).isEqualTo(ofSuccessor);
   }
 
   @Test
   void theLeaseIsCreatedAfterA404WithoutABody() throws Exception {
     gateway.intercept(request -> request.startsWith("PATCH"), new ApiAnswer(404, Map.of(), ""));
-    start("agent");
+    startAndPublish("agent");
     assertThat(lease()).contains("first of agent");
   }
 }

@@ -11,7 +11,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LeaseEntryTest {
 
   @ParameterizedTest
-  @CsvSource({"179, true", "180, false", "-179, true", "-180, false"})
+  @CsvSource({
+    // seconds since the renewal, is held
+    "179,                         true",
+    "180,                         false",
+    "-179,                        true",
+    "-180,                        false"
+  })
   void aLeaseIsHeldWithinItsDurationOfTheLastRenewal(int secondsSinceRenewal, boolean isHeld)
       throws IOException {
     String lease =
@@ -19,7 +25,7 @@ class LeaseEntryTest {
         {"kind": "Lease", "metadata": {"name": "agent"},
          "spec": {"holderIdentity": "node", "leaseDurationSeconds": 180, "renewTime": "1970-01-01T01:00:00.000000Z"}}
         """;
-    Instant now = Instant.ofEpochSecond(3600).plusSeconds(secondsSinceRenewal);
+    Instant now = Instant.parse("1970-01-01T01:00:00Z").plusSeconds(secondsSinceRenewal);
     assertThat(LeaseEntry.of(new JsonMapper().readTree(lease)).isHeld(now)).isEqualTo(isHeld);
   }
 }

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DumpProblemsTest {
 
+  /** A line names at most ten files. */
   @ParameterizedTest
   @CsvSource({"10, 'file-9, file-10: logs'", "12, 'file-10 and 2 more: logs'"})
   void aFileCountsOnceForEachCause(int files, String end) {

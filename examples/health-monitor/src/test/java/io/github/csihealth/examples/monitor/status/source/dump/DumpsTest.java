@@ -45,13 +45,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(600)
 class DumpsTest {
 
-  private static final String KINDLESS =
+  private static final String LOST_WITHOUT_KIND =
       """
       {"metadata": {"namespace": "shop", "name": "orders"}, "status": {"healthStatus": \
       {"healthConditions": [{"status": "DataLoss", "reason": "DisksLost"}]}}}
       """;
   private static final String LOST =
-      KINDLESS.replaceFirst("\\{", "{\"kind\": \"PersistentVolumeClaim\", ");
+      LOST_WITHOUT_KIND.replaceFirst("\\{", "{\"kind\": \"PersistentVolumeClaim\", ");
   private static final String HEALTHY =
       "{\"kind\": \"PersistentVolumeClaim\", \"metadata\": {\"name\": \"ledger\"}}\n";
   private static final String LOST_YAML =
@@ -76,6 +76,7 @@ class DumpsTest {
       no final line break==== END logs for container db of pod shop/db-0 ====
       """
           .formatted(LOST.replace("orders", "logged"));
+  private static final String TRUNCATED_LOGS = LOGS.substring(0, 80);
   private static final String TABLE = "NAME     STATUS   VOLUME\norders   Bound    pv-1\n";
 
   private static final ObjectSink DISCARD =
@@ -114,12 +115,13 @@ class DumpsTest {
         argumentSet("JSON Lines", HEALTHY + LOST + HEALTHY),
         argumentSet("jsonpath", HEALTHY.strip() + " " + LOST),
         argumentSet("jq with a null", "[" + LOST + ", null]"),
-        argumentSet("no kind", "[" + KINDLESS + "]"),
+        argumentSet("no kind", "[" + LOST_WITHOUT_KIND + "]"),
         argumentSet(
             "the list's kind first",
-            "{\"kind\": \"PersistentVolumeClaimList\", \"items\": [" + KINDLESS + "]}"),
+            "{\"kind\": \"PersistentVolumeClaimList\", \"items\": [" + LOST_WITHOUT_KIND + "]}"),
         argumentSet(
-            "the list's kind last", list(KINDLESS).replace("List", "PersistentVolumeClaimList")),
+            "the list's kind last",
+            list(LOST_WITHOUT_KIND).replace("List", "PersistentVolumeClaimList")),
         argumentSet("a list of lists", list(list(HEALTHY) + "," + list(LOST))),
         argumentSet("an empty Go list", "{\"kind\": \"PodList\", \"items\": null}\n" + LOST),
         argumentSet("the same object twice", LOST + LOST),
@@ -223,7 +225,7 @@ class DumpsTest {
         argumentSet(
             "support bundle",
             Map.of(
-                "cluster-resources/pvcs/shop.json", "[" + KINDLESS + "]",
+                "cluster-resources/pvcs/shop.json", "[" + LOST_WITHOUT_KIND + "]",
                 "cluster-resources/pvcs/._shop.json", "\0\5\26\7",
                 "cluster-resources/pods-errors.json", "[\"pods is forbidden\"]",
                 "cluster-resources/pvcs/bank.json", ""),
@@ -288,8 +290,7 @@ class DumpsTest {
             "a fragment between objects",
             HEALTHY + "{\"healthConditions\": []}",
             "not Kubernetes objects"),
-        argumentSet(
-            "logs without an end", LOGS.substring(0, 80), "truncated within container logs"),
+        argumentSet("logs without an end", TRUNCATED_LOGS, "truncated within container logs"),
         argumentSet("xz", "\u00FD7zXZ\0\0", "bad.json:1: binary data"),
         argumentSet("deep JSON", "[".repeat(100_000), "deeper than 200"),
         argumentSet("deep YAML", "a: " + "[".repeat(30_000), "deeper than 20000"),
@@ -326,7 +327,7 @@ class DumpsTest {
 
   @Test
   void aDumpThatEndsWithinLogsIsAnErrorWhateverItsName() throws IOException {
-    String text = LOST + LOGS.substring(0, 80);
+    String text = LOST + TRUNCATED_LOGS;
     write("bundle/dump.txt", text);
     write("compressed/dump.gz", gzip(text.getBytes(UTF_8)));
     write("bundle.zip", zip(Map.of("dump.txt", text)));
@@ -339,7 +340,7 @@ class DumpsTest {
 
   @Test
   void truncatedLogsWithoutObjectsAreSkippedInAFolder() throws IOException {
-    write("output.txt", LOGS.substring(0, 80));
+    write("output.txt", TRUNCATED_LOGS);
     write("pvc.json", LOST);
     assertFound(status(folder));
   }
@@ -359,16 +360,27 @@ class DumpsTest {
     assertThat(status.err()).contains("bundle.tgz: truncated");
   }
 
-  /** Shrink, Zstandard in its two numbers, bzip2 without a size, and encryption. */
   @ParameterizedTest
-  @CsvSource({"1, 0", "20, 8", "93, 0", "12, 8", "8, 9"})
-  void aZipEntryThatCannotBeDecompressedIsAnError(byte method, byte flags) throws IOException {
+  @CsvSource({
+    // entry,                       method, flags, compressed size
+    "Shrink,                        1,      0,     40",
+    "Zstandard with its old number, 20,     8,     0",
+    "Zstandard,                     93,     0,     40",
+    "bzip2 without a size,          12,     8,     0",
+    "encrypted,                     8,      9,     0"
+  })
+  void aZipEntryThatCannotBeDecompressedIsAnError(
+      String what, byte method, byte flags, byte compressedSize) throws IOException {
+    // The offsets of these fields in a local file header.
+    int flagsOffset = 6;
+    int methodOffset = 8;
+    int compressedSizeOffset = 18;
     byte[] archive = zip(Map.of("pvc.json", HEALTHY));
-    archive[6] = flags;
-    archive[8] = method;
-    archive[18] = (byte) (flags == 0 ? 40 : 0); // The compressed size.
+    archive[flagsOffset] = flags;
+    archive[methodOffset] = method;
+    archive[compressedSizeOffset] = compressedSize;
     Program status = status(write("bundle.zip", archive));
-    assertThat(status.code()).isEqualTo(Code.USAGE.number);
+    assertThat(status.code()).as(what).isEqualTo(Code.USAGE.number);
     assertThat(status.err()).contains("bundle.zip: an entry", "extract the archive");
   }
 
@@ -408,16 +420,14 @@ class DumpsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"[ ", "{\"a\": \"", "a: ", "# "})
+  @CsvSource({"'[ ', ' '", "'{\"a\": \"', x", "'a: ', ' '", "'# ', ' '"})
   @Tag("slow")
-  void anEndlessValueIsRejected(String start) throws Exception {
-    byte[] filler =
-        gzip(
-            start.substring(start.length() - 1).replace("\"", "x").repeat(1 << 20).getBytes(UTF_8));
+  void anEndlessValueIsRejected(String start, String filler) throws Exception {
+    byte[] mebibyte = gzip(filler.repeat(1 << 20).getBytes(UTF_8));
     var bomb = new ByteArrayOutputStream();
     bomb.write(gzip(start.getBytes(UTF_8)));
-    for (int mebibyte = 0; mebibyte < 4096; mebibyte++) {
-      bomb.write(filler);
+    for (int i = 0; i < 4096; i++) {
+      bomb.write(mebibyte);
     }
     assertThat(
             Dumps.read(List.of(write("bomb.gz", bomb.toByteArray())), DISCARD)
@@ -427,25 +437,85 @@ class DumpsTest {
         .contains("bomb.gz", "larger than 16 MiB");
   }
 
-  @Test
-  void theLimitsCountAllFilesAfterDecompression() throws Exception {
+  /** The file has 100 objects and about 7,000 bytes, so each low limit allows it only once. */
+  @ParameterizedTest
+  @CsvSource({
+    // bytes of text, bytes in archives, objects, error
+    "10000,           99000,             999,     of text",
+    "99000,           10000,             999,     in archives",
+    "99000,           99000,             150,     150 objects"
+  })
+  void theLimitsCountAllFilesAfterDecompression(
+      long text, long archives, long objects, String error) throws Exception {
     Path file = write("dump.gz", gzip(HEALTHY.repeat(100).getBytes(UTF_8)));
-    assertThat(
-            Dumps.read(List.of(file), DISCARD, new Limits(10_000, 10_000, 150))
-                .lines(DumpProblems.Level.UNREADABLE))
-        .isEmpty();
-    Map.of(
-            new Limits(10_000, 99_000, 999),
-            "of text",
-            new Limits(99_000, 10_000, 999),
-            "in archives",
-            new Limits(99_000, 99_000, 150),
-            "150 objects")
-        .forEach(
-            (limits, name) ->
-                assertThatThrownBy(() -> Dumps.read(List.of(file, file), DISCARD, limits))
-                    .isInstanceOf(ExitException.class)
-                    .hasMessageContaining(name));
+    DumpProblems once = Dumps.read(List.of(file), DISCARD, new Limits(text, archives, objects));
+    assertThat(once.lines(DumpProblems.Level.UNREADABLE)).isEmpty();
+
+    assertThatThrownBy(
+            () -> Dumps.read(List.of(file, file), DISCARD, new Limits(text, archives, objects)))
+        .isInstanceOf(ExitException.class)
+        .hasMessageContaining(error);
+  }
+
+  @Test
+  void aDeepObjectInYamlKeepsItsHealth() throws IOException {
+    String deep = "spec: " + "{a: ".repeat(3000) + "[]" + "}".repeat(3000) + "\nstatus:";
+    Program status = status(write("dump.yaml", LOST_YAML.replace("\nstatus:", "\n" + deep)));
+    assertThat(status.code()).as(status.err()).isZero();
+    assertThat(status.out()).contains("DisksLost");
+  }
+
+  @Test
+  void anObjectWithinTheSizeLimitIsRead() throws IOException {
+    assertFound(status(write("dump.json", lostWithPadding((16 << 20) - 1000))));
+  }
+
+  @Test
+  void anObjectOverTheSizeLimitIsRejected() throws IOException {
+    assertThat(status(write("dump.json", lostWithPadding(16 << 20))).err())
+        .contains("an object is larger than 16 MiB");
+  }
+
+  @Test
+  void anObjectWithin200000ValuesIsNoGap() throws IOException {
+    String wide = HEALTHY.replace("}}", "}, \"spec\": [" + "1,".repeat(199_900) + "1]}");
+    assertThat(status(write("dump.json", wide + LOST)).out().replaceAll("\\s+", " "))
+        .contains("DisksLost")
+        .doesNotContain("the health of ledger is unknown");
+  }
+
+  @Test
+  void anObjectWithTooManyValuesIsNamedOnce() throws IOException {
+    String wide = HEALTHY.replace("}}", "}, \"spec\": [" + "1,".repeat(200_000) + "1]}");
+    assertThat(status(write("dump.json", wide + LOST)).out().replaceAll("\\s+", " "))
+        .contains("DisksLost")
+        .containsOnlyOnce("the health of ledger is unknown");
+  }
+
+  @Test
+  void eachAliasCountsTowardsTheValuesOfItsObject() throws IOException {
+    String anchor = "x: &ones [" + "1, ".repeat(999) + "1]\n";
+    String aliases = "spec: [" + "*ones, ".repeat(200) + "1]\n";
+    Path dump = write("dump.yaml", HEALTHY_YAML + anchor + aliases + "---\n" + LOST_YAML);
+    assertThat(status(dump).out().replaceAll("\\s+", " "))
+        .contains("DisksLost")
+        .containsOnlyOnce("the health of ledger is unknown");
+  }
+
+  @Test
+  void anObjectWithOver1000FieldsIsNamedAndKeepsItsHealth() throws IOException {
+    var fields = new StringBuilder("{");
+    for (int i = 0; i <= 1000; i++) {
+      fields.append("\"field").append(i).append("\": 1, ");
+    }
+    Path dump = write("dump.json", fields + LOST.substring(1));
+    assertThat(status(dump).out().replaceAll("\\s+", " "))
+        .contains("DisksLost")
+        .containsOnlyOnce("the health of shop/orders is unknown");
+  }
+
+  private static String lostWithPadding(int length) {
+    return "{\"padding\": \"" + "x".repeat(length) + "\", " + LOST.substring(1);
   }
 
   private static void assertFound(Program status) throws IOException {
@@ -504,66 +574,5 @@ class DumpsTest {
       }
     }
     return bytes.toByteArray();
-  }
-
-  @Test
-  void aDeepObjectInYamlKeepsItsHealth() throws IOException {
-    String deep = "spec: " + "{a: ".repeat(3000) + "[]" + "}".repeat(3000) + "\nstatus:";
-    Program status = status(write("dump.yaml", LOST_YAML.replace("\nstatus:", "\n" + deep)));
-    assertThat(status.code()).as(status.err()).isZero();
-    assertThat(status.out()).contains("DisksLost");
-  }
-
-  @Test
-  void anObjectWithinTheSizeLimitIsRead() throws IOException {
-    assertFound(status(write("dump.json", lostWithPadding((16 << 20) - 1000))));
-  }
-
-  @Test
-  void anObjectOverTheSizeLimitIsRejected() throws IOException {
-    assertThat(status(write("dump.json", lostWithPadding(16 << 20))).err())
-        .contains("an object is larger than 16 MiB");
-  }
-
-  private static String lostWithPadding(int length) {
-    return "{\"padding\": \"" + "x".repeat(length) + "\", " + LOST.substring(1);
-  }
-
-  @Test
-  void anObjectWithinTheLimitOfValuesIsNoGap() throws IOException {
-    String wide = HEALTHY.replace("}}", "}, \"spec\": [" + "1,".repeat(199_900) + "1]}");
-    assertThat(status(write("dump.json", wide + LOST)).out().replaceAll("\\s+", " "))
-        .contains("DisksLost")
-        .doesNotContain("the health of ledger is unknown");
-  }
-
-  @Test
-  void anObjectWithTooManyValuesIsNamedOnce() throws IOException {
-    String wide = HEALTHY.replace("}}", "}, \"spec\": [" + "1,".repeat(200_000) + "1]}");
-    assertThat(status(write("dump.json", wide + LOST)).out().replaceAll("\\s+", " "))
-        .contains("DisksLost")
-        .containsOnlyOnce("the health of ledger is unknown");
-  }
-
-  @Test
-  void eachAliasCountsTowardsTheValuesOfItsObject() throws IOException {
-    String anchor = "x: &ones [" + "1, ".repeat(999) + "1]\n";
-    String aliases = "spec: [" + "*ones, ".repeat(200) + "1]\n";
-    Path dump = write("dump.yaml", HEALTHY_YAML + anchor + aliases + "---\n" + LOST_YAML);
-    assertThat(status(dump).out().replaceAll("\\s+", " "))
-        .contains("DisksLost")
-        .containsOnlyOnce("the health of ledger is unknown");
-  }
-
-  @Test
-  void anObjectWithTooManyFieldsIsNamedAndKeepsItsHealth() throws IOException {
-    var fields = new StringBuilder("{");
-    for (int i = 0; i <= 1000; i++) {
-      fields.append("\"field").append(i).append("\": 1, ");
-    }
-    Path dump = write("dump.json", fields + LOST.substring(1));
-    assertThat(status(dump).out().replaceAll("\\s+", " "))
-        .contains("DisksLost")
-        .containsOnlyOnce("the health of shop/orders is unknown");
   }
 }

@@ -2,9 +2,9 @@ package io.github.csihealth.examples.monitor.status.source.dump;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.github.csihealth.examples.monitor.Launcher;
 import io.github.csihealth.examples.monitor.Program;
+import io.github.csihealth.examples.monitor.Yaml;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import java.io.IOException;
 import java.io.Writer;
@@ -17,8 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** The packaged {@code status} on one list of 200 MB, in which every PVC is unhealthy. */
 @Tag("nightly")
@@ -65,35 +63,34 @@ class LargeDumpIT {
 
   @Test
   void yamlFitsASmallHeap() throws Exception {
-    assertAllAreShown(write("apiVersion: v1\nitems:\n", PVC, "", "kind: List\n"));
+    assertAllAreShown(writeList("apiVersion: v1\nitems:\n", PVC, "", "kind: List\n"));
   }
 
   @Test
   void jsonFitsASmallHeapAndASmallerOneIsAClearError() throws Exception {
-    String pvc =
-        new JsonMapper()
-            .valueToTree(new Load(LoadSettings.builder().build()).loadFromString(PVC))
-            .get(0)
-            .toPrettyString();
-    assertAllAreShown(write("{\"items\": [", pvc, ",", "], \"kind\": \"List\"}"));
-    status("48m").failed(Code.USAGE, "do not fit in a heap", "-Xmx");
+    String pvc = Yaml.parse(PVC).get(0).toPrettyString();
+    assertAllAreShown(writeList("{\"items\": [", pvc, ",", "], \"kind\": \"List\"}"));
+    status("48m").assertFailed(Code.USAGE, "do not fit in a heap", "-Xmx");
   }
 
+  /** One PVC of 15 MiB, just below the limit. A counter replaces %s, so that keys differ. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      useHeadersInDisplayName = true,
       textBlock =
           """
-      {"spec": {"volumes": [ | {},       | {}]},
-      {                      | "N": [],  | "spec": {},
-      {"spec": {"note": "    | x         | "},
-      {spec: {volumes: [     | {a: 1},   | {}]},
-      {spec: {note: "        | x         | "},
-      """)
+          start                  | repeated value | end
+          {"spec": {"volumes": [ | {},            | {}]},
+          {                      | "%s": [],      | "spec": {},
+          {"spec": {"note": "    | x              | "},
+          {spec: {volumes: [     | {a: 1},        | {}]},
+          {spec: {note: "        | x              | "},
+          """)
   void anObjectOfTinyValuesFitsASmallHeap(String start, String value, String end) throws Exception {
     var text = new StringBuilder(start);
     for (int i = 0; text.length() < 15 << 20; i++) {
-      text.append(value.contains("N") ? value.replace("N", String.valueOf(i)) : value);
+      text.append(value.replace("%s", String.valueOf(i)));
     }
     Files.writeString(
         folder.resolve("dump"),
@@ -115,7 +112,8 @@ class LargeDumpIT {
   }
 
   /** Returns the number of items. */
-  private int write(String start, String item, String separator, String end) throws IOException {
+  private int writeList(String start, String item, String separator, String end)
+      throws IOException {
     int count = 0;
     try (Writer out = Files.newBufferedWriter(folder.resolve("dump"))) {
       out.write(start);

@@ -11,35 +11,37 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The operator's pages agree with the program. */
-class ManualTest {
+class OperatorDocsTest {
 
   /** ReleasedNamesTest compares this list with the program. */
-  private final String api = read("docs/api/health-monitor.txt");
+  private final String releasedNames = read("docs/api/health-monitor.txt");
 
   private final String reference = read("docs/reference.md");
 
-  ManualTest() throws IOException {}
+  OperatorDocsTest() throws IOException {}
 
   @Test
   void theReferenceHasEveryMetric() {
     assertThat(find("`(csi_\\w+)`", reference))
-        .hasSameElementsAs(find("^  (csi_\\w+?)(?:_bucket|_count|_sum)?[{ ]", api));
+        .hasSameElementsAs(find("^  (csi_\\w+?)(?:_bucket|_count|_sum)?[{ ]", releasedNames));
   }
 
   @Test
   void theReferenceHasEveryEvent() {
     assertThat(find("^\\| `(\\w+)` \\| (?:Warning|Normal) ", reference))
-        .hasSameElementsAs(find("^  (\\w+) \\((?:Warning|Normal)\\)", api));
+        .hasSameElementsAs(find("^  (\\w+) \\((?:Warning|Normal)\\)", releasedNames));
   }
 
   @Test
   void theReferenceHasEveryExitCode() {
-    assertThat(find("^\\| (\\d+) \\|", reference)).containsAll(find("^  0?(\\d+) \\w", api));
+    assertThat(find("^\\| (\\d+) \\|", reference))
+        .containsAll(find("^  0?(\\d+) \\w", releasedNames));
   }
 
   @Test
   void documentedFlagsExist() {
-    assertThat(find("^  (--[\\w-]+)", api)).containsAll(find("^\\| `(--[\\w-]+)", reference));
+    assertThat(find("^  (--[\\w-]+)", releasedNames))
+        .containsAll(find("^\\| `(--[\\w-]+)", reference));
   }
 
   @Test
@@ -49,6 +51,7 @@ class ManualTest {
         List.of("examples/health-monitor", "csi-health-reconcile", "csi-health-runtime")) {
       try (Stream<Path> files = Files.walk(Path.of("../..", module, "src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
+          // Joins the parts of a string literal that is split over lines.
           code.append(Files.readString(file).replaceAll("\"\\s*\\+\\s*\"", ""));
         }
       }
@@ -58,6 +61,7 @@ class ManualTest {
         .allMatch(part -> code.indexOf(part) >= 0);
   }
 
+  /** Returns the first group of each match, and asserts that there is one. */
   private static List<String> find(String regex, String text) {
     List<String> found =
         Pattern.compile(regex, Pattern.MULTILINE)

@@ -2,6 +2,7 @@ package io.github.csihealth.examples.monitor.cluster;
 
 import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -10,6 +11,7 @@ import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.examples.monitor.Launcher;
 import io.github.csihealth.examples.monitor.MonitorProcess;
 import io.github.csihealth.examples.monitor.cluster.ApiProxy.Request;
+import io.github.csihealth.model.Claim;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
@@ -22,7 +24,7 @@ import java.util.function.BooleanSupplier;
  * The packaged monitor with a driver beside it, on a real API server, and the claims that are bound
  * to volumes of the driver. The volume of a claim has the claim's name as its handle.
  */
-final class Replica implements AutoCloseable {
+final class ReplicaFixture implements AutoCloseable {
 
   final RealCluster cluster;
   final String namespace;
@@ -31,12 +33,12 @@ final class Replica implements AutoCloseable {
   private final Binder binder;
   private MonitorProcess process;
 
-  Replica(RealCluster cluster) throws IOException {
+  ReplicaFixture(RealCluster cluster) throws IOException {
     this(cluster, cluster.newNamespace());
   }
 
   /** The replicas of a namespace have drivers of the same name. */
-  Replica(RealCluster cluster, String namespace) throws IOException {
+  ReplicaFixture(RealCluster cluster, String namespace) throws IOException {
     this.cluster = cluster;
     this.namespace = namespace;
     api = new ApiProxy(cluster.server);
@@ -47,16 +49,16 @@ final class Replica implements AutoCloseable {
   // ---- The monitor
 
   /** Starts the monitor, as the service account of the deployment. */
-  Replica start(String... flags) throws IOException {
+  ReplicaFixture start(String... flags) throws IOException {
     return startAs(RealCluster.ACCOUNT, flags);
   }
 
   /** Starts the monitor, as this service account in the namespace of the deployment. */
-  Replica startAs(String account, String... flags) throws IOException {
+  ReplicaFixture startAs(String account, String... flags) throws IOException {
     return startAs(Launcher.TESTED, account, flags);
   }
 
-  Replica startAs(Launcher launcher, String account, String... flags) throws IOException {
+  ReplicaFixture startAs(Launcher launcher, String account, String... flags) throws IOException {
     process =
         MonitorProcess.start(
             launcher,
@@ -79,7 +81,7 @@ final class Replica implements AutoCloseable {
     return process;
   }
 
-  /** Lets so many polls begin and end. */
+  /** Waits for this many polls from beginning to end, after the one that is under way. */
   void awaitPolls(int count) {
     int wanted = driver.calls(LIST_VOLUME_HEALTH) + count + 1;
     until("the driver is asked", () -> driver.calls(LIST_VOLUME_HEALTH) >= wanted);
@@ -115,6 +117,17 @@ final class Replica implements AutoCloseable {
     return cluster.admin.persistentVolumeClaims().inNamespace(namespace).withName(name);
   }
 
+  /** Reads a PVC into the SDK's model. */
+  Claim readClaim(String name) {
+    return Claim.parse(
+        cluster.admin.raw("/api/v1/namespaces/" + namespace + "/persistentvolumeclaims/" + name));
+  }
+
+  List<Event> events(String claim) {
+    var events = cluster.admin.v1().events().inNamespace(namespace);
+    return events.withField("involvedObject.name", claim).list().getItems();
+  }
+
   /** What a claim stores, such as {@code Degraded/DiskSlow: 5 s}. */
   List<String> conditions(String claim) {
     var health = claim(claim).get().getStatus().getHealthStatus();
@@ -128,6 +141,10 @@ final class Replica implements AutoCloseable {
   void untilStored(String claim, String... conditions) {
     List<String> expected = Arrays.asList(conditions);
     until(claim + " stores " + expected, () -> conditions(claim).equals(expected));
+  }
+
+  void untilCleared(String claim) {
+    untilStored(claim);
   }
 
   /** The writes that the monitor sent for a claim. */

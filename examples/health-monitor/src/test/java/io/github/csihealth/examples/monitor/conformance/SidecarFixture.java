@@ -21,7 +21,6 @@ import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -35,27 +34,28 @@ import java.util.stream.StreamSupport;
  *
  * <p>A claim and the handle of its volume have the same name.
  */
-final class Scene {
+final class SidecarFixture {
 
   static final String NAMESPACE = "shop";
   static final String CLAIMS = "persistentvolumeclaims";
 
   private static final JsonMapper JSON = new JsonMapper();
-  private static final Supplier<Scene> SHARED = Suppliers.memoize(Scene::newShared);
+  private static final Supplier<SidecarFixture> SHARED =
+      Suppliers.memoize(SidecarFixture::newShared);
 
   final FakeDriver driver = FakeDriver.start();
   final InMemoryApiServer api = InMemoryApiServer.start();
   private MonitorProcess monitor;
 
   /** For tests that change no more than claims of their own. It ends with the JVM. */
-  static Scene shared() {
+  static SidecarFixture shared() {
     return SHARED.get();
   }
 
-  private static Scene newShared() {
-    var scene = new Scene();
-    Runtime.getRuntime().addShutdownHook(new Thread(scene.driver::close));
-    return scene;
+  private static SidecarFixture newShared() {
+    var sidecar = new SidecarFixture();
+    Runtime.getRuntime().addShutdownHook(new Thread(sidecar.driver::close));
+    return sidecar;
   }
 
   public void close() throws InterruptedException {
@@ -75,8 +75,8 @@ final class Scene {
 
   // ---- The driver
 
-  /** What the driver says of a volume from now on; nothing for healthy. */
-  void report(String volume, VolumeHealthEntry... entries) {
+  /** Sets what the driver reports for a volume. Without entries, it is healthy. */
+  void setHealth(String volume, VolumeHealthEntry... entries) {
     driver.setHealth(volume, entries);
   }
 
@@ -85,12 +85,12 @@ final class Scene {
   }
 
   /** The driver offers GET_VOLUME_HEALTH alone from now on. */
-  void getOnly() {
+  void offerOnlyGet() {
     driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
   }
 
   /** The driver offers both, as in the beginning. */
-  void listAndGet() {
+  void offerListAndGet() {
     driver.controllerCapabilities(RPC.Type.LIST_VOLUME_HEALTH, RPC.Type.GET_VOLUME_HEALTH);
   }
 
@@ -110,8 +110,8 @@ final class Scene {
     return driver.calls(CONTROLLER_GET_CAPABILITIES) - 1;
   }
 
-  /** How often it asked for one volume. */
-  long gets(String volume) {
+  /** Counts the calls of ControllerGetVolumeHealth for one volume. */
+  long getCallsFor(String volume) {
     return driver.requests(GET_VOLUME_HEALTH).stream()
         .filter(request -> request.getVolumeId().equals(volume))
         .count();
@@ -145,11 +145,15 @@ final class Scene {
     until("claim " + claim + " stores " + expected, () -> conditions(claim).equals(expected));
   }
 
+  void untilCleared(String claim) {
+    untilStored(claim);
+  }
+
   // ---- The cluster
 
   /** Creates a claim with its volume, which has these conditions. */
   BoundClaim bind(String claim, VolumeHealthEntry... conditions) {
-    report(claim, conditions);
+    setHealth(claim, conditions);
     return api.boundClaim(NAMESPACE, claim, driver.name(), claim);
   }
 
@@ -179,22 +183,17 @@ final class Scene {
   }
 
   /** The lastTransitionTime that a claim stores. */
-  Instant time(String claim) {
+  Instant transitionTime(String claim) {
     return Instant.parse(health(claim).path("lastTransitionTime").asText());
   }
 
-  /** A time in whole seconds, so long after now. */
-  static Instant timeIn(Duration duration) {
-    return Instant.now().plus(duration).truncatedTo(ChronoUnit.SECONDS);
-  }
-
-  /** Another writer has written one condition to a claim. */
-  void seed(String claim, Instant time, String reason, String message) {
+  /** Stores one Degraded condition in a PVC. */
+  void writeAsAnotherController(String claim, Instant time, String reason) {
     var patch = JsonNodeFactory.instance.objectNode();
     var health =
         patch.withObject("/status/healthStatus").put("lastTransitionTime", time.toString());
     var condition = health.putArray("healthConditions").addObject();
-    condition.put("status", "Degraded").put("reason", reason).put("message", message);
+    condition.put("status", "Degraded").put("reason", reason).put("message", "");
     api.patchStatus(CLAIMS, NAMESPACE, claim, patch.toString());
   }
 
@@ -227,12 +226,12 @@ final class Scene {
             && (request.verb().equals("patch") || request.verb().equals("update"));
   }
 
-  void expectStored(String claim, String... conditions) {
+  void assertStored(String claim, String... conditions) {
     assertThat(conditions(claim)).containsExactlyInAnyOrder(conditions);
   }
 
   /** Lets some polls go by, in which this claim must not be written. */
-  void expectNoWrites(String claim, int polls) {
+  void assertNoWritesForPolls(String claim, int polls) {
     List<ApiRequest> before = writes(claim);
     awaitPolls(polls);
     assertThat(writes(claim)).hasSameSizeAs(before);

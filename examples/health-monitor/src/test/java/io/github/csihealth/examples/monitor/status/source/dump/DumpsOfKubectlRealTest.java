@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real kubectl writes random texts as YAML, and they must be read as they were. */
 @NeedsTools("kubectl")
-class KubectlYamlRealTest {
+class DumpsOfKubectlRealTest {
 
   private static final List<String> PARTS =
       new ArrayList<>(
@@ -95,8 +95,8 @@ class KubectlYamlRealTest {
     assertThat(problems.lines(DumpProblems.Level.UNREADABLE)).isEmpty();
     assertThat(read).hasSameSizeAs(written);
     for (int i = 0; i < read.size(); i++) {
-      // Raw line separators are read as line breaks, and kubectl's KYAML garbles an escape after
-      // one.
+      // Raw line separators are read as line breaks.
+      // Kubectl's KYAML garbles an escape that follows a line break.
       String json = written.get(i).toString();
       if (json.chars().noneMatch(each -> each == 0x2028 || each == 0x2029)
           && !(format.equals("kyaml") && json.contains("\\n"))) {

@@ -1,7 +1,6 @@
-package io.github.csihealth.examples.monitor.cluster;
+package io.github.csihealth.examples.monitor.alerts;
 
 import com.sun.net.httpserver.HttpServer;
-import io.github.csihealth.examples.monitor.alerts.ToolServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -14,7 +13,7 @@ import java.util.stream.StreamSupport;
  * Operator adds, and knows the alerts in {@code deploy}. It also scrapes a fixed sample of the
  * metrics of a node.
  */
-final class Prometheus implements AutoCloseable {
+public final class Prometheus implements AutoCloseable {
 
   private final HttpServer node = serveNodeMetrics();
   private final ToolServer server;
@@ -25,9 +24,10 @@ final class Prometheus implements AutoCloseable {
    * @param target the port on which the monitor serves its metrics
    * @param folder for its files
    * @param honorsLabels whether the labels of the monitor win over those of its pod, which is not
-   *     the default. The other way also asks for the binary form of the metrics
+   *     the default. If false, Prometheus also scrapes the protobuf format, so that two runs cover
+   *     both
    */
-  Prometheus(int target, Path folder, boolean honorsLabels) throws IOException {
+  public Prometheus(int target, Path folder, boolean honorsLabels) throws IOException {
     Files.writeString(
         folder.resolve("config.yaml"),
         """
@@ -68,8 +68,8 @@ final class Prometheus implements AutoCloseable {
     return server;
   }
 
-  /** What the alerts say that are active: those that fire, and those that will if it lasts. */
-  List<String> alerts() {
+  /** Returns the summaries of the alerts that are firing or pending. */
+  public List<String> alerts() {
     return StreamSupport.stream(
             server.get("/api/v1/alerts").at("/data/alerts").spliterator(), false)
         .map(alert -> alert.at("/annotations/summary").asText())
@@ -77,7 +77,7 @@ final class Prometheus implements AutoCloseable {
   }
 
   /** Whether a query has a result. */
-  boolean answers(String query) {
+  boolean hasResult(String query) {
     return !server.query(query).isEmpty();
   }
 

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -30,12 +31,26 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A driver that is not there yet. */
+/** How the sidecar waits for its driver, and what it makes of the driver's capabilities. */
 @Timeout(600)
-class DriverTest {
+class DriverConnectorTest {
 
-  private static final Duration SHORT = Duration.ofMillis(300);
-  private static final Duration PATIENT = Duration.ofHours(1);
+  /** The controller capabilities by name. The bindings no longer have VOLUME_CONDITION. */
+  private static final Map<String, Integer> CAPABILITIES =
+      Map.of(
+          "GET_VOLUME_HEALTH",
+          RPC.Type.GET_VOLUME_HEALTH_VALUE,
+          "LIST_VOLUME_HEALTH",
+          RPC.Type.LIST_VOLUME_HEALTH_VALUE,
+          "GET_VOLUME",
+          RPC.Type.GET_VOLUME_VALUE,
+          "LIST_VOLUMES",
+          RPC.Type.LIST_VOLUMES_VALUE,
+          "VOLUME_CONDITION",
+          11);
+
+  private static final Duration SHORT_TIMEOUT = Duration.ofMillis(300);
+  private static final Duration ONE_HOUR = Duration.ofHours(1);
 
   @AutoClose private final FakeDriver fake = FakeDriver.start();
   @AutoClose private final UnixChannel socket = UnixChannel.dial(fake.endpoint());
@@ -52,7 +67,8 @@ class DriverTest {
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return new DriverConnector(socket, SHORT).connectWhenReady(why -> reason = why);
+                return new DriverConnector(socket, SHORT_TIMEOUT)
+                    .connectWhenReady(why -> reason = why);
               } catch (ExitException | InterruptedException e) {
                 throw new AssertionError(e);
               }
@@ -70,7 +86,7 @@ class DriverTest {
   void anInterruptEndsTheWait() {
     fake.stop();
     Thread.currentThread().interrupt();
-    assertThatThrownBy(() -> new DriverConnector(socket, SHORT).connectWhenReady(why -> {}))
+    assertThatThrownBy(() -> new DriverConnector(socket, SHORT_TIMEOUT).connectWhenReady(why -> {}))
         .isInstanceOf(InterruptedException.class);
   }
 
@@ -78,7 +94,7 @@ class DriverTest {
   void doesNotWaitForAServerThatIsNotADriver() {
     fake.fail(PROBE, Status.UNIMPLEMENTED);
     assertThatThrownBy(
-            () -> new DriverConnector(socket, SHORT).connectWhenReady(why -> reason = why))
+            () -> new DriverConnector(socket, SHORT_TIMEOUT).connectWhenReady(why -> reason = why))
         .isInstanceOfSatisfying(
             ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NOT_CSI));
   }
@@ -87,19 +103,19 @@ class DriverTest {
   void aMalformedResponseIsReportedWithoutAStackTrace() {
     fake.fail(PROBE, DriverFault.garbage(0xff));
     assertThatThrownBy(
-            () -> new DriverConnector(socket, SHORT).connectWhenReady(why -> reason = why))
+            () -> new DriverConnector(socket, SHORT_TIMEOUT).connectWhenReady(why -> reason = why))
         .isInstanceOf(ExitException.class)
         .hasMessageContaining("does not respond as a CSI driver (")
         .hasMessageNotContaining("Exception");
   }
 
-  /** The CSI specification has two ways to say it. */
+  /** A driver may report with this error that it is not ready. */
   @Test
   void failedPreconditionMeansNotReady() throws Exception {
-    assertThat(new DriverConnector(socket, SHORT).connectWhenReady(why -> {}).name())
+    assertThat(new DriverConnector(socket, SHORT_TIMEOUT).connectWhenReady(why -> {}).name())
         .isEqualTo(fake.name());
     fake.fail(PROBE, Status.FAILED_PRECONDITION);
-    assertThatThrownBy(() -> new DriverConnector(socket, PATIENT, timingOutWithAProbe()).connect())
+    assertThatThrownBy(() -> new DriverConnector(socket, ONE_HOUR, timingOutWithAProbe()).connect())
         .isInstanceOfSatisfying(
             ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NOT_READY));
   }
@@ -107,25 +123,29 @@ class DriverTest {
   @Test
   void exitsIfTheDriverIsNotReady() {
     fake.ready(false);
-    assertThatThrownBy(() -> new DriverConnector(socket, PATIENT, timingOutWithAProbe()).connect())
+    assertThatThrownBy(() -> new DriverConnector(socket, ONE_HOUR, timingOutWithAProbe()).connect())
         .hasMessageContainingAll(fake.endpoint().toString(), "3600000 ms", "--timeout")
         .isInstanceOfSatisfying(
             ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NOT_READY));
   }
 
   @ParameterizedTest
-  @CsvSource({"3599, 2", "3600, 1"})
+  @CsvSource({
+    // seconds per Probe, Probes within the hour
+    "3599,                2",
+    "3600,                1"
+  })
   void theDriverIsProbedUntilTheTimeoutHasPassed(int secondsPerProbe, int probes) {
     fake.ready(false);
     Ticker ticker = advancingWithEachProbe(Duration.ofSeconds(secondsPerProbe));
-    assertThatThrownBy(() -> new DriverConnector(socket, Duration.ofHours(1), ticker).connect())
+    assertThatThrownBy(() -> new DriverConnector(socket, ONE_HOUR, ticker).connect())
         .hasMessageContaining("is not ready");
     assertThat(fake.calls(PROBE)).isEqualTo(probes);
   }
 
   /** Returns a ticker on which each Probe takes the whole timeout. */
   private Ticker timingOutWithAProbe() {
-    return advancingWithEachProbe(PATIENT);
+    return advancingWithEachProbe(ONE_HOUR);
   }
 
   private Ticker advancingWithEachProbe(Duration time) {
@@ -143,38 +163,28 @@ class DriverTest {
     Path path = Path.of(fake.endpoint().path());
     Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("---------"));
     assumeThat(Files.isWritable(path)).as("this user may do everything").isFalse();
-    assertThatThrownBy(() -> new DriverConnector(socket, SHORT).connect())
+    assertThatThrownBy(() -> new DriverConnector(socket, SHORT_TIMEOUT).connect())
         .hasMessageContainingAll("permission", path.toString(), "fsGroup");
   }
 
-  /** The capabilities 3, 11 and 12 are LIST_VOLUMES, VOLUME_CONDITION and GET_VOLUME. */
   @ParameterizedTest
   @CsvSource({
-    "get list, false, true,",
-    "get,      false, false,",
-    "get,      false, true,  --missing-volume-condition has no effect",
-    "get,      true,  true,",
-    "11 3 12,  true,  true,",
-    "11 3,     true,  false, --central-controller and --missing-volume-condition have no effect",
-    "11 12,    false, true,  --central-controller and --missing-volume-condition have no effect",
-    "11 12,    false, false,"
+    // capabilities,                           is central, stores condition, warning
+    "GET_VOLUME_HEALTH LIST_VOLUME_HEALTH,     false,      true,",
+    "GET_VOLUME_HEALTH,                        false,      false,",
+    "GET_VOLUME_HEALTH,                        false,      true,             --missing-volume-condition has no effect",
+    "GET_VOLUME_HEALTH,                        true,       true,",
+    "VOLUME_CONDITION LIST_VOLUMES GET_VOLUME, true,       true,",
+    "VOLUME_CONDITION LIST_VOLUMES,            true,       false,            --central-controller and --missing-volume-condition have no effect",
+    "VOLUME_CONDITION GET_VOLUME,              false,      true,             --central-controller and --missing-volume-condition have no effect",
+    "VOLUME_CONDITION GET_VOLUME,              false,      false,"
   })
   void flagsThatCannotReportADeletedVolumeAreNamed(
       String offered, boolean isCentral, boolean storesCondition, String warning) throws Exception {
-    var capabilities = ControllerGetCapabilitiesResponse.newBuilder();
-    for (String name : Splitter.on(' ').split(offered)) {
-      int number =
-          switch (name) {
-            case "get" -> RPC.Type.GET_VOLUME_HEALTH_VALUE;
-            case "list" -> RPC.Type.LIST_VOLUME_HEALTH_VALUE;
-            default -> Integer.parseInt(name);
-          };
-      capabilities.addCapabilitiesBuilder().getRpcBuilder().setTypeValue(number);
-    }
-    fake.answer(CsiMethods.CONTROLLER_GET_CAPABILITIES, request -> capabilities.build());
+    offer(offered);
 
     var flags = new Sidecar.DeletedVolumes(isCentral, storesCondition);
-    Driver driver = new DriverConnector(socket, PATIENT).connect();
+    Driver driver = new DriverConnector(socket, ONE_HOUR).connect();
     if (warning == null) {
       assertThat(driver.whyIneffective(flags)).isEmpty();
     } else {
@@ -186,14 +196,20 @@ class DriverTest {
 
   @Test
   void aDriverWithOnlyVolumeConditionIsToldWhatItLacks() {
-    int volumeCondition = 11;
-    var capabilities = ControllerGetCapabilitiesResponse.newBuilder();
-    capabilities.addCapabilitiesBuilder().getRpcBuilder().setTypeValue(volumeCondition);
-    fake.answer(CsiMethods.CONTROLLER_GET_CAPABILITIES, request -> capabilities.build());
+    offer("VOLUME_CONDITION");
 
-    assertThatThrownBy(() -> new DriverConnector(socket, PATIENT).connect())
+    assertThatThrownBy(() -> new DriverConnector(socket, ONE_HOUR).connect())
         .hasMessageContaining("offers VOLUME_CONDITION, but neither LIST_VOLUMES nor GET_VOLUME")
         .isInstanceOfSatisfying(
             ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NO_CAPABILITY));
+  }
+
+  /** Makes the driver offer these capabilities, whose names are separated by spaces. */
+  private void offer(String names) {
+    var capabilities = ControllerGetCapabilitiesResponse.newBuilder();
+    for (String name : Splitter.on(' ').split(names)) {
+      capabilities.addCapabilitiesBuilder().getRpcBuilder().setTypeValue(CAPABILITIES.get(name));
+    }
+    fake.answer(CsiMethods.CONTROLLER_GET_CAPABILITIES, request -> capabilities.build());
   }
 }

@@ -1,4 +1,4 @@
-package io.github.csihealth.examples.monitor.cluster;
+package io.github.csihealth.examples.monitor.alerts;
 
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DATA_LOSS;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
@@ -25,10 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a real Prometheus tells people about the claims of the packaged monitor. */
+/** Which alerts a real Prometheus raises about the packaged monitor's PVCs. */
 @NeedsTools("prometheus")
 @Timeout(600)
-class AlertsRealIT {
+class LiveAlertsRealIT {
 
   private static final String SHOP = "PVC shop/data-0 has lost data";
   private static final String BANK = "PVC bank/data-0 has lost data";
@@ -55,14 +55,17 @@ class AlertsRealIT {
     }
     startMonitor();
     try (var prometheus = new Prometheus(port, folder, honorsLabels)) {
-      monitor.until("two alerts", () -> claims(prometheus).equals(Set.of(SHOP, BANK)));
+      monitor.until("two alerts", () -> alertsAboutPvcs(prometheus).equals(Set.of(SHOP, BANK)));
+
+      // Each panel of the dashboard has data.
       var dashboard = new JsonMapper().readTree(Path.of("deploy/dashboard.json").toFile());
       for (String panel : dashboard.findValuesAsText("expr")) {
         String query =
             panel.replace("$namespace", "shop").replace("$driver", driver.name() + "|node-disk");
-        monitor.until(query + " has a result", () -> prometheus.answers(query));
+        monitor.until(query + " has a result", () -> prometheus.hasResult(query));
       }
 
+      // The alerts outlast a restart of the monitor during an outage of the driver.
       monitor.kill();
       driver.fail(LIST_VOLUME_HEALTH, Status.UNAVAILABLE);
       driver.fail(GET_VOLUME_HEALTH, Status.UNAVAILABLE);
@@ -70,14 +73,14 @@ class AlertsRealIT {
       monitor.until(
           "the new monitor knows nothing",
           () ->
-              prometheus.answers("csi_volume_health_probe_total{result=\"error\"} > 0")
-                  && !prometheus.answers("csi_controller_volume_health_status"));
-      assertThat(claims(prometheus)).containsExactlyInAnyOrder(SHOP, BANK);
+              prometheus.hasResult("csi_volume_health_probe_total{result=\"error\"} > 0")
+                  && !prometheus.hasResult("csi_controller_volume_health_status"));
+      assertThat(alertsAboutPvcs(prometheus)).containsExactlyInAnyOrder(SHOP, BANK);
 
       driver.healthy("bank");
       driver.recover(LIST_VOLUME_HEALTH);
       driver.recover(GET_VOLUME_HEALTH);
-      monitor.until("one alert", () -> claims(prometheus).equals(Set.of(SHOP)));
+      monitor.until("one alert", () -> alertsAboutPvcs(prometheus).equals(Set.of(SHOP)));
     }
   }
 
@@ -90,8 +93,7 @@ class AlertsRealIT {
             "--http-endpoint=127.0.0.1:" + port);
   }
 
-  /** The alerts about claims. */
-  private static Set<String> claims(Prometheus prometheus) {
+  private static Set<String> alertsAboutPvcs(Prometheus prometheus) {
     return prometheus.alerts().stream()
         .filter(alert -> alert.startsWith("PVC "))
         .collect(Collectors.toSet());
