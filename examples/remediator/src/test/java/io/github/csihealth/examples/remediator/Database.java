@@ -23,7 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/** Databases on local volumes, and the parts of Kubernetes that look after them. */
+/**
+ * Databases on local volumes in the namespace {@code shop}. A database such as {@code db-0} is a
+ * pod of that name with the PVC {@code data-db-0}. {@link #runClusterUntil} plays the parts of
+ * Kubernetes that look after them.
+ */
 final class Database {
 
   static final String DRIVER = "local.example.com";
@@ -50,9 +54,9 @@ final class Database {
   }
 
   /**
-   * Starts a database: a pod {@code db-…} with a claim {@code data-db-…}.
+   * Creates the pod and its bound PVC.
    *
-   * @param annotations of the claim
+   * @param annotations of the PVC
    */
   void start(String name, Map<String, String> annotations) {
     createStorageClass();
@@ -110,19 +114,19 @@ final class Database {
                 .endContainer()
                 .addNewVolume()
                 .withName("data")
-                .withNewPersistentVolumeClaim("data-" + name, false)
+                .withNewPersistentVolumeClaim("data-" + name, /* readOnly= */ false)
                 .endVolume()
                 .endSpec()
                 .build())
         .create();
   }
 
-  /** The driver has reported for this time that the disk has failed. */
-  void failDisk(String name, Duration time) {
-    failDisk(name, "DiskFailure", time);
+  /** Stores that the volume has been Inaccessible for this long. */
+  void failDisk(String name, Duration age) {
+    failDisk(name, "DiskFailure", age);
   }
 
-  void failDisk(String name, String reason, Duration time) {
+  void failDisk(String name, String reason, Duration age) {
     setHealth(
         name,
         new VolumeHealthStatusBuilder()
@@ -130,7 +134,7 @@ final class Database {
             .withStatus("Inaccessible")
             .withReason(reason)
             .endHealthCondition()
-            .withLastTransitionTime(Instant.now().minus(time).toString())
+            .withLastTransitionTime(Instant.now().minus(age).toString())
             .build());
   }
 
@@ -164,24 +168,33 @@ final class Database {
     return client.persistentVolumeClaims().inNamespace(NAMESPACE).withName("data-" + name).get();
   }
 
-  PersistentVolume volume(String name) {
-    return client.persistentVolumes().withName(name).get();
+  PersistentVolume volume(String volumeName) {
+    return client.persistentVolumes().withName(volumeName).get();
+  }
+
+  String reclaimPolicy(String volumeName) {
+    return volume(volumeName).getSpec().getPersistentVolumeReclaimPolicy();
+  }
+
+  /** The name of the database's current PV; null while its PVC is unbound. */
+  String volumeName(String name) {
+    return claim(name).getSpec().getVolumeName();
   }
 
   String volumeHandle(String name) {
-    return volume(claim(name).getSpec().getVolumeName()).getSpec().getCsi().getVolumeHandle();
+    return volume(volumeName(name)).getSpec().getCsi().getVolumeHandle();
   }
 
-  boolean isRunning(String name) {
+  boolean hasPod(String name) {
     return client.pods().inNamespace(NAMESPACE).withName(name).get() != null;
   }
 
   /** The reasons of the Events so far, in the order of their creation. */
-  List<String> events() {
-    return events("");
+  List<String> eventReasons() {
+    return eventReasons("");
   }
 
-  List<String> events(String claimPrefix) {
+  List<String> eventReasons(String claimPrefix) {
     return client.v1().events().inNamespace(NAMESPACE).list().getItems().stream()
         .filter(event -> event.getInvolvedObject().getName().startsWith(claimPrefix))
         .sorted(
@@ -191,39 +204,40 @@ final class Database {
         .toList();
   }
 
-  boolean hasEvent(String text) {
+  boolean hasEventSaying(String text) {
     return client.v1().events().inNamespace(NAMESPACE).list().getItems().stream()
         .anyMatch(event -> event.getMessage().contains(text));
   }
 
   /**
-   * Waits, while Kubernetes does its part. It gives up before five minutes, after which a fault
-   * would be old enough even if the remediator ignored its stored age.
+   * Plays the kubelet, the controllers and the provisioner until the condition holds. It gives up
+   * before five minutes, after which a fault would be old enough even if the remediator ignored its
+   * stored age.
    */
-  void await(BooleanSupplier condition) {
+  void runClusterUntil(BooleanSupplier condition) {
     eventually(
         "the remediator acts",
         () -> {
           if (condition.getAsBoolean()) {
             return true;
           }
-          endPods();
-          endClaims();
-          endVolumes();
+          removeDeletedPods();
+          removeDeletedClaims();
+          removeDeletedVolumes();
           provision();
           return false;
         });
   }
 
-  /** The kubelet lets a pod go that was deleted. */
-  private void endPods() {
+  /** As the kubelet does. */
+  private void removeDeletedPods() {
     client.pods().inNamespace(NAMESPACE).list().getItems().stream()
         .filter(Pod::isMarkedForDeletion)
         .forEach(pod -> client.resource(pod).withGracePeriod(0).delete());
   }
 
-  /** A claim that was deleted goes when no pod uses it any more. */
-  private void endClaims() {
+  /** A Terminating PVC is removed once no pod uses it. */
+  private void removeDeletedClaims() {
     for (var claim : client.persistentVolumeClaims().inNamespace(NAMESPACE).list().getItems()) {
       boolean isUsed =
           client.pods().inNamespace(NAMESPACE).list().getItems().stream()
@@ -237,7 +251,7 @@ final class Database {
   }
 
   /** A deleted PV goes even while it is bound, as if an admin had removed its finalizer. */
-  private void endVolumes() {
+  private void removeDeletedVolumes() {
     for (var volume : client.persistentVolumes().list().getItems()) {
       if (volume.isMarkedForDeletion()) {
         client
@@ -252,7 +266,7 @@ final class Database {
     return claim.equals(volume.getPersistentVolumeClaim().getClaimName());
   }
 
-  /** A new claim gets a new volume. */
+  /** Each unbound PVC gets a new volume. */
   private void provision() {
     for (var claim : client.persistentVolumeClaims().inNamespace(NAMESPACE).list().getItems()) {
       if (claim.getSpec().getVolumeName() != null) {

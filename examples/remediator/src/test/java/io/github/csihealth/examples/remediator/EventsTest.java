@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class EventsTest {
 
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
-  @AutoClose private final KubernetesClient client = RunningRemediator.clientOf(server);
+  @AutoClose private final KubernetesClient client = Clients.withoutRetries(server);
 
   @Test
   void theTextOfAFailedEventIsLogged() {
@@ -31,7 +31,8 @@ class EventsTest {
     var log = new ByteArrayOutputStream();
     System.setErr(new PrintStream(log, true, UTF_8));
     try {
-      assertThatThrownBy(() -> events.publish("shop", "data", "1", "EvictionBlocked", "one\ntwo"))
+      assertThatThrownBy(
+              () -> events.publish("shop", "data", /* uid= */ "1", "EvictionBlocked", "one\ntwo"))
           .isInstanceOf(KubernetesClientException.class);
     } finally {
       System.setErr(before);

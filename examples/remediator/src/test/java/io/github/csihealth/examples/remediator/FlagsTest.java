@@ -10,23 +10,25 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FlagsTest {
-  private static final HeartbeatPolicy DEFAULT_HEARTBEATS = new HeartbeatPolicy(Set.of(), false);
+  private static final HeartbeatPolicy DEFAULT_HEARTBEATS =
+      new HeartbeatPolicy(Set.of(), /* isRequired= */ false);
 
   @Test
-  void onlyActActs() {
+  void itIsADryRunUnlessActIsTheLastMode() {
     assertThat(Flags.parse())
-        .isEqualTo(new Flags(true, Duration.ofMinutes(10), DEFAULT_HEARTBEATS));
+        .isEqualTo(new Flags(/* isDryRun= */ true, Duration.ofMinutes(10), DEFAULT_HEARTBEATS));
     assertThat(Flags.parse("--act", "--settle-time=1h30m"))
-        .isEqualTo(new Flags(false, Duration.ofMinutes(90), DEFAULT_HEARTBEATS));
+        .isEqualTo(new Flags(/* isDryRun= */ false, Duration.ofMinutes(90), DEFAULT_HEARTBEATS));
     assertThat(Flags.parse("--settle-time", "30s", "--act", "--dry-run"))
-        .isEqualTo(new Flags(true, Duration.ofSeconds(30), DEFAULT_HEARTBEATS));
+        .isEqualTo(new Flags(/* isDryRun= */ true, Duration.ofSeconds(30), DEFAULT_HEARTBEATS));
   }
 
   @Test
   void severalNamespacesCanBeTrusted() {
     var flags =
         Flags.parse("--heartbeat-namespace=a", "--require-heartbeat", "--heartbeat-namespace", "b");
-    assertThat(flags.heartbeats()).isEqualTo(new HeartbeatPolicy(Set.of("a", "b"), true));
+    assertThat(flags.heartbeats())
+        .isEqualTo(new HeartbeatPolicy(Set.of("a", "b"), /* isRequired= */ true));
   }
 
   @ParameterizedTest

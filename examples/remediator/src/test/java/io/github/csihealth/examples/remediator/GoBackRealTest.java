@@ -1,14 +1,15 @@
 package io.github.csihealth.examples.remediator;
 
+import static io.github.csihealth.examples.remediator.Replica.NO_METADATA;
 import static io.github.csihealth.examples.remediator.Replica.ONE_GI;
 import static io.github.csihealth.examples.remediator.Replica.request;
+import static io.github.csihealth.examples.remediator.Shell.ANY_WRITE;
+import static io.github.csihealth.examples.remediator.Shell.NO_INTERRUPT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.authorization.v1.SelfSubjectAccessReviewBuilder;
-import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.examples.remediator.Shell.Result;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The script {@code go-back} on one real control plane. Each test's name selects dash or BusyBox,
@@ -54,11 +56,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 class GoBackRealTest {
-  private static final String LABEL = "csihealth.github.io/replaced";
-  private static final String ANY_WRITE = " ";
-  private static final int KILLED = 137;
+  private static final String REPLACED_LABEL = "csihealth.github.io/replaced";
+
+  private static final int EXIT_FAILURE = 1;
+  private static final int EXIT_USAGE = 2;
+  private static final int EXIT_SIGKILL = 137;
   private static final Decision SAFE = new Decision(Reason.SAFE, "", Optional.empty());
-  private static final Decision WORKS = new Decision(Reason.NOT_FAILED, "", Optional.empty());
+  private static final Decision NOT_FAILED = new Decision(Reason.NOT_FAILED, "", Optional.empty());
 
   private Path folder;
   private ControlPlane cluster;
@@ -66,7 +70,7 @@ class GoBackRealTest {
   private HealthWatcher health;
   private VolumeReplacer replacer;
   private Shell shell;
-  private int replicas;
+  private int replicaCount;
 
   @BeforeAll
   void start(@TempDir Path folder) throws Exception {
@@ -74,15 +78,11 @@ class GoBackRealTest {
     Shell.installed("busybox");
     this.folder = folder;
     cluster = new ControlPlane();
-    admin = client(cluster.kubeconfig());
+    admin = Clients.of(cluster.kubeconfig());
     // The clock stands still, so that no replacement waits to see that Retain lasts.
     Instant now = Instant.now();
     health = HealthWatcher.builder(Fabric8.api(admin)).withoutPods().clock(() -> now).start();
     replacer = VolumeReplacer.on(health).recreatingClaims();
-  }
-
-  private static KubernetesClient client(String kubeconfig) {
-    return new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build();
   }
 
   @BeforeEach
@@ -115,6 +115,7 @@ class GoBackRealTest {
 
   @ParameterizedTest
   @CsvSource({
+    // the replacer's last step, and the phase of the PVC then (none: do not wait for a PVC)
     "RETAINING_VOLUME, Bound",
     "DELETING_CLAIM,",
     "EVICTING_POD, Pending",
@@ -123,55 +124,56 @@ class GoBackRealTest {
   })
   @Tag("nightly")
   void goesBackFromEveryStageWhileTheReplacerRuns(Kind step, String phase) throws Exception {
-    Replica db = running("data");
+    Replica db = startReplica("data");
     String old = db.volumeNames("data").get(0);
     cluster.setProvisioning("Bound".equals(phase));
-    cluster.await(() -> reconcile(db, SAFE) == step);
-    cluster.await(() -> phase == null || db.hasClaimThatIs("data", phase));
+    cluster.await(() -> takeReplacerStep(db, SAFE) == step);
+    cluster.await(() -> phase == null || db.hasClaimInPhase("data", phase));
 
     // The script sees this stage, because the replacer continues only after its first change.
-    assertThat(isInterrupted(List.of(old))).isTrue();
+    assertThat(runUntilKilledAfterOneWrite(List.of(old))).isTrue();
     var operator = Executors.newSingleThreadScheduledExecutor();
     Future<?> running =
-        operator.scheduleWithFixedDelay(() -> reconcile(db, WORKS), 0, 200, TimeUnit.MILLISECONDS);
+        operator.scheduleWithFixedDelay(
+            () -> takeReplacerStep(db, NOT_FAILED), 0, 200, TimeUnit.MILLISECONDS);
     try {
-      succeeds("--act", old);
+      assertSucceeds("--act", old);
       assertThat(running).isNotDone();
     } finally {
       operator.shutdown();
     }
 
-    awaitBack(db, List.of(old), "data");
-    cluster.await(() -> reconcile(db, WORKS) == Kind.WAITING);
+    awaitRunningOn(db, List.of(old), "data");
+    cluster.await(() -> takeReplacerStep(db, NOT_FAILED) == Kind.WAITING);
     assertThat(db.volumeNames("data")).containsExactly(old);
   }
 
   @Test
   void printsItsPlanThenActsThenHasNothingToDo() throws Exception {
-    Replica db = running("data");
+    Replica db = startReplica("data");
     String present = db.volumeNames("data").get(0);
     String old = db.createOldVolume("data");
 
-    Result plan = succeeds(old);
+    Result plan = assertSucceeds(old);
     assertThat(plan.writes()).isEmpty();
     assertThat(plan.output())
         .containsSubsequence("keep PV " + present, "delete PVC", "reserve", "delete pod", "--act");
 
-    succeeds("--act", old);
-    awaitBack(db, List.of(old), "data");
+    assertSucceeds("--act", old);
+    awaitRunningOn(db, List.of(old), "data");
     assertIsKept(db.volume(present));
 
-    assertThat(succeeds("--act", old).writes()).isEmpty();
-    assertThat(succeeds(old).output()).contains("nothing to change", "is bound to PV " + old);
-    assertThat(succeeds(present).output()).contains("keep PV " + old);
+    assertThat(assertSucceeds("--act", old).writes()).isEmpty();
+    assertThat(assertSucceeds(old).output()).contains("nothing to change", "is bound to PV " + old);
+    assertThat(assertSucceeds(present).output()).contains("keep PV " + old);
   }
 
   @Test
   void aPodDoesNotRestartBetweenTheDeletionsOfItsPvcs() throws Exception {
-    Replica db = running("data", "wal");
+    Replica db = startReplica("data", "wal");
     List<String> old = List.of(db.createOldVolume("data"), db.createOldVolume("wal"));
     assertThat(goBack(cluster.kubeconfig(), "delete --raw", withAct(old)).exitCode())
-        .isEqualTo(KILLED);
+        .isEqualTo(EXIT_SIGKILL);
     assertThat(db.claim("data").get().getFinalizers()).contains("csihealth.github.io/going-back");
 
     db.pod().withGracePeriod(0).delete();
@@ -179,28 +181,31 @@ class GoBackRealTest {
         () -> !db.claim("data").get().getFinalizers().contains("kubernetes.io/pvc-protection"));
     assertThat(db.isRunning("data", "wal")).isFalse();
 
-    succeeds("--act", old.get(0), old.get(1));
-    awaitBack(db, old, "data", "wal");
+    assertSucceeds("--act", old.get(0), old.get(1));
+    awaitRunningOn(db, old, "data", "wal");
   }
 
   @Test
   void aVolumeInUseOnlyLosesItsLabel() throws Exception {
-    Replica db = running("data");
+    Replica db = startReplica("data");
     String volume = db.volumeNames("data").get(0);
-    patch(volume, "{\"metadata\": {\"labels\": {\"%s\": \"true\"}}}".formatted(LABEL));
-    assertThat(succeeds("--act", volume).writes()).hasLineCount(1).contains("patch pv " + volume);
-    assertThat(db.volume(volume).getMetadata().getLabels()).doesNotContainKey(LABEL);
+    patchVolume(
+        volume, "{\"metadata\": {\"labels\": {\"%s\": \"true\"}}}".formatted(REPLACED_LABEL));
+    assertThat(assertSucceeds("--act", volume).writes())
+        .hasLineCount(1)
+        .contains("patch pv " + volume);
+    assertThat(db.volume(volume).getMetadata().getLabels()).doesNotContainKey(REPLACED_LABEL);
   }
 
   @Test
   @Tag("nightly")
   void saysWhatItWaitsForIfThePodDoesNotEnd() throws Exception {
-    Replica db = running("data");
+    Replica db = startReplica("data");
     String old = db.createOldVolume("data");
     // The simulated kubelet removes each pod, so a finalizer stands in for a lost node.
     db.claim("data").patch("{\"metadata\": {\"finalizers\": [\"example.com/hold\"]}}");
-    Result result = goBack(cluster.kubeconfig(), "", withAct(List.of(old)));
-    assertThat(result.exitCode()).isEqualTo(1);
+    Result result = goBack(cluster.kubeconfig(), NO_INTERRUPT, withAct(List.of(old)));
+    assertThat(result.exitCode()).isEqualTo(EXIT_FAILURE);
     assertThat(result.output())
         .contains("is not yet bound", "Run this again: go-back --act " + old);
   }
@@ -209,16 +214,20 @@ class GoBackRealTest {
   @Test
   @Tag("nightly")
   void anInterruptionNeverMixesVolumes() throws Exception {
-    Replica db = running("data", "wal");
+    Replica db = startReplica("data", "wal");
     List<String> present = db.volumeNames("data", "wal");
     List<String> old = List.of(db.createOldVolume("data"), db.createOldVolume("wal"));
 
     int interruptions = 0;
     var restartedOn = new HashSet<List<String>>();
-    while (isInterrupted(old)) {
+    while (runUntilKilledAfterOneWrite(old)) {
       interruptions++;
       db.pod().withGracePeriod(0).delete();
-      cluster.await(() -> db.isRunning("data", "wal") || isHeld(db, "data") || isHeld(db, "wal"));
+      cluster.await(
+          () ->
+              db.isRunning("data", "wal")
+                  || isHeldByScript(db, "data")
+                  || isHeldByScript(db, "wal"));
       if (db.isRunning("data", "wal")) {
         List<String> volumes = db.volumeNames("data", "wal");
         assertThat(volumes).isIn(present, old);
@@ -227,18 +236,18 @@ class GoBackRealTest {
     }
 
     assertThat(restartedOn).containsExactlyInAnyOrder(present, old);
-    assertThat(interruptions).isGreaterThan(8);
-    awaitBack(db, old, "data", "wal");
+    assertThat(interruptions).as("one for each write of the script").isGreaterThan(8);
+    awaitRunningOn(db, old, "data", "wal");
     present.forEach(name -> assertIsKept(db.volume(name)));
     assertThat(admin.persistentVolumes().list().getItems())
         .as("no third volume had to be kept")
         .filteredOn(volume -> volume.getSpec().getClaimRef().getNamespace().equals(db.name()))
-        .filteredOn(volume -> volume.getMetadata().getLabels().containsKey(LABEL))
+        .filteredOn(volume -> volume.getMetadata().getLabels().containsKey(REPLACED_LABEL))
         .hasSize(2);
   }
 
   /** Whether the script's finalizer keeps this PVC Terminating, so that its pod cannot start. */
-  private static boolean isHeld(Replica db, String volume) {
+  private static boolean isHeldByScript(Replica db, String volume) {
     var claim = db.claim(volume).get();
     return claim != null
         && claim.isMarkedForDeletion()
@@ -247,25 +256,25 @@ class GoBackRealTest {
 
   @Test
   void createsAPvcWithoutAnOwnerAgain() throws Exception {
-    goBackWithoutAnOwner(old -> succeeds("--act", old));
+    assertGoesBackWithoutAnOwner(old -> assertSucceeds("--act", old));
   }
 
   @Test
   @Tag("nightly")
   void createsAPvcWithoutAnOwnerAgainDespiteInterruptions() throws Exception {
-    goBackWithoutAnOwner(
+    assertGoesBackWithoutAnOwner(
         old -> {
           int interruptions = 0;
-          while (isInterrupted(List.of(old))) {
+          while (runUntilKilledAfterOneWrite(List.of(old))) {
             interruptions++;
           }
-          assertThat(interruptions).isGreaterThan(8);
+          assertThat(interruptions).as("one for each write of the script").isGreaterThan(8);
         });
   }
 
   /** The pod also has a generic ephemeral volume, which must survive. */
-  private void goBackWithoutAnOwner(ThrowingConsumer<String> goBack) throws Exception {
-    Replica db = replica();
+  private void assertGoesBackWithoutAnOwner(ThrowingConsumer<String> goBack) throws Exception {
+    Replica db = newReplica();
     db.createClaim(db.claimName("data"), "labels: {a: b}, annotations: {c: 'd \"$e\"'}", ONE_GI);
     db.startWith(
         "%s, {name: tmp, ephemeral: {volumeClaimTemplate: {spec: {%s}}}}"
@@ -280,7 +289,7 @@ class GoBackRealTest {
 
     goBack.accept(old.get(0));
 
-    awaitBack(db, old, "data");
+    awaitRunningOn(db, old, "data");
     assertThat(db.claim("data").get().getMetadata().getLabels()).containsEntry("a", "b");
     assertThat(db.claim("data").get().getMetadata().getAnnotations())
         .containsEntry("c", "d \"$e\"");
@@ -290,45 +299,46 @@ class GoBackRealTest {
   @Test
   @Tag("nightly")
   void createsAMissingPvcFromTheRecordOfItsReplacement() throws Exception {
-    Replica db = replica();
+    Replica db = newReplica();
     db.createClaim(db.claimName("data"), "labels: {a: b}", ONE_GI);
-    cluster.await(() -> db.hasClaimThatIs("data", "Bound"));
+    cluster.await(() -> db.hasClaimInPhase("data", "Bound"));
     String old = db.volumeNames("data").get(0);
-    cluster.await(() -> reconcile(db, SAFE) == Kind.DELETING_CLAIM);
+    cluster.await(() -> takeReplacerStep(db, SAFE) == Kind.DELETING_CLAIM);
     cluster.await(() -> db.claim("data").get() == null);
 
-    succeeds("--act", old);
+    assertSucceeds("--act", old);
     assertThat(db.volumeNames("data")).containsExactly(old);
     assertThat(db.claim("data").get().getMetadata().getLabels()).containsEntry("a", "b");
   }
 
   /** Before 1.34, kubectl drops the path of the server's URL. Anything may respond at the root. */
   @ParameterizedTest
-  @CsvSource({"echo '(NotFound)'; exit 1", "echo '<html>'; exit 0"})
+  @ValueSource(strings = {"echo '(NotFound)'; exit 1", "echo '<html>'; exit 0"})
   void changesNothingIfRawRequestsMissTheCluster(String response) throws Exception {
     wrapKubectl("case $* in *--raw*) %s ;; esac".formatted(response));
-    String old = running("data").createOldVolume("data");
-    succeeds(old);
-    refuses("use kubectl 1.34 or later", old);
+    String old = startReplica("data").createOldVolume("data");
+    assertSucceeds(old);
+    assertRefuses("use kubectl 1.34 or later", old);
 
-    Replica withoutPvc = replica();
-    withoutPvc.createClaim(withoutPvc.claimName("data"), "labels: {}", ONE_GI);
-    cluster.await(() -> withoutPvc.hasClaimThatIs("data", "Bound"));
+    Replica withoutPvc = newReplica();
+    withoutPvc.createClaim(withoutPvc.claimName("data"), NO_METADATA, ONE_GI);
+    cluster.await(() -> withoutPvc.hasClaimInPhase("data", "Bound"));
     old = withoutPvc.volumeNames("data").get(0);
-    cluster.await(() -> reconcile(withoutPvc, SAFE) == Kind.DELETING_CLAIM);
-    refuses("use kubectl 1.34 or later", old);
+    cluster.await(() -> takeReplacerStep(withoutPvc, SAFE) == Kind.DELETING_CLAIM);
+    assertRefuses("use kubectl 1.34 or later", old);
 
     // A stopped StatefulSet needs no such request.
-    succeeds("--act", replica().withStatefulSet(0, ONE_GI, "data").createOldVolume("data"));
+    assertSucceeds(
+        "--act", newReplica().withStoppedStatefulSet(ONE_GI, "data").createOldVolume("data"));
   }
 
   @Test
   void changesNothingIfKubectlGetsNoStandardInput() throws Exception {
-    Replica db = running("data");
+    Replica db = startReplica("data");
     String old = db.createOldVolume("data");
     wrapKubectl("exec </dev/null");
-    succeeds(old);
-    refuses("pass standard input on", old);
+    assertSucceeds(old);
+    assertRefuses("pass standard input on", old);
     assertThat(db.isRunning("data")).isTrue();
   }
 
@@ -336,13 +346,13 @@ class GoBackRealTest {
   @Tag("nightly")
   void worksWithInteractiveDeletionsAndWithAKubectlThatLacksThem() throws Exception {
     preferInKubectl("{command: delete, options: [{name: interactive, default: 'true'}]}");
-    for (String wrapper :
-        List.of("", "export KUBERC=off; case $* in *--interactive*) exit 1 ;; esac")) {
+    String withoutInteractiveFlag = "export KUBERC=off; case $* in *--interactive*) exit 1 ;; esac";
+    for (String wrapper : List.of("", withoutInteractiveFlag)) {
       wrapKubectl(wrapper);
-      Replica db = running("data");
+      Replica db = startReplica("data");
       String old = db.createOldVolume("data");
-      succeeds("--act", old);
-      awaitBack(db, List.of(old), "data");
+      assertSucceeds("--act", old);
+      awaitRunningOn(db, List.of(old), "data");
     }
   }
 
@@ -353,30 +363,31 @@ class GoBackRealTest {
         "{command: create, options: [{name: output, default: yaml}]}",
         "{command: patch, options: [{name: output, default: yaml}]}",
         "{command: delete, options: [{name: output, default: name}]}");
-    Replica db = replica();
-    db.createClaim(db.claimName("data"), "labels: {}", ONE_GI);
-    cluster.await(() -> db.hasClaimThatIs("data", "Bound"));
+    Replica db = newReplica();
+    db.createClaim(db.claimName("data"), NO_METADATA, ONE_GI);
+    cluster.await(() -> db.hasClaimInPhase("data", "Bound"));
     String old = db.createOldVolume("data");
-    succeeds("--act", old);
+    assertSucceeds("--act", old);
     assertThat(db.volumeNames("data")).containsExactly(old);
   }
 
   @Test
   @Tag("nightly")
   void warnsOfThePvcsThatStay() throws Exception {
-    Replica db = replica().withStatefulSet(0, ONE_GI, "data", "wal");
+    Replica db = newReplica().withStoppedStatefulSet(ONE_GI, "data", "wal");
     String data = db.createOldVolume("data");
-    assertThat(succeeds(data).output()).contains("newer data: " + db.claimName("wal") + "\n");
-    assertThat(succeeds(data, db.createOldVolume("wal")).output()).doesNotContain("Warning");
+    assertThat(assertSucceeds(data).output()).contains("newer data: " + db.claimName("wal") + "\n");
+    assertThat(assertSucceeds(data, db.createOldVolume("wal")).output()).doesNotContain("Warning");
 
-    db.createClaim(db.claimName("unused"), "labels: {}", ONE_GI);
-    assertThat(succeeds(db.createOldVolume("unused")).output()).contains("other PVCs are unknown");
+    db.createClaim(db.claimName("unused"), NO_METADATA, ONE_GI);
+    assertThat(assertSucceeds(db.createOldVolume("unused")).output())
+        .contains("other PVCs are unknown");
   }
 
   @Test
   @Tag("nightly")
   void stopsDeletingPodsThatKeepReturning() throws Exception {
-    Replica db = replica();
+    Replica db = newReplica();
     // Without this finalizer, the PVC could go between two pods. A ReplicaSet leaves no such gap.
     db.createClaim(db.claimName("data"), "finalizers: [example.com/hold]", ONE_GI);
     db.startWith(db.mount("data"));
@@ -385,15 +396,18 @@ class GoBackRealTest {
     cluster.await(() -> db.isRunning("data"));
     String old = db.createOldVolume("data");
 
-    Result result = goBack(cluster.kubeconfig(), "", List.of("--act", old));
-    assertThat(result.exitCode()).isEqualTo(1);
+    Result result = goBack(cluster.kubeconfig(), NO_INTERRUPT, List.of("--act", old));
+    assertThat(result.exitCode()).isEqualTo(EXIT_FAILURE);
     assertThat(result.output()).contains("nodeName", "to zero", "Run this again");
-    assertThat(result.writes().lines()).filteredOn(line -> line.contains("/pods/")).hasSize(3);
+    assertThat(result.writes().lines())
+        .filteredOn(line -> line.contains("/pods/"))
+        .as("the script's limit of pod deletions")
+        .hasSize(3);
 
     workload.scale(0);
     db.claim("data")
         .patch("{\"metadata\": {\"$deleteFromPrimitiveList/finalizers\": [\"example.com/hold\"]}}");
-    succeeds("--act", old);
+    assertSucceeds("--act", old);
     assertThat(db.volumeNames("data")).containsExactly(old);
   }
 
@@ -402,7 +416,7 @@ class GoBackRealTest {
   void finishesAStoredRunAndKeepsTheLastAppliedConfiguration() throws Exception {
     var db = new Replica(admin, "stored");
     db.createClaim(db.claimName("data"), "finalizers: [csihealth.github.io/going-back]", ONE_GI);
-    cluster.await(() -> db.hasClaimThatIs("data", "Bound"));
+    cluster.await(() -> db.hasClaimInPhase("data", "Bound"));
     String present = db.volumeNames("data").get(0);
     String old = db.createOldVolume("data");
     String copy = Files.readString(Path.of("src/test/resources/format-8-next-claim.json"));
@@ -413,11 +427,11 @@ class GoBackRealTest {
            "csihealth.github.io/replaced-since": "2026-12-31T10:00:00Z",
            "csihealth.github.io/next-claim": %s}}}
         """;
-    patch(present, kept.formatted("null"));
-    patch(old, kept.formatted(admin.getKubernetesSerialization().asJson(copy)));
+    patchVolume(present, kept.formatted("null")); // Only the old PV has next-claim.
+    patchVolume(old, kept.formatted(admin.getKubernetesSerialization().asJson(copy)));
     db.claim("data").delete();
 
-    succeeds("--act", old);
+    assertSucceeds("--act", old);
 
     assertThat(db.volumeNames("data")).containsExactly(old);
     assertThat(db.claim("data").get().getMetadata().getAnnotations())
@@ -430,59 +444,61 @@ class GoBackRealTest {
 
   @Test
   void reservesTheVolumeOfAStoppedStatefulSet() throws Exception {
-    Replica db = replica().withStatefulSet(0, ONE_GI, "data");
+    Replica db = newReplica().withStoppedStatefulSet(ONE_GI, "data");
     String old = db.createOldVolume("data");
     String other = db.createOldVolume("data", "older", "1Gi");
-    assertThat(succeeds("--act", old).output()).contains("when StatefulSet");
-    refuses("PV " + old + " is reserved", other);
+    assertThat(assertSucceeds("--act", old).output()).contains("when StatefulSet");
+    assertRefuses("PV " + old + " is reserved", other);
 
     admin.apps().statefulSets().inNamespace(db.name()).withName(db.name()).scale(1);
-    awaitBack(db, List.of(old), "data");
+    awaitRunningOn(db, List.of(old), "data");
   }
 
   @Test
   void refusesTheWrongVolumes() throws Exception {
-    Replica db = running("data", "wal");
+    Replica db = startReplica("data", "wal");
     String data = db.createOldVolume("data");
-    refuses("PV pvc-1234 does not exist", data, "pvc-1234");
-    refuses("is not the old volume of a replacement", db.volumeNames("data").get(0));
-    refuses("Two of the PVs", data, db.createOldVolume("data", "older", "1Gi"));
-    refuses("different namespaces", data, replica().createOldVolume("data"));
-    refuses("Go back for one pod at a time", data, db.createOldVolume("other"));
+    assertRefuses("PV pvc-1234 does not exist", data, "pvc-1234");
+    assertRefuses("is not the old volume of a replacement", db.volumeNames("data").get(0));
+    assertRefuses("Two of the PVs", data, db.createOldVolume("data", "older", "1Gi"));
+    assertRefuses("different namespaces", data, newReplica().createOldVolume("data"));
+    assertRefuses("Go back for one pod at a time", data, db.createOldVolume("other"));
 
     db.claim("wal").delete();
-    refuses("of the same pod is being deleted", data);
+    assertRefuses("of the same pod is being deleted", data);
     String wal = db.createOldVolume("wal");
-    refuses("Also name one of its old PVs (%s)".formatted(wal), data);
+    assertRefuses("Also name one of its old PVs (%s)".formatted(wal), data);
 
-    patch(wal, "{\"spec\": {\"persistentVolumeReclaimPolicy\": \"Delete\"}}");
-    refuses("has the reclaim policy Delete", data, wal);
-    patch(wal, "{\"metadata\": {\"finalizers\": [\"example.com/hold\"]}}");
+    patchVolume(wal, "{\"spec\": {\"persistentVolumeReclaimPolicy\": \"Delete\"}}");
+    assertRefuses("has the reclaim policy Delete", data, wal);
+    patchVolume(wal, "{\"metadata\": {\"finalizers\": [\"example.com/hold\"]}}");
     admin.persistentVolumes().withName(wal).delete();
-    refuses("PV %s is being deleted".formatted(wal), data, wal);
+    assertRefuses("PV %s is being deleted".formatted(wal), data, wal);
   }
 
   @Test
   void refusesHalfOfAStoppedReplica() throws Exception {
-    Replica db = replica().withStatefulSet(0, ONE_GI, "data", "wal");
-    refuses(db.createOldVolume("wal"), db.createOldVolume("data"));
+    Replica db = newReplica().withStoppedStatefulSet(ONE_GI, "data", "wal");
+    String omitted = db.createOldVolume("wal");
+    assertRefuses(/* message= */ omitted, db.createOldVolume("data"));
   }
 
   @Test
   void refusesWhatNothingWouldCreateAgain() throws Exception {
-    Replica db = replica();
+    Replica db = newReplica();
     String data = db.createOldVolume("data");
-    refuses("Create it first", data);
-    db.createClaim(db.claimName("data"), "labels: {}", request("2Gi"));
-    refuses("the next PVC needs 2Gi", data);
+    assertRefuses("Create it first", data);
+    db.createClaim(db.claimName("data"), NO_METADATA, request("2Gi"));
+    assertRefuses("the next PVC needs 2Gi", data);
     db.createBarePod(db.mount("data"));
-    refuses("no controller would create it again", data);
+    assertRefuses("no controller would create it again", data);
     db.createEphemeralClaim(db.claimName("tmp"));
-    refuses("is a generic ephemeral volume", db.createOldVolume("tmp"));
+    assertRefuses("is a generic ephemeral volume", db.createOldVolume("tmp"));
   }
 
   @ParameterizedTest
   @CsvSource({
+    // request of the PVC, capacity of the old PV, fits
     "1Gi, 1G, false",
     "1.5Gi, 1536Mi, true",
     "1e9, 999999999, false",
@@ -492,12 +508,12 @@ class GoBackRealTest {
   })
   @Tag("nightly")
   void comparesSizes(String request, String capacity, boolean fits) throws Exception {
-    Replica db = replica().withStatefulSet(0, request(request), "data");
+    Replica db = newReplica().withStoppedStatefulSet(request(request), "data");
     String old = db.createOldVolume("data", "old", capacity);
     if (fits) {
-      succeeds(old);
+      assertSucceeds(old);
     } else {
-      refuses("does not fit", old);
+      assertRefuses("does not fit", old);
     }
   }
 
@@ -506,44 +522,47 @@ class GoBackRealTest {
       delimiter = '|',
       textBlock =
           """
+          # spec of the claim template                                  | what the next PVC needs
           accessModes: [ReadWriteOnce], volumeMode: Block               | the volume mode Block
           accessModes: [ReadWriteOnce, ReadOnlyMany]                    | the access mode ReadOnlyMany
           accessModes: [ReadWriteOnce], volumeAttributesClassName: gold | the VolumeAttributesClass "gold"
           """)
   void refusesATemplateThatDoesNotFit(String spec, String need) throws Exception {
     Replica db =
-        replica().withStatefulSet(0, spec + ", resources: {requests: {storage: 1Gi}}", "data");
-    refuses("the next PVC needs " + need, db.createOldVolume("data"));
+        newReplica()
+            .withStoppedStatefulSet(spec + ", resources: {requests: {storage: 1Gi}}", "data");
+    assertRefuses("the next PVC needs " + need, db.createOldVolume("data"));
   }
 
   @Test
   void changesNothingIfKubectlFails() throws Exception {
-    String old = running("data").createOldVolume("data");
+    String old = startReplica("data").createOldVolume("data");
     String volumes = "{apiGroups: [''], resources: [persistentvolumes], verbs: ['*']}";
     String allButDeletingPods =
         volumes
             + ", {apiGroups: [''], resources: [persistentvolumeclaims], verbs: ['*']}"
             + ", {apiGroups: ['', apps], resources: [pods, statefulsets], verbs: [list]}";
-    refusesAs(user("volumes", volumes), "cannot list the StatefulSets, pods and PVCs", old);
-    refusesAs(user("claims", allButDeletingPods), "Cannot delete pod", "persistentvolume/" + old);
+    assertRefusesAs(
+        createUser("volumes", volumes), "cannot list the StatefulSets, pods and PVCs", old);
+    assertRefusesAs(
+        createUser("claims", allButDeletingPods), "Cannot delete pod", "persistentvolume/" + old);
     try (var closedPort = new Socket()) {
       closedPort.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0));
       String url = "https://127.0.0.1:" + closedPort.getLocalPort();
-      refusesAs(KubeApiServer.kubeconfig(url, "none"), "cannot list the PVs", old);
+      assertRefusesAs(KubeApiServer.kubeconfig(url, "none"), "cannot list the PVs", old);
     }
   }
 
   @Test
   void takesOnlyNamesAndItsOptions() throws Exception {
-    assertThat(succeeds("--act", "--help").output()).startsWith("Usage: go-back");
+    assertThat(assertSucceeds("--act", "--help").output()).startsWith("Usage: go-back");
     for (String argument : List.of("--act", "--force", "-n", "", "a b", "pvc/a", "*")) {
-      Result result = goBack(cluster.kubeconfig(), "", List.of("--act", argument));
-      assertThat(result.exitCode()).as(argument).isEqualTo(2);
+      Result result = goBack(cluster.kubeconfig(), NO_INTERRUPT, List.of("--act", argument));
+      assertThat(result.exitCode()).as(argument).isEqualTo(EXIT_USAGE);
       assertThat(result.output()).contains("Usage: go-back");
     }
   }
 
-  /** Runs this line of shell before each call of kubectl, until the test ends. */
   /**
    * Writes a kuberc to the default path, because some versions of kubectl ignore a path in KUBERC.
    */
@@ -558,37 +577,43 @@ class GoBackRealTest {
         """
             .formatted(String.join(", ", defaults)));
     Result alias =
-        shell.run(cluster, cluster.kubeconfig(), folder, "", List.of("-c", "kubectl fromkuberc"));
+        shell.run(
+            cluster,
+            cluster.kubeconfig(),
+            folder,
+            NO_INTERRUPT,
+            List.of("-c", "kubectl fromkuberc"));
     assertThat(alias.output()).as("kubectl loads the file").contains("Client Version");
   }
 
+  /** Runs this line of shell before each call of kubectl, until the test ends. */
   private void wrapKubectl(String line) throws Exception {
     Files.writeString(folder.resolve("wrapper"), line);
   }
 
-  private Replica replica() {
-    return new Replica(admin, "db" + replicas++);
+  private Replica newReplica() {
+    return new Replica(admin, "db" + replicaCount++);
   }
 
-  private Replica running(String... volumes) throws InterruptedException {
-    Replica db = replica().withStatefulSet(1, ONE_GI, volumes);
+  private Replica startReplica(String... volumes) throws InterruptedException {
+    Replica db = newReplica().withStatefulSet(/* replicas= */ 1, ONE_GI, volumes);
     cluster.await(() -> db.isRunning(volumes));
     return db;
   }
 
-  private Kind reconcile(Replica db, Decision decision) {
+  private Kind takeReplacerStep(Replica db, Decision decision) {
     return replacer.reconcile(db.name(), db.claimName("data"), () -> decision).kind();
   }
 
-  private void patch(String volume, String patch) {
+  private void patchVolume(String volume, String patch) {
     admin.persistentVolumes().withName(volume).patch(patch);
   }
 
   /** Returns a kubeconfig with only these RBAC rules. */
-  private String user(String name, String rules) throws Exception {
+  private String createUser(String name, String rules) throws Exception {
     String role = "metadata: {name: %s}\nrules: [%s]".formatted(name, rules);
     String kubeconfig = cluster.kubeconfig(name, Files.writeString(folder.resolve(name), role));
-    try (var client = client(kubeconfig)) {
+    try (var client = Clients.of(kubeconfig)) {
       var review =
           new SelfSubjectAccessReviewBuilder()
               .withNewSpec()
@@ -604,11 +629,12 @@ class GoBackRealTest {
     return kubeconfig;
   }
 
-  private void awaitBack(Replica db, List<String> old, String... volumes) throws Exception {
+  /** Waits until the pod runs on the old PVs, and asserts that the script has cleaned them up. */
+  private void awaitRunningOn(Replica db, List<String> old, String... volumes) throws Exception {
     cluster.await(() -> db.isRunning(volumes));
     assertThat(db.volumeNames(volumes)).isEqualTo(old);
     for (String name : old) {
-      assertThat(db.volume(name).getMetadata().getLabels()).doesNotContainKey(LABEL);
+      assertThat(db.volume(name).getMetadata().getLabels()).doesNotContainKey(REPLACED_LABEL);
       assertThat(db.volume(name).getMetadata().getAnnotations().keySet())
           .filteredOn(key -> key.startsWith("csihealth"))
           .containsExactly("csihealth.github.io/replaced-since");
@@ -617,31 +643,34 @@ class GoBackRealTest {
 
   private static void assertIsKept(PersistentVolume volume) {
     assertThat(volume.getSpec().getPersistentVolumeReclaimPolicy()).isEqualTo("Retain");
-    assertThat(volume.getMetadata().getLabels()).containsEntry(LABEL, "true");
+    assertThat(volume.getMetadata().getLabels()).containsEntry(REPLACED_LABEL, "true");
   }
 
-  /** Lets the script make one change. Returns false once it has finished instead. */
-  private boolean isInterrupted(List<String> volumes) throws Exception {
+  /** Returns true if the script was killed, and false if it finished without another write. */
+  private boolean runUntilKilledAfterOneWrite(List<String> volumes) throws Exception {
     Result result = goBack(cluster.kubeconfig(), ANY_WRITE, withAct(volumes));
-    assertThat(result.exitCode()).as("%s: %s", shell, result).isIn(0, KILLED);
-    return result.exitCode() == KILLED;
+    assertThat(result.exitCode()).as("%s: %s", shell, result).isIn(0, EXIT_SIGKILL);
+    return result.exitCode() == EXIT_SIGKILL;
   }
 
-  private Result succeeds(String... arguments) throws Exception {
-    Result result = goBack(cluster.kubeconfig(), "", List.of(arguments));
+  /** Runs the script with these arguments. */
+  private Result assertSucceeds(String... arguments) throws Exception {
+    Result result = goBack(cluster.kubeconfig(), NO_INTERRUPT, List.of(arguments));
     assertThat(result.exitCode()).as("%s: %s", shell, result).isZero();
     return result;
   }
 
-  private void refuses(String reason, String... volumes) throws Exception {
-    refusesAs(cluster.kubeconfig(), reason, volumes);
+  /** Runs the script with --act on these PVs. It must print this message and change nothing. */
+  private void assertRefuses(String message, String... volumes) throws Exception {
+    assertRefusesAs(cluster.kubeconfig(), message, volumes);
   }
 
-  private void refusesAs(String kubeconfig, String reason, String... volumes) throws Exception {
-    Result result = goBack(kubeconfig, "", withAct(List.of(volumes)));
-    assertThat(result.output()).as(shell.name()).contains(reason, "Nothing was changed.");
+  private void assertRefusesAs(String kubeconfig, String message, String... volumes)
+      throws Exception {
+    Result result = goBack(kubeconfig, NO_INTERRUPT, withAct(List.of(volumes)));
+    assertThat(result.output()).as(shell.name()).contains(message, "Nothing was changed.");
     assertThat(result.writes()).isEmpty();
-    assertThat(result.exitCode()).isEqualTo(1);
+    assertThat(result.exitCode()).isEqualTo(EXIT_FAILURE);
   }
 
   private static List<String> withAct(List<String> volumes) {

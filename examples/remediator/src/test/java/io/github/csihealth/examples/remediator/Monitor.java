@@ -21,19 +21,23 @@ final class Monitor {
   static final VolumeHealthReport FAILED =
       VolumeHealthReport.of(new VolumeHealthCondition(INACCESSIBLE, "DiskFailure", ""));
 
+  private static final Duration HEARTBEAT_RENEWAL_DELAY = Duration.ofSeconds(20);
+
   private final KubernetesClient client;
   private final ClaimHealthController controller;
   private Instant now;
 
-  Monitor(KubernetesClient client, String namespace, Duration ago) {
+  /** Creates a monitor with its heartbeat Lease in this namespace, and a clock that is behind. */
+  Monitor(KubernetesClient client, String driver, String namespace, Duration behind) {
     this.client = client;
-    String driver =
-        client.persistentVolumes().list().getItems().get(0).getSpec().getCsi().getDriver();
     controller =
-        ClaimHealthController.builder(driver).heartbeat(namespace, Duration.ofMinutes(1)).build();
-    now = Instant.now().minus(ago);
+        ClaimHealthController.builder(driver)
+            .heartbeat(namespace, /* pollInterval= */ Duration.ofMinutes(1))
+            .build();
+    now = Instant.now().minus(behind);
   }
 
+  /** Stores this report for the volume with this handle, and renews the heartbeat. */
   void poll(VolumeHealthReport report, String handle) {
     var json = client.getKubernetesSerialization();
     for (var volume : client.persistentVolumes().list().getItems()) {
@@ -42,7 +46,7 @@ final class Monitor {
     for (var claim : client.persistentVolumeClaims().inAnyNamespace().list().getItems()) {
       controller.observe(Claim.parse(json.asJson(claim)));
     }
-    now = now.plusSeconds(20);
+    now = now.plus(HEARTBEAT_RENEWAL_DELAY);
     controller.report(Map.of(handle, report), now);
     controller.confirm(handle::equals, now);
     controller.sendDue(this::send, () -> now);

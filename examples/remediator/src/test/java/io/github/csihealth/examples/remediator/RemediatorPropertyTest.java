@@ -27,26 +27,31 @@ class RemediatorPropertyTest {
   @MethodSource("io.github.csihealth.testkit.support.StorageAccidents#seeds")
   void failedVolumesAreReplacedAndNoneIsDestroyed(int seed) {
     try (var accidents = new StorageAccidents(seed);
-        var client = RunningRemediator.clientOf(accidents.server)) {
+        var client = Clients.withoutRetries(accidents.server)) {
       accidents.server.create(
           """
           {"kind": "StatefulSet", "metadata": {"namespace": "shop", "name": "db"},
            "spec": {"replicas": 3, "volumeClaimTemplates": [%s, %s]}}
           """
               .formatted(TEMPLATE.formatted("data"), TEMPLATE.formatted("log")));
-      accidents.play(() -> start(client, accidents));
+      accidents.play(() -> startRemediator(client, accidents));
     }
   }
 
-  private static StorageAccidents.Controller start(
+  private static StorageAccidents.Controller startRemediator(
       KubernetesClient client, StorageAccidents accidents) throws Exception {
     Flags flags = Flags.parse("--act", "--heartbeat-namespace=storage", "--require-heartbeat");
     HealthWatcher health = flags.watcher(client).clock(accidents.clock).start();
     var safe = new Decision(Reason.SAFE, "", Optional.empty());
+    // Some histories skip the safety check, to show that the replacer alone destroys no volume.
     Remediator remediator =
         accidents.isReckless
-            ? new Remediator(health, claim -> safe, new Events(client, false), Duration.ZERO)
-            : Remediator.of(client, health, flags, Duration.ZERO);
+            ? new Remediator(
+                health,
+                claim -> safe,
+                new Events(client, /* isDryRun= */ false),
+                /* resync= */ Duration.ZERO)
+            : Remediator.of(client, health, flags, /* resync= */ Duration.ZERO);
     return new StorageAccidents.Controller() {
       @Override
       public void reconcile() {

@@ -1,12 +1,11 @@
 package io.github.csihealth.examples.remediator;
 
+import static io.github.csihealth.examples.remediator.Shell.NO_INTERRUPT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
-import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.reconcile.Heartbeat;
@@ -15,6 +14,7 @@ import io.github.csihealth.testkit.support.NeedsTools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The remediator with its own ClusterRole, beside the real StatefulSet and disruption controllers.
+ * {@code database.yaml} has three replicas, whose PVCs may be replaced after one second, and a
+ * PodDisruptionBudget with {@code minAvailable: 3}.
  */
 @NeedsTools({"etcd", "kube-apiserver", "kube-controller-manager", "kubectl"})
 @Timeout(600)
@@ -32,6 +34,7 @@ class RemediatorRealTest {
 
   private static final Duration HOUR = Duration.ofHours(1);
 
+  @TempDir private Path folder;
   private ControlPlane cluster;
   private KubernetesClient admin;
   private Database database;
@@ -42,7 +45,7 @@ class RemediatorRealTest {
   void start() throws Exception {
     cluster = new ControlPlane();
     kubeconfig = cluster.kubeconfig("csi-health-remediator", Path.of("rbac.yaml"));
-    admin = client(cluster.kubeconfig());
+    admin = Clients.of(cluster.kubeconfig());
     admin
         .resource(new NamespaceBuilder().withNewMetadata().withName("shop").endMetadata().build())
         .create();
@@ -60,14 +63,14 @@ class RemediatorRealTest {
     cluster.stop();
   }
 
-  private static KubernetesClient client(String kubeconfig) {
-    return new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build();
-  }
-
-  private void startRemediator(String settleTime) {
+  private void startRemediator(String flag) {
     operator =
         RunningRemediator.start(
-            client(kubeconfig), Duration.ofMillis(200), "--act", "--settle-time=" + settleTime);
+            Clients.of(kubeconfig),
+            InstantSource.system(),
+            /* resync= */ Duration.ofMillis(200),
+            "--act",
+            flag);
   }
 
   private void awaitReadyPods(int count) throws InterruptedException {
@@ -90,58 +93,104 @@ class RemediatorRealTest {
   void theLastVolumeOfAnOutageSurvivesItsEndAndARestart() throws Exception {
     setMinAvailable(2);
     List.of("db-0", "db-1", "db-2").forEach(name -> database.failDisk(name, HOUR));
-    startRemediator("10m");
-    cluster.await(() -> database.hasEvent("backend outage"));
+    startRemediator("--settle-time=10m");
+    cluster.await(() -> database.hasEventSaying("backend outage"));
     database.repairDisk("db-0");
     database.repairDisk("db-1");
-    cluster.await(() -> database.hasEvent("recovered recently"));
+    cluster.await(() -> database.hasEventSaying("recovered recently"));
     operator.stop();
-    startRemediator("10m");
-    cluster.await(() -> database.hasEvent("not watched"));
-    assertThat(database.events()).doesNotContain("ReplacingVolume", "DeletingClaim");
+    startRemediator("--settle-time=10m");
+    cluster.await(() -> database.hasEventSaying("not watched"));
+    assertThat(database.eventReasons()).doesNotContain("ReplacingVolume", "DeletingClaim");
   }
 
   @Test
-  void replicasAreReplacedWithinTheBudgetAndOneAfterTheOther(@TempDir Path folder)
-      throws Exception {
-    String failed = database.claim("db-2").getSpec().getVolumeName();
+  void replicasAreReplacedWithinTheBudgetAndOneAfterTheOther() throws Exception {
+    String failed = database.volumeName("db-2");
     database.failDisk("db-2", Duration.ZERO);
-    startRemediator("0s");
-    cluster.await(() -> database.hasEvent("PodDisruptionBudget db"));
-    assertThat(database.volume(failed).getSpec().getPersistentVolumeReclaimPolicy())
-        .isEqualTo("Delete");
+    startRemediator("--settle-time=0s");
+    cluster.await(() -> database.hasEventSaying("PodDisruptionBudget db"));
+    assertThat(database.reclaimPolicy(failed)).isEqualTo("Delete");
 
     // No disruption is allowed now either, but evicting a pod that is not Ready is none.
     cluster.setReady("db-2", false);
     awaitReadyPods(2);
-    new Monitor(admin, "default", HOUR).poll(Monitor.FAILED, database.volumeHandle("db-2"));
+    publishExpiredHeartbeat("db-2"); // From now on, only the stale health blocks.
     setMinAvailable(2);
-    cluster.await(() -> database.hasEvent("health is stale"));
+    cluster.await(() -> database.hasEventSaying("health is stale"));
     admin.leases().inNamespace("default").withLabel(Heartbeat.LABEL).delete();
-    cluster.await(() -> database.events().contains("VolumeReplaced") && database.isRunning("db-2"));
-    assertThat(database.events())
+    cluster.await(
+        () -> database.eventReasons().contains("VolumeReplaced") && database.hasPod("db-2"));
+    assertThat(database.eventReasons())
         .containsSubsequence("ReplacingVolume", "DeletingClaim", "DeletingPod", "VolumeReplaced");
-    assertThat(database.claim("db-2").getSpec().getVolumeName()).isNotEqualTo(failed);
-    assertThat(database.volume(failed).getSpec().getPersistentVolumeReclaimPolicy())
-        .isEqualTo("Retain");
+    assertThat(database.volumeName("db-2")).isNotEqualTo(failed);
+    assertThat(database.reclaimPolicy(failed)).isEqualTo("Retain");
 
+    // The next replacement waits for the first one's pod, although the budget would allow it.
     setMinAvailable(1);
-    String second = database.claim("db-1").getSpec().getVolumeName();
+    String second = database.volumeName("db-1");
     database.failDisk("db-1", Duration.ZERO);
-    cluster.await(() -> database.hasEvent("db-2 is not Ready"));
-    assertThat(database.events()).containsOnlyOnce("DeletingClaim");
+    cluster.await(() -> database.hasEventSaying("db-2 is not Ready"));
+    assertThat(database.eventReasons()).containsOnlyOnce("DeletingClaim");
 
     cluster.setReady("db-2", true);
-    cluster.await(() -> database.hasEvent("The old data is on volume " + second));
+    cluster.await(() -> database.hasEventSaying("The old data is on volume " + second));
     awaitReadyPods(3);
-    assertThat(database.claim("db-1").getSpec().getVolumeName()).isNotEqualTo(second);
-
-    goBackAsTheGuideSays(second, folder);
+    assertThat(database.volumeName("db-1")).isNotEqualTo(second);
   }
 
-  private boolean isRunningOn(String volume) {
-    var claim = database.claim("db-1");
-    var pod = admin.pods().inNamespace("shop").withName("db-1");
+  @Test
+  void theCommandsOfTheGuideFindRestoreAndDeleteAnOldVolume() throws Exception {
+    String old = database.volumeName("db-1");
+    setMinAvailable(1);
+    database.failDisk("db-1", Duration.ZERO);
+    startRemediator("--settle-time=0s");
+    cluster.await(() -> database.hasEventSaying("The old data is on volume " + old));
+    awaitReadyPods(3);
+
+    assertThat(runGuide("### Find", old)).contains(old, "Released", "shop/data-db-1");
+    String abandoned = database.volumeName("db-1");
+
+    // Going back changes nothing if the old PV is too small.
+    var oldVolume = admin.persistentVolumes().withName(old);
+    String capacity = "{\"spec\": {\"capacity\": {\"storage\": \"%s\"}}}";
+    oldVolume.patch(capacity.formatted("900Mi"));
+    assertThatThrownBy(() -> runGuide("### Go back", old))
+        .hasMessageContaining("the next PVC needs 1Gi");
+    assertThat(isRunningOn("db-1", abandoned)).isTrue();
+    assertThat(oldVolume.get().getSpec().getClaimRef().getUid()).isNotNull();
+    oldVolume.patch(capacity.formatted("2G"));
+
+    runGuide("### Go back", old);
+    cluster.await(
+        () ->
+            Optional.ofNullable(database.claim("db-1"))
+                .filter(claim -> old.equals(claim.getSpec().getVolumeName()))
+                .isPresent());
+    awaitReadyPods(3);
+    assertThat(database.reclaimPolicy(abandoned)).isEqualTo("Retain");
+    assertThat(runGuide("### Find", old)).contains(abandoned).doesNotContain(old);
+
+    runGuide("### Delete", abandoned);
+    assertThat(database.reclaimPolicy(abandoned)).isEqualTo("Delete");
+  }
+
+  /** Runs the first commands after a heading, with this PV in place of the example's. */
+  private String runGuide(String heading, String volume) throws Exception {
+    String guide = Files.readString(Path.of("../../docs/acting-on-health.md"));
+    int start = guide.indexOf("```sh\n", guide.indexOf(heading)) + "```sh\n".length();
+    String script =
+        guide.substring(start, guide.indexOf("```", start)).replaceAll("pvc-\\d+", volume);
+    List<String> arguments = List.of("-euc", "cd ../..\n" + script);
+    Shell.Result result =
+        Shell.DASH.run(cluster, cluster.kubeconfig(), folder, NO_INTERRUPT, arguments);
+    assertThat(result.exitCode()).as(result.output()).isZero();
+    return result.output();
+  }
+
+  private boolean isRunningOn(String name, String volume) {
+    var claim = database.claim(name);
+    var pod = admin.pods().inNamespace("shop").withName(name);
     return claim != null
         && !claim.isMarkedForDeletion()
         && claim.getStatus().getPhase().equals("Bound")
@@ -149,44 +198,8 @@ class RemediatorRealTest {
         && pod.isReady();
   }
 
-  private void goBackAsTheGuideSays(String old, Path folder) throws Exception {
-    String guide = Files.readString(Path.of("../../docs/acting-on-health.md"));
-    assertThat(run(guide, "### Find", old, folder)).contains(old, "Released", "shop/data-db-1");
-    String abandoned = database.claim("db-1").getSpec().getVolumeName();
-
-    var oldVolume = admin.persistentVolumes().withName(old);
-    String capacity = "{\"spec\": {\"capacity\": {\"storage\": \"%s\"}}}";
-    oldVolume.patch(capacity.formatted("900Mi"));
-    assertThatThrownBy(() -> run(guide, "### Go back", old, folder))
-        .hasMessageContaining("the next PVC needs 1Gi");
-    assertThat(isRunningOn(abandoned)).isTrue();
-    assertThat(oldVolume.get().getSpec().getClaimRef().getUid()).isNotNull();
-    oldVolume.patch(capacity.formatted("2G"));
-
-    run(guide, "### Go back", old, folder);
-    cluster.await(
-        () ->
-            Optional.ofNullable(database.claim("db-1"))
-                .filter(claim -> old.equals(claim.getSpec().getVolumeName()))
-                .isPresent());
-    awaitReadyPods(3);
-    assertThat(database.volume(abandoned).getSpec().getPersistentVolumeReclaimPolicy())
-        .isEqualTo("Retain");
-    assertThat(run(guide, "### Find", old, folder)).contains(abandoned).doesNotContain(old);
-
-    run(guide, "### Delete", abandoned, folder);
-    assertThat(database.volume(abandoned).getSpec().getPersistentVolumeReclaimPolicy())
-        .isEqualTo("Delete");
-  }
-
-  /** Runs the first commands after a heading, with this PV in place of the example's. */
-  private String run(String guide, String heading, String volume, Path folder) throws Exception {
-    int start = guide.indexOf("```sh\n", guide.indexOf(heading)) + "```sh\n".length();
-    String script =
-        guide.substring(start, guide.indexOf("```", start)).replaceAll("pvc-\\d+", volume);
-    List<String> arguments = List.of("-euc", "cd ../..\n" + script);
-    Shell.Result result = Shell.DASH.run(cluster, cluster.kubeconfig(), folder, "", arguments);
-    assertThat(result.exitCode()).as(result.output()).isZero();
-    return result.output();
+  private void publishExpiredHeartbeat(String name) {
+    String driver = database.volume(database.volumeName(name)).getSpec().getCsi().getDriver();
+    new Monitor(admin, driver, "default", HOUR).poll(Monitor.FAILED, database.volumeHandle(name));
   }
 }

@@ -12,11 +12,13 @@ import java.util.stream.Stream;
 
 /**
  * A pod {@code <name>-0} with the PVCs {@code <volume>-<name>-0}, in a namespace of its name. Its
- * methods create the parts that a test needs.
+ * methods create the parts that a test needs, and take parts of manifests as YAML in flow style.
  */
 record Replica(KubernetesClient client, String name) {
   static final String ONE_GI = request("1Gi");
+  static final String NO_METADATA = "labels: {}";
 
+  /** Creates the namespace. */
   Replica {
     String namespace = "{apiVersion: v1, kind: Namespace, metadata: {name: %s}}";
     client.resource(yaml(namespace.formatted(name))).create();
@@ -37,6 +39,10 @@ record Replica(KubernetesClient client, String name) {
     client.resource(yaml(String.format(manifest, arguments))).inNamespace(name).create();
   }
 
+  Replica withStoppedStatefulSet(String request, String... volumes) {
+    return withStatefulSet(0, request, volumes);
+  }
+
   /** Creates a StatefulSet with a claim template for each volume. */
   Replica withStatefulSet(int replicas, String request, String... volumes) {
     create(
@@ -54,23 +60,23 @@ record Replica(KubernetesClient client, String name) {
   }
 
   /** Creates a StatefulSet without claim templates, whose pod has these volumes. */
-  void startWith(String volumes) {
+  void startWith(String podVolumes) {
     create(
         """
         {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: %s},
          spec: {selector: {matchLabels: {app: db}}, template: {metadata: {labels: {app: db}},
            spec: {containers: [{name: db, image: db}], volumes: [%s]}}}}
         """,
-        name, volumes);
+        name, podVolumes);
   }
 
-  void createBarePod(String volumes) {
+  void createBarePod(String podVolumes) {
     create(
         """
         {apiVersion: v1, kind: Pod, metadata: {name: %s-0},
          spec: {containers: [{name: db, image: db}], volumes: [%s]}}
         """,
-        name, volumes);
+        name, podVolumes);
   }
 
   /** The entry for this PVC among a pod's volumes. */
@@ -128,7 +134,7 @@ record Replica(KubernetesClient client, String name) {
     return client.persistentVolumes().withName(volumeName).get();
   }
 
-  boolean hasClaimThatIs(String volume, String phase) {
+  boolean hasClaimInPhase(String volume, String phase) {
     PersistentVolumeClaim claim = claim(volume).get();
     return claim != null
         && !claim.isMarkedForDeletion()
@@ -141,7 +147,7 @@ record Replica(KubernetesClient client, String name) {
   }
 
   boolean isRunning(String... volumes) {
-    return Stream.of(volumes).allMatch(volume -> hasClaimThatIs(volume, "Bound"))
+    return Stream.of(volumes).allMatch(volume -> hasClaimInPhase(volume, "Bound"))
         && pod().isReady();
   }
 }

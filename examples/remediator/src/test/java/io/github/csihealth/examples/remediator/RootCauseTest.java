@@ -6,6 +6,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/** {@link Remediator#rootCause}. */
 @Timeout(600)
 class RootCauseTest {
 

@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.remediator;
 
+import static io.github.csihealth.examples.remediator.RemediatorFixture.CONSENT;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,12 +24,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a replacement begins. Each test moves the clock and calls the reconciler itself. */
 class SafetyChecksTest {
-  private static final Map<String, String> CONSENT = Map.of(Remediator.REPLACE_AFTER, "5m");
+
   private static final Duration RESYNC = Duration.ofMinutes(1);
 
   private final ManualClock clock = new ManualClock(Instant.parse("2026-12-01T12:00:00Z"));
   private final InMemoryApiServer server = InMemoryApiServer.start(clock);
-  private final KubernetesClient client = RunningRemediator.clientOf(server);
+  private final KubernetesClient client = Clients.withoutRetries(server);
   private final Database database = new Database(client);
   private HealthWatcher health;
   private Remediator remediator;
@@ -47,15 +48,19 @@ class SafetyChecksTest {
 
     clock.advance(Duration.ofMinutes(4).plusSeconds(59));
     reconcile("db-0");
-    assertThat(database.events()).isEmpty();
+    assertThat(database.eventReasons()).isEmpty();
 
     clock.advance(Duration.ofSeconds(1));
     reconcile("db-0");
-    assertThat(database.events()).containsExactly("ReplacingVolume");
+    assertThat(database.eventReasons()).containsExactly("ReplacingVolume");
   }
 
   @ParameterizedTest
-  @CsvSource({"--act, 600", "--act --settle-time=30m, 1800"})
+  @CsvSource({
+    // flags, settle time in seconds
+    "--act, 600",
+    "--act --settle-time=30m, 1800"
+  })
   void noVolumeIsReplacedDuringTheSettleTimeAfterAStart(String flags, int seconds)
       throws Exception {
     startFailedDatabase("db-0", CONSENT, INACCESSIBLE);
@@ -66,11 +71,11 @@ class SafetyChecksTest {
 
     clock.advance(Duration.ofSeconds(seconds - 1));
     reconcile("db-0");
-    assertThat(database.events()).doesNotContain("ReplacingVolume");
+    assertThat(database.eventReasons()).doesNotContain("ReplacingVolume");
 
     clock.advance(Duration.ofSeconds(1));
     reconcile("db-0");
-    assertThat(database.events()).contains("ReplacingVolume");
+    assertThat(database.eventReasons()).contains("ReplacingVolume");
   }
 
   @Test
@@ -80,11 +85,12 @@ class SafetyChecksTest {
     assertThat(reconcile("db-0")).isEqualTo(RESYNC);
 
     clock.advance(Duration.ofMinutes(4).plusSeconds(50));
-    assertThat(reconcile("db-0")).isEqualTo(Duration.ofSeconds(10));
+    assertThat(reconcile("db-0")).as("the rest of replace-after").isEqualTo(Duration.ofSeconds(10));
   }
 
   @ParameterizedTest
   @CsvSource({
+    // status, replace-on, is replaced
     "DATA_LOSS,    ,         false",
     "DEGRADED,     ,         false",
     "DATA_LOSS,    Degraded, false",
@@ -103,11 +109,15 @@ class SafetyChecksTest {
     startRemediator("--act", "--settle-time=0s");
 
     reconcile("db-0");
-    assertThat(database.events().contains("ReplacingVolume")).isEqualTo(isReplaced);
+    assertThat(database.eventReasons().contains("ReplacingVolume")).isEqualTo(isReplaced);
   }
 
   @ParameterizedTest
-  @CsvSource({"--dry-run, DryRun", "--act --require-heartbeat, NotReplacingVolume"})
+  @CsvSource({
+    // flags, reason of the Event
+    "--dry-run, DryRun",
+    "--act --require-heartbeat, NotReplacingVolume"
+  })
   void aDryRunOrAMissingHeartbeatChangesNoPv(String flags, String event) throws Exception {
     startFailedDatabase("db-0", CONSENT, INACCESSIBLE);
     clock.advance(Duration.ofHours(1));
@@ -115,7 +125,7 @@ class SafetyChecksTest {
     server.clearRequests();
 
     reconcile("db-0");
-    assertThat(database.events()).containsExactly(event);
+    assertThat(database.eventReasons()).containsExactly(event);
     assertThat(server.requestCount("update", "persistentvolumes", "")).isZero();
   }
 
@@ -142,7 +152,10 @@ class SafetyChecksTest {
     clock.advance(Duration.ofHours(1));
     startRemediator("--act", "--settle-time=0s");
 
-    Decision decision = new Preflight(health, new Events(client, false), false).check(before);
+    Decision decision =
+        new Preflight(
+                health, new Events(client, /* isDryRun= */ false), /* requiresHeartbeat= */ false)
+            .check(before);
     assertThat(decision.reason()).isEqualTo(Decision.Reason.INCOMPLETE_VIEW);
     assertThat(decision.message()).isEqualTo("The PVC has changed");
   }
@@ -165,6 +178,6 @@ class SafetyChecksTest {
 
   /** Returns the delay until the next reconciliation. */
   private Duration reconcile(String name) {
-    return remediator.reconcile(database.volume(database.claim(name).getSpec().getVolumeName()));
+    return remediator.reconcile(database.volume(database.volumeName(name)));
   }
 }

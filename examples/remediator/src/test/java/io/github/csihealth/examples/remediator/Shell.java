@@ -18,6 +18,12 @@ enum Shell {
   DASH,
   BUSYBOX;
 
+  /** Lets a script run to its end. */
+  static final String NO_INTERRUPT = "";
+
+  /** Interrupts a script after its first write, because the arguments of each contain a space. */
+  static final String ANY_WRITE = " ";
+
   private static final List<String> TOOLS =
       List.of("awk", "cat", "date", "grep", "paste", "sed", "sleep", "sort", "tr");
 
@@ -29,11 +35,13 @@ enum Shell {
       """
       #!/bin/sh
       [ ! -e "$HOME/wrapper" ] || . "$HOME/wrapper"
+      # Reads and dry runs are passed on without being logged.
       case " $*" in
         *" get "* | *" can-i "* | *--dry-run=[cs]*) exec "$REAL_KUBECTL" "$@" ;;
       esac
       echo "$*" >>"$WRITES"
       "$REAL_KUBECTL" "$@" || exit
+      # An empty $INTERRUPT becomes "never", which no call contains.
       case "$*" in *"${INTERRUPT:-never}"*) kill -KILL "$SCRIPT_PID" ;; esac
       """;
 
@@ -58,8 +66,8 @@ enum Shell {
    * Runs {@code sh} with these arguments, while the cluster runs too.
    *
    * @param folder holds the tools and kubectl's cache
-   * @param interrupt kills the script after the first write whose arguments contain this text,
-   *     unless it is empty
+   * @param interrupt kills the script after the first write whose arguments contain this text; or
+   *     {@link #NO_INTERRUPT}
    */
   Result run(
       ControlPlane cluster,
@@ -68,9 +76,10 @@ enum Shell {
       String interrupt,
       List<String> arguments)
       throws IOException, InterruptedException {
-    Path bin = tools(folder.resolve(name()));
+    Path bin = linkTools(folder.resolve(name()));
     Path writes = Files.writeString(folder.resolve("writes"), "");
     var command = new ArrayList<>(List.of(bin.resolve("sh").toString(), "-c"));
+    // The exec keeps the process ID, so that the kubectl above can kill the script.
     command.addAll(List.of("export SCRIPT_PID=$$; exec sh \"$@\"", "sh"));
     command.addAll(arguments);
     var builder = new ProcessBuilder(command).redirectErrorStream(true);
@@ -94,8 +103,8 @@ enum Shell {
     return new Result(process.exitValue(), Files.readString(output), Files.readString(writes));
   }
 
-  private Path tools(Path bin) throws IOException {
-    Path shell = program("dash");
+  private Path linkTools(Path bin) throws IOException {
+    Path shell = installed(this == BUSYBOX ? "busybox" : "dash");
     if (Files.exists(bin)) {
       return bin;
     }
@@ -109,6 +118,7 @@ enum Shell {
     return bin;
   }
 
+  /** BusyBox is one binary that acts as the program after which its link is named. */
   private Path program(String name) {
     if (this == BUSYBOX) {
       return installed("busybox");

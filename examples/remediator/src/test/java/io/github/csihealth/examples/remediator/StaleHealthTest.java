@@ -1,9 +1,11 @@
 package io.github.csihealth.examples.remediator;
 
+import static io.github.csihealth.examples.remediator.RemediatorFixture.CONSENT;
+import static io.github.csihealth.examples.remediator.RemediatorFixture.HOUR;
+import static io.github.csihealth.examples.remediator.RemediatorFixture.SHORT_RESYNC;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.runtime.VolumeReplacer;
@@ -13,11 +15,10 @@ import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,60 +27,51 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The remediator replaces no volume while its monitor's heartbeat shows the health to be stale. */
 @Timeout(600)
 @Isolated("It captures the standard error stream.")
 @Tag("slow")
 class StaleHealthTest {
 
-  private static final Duration HOUR = Duration.ofHours(1);
-  private static final String DEFAULT = "--act --settle-time=0s";
-  private static final String TRUSTING =
-      DEFAULT + " --heartbeat-namespace=storage --heartbeat-namespace=other";
-  private static final String REQUIRING = TRUSTING + " --require-heartbeat";
+  private static final String DEFAULT_FLAGS = "--act --settle-time=0s";
+  private static final String TRUSTING_STORAGE =
+      DEFAULT_FLAGS + " --heartbeat-namespace=storage --heartbeat-namespace=other";
+  private static final String REQUIRING_HEARTBEAT = TRUSTING_STORAGE + " --require-heartbeat";
   private static final Predicate<ApiRequest> LIST_LEASES =
       ApiRequest.matching("list", "leases", "");
   private static final String STALE = "health is stale";
 
-  private final InMemoryApiServer server =
-      InMemoryApiServer.start(() -> Instant.now().minus(Duration.ofDays(1)));
-  private final KubernetesClient client = RunningRemediator.clientOf(server);
-  private final Database database = new Database(client);
-  private RunningRemediator operator;
+  @AutoClose private final RemediatorFixture remediator = new RemediatorFixture();
+  private final InMemoryApiServer server = remediator.server();
+  private final Database database = remediator.database();
   private Monitor monitor;
   private String handle;
 
   @BeforeEach
   void failVolume() {
-    database.start("db-0", Map.of(Remediator.REPLACE_AFTER, "5m"));
+    database.start("db-0", CONSENT);
     database.failDisk("db-0", HOUR);
-    monitor = new Monitor(client, "storage", Duration.ZERO);
+    monitor = liveMonitorIn("storage");
     handle = database.volumeHandle("db-0");
-  }
-
-  @AfterEach
-  void stop() {
-    operator.stop();
-    client.close();
-    server.close();
   }
 
   @Test
   void aDeadMonitorBlocksUntilItIsBackWithoutWaitingForTheResync() throws Exception {
-    new Monitor(client, "storage", HOUR).poll(Monitor.FAILED, handle);
-    start(DEFAULT, HOUR);
-    expectBlocked(STALE);
+    deadMonitorIn("storage").poll(Monitor.FAILED, handle);
+    remediator.start(/* resync= */ HOUR, DEFAULT_FLAGS.split(" "));
+    assertIsBlocked(STALE);
     monitor.poll(Monitor.FAILED, handle);
-    expectDeletion();
+    remediator.awaitEvent("VolumeReplaced");
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aMonitorThatJustDiedBlocksBeforeItsLeaseExpires(boolean isRequired) throws Exception {
     monitor.poll(Monitor.FAILED, handle);
-    start(isRequired ? REQUIRING : DEFAULT);
-    expectBlocked("next heartbeat");
+    startWith(isRequired ? REQUIRING_HEARTBEAT : DEFAULT_FLAGS);
+    assertIsBlocked("next heartbeat");
     monitor.poll(Monitor.FAILED, handle);
-    expectDeletion();
+    remediator.awaitEvent("VolumeReplaced");
   }
 
   @Test
@@ -90,33 +82,33 @@ class StaleHealthTest {
         ApiRequest.matching("patch", "persistentvolumeclaims", "status"),
         Fault.status(422, "Invalid"));
     monitor.poll(VolumeHealthReport.HEALTHY, handle);
-    start(REQUIRING);
-    expectBlocked(STALE);
+    startWith(REQUIRING_HEARTBEAT);
+    assertIsBlocked(STALE);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aTenantCannotVouchForADeadMonitor(boolean hasTrustedNamespace) throws Exception {
-    new Monitor(client, "storage", HOUR).poll(Monitor.FAILED, handle);
-    new Monitor(client, "shop", Duration.ZERO).poll(Monitor.FAILED, handle);
-    start(hasTrustedNamespace ? TRUSTING : DEFAULT);
-    expectBlocked(STALE);
+    deadMonitorIn("storage").poll(Monitor.FAILED, handle);
+    liveMonitorIn("shop").poll(Monitor.FAILED, handle);
+    startWith(hasTrustedNamespace ? TRUSTING_STORAGE : DEFAULT_FLAGS);
+    assertIsBlocked(STALE);
   }
 
   @Test
   void withoutATrustedHeartbeatItActsAndATenantCannotBlock() throws Exception {
-    new Monitor(client, "shop", HOUR).poll(Monitor.FAILED, handle);
-    start(TRUSTING);
-    expectDeletion();
+    deadMonitorIn("shop").poll(Monitor.FAILED, handle);
+    startWith(TRUSTING_STORAGE);
+    remediator.awaitEvent("VolumeReplaced");
   }
 
   @Test
   void aRequiredHeartbeatMustComeFromATrustedNamespace() throws Exception {
-    new Monitor(client, "shop", Duration.ZERO).poll(Monitor.FAILED, handle);
-    start(REQUIRING);
-    expectBlocked("--require-heartbeat");
+    liveMonitorIn("shop").poll(Monitor.FAILED, handle);
+    startWith(REQUIRING_HEARTBEAT);
+    assertIsBlocked("--require-heartbeat");
     monitor.poll(Monitor.FAILED, handle);
-    expectDeletion();
+    remediator.awaitEvent("VolumeReplaced");
   }
 
   @Test
@@ -126,8 +118,8 @@ class StaleHealthTest {
     PrintStream stderr = System.err;
     System.setErr(new PrintStream(log, true, UTF_8));
     try {
-      start(DEFAULT);
-      expectDeletion();
+      startWith(DEFAULT_FLAGS);
+      remediator.awaitEvent("VolumeReplaced");
     } finally {
       System.setErr(stderr);
     }
@@ -138,52 +130,58 @@ class StaleHealthTest {
   void missingRbacBlocksIfAHeartbeatIsRequired() throws Exception {
     monitor.poll(Monitor.FAILED, handle);
     server.failNext(Integer.MAX_VALUE, LIST_LEASES, Fault.status(403, "Forbidden"));
-    start(REQUIRING);
-    expectBlocked("RBAC");
+    startWith(REQUIRING_HEARTBEAT);
+    assertIsBlocked("RBAC");
   }
 
   @ParameterizedTest
   @ValueSource(ints = {404, 500})
   void unreadableLeasesBlock(int code) throws Exception {
     server.failNext(Integer.MAX_VALUE, LIST_LEASES, Fault.status(code, "Failed"));
-    start(DEFAULT);
-    expectBlocked("cannot be read");
+    startWith(DEFAULT_FLAGS);
+    assertIsBlocked("cannot be read");
   }
 
   @Test
   void aChangeOfThePvcOnlyDelaysAReplacementInProgress() throws Exception {
     monitor.poll(Monitor.FAILED, handle);
-    try (var health = Flags.parse().watcher(client).start()) {
+    // Take the first step of a replacement.
+    try (var health = Flags.parse().watcher(remediator.client()).start()) {
       var safe = new Decision(Decision.Reason.SAFE, "", Optional.empty());
       VolumeReplacer.on(health).reconcile("shop", "data-db-0", () -> safe);
     }
     database.annotate("db-0", Map.of("team", "shop"));
-    start(REQUIRING);
-    expectBlocked(STALE);
+    startWith(REQUIRING_HEARTBEAT);
+    assertIsBlocked(STALE);
     monitor.poll(Monitor.FAILED, handle);
-    expectDeletion();
-    assertThat(database.events()).doesNotContain("KeepingVolume", "ReplacingVolume");
+    remediator.awaitEvent("VolumeReplaced");
+    assertThat(database.eventReasons()).doesNotContain("KeepingVolume", "ReplacingVolume");
   }
 
-  private void start(String flags) {
-    start(flags, Duration.ofMillis(20));
+  private Monitor liveMonitorIn(String namespace) {
+    return new Monitor(remediator.client(), Database.DRIVER, namespace, Duration.ZERO);
   }
 
-  private void start(String flags, Duration pause) {
-    operator = RunningRemediator.start(server, pause, flags.split(" "));
+  /** Its polls happened an hour ago. */
+  private Monitor deadMonitorIn(String namespace) {
+    return new Monitor(remediator.client(), Database.DRIVER, namespace, HOUR);
   }
 
-  private void expectBlocked(String message) throws InterruptedException {
-    database.await(() -> database.hasEvent(message) || database.events().contains("DeletingClaim"));
-    // Any heartbeat expires while the test waits, so "stale" must not follow another reason.
-    assertThat(database.hasEvent("next heartbeat")).isEqualTo(message.equals("next heartbeat"));
-    long attempts = server.requestCount("create", "events", "");
-    database.await(() -> server.requestCount("create", "events", "") > attempts);
-    assertThat(database.events())
+  private void startWith(String flags) {
+    remediator.start(SHORT_RESYNC, flags.split(" "));
+  }
+
+  private void assertIsBlocked(String message) {
+    database.runClusterUntil(
+        () ->
+            database.hasEventSaying(message) || database.eventReasons().contains("DeletingClaim"));
+    assertThat(database.hasEventSaying(message)).as(message).isTrue();
+    if (!message.equals("next heartbeat")) {
+      // Any heartbeat expires while the test waits, so "stale" must not follow another reason.
+      assertThat(database.hasEventSaying("next heartbeat")).isFalse();
+    }
+    remediator.awaitEventAttempts(1);
+    assertThat(database.eventReasons())
         .doesNotContain("ReplacingVolume", "DeletingClaim", "KeepingVolume");
-  }
-
-  private void expectDeletion() throws InterruptedException {
-    database.await(() -> database.events().contains("VolumeReplaced"));
   }
 }

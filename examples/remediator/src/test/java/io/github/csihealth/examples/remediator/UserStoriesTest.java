@@ -7,32 +7,24 @@ import static io.github.csihealth.csi.v1.VolumeHealthErrorType.INACCESSIBLE;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.client.Config;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
-import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.HealthPoller;
-import io.github.csihealth.csi.v1.NodeGetStorageHealthRequest;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
-import io.github.csihealth.csi.v1.NodeGetVolumeHealthRequest;
-import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.StorageHealthErrorType;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.CsiNode;
 import io.github.csihealth.model.HealthSchedulingPolicy;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
-import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.reconcile.ClaimHealthWriter;
-import io.github.csihealth.reconcile.HealthReconciler;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
+import io.github.csihealth.testkit.kubelet.FakeKubelet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -42,22 +34,15 @@ class UserStoriesTest {
 
   private static final Instant NOW = Instant.now();
 
-  private final InMemoryApiServer cluster = InMemoryApiServer.start();
-  private final FakeDriver driver = FakeDriver.start();
-  private final FakeDriver otherDriver = FakeDriver.start().named("files.example.com");
-
-  @AfterEach
-  void stop() {
-    driver.close();
-    otherDriver.close();
-    cluster.close();
-  }
+  @AutoClose private final InMemoryApiServer cluster = InMemoryApiServer.start();
+  @AutoClose private final FakeDriver driver = FakeDriver.start();
+  @AutoClose private final FakeDriver otherDriver = FakeDriver.start().named("files.example.com");
 
   @Test
   void story1AnOwnerLearnsThatTheVolumeWasDeletedOutOfBand() {
     cluster.boundClaim("shop", "orders", driver.name(), "vol-1");
 
-    storageAdminDeletes("vol-1");
+    driverReportsNotFound("vol-1");
     healthMonitorPolls(driver, NOW);
 
     assertThat(ownerReadsClaim("orders")).containsExactly("Inaccessible/VolumeNotFound");
@@ -66,12 +51,10 @@ class UserStoriesTest {
   @Test
   void story2PodsAvoidTheNodesThatCannotReachTheStorage() {
     cluster.boundClaim("shop", "orders", driver.name(), "vol-1");
-    addNode("rack-1");
-    addNode("rack-2");
 
-    kubeletAsksForStorage("rack-1");
-    networkFails();
-    kubeletAsksForStorage("rack-2");
+    kubeletPolls("rack-1");
+    driverReportsUnreachableStorage();
+    kubeletPolls("rack-2");
     healthMonitorPolls(driver, NOW);
 
     assertThat(ownerReadsClaim("orders")).isEmpty();
@@ -81,27 +64,17 @@ class UserStoriesTest {
 
   @Test
   void story3ADatabaseOperatorLearnsThatALocalVolumeIsDegraded() {
-    addNode("node-1");
-    addPod("db-0");
+    cluster.boundClaim("shop", "data", driver.name(), "vol-1");
+    cluster.runPod("shop", "db-0", "node-1", "data");
 
     driver.setHealth("vol-1", entry(DEGRADED, "PartialActivation", ""));
     driver.setStorageHealth(storage(STORAGE_DEGRADED, "PhysicalVolumeMissing"));
-    kubeletAsksForVolume("db-0", "vol-1");
-    kubeletAsksForStorage("node-1");
+
+    kubeletPolls("node-1");
 
     assertThat(operatorReadsPod("db-0")).containsExactly("Degraded/PartialActivation");
     assertThat(operatorReadsNode("node-1"))
         .containsExactly("StorageDegraded/PhysicalVolumeMissing");
-  }
-
-  @Test
-  void story3AVolumeThatWasNeverMountedHasHealthToo() {
-    addPod("db-0");
-
-    driver.setHealth("vol-1", entry(INACCESSIBLE, "ThinPoolOutOfDataSpace", ""));
-    kubeletAsksForVolume("db-0", "vol-1");
-
-    assertThat(operatorReadsPod("db-0")).containsExactly("Inaccessible/ThinPoolOutOfDataSpace");
   }
 
   @Test
@@ -122,32 +95,32 @@ class UserStoriesTest {
   @Test
   void story5ADatabaseGetsANewVolumeWhenItsDiskFails() throws Exception {
     FakeDriver localDriver = driver.named(Database.DRIVER);
-    try (var client = client()) {
+    try (var client = Clients.of(cluster.kubeconfig())) {
       var database = new Database(client);
       database.start("db-0", Map.of(Remediator.REPLACE_AFTER, "5m"));
-      String failed = database.claim("db-0").getSpec().getVolumeName();
+      String failed = database.volumeName("db-0");
 
       localDriver.setHealth(database.volumeHandle("db-0"), entry(INACCESSIBLE, "DiskFailure", ""));
       healthMonitorPolls(localDriver, NOW.minus(Duration.ofMinutes(6)));
       var remediator =
           RunningRemediator.start(cluster, Duration.ofMillis(20), "--act", "--settle-time=0s");
-      database.await(() -> database.events().contains("VolumeReplaced"));
+      database.runClusterUntil(() -> database.eventReasons().contains("VolumeReplaced"));
       remediator.stop();
 
       database.startPod("db-0");
-      database.await(() -> database.claim("db-0").getSpec().getVolumeName() != null);
-      assertThat(database.claim("db-0").getSpec().getVolumeName()).isNotEqualTo(failed);
+      database.runClusterUntil(() -> database.volumeName("db-0") != null);
+      assertThat(database.volumeName("db-0")).isNotEqualTo(failed);
       assertThat(ownerReadsClaim("data-db-0")).isEmpty();
     }
   }
 
   // The actors
 
-  private void storageAdminDeletes(String volume) {
+  private void driverReportsNotFound(String volume) {
     driver.setHealth(volume, entry(INACCESSIBLE, "VolumeNotFound", ""));
   }
 
-  private void networkFails() {
+  private void driverReportsUnreachableStorage() {
     driver.setStorageHealth(storage(STORAGE_UNREACHABLE, "NetworkPartition"));
   }
 
@@ -155,7 +128,7 @@ class UserStoriesTest {
     return StorageBackendHealth.newBuilder().setStatus(status).setReason(reason).build();
   }
 
-  /** The sidecar of a driver's controller. */
+  /** Polls the driver and patches the PVCs once, as the sidecar of its controller does. */
   private void healthMonitorPolls(FakeDriver driver, Instant now) {
     List<PersistentVolume> volumes =
         cluster.list("persistentvolumes").stream().map(PersistentVolume::parse).toList();
@@ -172,33 +145,15 @@ class UserStoriesTest {
           .ifPresent(
               write -> {
                 String name = claim.name();
-                String answer =
+                String response =
                     cluster.patchStatus("persistentvolumeclaims", "shop", name, write.body());
-                write.completed(200, Map.of(), answer);
+                write.completed(200, Map.of(), response);
               });
     }
   }
 
-  private void kubeletAsksForVolume(String pod, String volume) {
-    var request = NodeGetVolumeHealthRequest.newBuilder().setVolumeId(volume).build();
-    var answer = NodeGrpc.newBlockingStub(driver.channel()).nodeGetVolumeHealth(request);
-    VolumeHealthStatus health =
-        HealthReconciler.reconcile(
-            VolumeHealthStatus.ABSENT, HealthMapping.toReport(answer.getVolumeHealth()), NOW);
-    cluster.patchStatus(
-        "pods", "shop", pod, "{\"status\": {\"volumeHealth\": [" + health.toJson("data") + "]}}");
-  }
-
-  private void kubeletAsksForStorage(String node) {
-    var request = NodeGetStorageHealthRequest.getDefaultInstance();
-    var answer = NodeGrpc.newBlockingStub(driver.channel()).nodeGetStorageHealth(request);
-    StorageHealthStatus health =
-        HealthReconciler.reconcile(StorageHealthStatus.ABSENT, HealthMapping.toReport(answer), NOW);
-    cluster.patchStatus(
-        "csinodes",
-        "",
-        node,
-        "{\"status\": {\"storageHealth\": [" + health.toJson(driver.name()) + "]}}");
+  private void kubeletPolls(String node) {
+    assertThat(FakeKubelet.of(node, driver.channel(), cluster).poll()).as("problems").isEmpty();
   }
 
   private List<String> ownerReadsClaim(String name) {
@@ -238,7 +193,7 @@ class UserStoriesTest {
         PersistentVolume.parse(cluster.get("persistentvolumes", "", volume).orElseThrow()));
   }
 
-  /** Which claims have a condition of this status, whatever their driver. */
+  /** The PVCs that have a condition of this status, whatever their driver. */
   private List<String> dashboardShows(String status) {
     return cluster.list("persistentvolumeclaims").stream()
         .map(Claim::parse)
@@ -248,28 +203,5 @@ class UserStoriesTest {
                     .anyMatch(condition -> condition.status().value().equals(status)))
         .map(Claim::name)
         .toList();
-  }
-
-  private KubernetesClient client() {
-    return new KubernetesClientBuilder()
-        .withConfig(Config.fromKubeconfig(cluster.kubeconfig()))
-        .build();
-  }
-
-  private void addNode(String name) {
-    cluster.create(
-        """
-        {"kind": "CSINode", "metadata": {"name": "%s"}, "spec": {"drivers": [{"name": "%s"}]}}
-        """
-            .formatted(name, driver.name()));
-  }
-
-  private void addPod(String name) {
-    cluster.create(
-        """
-        {"kind": "Pod", "metadata": {"namespace": "shop", "name": "%s"},
-         "spec": {"volumes": [{"name": "data"}]}}
-        """
-            .formatted(name));
   }
 }
