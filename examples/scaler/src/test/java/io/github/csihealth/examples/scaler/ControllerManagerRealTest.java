@@ -43,14 +43,14 @@ class ControllerManagerRealTest {
       cluster.await(() -> admin.pods().inNamespace("retaining").list().getItems().isEmpty());
       assertThat(deleting.events()).containsExactly("NotScalingDown");
 
-      retaining.report("data-db-1", clock.instant());
+      retaining.report("data-db-1", clock.instant()); // It is healthy again.
       clock.advance(Duration.ofMinutes(5));
       cluster.await(() -> retaining.readyReplicas() == 2);
       assertThat(retaining.events()).containsExactlyInAnyOrder("ScaledDown", "ScaledUp");
       assertThat(retaining.claimUids()).isEqualTo(retained);
       assertThat(deleting.claimUids()).hasSize(2).isEqualTo(endangered);
 
-      // The danger is real in this cluster.
+      // As a control, scaling down does delete these PVCs.
       deleting.scale(0);
       cluster.await(() -> deleting.claimUids().isEmpty());
     } finally {

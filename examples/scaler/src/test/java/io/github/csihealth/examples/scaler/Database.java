@@ -52,6 +52,7 @@ record Database(KubernetesClient client, String namespace) {
     patch("{'spec': {'replicas': " + replicas + "}}");
   }
 
+  /** Applies a merge patch, in which single quotes stand for double quotes. */
   void patch(String json) {
     statefulSet().patch(PatchContext.of(PatchType.JSON_MERGE), json.replace('\'', '"'));
   }
@@ -78,7 +79,7 @@ record Database(KubernetesClient client, String namespace) {
         .toList();
   }
 
-  /** Creates the claims, as Kubernetes does with the pods. */
+  /** Creates the unbound PVCs of two replicas, after removing any Terminating ones. */
   void createClaims() {
     removeDeletedClaims();
     var template = statefulSet().get().getSpec().getVolumeClaimTemplates().get(0);
@@ -108,7 +109,7 @@ record Database(KubernetesClient client, String namespace) {
     }
   }
 
-  /** Stores what a driver has reported since this time. */
+  /** Stores what a driver has reported since this time. Without a status, the PVC is healthy. */
   void report(String claim, Instant since, VolumeHealthStatusType... statuses) {
     var conditions =
         Stream.of(statuses).map(status -> new VolumeHealthCondition(status, "Reason", "")).toList();

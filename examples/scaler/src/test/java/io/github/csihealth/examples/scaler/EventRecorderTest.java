@@ -22,6 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Isolated("It reads all that is logged.")
 class EventRecorderTest {
 
+  private static final int ONCE = 1;
+  private static final int ALWAYS = Integer.MAX_VALUE;
+
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
   @AutoClose private final KubernetesClient client = TestServer.client(server.kubeconfig());
   private final EventRecorder recorder = new EventRecorder(client);
@@ -30,62 +33,65 @@ class EventRecorderTest {
   @ValueSource(ints = {400, 403, 422, 500})
   void eventsThatAlwaysFailDoNotDelayANewOne(int code) {
     for (String set : List.of("bad-1", "bad-2")) {
-      fail(Integer.MAX_VALUE, set, code);
-      record(set);
-      flush();
+      rejectEvents(ALWAYS, set, code);
+      recordEventFor(set);
+      flushAndGetLog();
     }
-    record("good");
-    flush();
+    recordEventFor("good");
+    flushAndGetLog();
     assertThat(setsWithEvents()).containsExactly("good");
   }
 
   @Test
   void failedEventsTakeTurns() {
-    fail(Integer.MAX_VALUE, "bad", 400);
-    fail(1, "unlucky", 500);
-    record("bad");
-    record("unlucky");
+    rejectEvents(ALWAYS, "bad", 400);
+    rejectEvents(ONCE, "unlucky", 500);
+    recordEventFor("bad");
+    recordEventFor("unlucky");
+    // A flush ends at its first failure, so four flushes try each Event twice.
     for (int i = 0; i < 4; i++) {
-      flush();
+      flushAndGetLog();
     }
     assertThat(setsWithEvents()).containsExactly("unlucky");
   }
 
   @Test
   void aFailingNamespaceCostsOneRequestPerFlushAndEachEventIsLoggedAtOnce() {
-    fail(Integer.MAX_VALUE, "db-", 403);
-    List.of("db-1", "db-2", "db-3").forEach(this::record);
-    assertThat(flush()).contains("shop/db-1 ", "shop/db-2 ", "shop/db-3 ");
-    assertThat(flush()).contains("shop/db-2 ").doesNotContain("shop/db-1 ", "shop/db-3 ");
+    rejectEvents(ALWAYS, "db-", 403);
+    List.of("db-1", "db-2", "db-3").forEach(this::recordEventFor);
+    assertThat(flushAndGetLog()).contains("shop/db-1 ", "shop/db-2 ", "shop/db-3 ");
+    // The next flush tries the next Event, and logs only its failure.
+    assertThat(flushAndGetLog()).contains("shop/db-2 ").doesNotContain("shop/db-1 ", "shop/db-3 ");
     assertThat(server.requestCount("create", "events", "")).isEqualTo(2);
 
     server.clearFaults();
-    flush();
+    flushAndGetLog();
     assertThat(setsWithEvents()).containsExactlyInAnyOrder("db-1", "db-2", "db-3");
   }
 
   @Test
   void anEventInADeletedNamespaceIsLoggedAndDropped() {
-    fail(1, "db-1", 404);
-    record("db-1");
-    assertThat(flush()).contains("shop/db-1 ScaledDown");
-    flush();
+    rejectEvents(ONCE, "db-1", 404);
+    recordEventFor("db-1");
+    assertThat(flushAndGetLog()).contains("shop/db-1 ScaledDown");
+    flushAndGetLog();
     assertThat(setsWithEvents()).isEmpty();
   }
 
   @Test
   void aRepeatedEventIsNotLogged() {
-    record("db-1");
-    flush();
-    record("db-1");
-    assertThat(flush()).isEmpty();
+    recordEventFor("db-1");
+    flushAndGetLog();
+    recordEventFor("db-1");
+    assertThat(flushAndGetLog()).isEmpty();
   }
 
-  private void fail(int times, String set, int code) {
-    server.failNext(times, request -> request.body().contains(set), Fault.status(code, "Failed"));
+  private void rejectEvents(int times, String setPrefix, int code) {
+    server.failNext(
+        times, request -> request.body().contains(setPrefix), Fault.status(code, "Failed"));
   }
 
-  private void record(String name) {
+  private void recordEventFor(String name) {
     var set =
         new StatefulSetBuilder()
             .withNewMetadata()
@@ -98,8 +104,7 @@ class EventRecorderTest {
     recorder.record(set, "ScaledDown", "a volume is inaccessible", Instant.EPOCH);
   }
 
-  /** Flushes the recorder, and returns what it has logged. */
-  private String flush() {
+  private String flushAndGetLog() {
     PrintStream before = System.err;
     var log = new ByteArrayOutputStream();
     System.setErr(new PrintStream(log, true, UTF_8));

@@ -14,6 +14,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Tag;
 
+/** The scaler in random histories of a {@link LiveCluster}. */
 @Tag("slow")
 class ScalerHistoryTest {
 
@@ -24,13 +25,14 @@ class ScalerHistoryTest {
         .play(
             ScalerHistoryTest::startScaler,
             cluster -> {
-              check(cluster, "shop");
-              check(cluster, "bank");
+              assertReplicasMatchHealth(cluster, "shop");
+              assertReplicasMatchHealth(cluster, "bank");
             });
   }
 
   private static void createDatabases(LiveCluster cluster) {
     try (var client = TestServer.client(cluster.server().kubeconfig())) {
+      // One replica for each PVC of LiveCluster: data-db-0 in both, and data-db-1 only in shop.
       Database.create(client, "shop");
       Database.create(client, "bank").scale(1);
     }
@@ -47,7 +49,7 @@ class ScalerHistoryTest {
     };
   }
 
-  private static void check(LiveCluster cluster, String namespace) {
+  private static void assertReplicasMatchHealth(LiveCluster cluster, String namespace) {
     String database = cluster.server().get("statefulsets", namespace, "db").orElseThrow();
     boolean isStopped = database.contains("\"replicas\":0");
     List<Claim> claims =

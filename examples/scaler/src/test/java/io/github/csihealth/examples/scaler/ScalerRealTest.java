@@ -5,7 +5,7 @@ import io.github.csihealth.testkit.support.NeedsTools;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 
-/** The same tests on a real kube-apiserver. */
+/** The tests of {@link ScalerTest} on a real kube-apiserver. */
 @NeedsTools({"etcd", "kube-apiserver"})
 class ScalerRealTest extends ScalerTest {
 
@@ -14,7 +14,7 @@ class ScalerRealTest extends ScalerTest {
   @BeforeAll
   static void startServer() throws Exception {
     server = new KubeApiServer();
-    server.start(true);
+    server.start(/* volumeHealth= */ true);
   }
 
   @AfterAll

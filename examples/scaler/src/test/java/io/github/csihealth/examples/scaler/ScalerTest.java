@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The scaler and a {@link Database} with two replicas, whose PVCs are data-db-0 and data-db-1. */
 @Timeout(600)
 class ScalerTest {
 
@@ -42,7 +43,7 @@ class ScalerTest {
     startScaler();
   }
 
-  /** Another class has the same tests with another server. */
+  /** {@link ScalerRealTest} overrides this, to run the same tests on a real server. */
   TestServer server() {
     return TestServer.inMemory(clock);
   }
@@ -62,10 +63,6 @@ class ScalerTest {
         .allMatch(loop -> loop.isCancelled() || !loop.isDone());
   }
 
-  private void report(String claim, VolumeHealthStatusType... statuses) {
-    database.report(claim, clock.instant(), statuses);
-  }
-
   @Test
   void aDatabaseStopsWhenAVolumeWasInaccessibleForTenMinutes() {
     report("data-db-1", INACCESSIBLE);
@@ -77,24 +74,24 @@ class ScalerTest {
 
   @Test
   void aPollOneSecondBeforeTheTenMinutesStopsNothing() {
-    clock.advance(Duration.ofSeconds(1));
+    clock.advance(Duration.ofSeconds(1)); // The scaler polls at each full and half minute.
     report("data-db-1", INACCESSIBLE);
     clock.advance(Duration.ofMinutes(9).plusSeconds(59));
-    expect(2);
+    assertReplicasAndEvents(2);
   }
 
   @Test
   void otherStatusesStopNothing() {
     report("data-db-1", DEGRADED, DATA_LOSS);
     clock.advance(Duration.ofMinutes(11));
-    expect(2);
+    assertReplicasAndEvents(2);
   }
 
   @Test
   void theClusterIsPolledEveryThirtySeconds() {
     report("data-db-1", INACCESSIBLE);
     clock.advance(Duration.ofMinutes(10));
-    report("data-db-1");
+    reportHealthy("data-db-1");
     clock.advance(Duration.ofSeconds(29));
     assertThat(database.replicas()).isZero();
     clock.advance(Duration.ofSeconds(1));
@@ -102,7 +99,7 @@ class ScalerTest {
   }
 
   @Test
-  void itStartsAgainWhenTheVolumeIsAccessible() {
+  void aDatabaseRestartsWhenTheVolumeIsAccessible() {
     report("data-db-1", INACCESSIBLE);
     clock.advance(Duration.ofMinutes(10));
     report("data-db-1", DEGRADED);
@@ -130,14 +127,18 @@ class ScalerTest {
   @Test
   void theClaimOfAReplicaThatIsNotWantedDoesNotCount() {
     database.scale(1);
-    report("data-db-1", INACCESSIBLE);
-    clock.advance(Duration.ofMinutes(11));
+    makeInaccessibleForElevenMinutes("data-db-1");
     assertThat(database.replicas()).isEqualTo(1);
   }
 
-  /** Clusters hold these annotations of commit 0b0a909, so never change them. */
+  /**
+   * Clusters hold these annotations of commit 0b0a909, so never change them. The patch takes the
+   * StatefulSet to generation 2, so a stored 0 means two changes since the stop, as if a user had
+   * scaled it. Both PVCs are unbound, so one that is not stored as unbound has lost its volume.
+   */
   @ParameterizedTest
   @CsvSource({
+    // stored generation, stored unbound PVCs, expected replicas, expected Event
     "2, 'data-db-0,data-db-1', 2, ScaledUp",
     "0, 'data-db-0,data-db-1', 0, ScalingOverridden",
     "2, data-db-0, 0, NotScalingUp"
@@ -150,31 +151,15 @@ class ScalerTest {
         """
             .formatted(generation, unbound));
     clock.advance(Duration.ofMinutes(1));
-    expect(replicas, event);
+    assertReplicasAndEvents(replicas, event);
   }
 
   @Test
   void anOverrideInFormat3IsContinued() {
     database.patch("{'metadata': {'annotations': {'scaler.example.com/overridden': 'true'}}}");
-    fail();
-    recover();
-    expect(2, "ScalingResumed");
-  }
-
-  private void fail() {
-    report("data-db-1", INACCESSIBLE);
-    clock.advance(Duration.ofMinutes(11));
-  }
-
-  private void recover() {
-    database.removeDeletedClaims();
-    report("data-db-1");
-    clock.advance(Duration.ofMinutes(1));
-  }
-
-  private void expect(int replicas, String... events) {
-    assertThat(database.replicas()).isEqualTo(replicas);
-    assertThat(database.events()).containsExactlyInAnyOrder(events);
+    makeInaccessibleForElevenMinutes("data-db-1");
+    makeHealthyForOneMinute("data-db-1");
+    assertReplicasAndEvents(2, "ScalingResumed");
   }
 
   @ParameterizedTest
@@ -188,12 +173,12 @@ class ScalerTest {
       })
   void itNeverScalesDownWhereThatDeletesPvcs(String spec) {
     database.patch("{'spec': " + spec + "}");
-    fail();
-    expect(2, "NotScalingDown");
+    makeInaccessibleForElevenMinutes("data-db-1");
+    assertReplicasAndEvents(2, "NotScalingDown");
   }
 
   @Test
-  void anEphemeralPvcOfAnOlderRevisionWouldBeDeletedToo() {
+  void anEphemeralPvcOfAnOlderRevisionPreventsScalingDown() {
     client
         .resource(
             database
@@ -212,43 +197,17 @@ class ScalerTest {
                 .endMetadata()
                 .build())
         .create();
-    fail();
-    expect(2, "NotScalingDown");
-  }
-
-  /** Creates a PVC that a finalizer keeps. */
-  private void createClaim(String name) {
-    client
-        .resource(
-            database
-                .claim("data-db-0")
-                .get()
-                .edit()
-                .withNewMetadata()
-                .withNamespace(database.namespace())
-                .withName(name)
-                .withFinalizers("example.com/in-use")
-                .endMetadata()
-                .build())
-        .create();
-  }
-
-  private void share(String claim) {
-    createClaim(claim);
-    database.patch(
-        "{'spec': {'template': {'spec': {'volumes': [{'name': 'shared', 'persistentVolumeClaim': {'claimName': '%s'}}]}}}}"
-            .formatted(claim));
+    makeInaccessibleForElevenMinutes("data-db-1");
+    assertReplicasAndEvents(2, "NotScalingDown");
   }
 
   @Test
   void aSharedPvcStopsAndRestartsTheSet() {
-    share("backups");
-    report("backups", INACCESSIBLE);
-    clock.advance(Duration.ofMinutes(11));
-    expect(0, "ScaledDown");
-    report("backups");
-    recover();
-    expect(2, "ScaledDown", "ScaledUp");
+    addSharedClaimToPodTemplate("backups");
+    makeInaccessibleForElevenMinutes("backups");
+    assertReplicasAndEvents(0, "ScaledDown");
+    makeHealthyForOneMinute("backups");
+    assertReplicasAndEvents(2, "ScaledDown", "ScaledUp");
   }
 
   @Test
@@ -256,22 +215,26 @@ class ScalerTest {
     createClaim("unused");
     database.patch(
         "{'spec': {'template': {'spec': {'volumes': [{'name': 'data', 'persistentVolumeClaim': {'claimName': 'unused'}}]}}}}");
-    report("unused", INACCESSIBLE);
-    clock.advance(Duration.ofMinutes(11));
-    expect(2);
+    makeInaccessibleForElevenMinutes("unused");
+    assertReplicasAndEvents(2);
   }
 
   @Test
   void aSharedPvcThatIsTerminatingIsNotReleased() {
-    share("backups");
+    addSharedClaimToPodTemplate("backups");
     database.claim("backups").delete();
-    fail();
-    expect(2, "NotScalingDown");
+    makeInaccessibleForElevenMinutes("data-db-1");
+    assertReplicasAndEvents(2, "NotScalingDown");
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 2, NotScalingDown", "false, 0, ScaledDown"})
-  void norIsOneThatOnlyAPodOfAnOlderRevisionUses(boolean isOfTheSet, int replicas, String event) {
+  @CsvSource({
+    // the StatefulSet owns the pod, expected replicas, expected Event
+    "true, 2, NotScalingDown",
+    "false, 0, ScaledDown"
+  })
+  void aTerminatingPvcThatOnlyAPodOfAnOlderRevisionUsesIsNotReleased(
+      boolean isOfTheSet, int replicas, String event) {
     createClaim("old");
     var pod =
         client
@@ -292,109 +255,110 @@ class ScalerTest {
     }
     client.resource(pod).create();
     database.claim("old").delete();
-    fail();
-    expect(replicas, event);
+    makeInaccessibleForElevenMinutes("data-db-1");
+    assertReplicasAndEvents(replicas, event);
   }
 
   @ParameterizedTest
-  @CsvSource({"false, 3, ScaledUp", "true, 0, NotScalingUp"})
+  @CsvSource({
+    // it loses a PVC that it had, expected replicas, expected Event
+    "false, 3, ScaledUp",
+    "true, 0, NotScalingUp"
+  })
   void aSetThatLackedAPvcNeedsOnlyThoseThatItHad(boolean losesOne, int replicas, String event) {
-    database.scale(3);
-    fail();
+    database.scale(3); // The third replica has no PVC yet.
+    makeInaccessibleForElevenMinutes("data-db-1");
     if (losesOne) {
       createClaim("data-db-2");
       database.claim("data-db-0").delete();
+      database.removeDeletedClaims();
     }
-    recover();
-    expect(replicas, "ScaledDown", event);
+    makeHealthyForOneMinute("data-db-1");
+    assertReplicasAndEvents(replicas, "ScaledDown", event);
   }
 
   @Test
   void itNeverRestartsWithoutAPvc() {
-    fail();
+    makeInaccessibleForElevenMinutes("data-db-1");
     database.claim("data-db-0").delete();
-    recover();
-    expect(0, "ScaledDown", "NotScalingUp");
+    database.removeDeletedClaims();
+    makeHealthyForOneMinute("data-db-1");
+    assertReplicasAndEvents(0, "ScaledDown", "NotScalingUp");
   }
 
   @Test
   void itNeverRestartsOnATerminatingPvc() {
-    fail();
+    makeInaccessibleForElevenMinutes("data-db-1");
     database.claim("data-db-0").delete();
-    report("data-db-1");
-    clock.advance(Duration.ofMinutes(1));
-    expect(0, "ScaledDown", "NotScalingUp");
+    makeHealthyForOneMinute("data-db-1");
+    assertReplicasAndEvents(0, "ScaledDown", "NotScalingUp");
   }
 
   @Test
   void itNeverRestartsOnAPvcThatNoLongerHasItsVolume() {
-    database
-        .claim("data-db-0")
-        .editStatus(claim -> claim.edit().editStatus().withPhase("Bound").endStatus().build());
-    fail();
+    markBound("data-db-0");
+    makeInaccessibleForElevenMinutes("data-db-1");
     database.claim("data-db-0").delete();
     database.claim("data-db-1").delete();
-    database.createClaims();
-    recover();
-    expect(0, "ScaledDown", "NotScalingUp");
+    database.createClaims(); // These are unbound.
+    makeHealthyForOneMinute("data-db-1");
+    assertReplicasAndEvents(0, "ScaledDown", "NotScalingUp");
   }
 
   @Test
   void aUserWhoStartsTheSetWinsUntilTheNextFailure() {
-    fail();
+    makeInaccessibleForElevenMinutes("data-db-1");
     database.scale(2);
-    fail();
-    expect(2, "ScaledDown", "ScalingOverridden");
-    recover();
-    fail();
-    expect(0, "ScaledDown", "ScalingOverridden", "ScalingResumed", "ScaledDown");
+    makeInaccessibleForElevenMinutes("data-db-1");
+    assertReplicasAndEvents(2, "ScaledDown", "ScalingOverridden");
+    makeHealthyForOneMinute("data-db-1");
+    makeInaccessibleForElevenMinutes("data-db-1");
+    assertReplicasAndEvents(0, "ScaledDown", "ScalingOverridden", "ScalingResumed", "ScaledDown");
   }
 
   @Test
-  void soDoesAUserWhoStoppedItToo() {
+  void aUserWhoStopsTheSetAndStartsItDuringAFailureWins() {
     database.scale(0);
-    fail();
+    makeInaccessibleForElevenMinutes("data-db-1");
     database.scale(2);
-    fail();
-    expect(2, "ScalingOverridden");
+    makeInaccessibleForElevenMinutes("data-db-1");
+    assertReplicasAndEvents(2, "ScalingOverridden");
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void aUserWhoStartsAndStopsTheSetWins(int minutesBetween) {
-    fail();
+    makeInaccessibleForElevenMinutes("data-db-1");
     database.scale(1);
     clock.advance(Duration.ofMinutes(minutesBetween));
     database.scale(0);
-    recover();
+    makeHealthyForOneMinute("data-db-1");
     assertThat(database.replicas()).isZero();
   }
 
   @Test
   void anotherChangeOfTheSpecIsNoScaling() {
-    fail();
+    makeInaccessibleForElevenMinutes("data-db-1");
     database.patch("{'spec': {'minReadySeconds': 5}}");
-    recover();
-    expect(2, "ScaledDown", "SpecChanged", "ScaledUp");
+    makeHealthyForOneMinute("data-db-1");
+    assertReplicasAndEvents(2, "ScaledDown", "SpecChanged", "ScaledUp");
   }
 
   @Test
   void ordinalsMayStartElsewhere() {
     database.patch("{'spec': {'replicas': 1, 'ordinals': {'start': 1}}}");
-    fail();
-    recover();
-    expect(1, "ScaledDown", "ScaledUp");
+    makeInaccessibleForElevenMinutes("data-db-1");
+    makeHealthyForOneMinute("data-db-1");
+    assertReplicasAndEvents(1, "ScaledDown", "ScaledUp");
   }
 
   @Test
   void aSetWithOnlyTheReplicasAnnotationIsRestarted() {
     database.patch(
         "{'metadata': {'annotations': {'scaler.example.com/replicas': '1'}}, 'spec': {'replicas': 0}}");
-    database
-        .claim("data-db-0")
-        .editStatus(claim -> claim.edit().editStatus().withPhase("Bound").endStatus().build());
-    recover();
-    expect(1, "ScaledUp");
+    markBound("data-db-0");
+    makeHealthyForOneMinute("data-db-1");
+    assertReplicasAndEvents(1, "ScaledUp");
   }
 
   @ParameterizedTest
@@ -403,15 +367,68 @@ class ScalerTest {
     database.patch(
         "{'metadata': {'annotations': {'scaler.example.com/replicas': '%s'}}, 'spec': {'replicas': 0}}"
             .formatted(replicas));
-    recover();
-    expect(0, "NotScalingUp");
+    makeHealthyForOneMinute("data-db-1");
+    assertReplicasAndEvents(0, "NotScalingUp");
   }
 
   @Test
   void aDryRunOnlyEmitsEvents() {
     scheduler.shutdown();
-    loops.add(Scaler.start(client, clock, clock.scheduler(), true));
-    fail();
-    expect(2, "DryRun");
+    loops.add(Scaler.start(client, clock, clock.scheduler(), /* isDryRun= */ true));
+    makeInaccessibleForElevenMinutes("data-db-1");
+    assertReplicasAndEvents(2, "DryRun");
+  }
+
+  private void report(String claim, VolumeHealthStatusType... statuses) {
+    database.report(claim, clock.instant(), statuses);
+  }
+
+  private void reportHealthy(String claim) {
+    report(claim);
+  }
+
+  private void makeInaccessibleForElevenMinutes(String claim) {
+    report(claim, INACCESSIBLE);
+    clock.advance(Duration.ofMinutes(11));
+  }
+
+  private void makeHealthyForOneMinute(String claim) {
+    reportHealthy(claim);
+    clock.advance(Duration.ofMinutes(1));
+  }
+
+  private void markBound(String name) {
+    database
+        .claim(name)
+        .editStatus(claim -> claim.edit().editStatus().withPhase("Bound").endStatus().build());
+  }
+
+  /** Creates a PVC that a finalizer keeps. */
+  private void createClaim(String name) {
+    client
+        .resource(
+            database
+                .claim("data-db-0")
+                .get()
+                .edit()
+                .withNewMetadata()
+                .withNamespace(database.namespace())
+                .withName(name)
+                .withFinalizers("example.com/in-use")
+                .endMetadata()
+                .build())
+        .create();
+  }
+
+  private void addSharedClaimToPodTemplate(String claim) {
+    createClaim(claim);
+    database.patch(
+        "{'spec': {'template': {'spec': {'volumes': [{'name': 'shared', 'persistentVolumeClaim': {'claimName': '%s'}}]}}}}"
+            .formatted(claim));
+  }
+
+  private void assertReplicasAndEvents(int replicas, String... events) {
+    assertThat(database.replicas()).isEqualTo(replicas);
+    assertThat(database.events()).containsExactlyInAnyOrder(events);
   }
 }

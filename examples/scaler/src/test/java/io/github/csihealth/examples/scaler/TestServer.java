@@ -6,8 +6,8 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.testkit.ManualClock;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 
-/** The API server of a test, and how to end it. */
-record TestServer(String kubeconfig, AutoCloseable end) {
+/** The API server of a test, and what to close after the test. */
+record TestServer(String kubeconfig, AutoCloseable resource) {
 
   static TestServer inMemory(ManualClock clock) {
     var server = InMemoryApiServer.start(clock);
@@ -20,11 +20,11 @@ record TestServer(String kubeconfig, AutoCloseable end) {
 
   static KubernetesClient client(String kubeconfig) {
     Config config = Config.fromKubeconfig(kubeconfig);
-    config.setRequestRetryBackoffLimit(0); // A retry waits, and the next look comes anyway.
+    config.setRequestRetryBackoffLimit(0); // A retry waits, and the next poll comes anyway.
     return new KubernetesClientBuilder().withConfig(config).build();
   }
 
   void close() throws Exception {
-    end.close();
+    resource.close();
   }
 }

@@ -26,7 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A pod keeps a Terminating PVC that its template does not name, and a list of pods fails. */
+/**
+ * Scaling down would release a Terminating PVC that only a pod names, not the template. These tests
+ * show what the scaler does if it cannot list the pods to find that out.
+ */
 @Timeout(600)
 class UnlistedPodsTest {
 
@@ -37,9 +40,9 @@ class UnlistedPodsTest {
   @ParameterizedTest
   @ValueSource(strings = {"bank", "shop"})
   void aMissingPermissionAffectsOnlyItsNamespace(String forbidden) {
-    List<Database> databases = List.of(failedDatabase("bank"), failedDatabase("shop"));
+    List<Database> databases = List.of(createFailedDatabase("bank"), createFailedDatabase("shop"));
     forbidPodsIn(forbidden);
-    runScaler(client);
+    runScalerForElevenMinutes(client);
     assertThat(databases)
         .filteredOn(database -> !database.namespace().equals(forbidden))
         .singleElement()
@@ -48,6 +51,7 @@ class UnlistedPodsTest {
 
   @ParameterizedTest
   @CsvSource({
+    // state, observedGeneration (of 1), updateRevision, updatedReplicas (of 2), expected Event
     "settled,      1, db-1, 2, ScaledDown",
     "rolling out,  1, db-2, 2, NotScalingDown",
     "rolling back, 1, db-1, 1, NotScalingDown",
@@ -55,7 +59,7 @@ class UnlistedPodsTest {
   })
   void withoutThePermissionTheStatusDecides(
       String state, int observedGeneration, String updateRevision, int updated, String event) {
-    Database database = failedDatabase("shop");
+    Database database = createFailedDatabase("shop");
     server.patchStatus(
         "statefulsets",
         "shop",
@@ -66,7 +70,7 @@ class UnlistedPodsTest {
         """
             .formatted(observedGeneration, updated, updateRevision));
     forbidPodsIn("shop");
-    runScaler(client);
+    runScalerForElevenMinutes(client);
     assertThat(database.events()).as(state).containsExactly(event);
   }
 
@@ -74,6 +78,7 @@ class UnlistedPodsTest {
   @CsvSource(
       delimiter = '|',
       value = {
+        // status code | body
         "200 | {}",
         "200 | ''",
         "200 | <html>Sign in</html>",
@@ -83,7 +88,7 @@ class UnlistedPodsTest {
         "404 | ''"
       })
   void aGatewaysResponseDoesNotHideThePod(int status, String body) throws IOException {
-    Database database = failedDatabase("shop");
+    Database database = createFailedDatabase("shop");
     var gateway = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     gateway.createContext(
         "/",
@@ -95,7 +100,7 @@ class UnlistedPodsTest {
     gateway.start();
     URI uri = URI.create("http://127.0.0.1:" + gateway.getAddress().getPort());
     try (KubernetesClient diverted = clientThatListsPodsAt(uri)) {
-      runScaler(diverted);
+      runScalerForElevenMinutes(diverted);
     } finally {
       gateway.stop(0);
     }
@@ -118,7 +123,8 @@ class UnlistedPodsTest {
         .build();
   }
 
-  private Database failedDatabase(String namespace) {
+  /** Its PVC data-db-1 is Inaccessible, and its pod db-0 uses the Terminating PVC "archive". */
+  private Database createFailedDatabase(String namespace) {
     Database database = Database.create(client, namespace);
     database.createClaims();
     database.report("data-db-1", clock.instant(), INACCESSIBLE);
@@ -147,7 +153,7 @@ class UnlistedPodsTest {
         Fault.status(403, "Forbidden"));
   }
 
-  private void runScaler(KubernetesClient scalerClient) {
+  private void runScalerForElevenMinutes(KubernetesClient scalerClient) {
     var loop = Scaler.start(scalerClient, clock, clock.scheduler());
     clock.advance(Duration.ofMinutes(11));
     assertThat(loop).as("the scaler has not crashed").isNotDone();
