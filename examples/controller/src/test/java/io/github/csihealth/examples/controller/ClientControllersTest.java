@@ -11,7 +11,6 @@ import io.kubernetes.client.util.ClientBuilder;
 import io.kubernetes.client.util.KubeConfig;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
@@ -31,28 +30,26 @@ class ClientControllersTest {
   @BeforeEach
   void failVolume(@TempDir Path folder) throws IOException {
     server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
-    Path volumes =
-        Files.writeString(
-            folder.resolve("volumes.json"), "[{\"id\": \"vol-1\", \"state\": \"offline\"}]");
-    vendor = new VendorApi(volumes.toUri().toURL());
+
+    vendor = FakeVendor.withOfflineVolume(folder).api();
   }
 
   @Test
   void healthIsStoredThroughFabric8() throws Exception {
     var config = Config.fromKubeconfig(server.kubeconfig());
     try (var client = new KubernetesClientBuilder().withConfig(config).build()) {
-      awaitFault(Fabric8Controller.start(client, vendor, INTERVAL));
+      awaitStoredFaultAndClose(Fabric8Controller.start(client, vendor, INTERVAL));
     }
   }
 
   @Test
   void healthIsStoredThroughTheOfficialClient() throws Exception {
     var config = KubeConfig.loadKubeConfig(new StringReader(server.kubeconfig()));
-    awaitFault(
+    awaitStoredFaultAndClose(
         OfficialClientController.start(ClientBuilder.kubeconfig(config).build(), vendor, INTERVAL));
   }
 
-  private void awaitFault(HealthMonitor monitor) throws InterruptedException {
+  private void awaitStoredFaultAndClose(HealthMonitor monitor) throws InterruptedException {
     try (monitor) {
       assertThat(server).eventually().hasEvent("shop", "data", "VolumeHealthAbnormal");
       while (server.claim("shop", "data").health().isHealthy()) {

@@ -25,7 +25,7 @@ class ControllersTest {
       operator.register(new ClaimReconciler(client, DRIVER, vendor, INTERVAL));
       try {
         operator.start();
-        new CountDownLatch(1).await();
+        new CountDownLatch(1).await(); // Until the contract interrupts this thread.
       } finally {
         operator.stop();
       }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** How a test waits until an informer has seen a change, as docs/testing.md says it. */
+/** How a test waits until an informer has seen a change, as docs/testing.md describes. */
 @Timeout(600)
 @ExtendWith(CsiHealthExtension.class)
 class InformerTest {
@@ -27,13 +27,14 @@ class InformerTest {
   void itsStoreHasAChangeOnceItsVersionIsAsNew(InMemoryApiServer server) throws Exception {
     server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
     Claim first = report(server, "1 of 3 replicas is down");
-    server.boundClaim("shop", "other", "csi.vendor.com", "vol-2"); // The list will be newer.
+    // Another write makes the informer's first list newer than that change.
+    server.boundClaim("shop", "other", "csi.vendor.com", "vol-2");
     var config = Config.fromKubeconfig(server.kubeconfig());
     try (var client = new KubernetesClientBuilder().withConfig(config).build();
         var informer = client.persistentVolumeClaims().inAnyNamespace().inform()) {
-      await(informer, first);
+      awaitVersionOf(informer, first);
       Claim second = report(server, "2 of 3 replicas are down");
-      await(informer, second);
+      awaitVersionOf(informer, second);
       var stored = informer.getStore().getByKey("shop/data");
       assertThat(Claim.parse(client.getKubernetesSerialization().asJson(stored)).health())
           .isEqualTo(second.health());
@@ -45,7 +46,8 @@ class InformerTest {
     return server.setHealth("shop", "data", SINCE, condition);
   }
 
-  private static void await(SharedIndexInformer<PersistentVolumeClaim> informer, Claim claim)
+  private static void awaitVersionOf(
+      SharedIndexInformer<PersistentVolumeClaim> informer, Claim claim)
       throws InterruptedException {
     long version = Long.parseLong(claim.resourceVersion());
     while (Long.parseLong(informer.lastSyncResourceVersion()) < version) {

@@ -1,6 +1,5 @@
 package io.github.csihealth.examples.controller;
 
-import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -15,8 +14,6 @@ import io.javaoperatorsdk.operator.api.config.LeaderElectionConfigurationBuilder
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -30,6 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("nightly")
 class LostLeaseTest {
   private static final String DRIVER = "csi.vendor.com";
+  private static final int EXIT_SIGTERM = 143;
+
+  // Output which shows that a replica leads the operator, and that it leads the monitor.
   private static final String RECONCILES = "this replica reconciles";
   private static final String MONITORS = "which is this replica";
 
@@ -45,7 +45,7 @@ class LostLeaseTest {
       var election =
           LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration("my-operator")
               .withLeaseNamespace("storage")
-              .buildForTest(true);
+              .buildForTest(/* exitOnStopLeading= */ true);
       var operator =
           new Operator(
               options ->
@@ -69,66 +69,27 @@ class LostLeaseTest {
     }
   }
 
-  private record Replica(Process process, Path log) implements AutoCloseable {
-    void awaitOutput(String text) throws Exception {
-      while (!Files.readString(log).contains(text)) {
-        assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
-        Thread.sleep(100);
-      }
-    }
-
-    void signal(String name) throws Exception {
-      assertThat(
-              new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
-                  .start()
-                  .waitFor())
-          .isZero();
-    }
-
-    int exitCode() throws Exception {
-      assertThat(process.waitFor(4, MINUTES)).as("it exits: %s", Files.readString(log)).isTrue();
-      return process.exitValue();
-    }
-
-    @Override
-    public void close() {
-      process.destroyForcibly().onExit().join();
-    }
-  }
-
-  private Replica start(String name) throws IOException {
-    Path log = folder.resolve(name + ".log");
-    var command =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-Dkubeconfig=" + Files.writeString(folder.resolve(name), server.kubeconfig()),
-            "-cp",
-            System.getProperty("java.class.path"),
-            Program.class.getName());
-    command.environment().put("HOSTNAME", name); // Its identity in the election.
-    return new Replica(command.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
-  }
-
   @Test
   void aStalledLeaderExitsWhenItFindsItsLeaseTaken() throws Exception {
     server.create(
         "{\"kind\": \"ConfigMap\", \"metadata\": {\"namespace\": \"shop\", \"name\": \"a\"}}");
-    try (Replica leader = start("leader")) {
+    try (var leader = OperatorProcess.start(Program.class, "leader", server, folder)) {
       leader.awaitOutput(RECONCILES);
       leader.awaitOutput(MONITORS);
-      try (Replica standby = start("standby")) {
+      try (var standby = OperatorProcess.start(Program.class, "standby", server, folder)) {
         standby.awaitOutput("is held by");
-        assertThat(standby.log()).content().doesNotContain(RECONCILES);
+        assertThat(standby.output()).doesNotContain(RECONCILES);
 
         leader.signal("STOP");
         standby.awaitOutput(RECONCILES);
         standby.awaitOutput(MONITORS);
         leader.signal("CONT");
-        assertThat(leader.exitCode()).isEqualTo(1);
+        assertThat(leader.awaitExitCode())
+            .as("the framework's exit code for a lost Lease")
+            .isEqualTo(1);
 
         standby.signal("TERM");
-        assertThat(standby.exitCode()).isEqualTo(143);
+        assertThat(standby.awaitExitCode()).isEqualTo(EXIT_SIGTERM);
         assertThat(
                 server
                     .get("leases", "storage", LeaderElection.defaultLeaseName(DRIVER))

@@ -10,7 +10,6 @@ import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -37,35 +36,17 @@ class OperatorWithMonitorTest {
   }
 
   /** Sends SIGTERM to an operator that leads, and returns its output. */
-  private String terminateLeader(Runnable beforehand) throws Exception {
+  private String terminateLeader(Runnable beforeSignal) throws Exception {
     server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
-    Path volumes =
-        Files.writeString(
-            folder.resolve("volumes"), "[{\"id\": \"vol-1\", \"state\": \"offline\"}]");
-    Path log = folder.resolve("log");
-    Process operator =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Dkubeconfig=" + Files.writeString(folder.resolve("config"), server.kubeconfig()),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Program.class.getName(),
-                volumes.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    try {
+    String volumes = FakeVendor.withOfflineVolume(folder).file().toString();
+    try (var operator = OperatorProcess.start(Program.class, "leader", server, folder, volumes)) {
       while (server.claim("shop", "data").health().isHealthy()) {
-        assertThat(operator.isAlive()).as(Files.readString(log)).isTrue();
+        operator.assertIsAlive();
         Thread.sleep(50);
       }
-      beforehand.run();
-      operator.destroy();
-      operator.waitFor();
-      return Files.readString(log);
-    } finally {
-      operator.destroyForcibly();
+      beforeSignal.run();
+      operator.terminate();
+      return operator.output();
     }
   }
 
@@ -80,7 +61,9 @@ class OperatorWithMonitorTest {
   @Test
   void aFailedReleaseIsLoggedWithItsUsualCure() throws Exception {
     var reads = ApiRequest.matching("get", "leases", "");
-    assertThat(terminateLeader(() -> server.failNext(100, reads, Fault.status(403, "Forbidden"))))
+    Runnable forbidReads =
+        () -> server.failNext(Integer.MAX_VALUE, reads, Fault.status(403, "Forbidden"));
+    assertThat(terminateLeader(forbidReads))
         .contains("was not released", "withCloseClientOnStop(false)");
   }
 }

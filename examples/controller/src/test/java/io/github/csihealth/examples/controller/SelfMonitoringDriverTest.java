@@ -32,41 +32,38 @@ class SelfMonitoringDriverTest {
       InMemoryApiServer server, @TempDir Path folder) throws Exception {
     server.boundClaim("shop", "data", "csi.vendor.com", "vol-1");
     server.boundClaim("shop", "healthy", "csi.vendor.com", "vol-2");
-    Path backend =
-        Files.writeString(
-            folder.resolve("volumes.json"), "[{\"id\": \"vol-1\", \"state\": \"offline\"}]");
+    var vendor = FakeVendor.withOfflineVolume(folder);
     var endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
     var config = Config.fromKubeconfig(server.kubeconfig());
     try (var client = new KubernetesClientBuilder().withConfig(config).build();
-        var driver = SelfMonitoringDriver.serve(endpoint, new VendorApi(backend.toUri().toURL()));
+        var driver = SelfMonitoringDriver.serve(endpoint, vendor.api());
         var self = UnixChannel.dial(driver.endpoint());
         var monitor =
             SelfMonitoringDriver.startMonitor(
                 self.channel(), client, "storage", Duration.ofMillis(100))) {
-      await(server, Freshness.FRESH);
+      awaitFreshness(server, Freshness.FRESH);
       while (server.claim("shop", "data").health().isHealthy() || server.list("events").isEmpty()) {
         Thread.sleep(10);
       }
 
-      Files.delete(backend);
-      await(server, Freshness.STALE);
-      assertThat(server.list("leases").toString())
-          .as("the failure is the cause, not a minute without polls")
-          .containsPattern("claims-up-to\":\"\\d");
+      Files.delete(vendor.file()); // From now on, each poll fails.
+      awaitFreshness(server, Freshness.STALE);
+      assertLastPollHasNotExpired(server); // So the failure is what made it stale.
       assertThat(server.claim("shop", "data").health().has(INACCESSIBLE)).isTrue();
       assertThat(server.list("events")).singleElement().asString().contains("Offline");
       assertThat(monitor.isLeader()).isTrue();
     }
   }
 
-  private static void await(InMemoryApiServer server, Freshness expected)
+  private static void awaitFreshness(InMemoryApiServer server, Freshness expected)
       throws InterruptedException {
-    while (freshness(server) != expected) {
+    while (freshnessOfHealthyPvc(server) != expected) {
       Thread.sleep(10);
     }
   }
 
-  private static Freshness freshness(InMemoryApiServer server) {
+  /** This PVC is never patched. A patch alone makes a PVC stale until the next heartbeat. */
+  private static Freshness freshnessOfHealthyPvc(InMemoryApiServer server) {
     var heartbeats =
         server.list("leases").stream()
             .flatMap(lease -> Heartbeat.parseList(lease).stream())
@@ -76,5 +73,10 @@ class SelfMonitoringDriverTest {
         PersistentVolume.parse(
             server.get("persistentvolumes", "", claim.volumeName()).orElseThrow());
     return Freshness.of(claim, volume, heartbeats, Set.of("storage"), Instant.now());
+  }
+
+  /** Once the last poll has expired, the heartbeat has no resourceVersion in this annotation. */
+  private static void assertLastPollHasNotExpired(InMemoryApiServer server) {
+    assertThat(server.list("leases").toString()).containsPattern("claims-up-to\":\"\\d");
   }
 }

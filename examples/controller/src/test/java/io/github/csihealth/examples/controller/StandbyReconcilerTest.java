@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.javaoperatorsdk.operator.Operator;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
@@ -30,6 +29,7 @@ class StandbyReconcilerTest {
     server.patch(
         CLAIMS, "shop", "data", "{\"metadata\": {\"finalizers\": [\"example.com/in-use\"]}}");
     server.delete(CLAIMS, "shop", "data");
+    // Another replica leads, with a Lease that does not expire.
     server.create(
         """
         {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
@@ -37,9 +37,7 @@ class StandbyReconcilerTest {
          "spec": {"holderIdentity": "other", "leaseDurationSeconds": 600, "leaseTransitions": 0,
            "acquireTime": "2099-01-01T00:00:00.000000Z", "renewTime": "2099-01-01T00:00:00.000000Z"}}
         """);
-    Path volumes =
-        Files.writeString(
-            folder.resolve("volumes"), "[{\"id\": \"vol-1\", \"state\": \"offline\"}]");
+
     var client =
         new KubernetesClientBuilder()
             .withConfig(Config.fromKubeconfig(server.kubeconfig()))
@@ -57,16 +55,17 @@ class StandbyReconcilerTest {
         new ClaimReconciler(
             client,
             "csi.vendor.com",
-            new VendorApi(volumes.toUri().toURL()),
+            FakeVendor.withOfflineVolume(folder).api(),
             Duration.ofMillis(20)));
     try {
       operator.start();
+      // Ten attempts to get the Lease give the standby time for a wrong patch.
       while (server.requestCount("get", "leases", "") < 10) {
         Thread.sleep(20);
       }
       assertThat(server.requestCount("patch", CLAIMS, "status")).isZero();
 
-      server.delete("leases", "storage", "operator");
+      server.delete("leases", "storage", "operator"); // Now it leads, and must write.
       while (server.claim("shop", "data").health().isHealthy()) {
         Thread.sleep(20);
       }
@@ -79,7 +78,10 @@ class StandbyReconcilerTest {
   @Test
   void onlyBuildForTestMakesAReplicaExitWhenItLosesTheLease() {
     assertThat(aLeaderElectionConfiguration("operator").build().isExitOnStopLeading()).isFalse();
-    assertThat(aLeaderElectionConfiguration("operator").buildForTest(true).isExitOnStopLeading())
+    assertThat(
+            aLeaderElectionConfiguration("operator")
+                .buildForTest(/* exitOnStopLeading= */ true)
+                .isExitOnStopLeading())
         .isTrue();
   }
 }

@@ -29,6 +29,7 @@ abstract class VendorContract extends ControllerContract {
 
   private HttpServer stub;
 
+  /** Runs the controller until its thread is interrupted. */
   abstract void run(ContractEnvironment env, KubernetesClient client, VendorApi vendor)
       throws Exception;
 
@@ -38,13 +39,14 @@ abstract class VendorContract extends ControllerContract {
         .driverName(DRIVER)
         .histories(1)
         .conditions(
-            1,
+            /* perVolume= */ 1,
             new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, "Rebuilding", ""),
             new VolumeHealthCondition(VolumeHealthStatusType.INACCESSIBLE, "Offline", ""));
   }
 
   @Override
   protected ControllerUnderTest start(ContractEnvironment env) throws IOException {
+    // A restart of the controller gets the same environment, so one stub serves the whole test.
     if (stub == null) {
       stub = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
       stub.createContext("/", exchange -> respond(env, exchange));
@@ -70,14 +72,14 @@ abstract class VendorContract extends ControllerContract {
           .forEach(
               (id, conditions) -> {
                 var volume = volumes.addObject().put("id", id).put("state", "online");
-                conditions.forEach(
-                    only ->
-                        volume
-                            .put("state", only.reason().toLowerCase(Locale.ROOT))
-                            .put("detail", only.message()));
+                for (var condition : conditions) { // There is at most one.
+                  volume
+                      .put("state", condition.reason().toLowerCase(Locale.ROOT))
+                      .put("detail", condition.message());
+                }
               });
       exchange.sendResponseHeaders(200, 0);
-    } catch (IOException e) {
+    } catch (IOException e) { // The contract simulates an outage of the vendor.
       exchange.sendResponseHeaders(503, 0);
     }
     exchange.getResponseBody().write(volumes.toString().getBytes(StandardCharsets.UTF_8));

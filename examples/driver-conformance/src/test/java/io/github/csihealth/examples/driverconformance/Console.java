@@ -8,11 +8,18 @@ import picocli.CommandLine;
 /** Runs the command as its users do, and keeps what it prints. */
 final class Console {
 
-  final StringWriter out = new UnixLines();
-  final StringWriter err = new UnixLines();
+  // The exit codes that the README lists, apart from 0.
+  static final int EXIT_VIOLATION = 1;
+  static final int EXIT_USAGE = 2;
+  static final int EXIT_INCOMPLETE = 3;
 
-  /** Returns the exit code. */
+  private final StringWriter out = new StringWriter();
+  private final StringWriter err = new StringWriter();
+
+  /** Discards the output of the last run, and returns the exit code. */
   int run(String... arguments) {
+    out.getBuffer().setLength(0);
+    err.getBuffer().setLength(0);
     CommandLine command = DriverConformanceCommand.commandLine();
     if (OS.WINDOWS.isCurrentOs()) {
       // By default, picocli on Windows takes TERM=xterm for a terminal, and prints colors.
@@ -23,11 +30,15 @@ final class Console {
     return command.execute(arguments);
   }
 
-  /** Text whose lines end in {@code \n} on every system. */
-  private static final class UnixLines extends StringWriter {
-    @Override
-    public String toString() {
-      return super.toString().replace(System.lineSeparator(), "\n");
-    }
+  String out() {
+    return withUnixLines(out);
+  }
+
+  String err() {
+    return withUnixLines(err);
+  }
+
+  private static String withUnixLines(StringWriter text) {
+    return text.toString().replace(System.lineSeparator(), "\n");
   }
 }

@@ -1,5 +1,9 @@
 package io.github.csihealth.examples.driverconformance;
 
+import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
+import static io.github.csihealth.examples.driverconformance.Console.EXIT_INCOMPLETE;
+import static io.github.csihealth.examples.driverconformance.Console.EXIT_USAGE;
+import static io.github.csihealth.examples.driverconformance.Console.EXIT_VIOLATION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchIOException;
 import static org.assertj.core.api.Assertions.contentOf;
@@ -10,7 +14,7 @@ import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.csi.v1.GetPluginInfoResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeServiceCapability;
-import io.github.csihealth.csi.v1.VolumeHealthErrorType;
+import io.github.csihealth.csi.v1.StorageHealthErrorType;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Status;
@@ -32,6 +36,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * The command appends its own arguments to that of {@code --inject}, so a final {@code :} in these
+ * tests discards them. Without {@code --inject}, the check of a driver with health is incomplete.
+ */
 @Timeout(600)
 class DriverConformanceCommandTest {
 
@@ -41,8 +49,8 @@ class DriverConformanceCommandTest {
 
   @Test
   void withoutFaultsSomeRulesCannotBeTried() {
-    assertThat(console.run(endpoint, "--volume-id=a")).isEqualTo(3);
-    assertThat(console.out.toString())
+    assertThat(console.run(endpoint, "--volume-id=a")).isEqualTo(EXIT_INCOMPLETE);
+    assertThat(console.out())
         .contains("PASS          ControllerGetVolumeHealth answers")
         .contains("INCONCLUSIVE  ControllerGetVolumeHealth reports a fault");
   }
@@ -50,17 +58,21 @@ class DriverConformanceCommandTest {
   @Test
   void aBrokenRuleIsAFailure() {
     driver.fail(CsiMethods.GET_VOLUME_HEALTH, Status.INTERNAL);
-    assertThat(console.run(endpoint, "--volume-id=a")).isEqualTo(1);
-    assertThat(console.out.toString()).contains("FAIL          ControllerGetVolumeHealth answers");
+    assertThat(console.run(endpoint, "--volume-id=a")).isEqualTo(EXIT_VIOLATION);
+    assertThat(console.out()).contains("FAIL          ControllerGetVolumeHealth answers");
   }
 
   @Test
   void aWarningIsAFailureOnlyOnRequest() {
-    assertThat(console.run(endpoint, "--volume-id=a", "--fail-on-warnings")).isEqualTo(3);
-    driver.setHealth("a", FakeDriver.entry(1, "AllGood", ""));
-    assertThat(console.run(endpoint, "--volume-id=a")).isEqualTo(3);
-    assertThat(console.run(endpoint, "--volume-id=a", "--fail-on-warnings")).isEqualTo(1);
-    assertThat(console.out.toString()).contains("does not conform", "with a warning");
+    assertThat(console.run(endpoint, "--volume-id=a", "--fail-on-warnings"))
+        .isEqualTo(EXIT_INCOMPLETE);
+
+    // A condition on a volume without an injected fault causes a warning.
+    driver.setHealth("a", FakeDriver.entry(DEGRADED, "AllGood", ""));
+    assertThat(console.run(endpoint, "--volume-id=a")).isEqualTo(EXIT_INCOMPLETE);
+    assertThat(console.run(endpoint, "--volume-id=a", "--fail-on-warnings"))
+        .isEqualTo(EXIT_VIOLATION);
+    assertThat(console.out()).contains("does not conform", "with a warning");
   }
 
   @Test
@@ -68,11 +80,11 @@ class DriverConformanceCommandTest {
       value = {OS.LINUX, OS.MAC},
       disabledReason = "--inject runs /bin/sh")
   void faultsAreMadeByTheCommand() {
-    assertThat(console.run(endpoint, "--volume-id=a", "--inject=exit 7; :")).isEqualTo(3);
-    assertThat(console.out.toString())
-        .contains("the FaultInjector failed: --inject degrade exited with 7");
-    // A command that makes no fault, but says that it did.
-    assertThat(console.run(endpoint, "--volume-id=a", "--inject=true")).isEqualTo(1);
+    assertThat(console.run(endpoint, "--volume-id=a", "--inject=exit 7; :"))
+        .isEqualTo(EXIT_INCOMPLETE);
+    assertThat(console.out()).contains("the FaultInjector failed: --inject degrade exited with 7");
+    // This command succeeds without injecting a fault, so the driver seems to hide one.
+    assertThat(console.run(endpoint, "--volume-id=a", "--inject=true")).isEqualTo(EXIT_VIOLATION);
   }
 
   /** As {@code kubectl exec -i} and {@code ssh} do. */
@@ -81,8 +93,9 @@ class DriverConformanceCommandTest {
       value = {OS.LINUX, OS.MAC},
       disabledReason = "--inject runs /bin/sh")
   void theCommandMayReadItsInputToTheEnd() {
-    assertThat(console.run(endpoint, "--volume-id=a", "--inject=cat; exit 7; :")).isEqualTo(3);
-    assertThat(console.out.toString()).contains("--inject degrade exited with 7");
+    assertThat(console.run(endpoint, "--volume-id=a", "--inject=cat; exit 7; :"))
+        .isEqualTo(EXIT_INCOMPLETE);
+    assertThat(console.out()).contains("--inject degrade exited with 7");
   }
 
   @Test
@@ -90,6 +103,7 @@ class DriverConformanceCommandTest {
       value = {OS.LINUX, OS.MAC},
       disabledReason = "--inject runs /bin/sh")
   void aScriptGetsTheOutageArgumentsOnlyOnRequest(@TempDir Path temp) throws IOException {
+    // The script only logs its arguments, from which the driver derives its storage health.
     Path log = Files.writeString(temp.resolve("log"), "recover-storage\n");
     String inject = "--inject=echo >> " + log;
     driver
@@ -98,7 +112,7 @@ class DriverConformanceCommandTest {
         .answer(CsiMethods.NODE_GET_STORAGE_HEALTH, request -> storageAfter(log));
 
     assertThat(console.run(endpoint, inject)).isZero();
-    assertThat(console.out.toString())
+    assertThat(console.out())
         .contains(
             "NOT ENABLED   NodeGetStorageHealth hides no fault",
             "add --inject-outages",
@@ -106,9 +120,26 @@ class DriverConformanceCommandTest {
     assertThat(log).content().doesNotContain("backend");
 
     assertThat(console.run(endpoint, inject, "--inject-outages")).isZero();
-    assertThat(console.out.toString())
-        .contains("PASS          NodeGetStorageHealth hides no fault");
-    assertThat(console.run(endpoint, "--inject-outages")).isEqualTo(2);
+    assertThat(console.out()).contains("PASS          NodeGetStorageHealth hides no fault");
+    assertThat(console.run(endpoint, "--inject-outages"))
+        .as("without --inject")
+        .isEqualTo(EXIT_USAGE);
+  }
+
+  /** Returns the storage health after the logged arguments of the --inject command. */
+  private static NodeGetStorageHealthResponse storageAfter(Path log) {
+    String verbs = contentOf(log.toFile());
+    if (verbs.endsWith("disconnect-backend\n")) {
+      throw Status.UNAVAILABLE.asRuntimeException();
+    }
+    var response = NodeGetStorageHealthResponse.newBuilder();
+    if (verbs.lastIndexOf("degrade") > verbs.lastIndexOf("recover")) {
+      response
+          .addBackendHealthBuilder()
+          .setStatus(StorageHealthErrorType.STORAGE_DEGRADED)
+          .setReason("PathLost");
+    }
+    return response.build();
   }
 
   @Test
@@ -127,21 +158,8 @@ class DriverConformanceCommandTest {
   @Test
   @EnabledOnOs(OS.WINDOWS)
   void aShellCommandIsRejectedOnWindows() {
-    assertThat(console.run(endpoint, "--inject=true")).isEqualTo(2);
-    assertThat(console.err.toString()).contains("--inject needs /bin/sh", "JUnit");
-  }
-
-  /** Returns the storage health after the logged arguments of the --inject command. */
-  private static NodeGetStorageHealthResponse storageAfter(Path log) {
-    String verbs = contentOf(log.toFile());
-    if (verbs.endsWith("disconnect-backend\n")) {
-      throw Status.UNAVAILABLE.asRuntimeException();
-    }
-    var response = NodeGetStorageHealthResponse.newBuilder();
-    if (verbs.lastIndexOf("degrade") > verbs.lastIndexOf("recover")) {
-      response.addBackendHealthBuilder().setStatusValue(1).setReason("PathLost");
-    }
-    return response.build();
+    assertThat(console.run(endpoint, "--inject=true")).isEqualTo(EXIT_USAGE);
+    assertThat(console.err()).contains("--inject needs /bin/sh", "JUnit");
   }
 
   @Test
@@ -153,15 +171,14 @@ class DriverConformanceCommandTest {
         .isEqualTo(Map.of("kind", "ssd", "mode", "0755"));
 
     Files.writeString(file, "parameters:\n  kind: ssd\n");
-    assertThat(console.run(endpoint, "--volume-parameters=" + file)).isEqualTo(2);
-    assertThat(console.err.toString())
-        .contains("cannot read volume parameters from " + file + ": line 2");
+    assertThat(console.run(endpoint, "--volume-parameters=" + file)).isEqualTo(EXIT_USAGE);
+    assertThat(console.err()).contains("cannot read volume parameters from " + file + ": line 2");
   }
 
   @Test
   void theDriverIsIntroduced() {
     console.run(endpoint, "--volume-id=a");
-    assertThat(console.err.toString())
+    assertThat(console.err())
         .isEqualTo(
             "fake.csihealth.example 1.0.0 offers ControllerGetVolumeHealth,"
                 + " ControllerListVolumeHealth, NodeGetVolumeHealth, NodeGetStorageHealth.\n");
@@ -174,64 +191,63 @@ class DriverConformanceCommandTest {
         request ->
             GetPluginInfoResponse.newBuilder().setName("a\nPASS").setVendorVersion("1\r").build());
     console.run(endpoint, "--volume-id=a");
-    assertThat(console.err.toString()).startsWith("a?PASS 1? offers").hasLineCount(1);
-    assertThat(console.out.toString()).doesNotContain("a\nPASS");
+    assertThat(console.err()).startsWith("a?PASS 1? offers").hasLineCount(1);
+    assertThat(console.out()).doesNotContain("a\nPASS");
   }
 
   @Test
-  void aDriverWithoutHealthCallsPassesAndIsToldSo() {
+  void aDriverWithoutHealthCallsPassesWithANote() {
     driver.controllerCapabilities().nodeCapabilities();
     assertThat(console.run(endpoint)).isZero();
-    assertThat(console.err.toString()).contains("offers no health calls").hasLineCount(1);
-    assertThat(console.out.toString()).doesNotContain("INCONCLUSIVE", "FAIL", "WARN");
+    assertThat(console.err()).contains("offers no health calls").hasLineCount(1);
+    assertThat(console.out()).doesNotContain("INCONCLUSIVE", "FAIL", "WARN");
   }
 
   @Test
-  void anOldDriverPassesAndIsToldWhatIsNotChecked() {
+  void aLegacyDriverPassesWithANoteOnWhatIsNotChecked() {
     driver.playVolumeConditions().nodeCapabilities();
     assertThat(console.run(endpoint)).isZero();
-    assertThat(console.err.toString())
-        .contains("VolumeCondition. It is not checked")
-        .hasLineCount(1);
-    assertThat(console.out.toString()).doesNotContain("INCONCLUSIVE", "FAIL", "WARN");
+    assertThat(console.err()).contains("VolumeCondition. It is not checked").hasLineCount(1);
+    assertThat(console.out()).doesNotContain("INCONCLUSIVE", "FAIL", "WARN");
   }
 
   @Test
   void theSummarySaysThatLegacyHealthWasNotChecked() {
     driver.playVolumeConditions().nodeCapabilities();
     assertThat(console.run(endpoint)).isZero();
-    assertThat(console.out.toString())
-        .endsWith(". Its health was not checked: add --volume-conditions.\n");
+    assertThat(console.out()).endsWith(". Its health was not checked: add --volume-conditions.\n");
   }
 
   @Test
   void theSummarySaysThatADriverHasNoHealthToCheck() {
     driver.controllerCapabilities().nodeCapabilities();
     assertThat(console.run(endpoint, "--volume-conditions")).isZero();
-    assertThat(console.out.toString()).endsWith(". Its health was not checked.\n");
+    assertThat(console.out()).endsWith(". Its health was not checked.\n");
   }
 
   @Test
   void theSummaryHasNoNoteIfHealthWasChecked() {
     console.run(endpoint, "--volume-id=a");
+    assertThat(console.out()).doesNotContain("Its health was not checked");
+
     driver.playVolumeConditions().nodeCapabilities();
     console.run(endpoint, "--volume-id=a", "--volume-conditions");
-    assertThat(console.out.toString()).doesNotContain("Its health was not checked");
+    assertThat(console.out()).doesNotContain("Its health was not checked");
   }
 
   @Test
   void withoutADriverOneLineSaysWhatToDo() {
     driver.stop();
-    assertThat(console.run(endpoint)).isEqualTo(3);
+    assertThat(console.run(endpoint)).isEqualTo(EXIT_INCOMPLETE);
     String socket = "unix:" + driver.endpoint().path();
-    assertThat(console.err.toString())
+    assertThat(console.err())
         .isEqualTo(
             "No CSI driver responds at "
                 + socket
                 + ": "
                 + connectError(Path.of(driver.endpoint().path()))
                 + ". Start the driver, or correct --endpoint.\n");
-    assertThat(console.out.toString()).isEmpty();
+    assertThat(console.out()).isEmpty();
   }
 
   @Test
@@ -240,11 +256,11 @@ class DriverConformanceCommandTest {
     try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(socket));
     }
-    assertThat(console.run("--endpoint=" + socket)).isEqualTo(3);
-    assertThat(console.err.toString())
+    assertThat(console.run("--endpoint=" + socket)).isEqualTo(EXIT_INCOMPLETE);
+    assertThat(console.err())
         .contains(socket + ": " + connectError(socket) + ". Start the driver")
         .hasLineCount(1);
-    assertThat(console.out.toString()).isEmpty();
+    assertThat(console.out()).isEmpty();
   }
 
   /**
@@ -267,20 +283,20 @@ class DriverConformanceCommandTest {
   @Test
   void anotherServerThanADriverIsNamed() {
     driver.fail(CsiMethods.GET_PLUGIN_INFO, Status.UNIMPLEMENTED);
-    assertThat(console.run(endpoint)).isEqualTo(3);
-    assertThat(console.err.toString())
+    assertThat(console.run(endpoint)).isEqualTo(EXIT_INCOMPLETE);
+    assertThat(console.err())
         .contains("GetPluginInfo failed with UNIMPLEMENTED. See the driver's log")
         .hasLineCount(1);
-    assertThat(console.out.toString()).isEmpty();
+    assertThat(console.out()).isEmpty();
   }
 
   /** As the hostpath driver does if it was built without a version. */
   @Test
-  void aDriverThatCannotTellItsNameIsChecked() {
+  void aDriverWhoseGetPluginInfoFailsIsChecked() {
     driver.fail(CsiMethods.GET_PLUGIN_INFO, Status.UNAVAILABLE);
-    assertThat(console.run(endpoint, "--volume-id=a")).isEqualTo(3);
-    assertThat(console.err.toString()).startsWith("The driver offers ControllerGetVolumeHealth");
-    assertThat(console.out.toString())
+    assertThat(console.run(endpoint, "--volume-id=a")).isEqualTo(EXIT_INCOMPLETE);
+    assertThat(console.err()).startsWith("The driver offers ControllerGetVolumeHealth");
+    assertThat(console.out())
         .contains("GetPluginInfo answered UNAVAILABLE")
         .contains("PASS          ControllerGetVolumeHealth answers");
   }
@@ -288,54 +304,53 @@ class DriverConformanceCommandTest {
   @Test
   void secretsAreSentAndNeverPrinted(@TempDir Path temp) throws IOException {
     Path secrets = Files.writeString(temp.resolve("secrets.yaml"), "userKey: open sesame\n");
-    // As a driver that tells its secrets in all that it says.
+    // This driver leaks the secret in its message.
     driver.answer(
         CsiMethods.GET_VOLUME_HEALTH,
         request -> {
           String key = request.getSecretsMap().get("userKey");
           return ControllerGetVolumeHealthResponse.newBuilder()
               .setVolumeHealth(
-                  FakeDriver.health(
-                      "a",
-                      FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Login", "with " + key)))
+                  FakeDriver.health("a", FakeDriver.entry(DEGRADED, "Login", "with " + key)))
               .build();
         });
     var arguments = new ArrayList<>(List.of(endpoint, "--volume-id=a", "--secrets=" + secrets));
     if (!OS.WINDOWS.isCurrentOs()) {
       arguments.add("--inject=true");
     }
-    assertThat(console.run(arguments.toArray(String[]::new))).isEqualTo(1);
-    assertThat(console.out.toString()).contains("repeated a secret").doesNotContain("sesame");
-    assertThat(console.err.toString()).doesNotContain("sesame");
+    assertThat(console.run(arguments.toArray(String[]::new))).isEqualTo(EXIT_VIOLATION);
+    assertThat(console.out()).contains("repeated a secret").doesNotContain("sesame");
+    assertThat(console.err()).doesNotContain("sesame");
     assertThat(driver.requests(CsiMethods.GET_VOLUME_HEALTH).get(0).getSecretsMap())
         .containsEntry("userKey", "open sesame");
   }
 
   @Test
   void badOptionsAreNamed() {
-    assertThat(console.run("--endpoint=tcp://localhost")).isEqualTo(2);
-    assertThat(console.err.toString().lines().findFirst().orElseThrow()).contains("tcp");
-    assertThat(console.err.toString()).contains("Usage: driver-conformance");
-    assertThat(console.run(endpoint, "--secrets=no/such/file")).isEqualTo(2);
-    assertThat(console.err.toString())
-        .contains(Path.of("no/such/file") + ": there is no such file");
+    assertThat(console.run("--endpoint=tcp://localhost")).isEqualTo(EXIT_USAGE);
+    assertThat(console.err().lines().findFirst().orElseThrow()).contains("tcp");
+    assertThat(console.err()).contains("Usage: driver-conformance");
+    assertThat(console.run(endpoint, "--secrets=no/such/file")).isEqualTo(EXIT_USAGE);
+    assertThat(console.err()).contains(Path.of("no/such/file") + ": there is no such file");
   }
 
   @Test
   void aMissingEndpointIsNamed() {
-    assertThat(console.run()).isEqualTo(2);
-    assertThat(console.err.toString()).startsWith("Missing required option: '--endpoint");
+    assertThat(console.run()).isEqualTo(EXIT_USAGE);
+    assertThat(console.err()).startsWith("Missing required option: '--endpoint");
   }
 
   @Test
   void volumeConditionsAreCheckedOnRequest() {
     driver.playVolumeConditions().nodeCapabilities().fail(CsiMethods.LIST_VOLUMES, Status.INTERNAL);
     assertThat(console.run(endpoint, "--volume-conditions", "--volume-id=a", "--volume-path=a=/a"))
-        .isEqualTo(1);
-    assertThat(console.err.toString()).contains("checked against CSI v1.12");
-    assertThat(console.out.toString())
+        .isEqualTo(EXIT_VIOLATION);
+    assertThat(console.err()).contains("checked against CSI v1.12");
+    assertThat(console.out())
         .contains("PASS          ControllerGetVolume returns a volume_condition")
         .contains("FAIL          ListVolumes returns a volume_condition");
-    assertThat(console.run(endpoint, "--volume-conditions", "--volume-path=a=b")).isEqualTo(2);
+    assertThat(console.run(endpoint, "--volume-conditions", "--volume-path=a=b"))
+        .as("a relative path")
+        .isEqualTo(EXIT_USAGE);
   }
 }

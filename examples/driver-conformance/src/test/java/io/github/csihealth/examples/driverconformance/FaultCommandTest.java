@@ -18,7 +18,9 @@ class FaultCommandTest {
   @Test
   void theShellDoesNotInterpretAVolumeId(@TempDir Path temp) throws Exception {
     Path log = temp.resolve("log");
-    var command = new FaultCommand("printf '[%s]' > '" + log + "'", false, Duration.ofDays(1));
+    var command =
+        new FaultCommand(
+            "printf '[%s]' > '" + log + "'", /* supportsOutages= */ false, Duration.ofDays(1));
 
     command.degradeVolume("a  b $((1 + 1))");
 
@@ -27,7 +29,9 @@ class FaultCommandTest {
 
   @Test
   void aCommandThatHangsFailsAfterTheTimeout() {
-    var command = new FaultCommand("exec sleep 3600; :", false, Duration.ofMillis(10));
+    // The no-op ":" takes the arguments that are appended.
+    var command =
+        new FaultCommand("exec sleep 3600; :", /* supportsOutages= */ false, Duration.ofMillis(10));
 
     assertThatIOException()
         .isThrownBy(command::degradeStorage)

@@ -21,6 +21,8 @@ class SecretsFileTest {
 
   private static final Map<String, String> CEPH = Map.of("userID", "health", "userKey", "AQBx==");
 
+  private static final String BYTE_ORDER_MARK = "\uFEFF";
+
   @TempDir private Path temp;
 
   private Map<String, String> read(String text) throws IOException {
@@ -73,32 +75,28 @@ class SecretsFileTest {
   void ordinaryFilesAreRead(String text) throws IOException {
     assertThat(read(text)).isEqualTo(CEPH);
     assertThat(read(text.replace("\n", "\r\n"))).isEqualTo(CEPH);
-    assertThat(read("\uFEFF" + text)).isEqualTo(CEPH);
+    assertThat(read(BYTE_ORDER_MARK + text)).isEqualTo(CEPH);
     // PowerShell writes this when the output of kubectl goes to a file.
-    assertThat(read("\uFEFF" + text, UTF_16LE)).isEqualTo(CEPH);
+    assertThat(read(BYTE_ORDER_MARK + text, UTF_16LE)).isEqualTo(CEPH);
   }
 
   @Test
   void valuesAreTakenAsTheyAreWritten() throws IOException {
     assertThat(read("pin: 0123\nanswer: yes\nlarge: 1e3\nnone:\nquoted: 'a: \"b\" #c'\n"))
         .isEqualTo(
-            Map.of(
-                "pin",
-                "0123",
-                "answer",
-                "yes",
-                "large",
-                "1e3",
-                "none",
-                "",
-                "quoted",
-                "a: \"b\" #c"));
+            Map.ofEntries(
+                Map.entry("pin", "0123"),
+                Map.entry("answer", "yes"),
+                Map.entry("large", "1e3"),
+                Map.entry("none", ""),
+                Map.entry("quoted", "a: \"b\" #c")));
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
+        // content of the file | problem in the message
         "'' | it has no secrets",
         "hunter2 | line 1 needs keys and values",
         "userKey=hunter2 | line 1 needs keys and values",
@@ -134,6 +132,7 @@ class SecretsFileTest {
   @Test
   void emptyDocumentsAreSkipped() throws IOException {
     assertThat(read("---\n# None\n---\nuserID: health\nuserKey: AQBx==\n---\n")).isEqualTo(CEPH);
+    // The same file, read as for --volume-parameters.
     assertThat(YamlFile.readMap("parameters", temp.resolve("secrets"))).isEqualTo(CEPH);
   }
 

@@ -3,9 +3,6 @@ package io.github.csihealth.examples.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.github.csihealth.csi.unix.UnixChannel;
-import io.github.csihealth.csi.unix.UnixEndpoint;
-import io.github.csihealth.csi.unix.UnixServer;
 import io.github.csihealth.examples.driver.csi.CapacityRange;
 import io.github.csihealth.examples.driver.csi.ControllerGrpc;
 import io.github.csihealth.examples.driver.csi.CreateVolumeRequest;
@@ -13,7 +10,7 @@ import io.github.csihealth.examples.driver.csi.Volume;
 import io.github.csihealth.examples.driver.csi.VolumeCapability;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,20 +22,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ControllerServiceTest {
 
   @TempDir Path temp;
-  private UnixServer server;
-  private UnixChannel channel;
+  @AutoClose private FolderDriverFixture fixture;
 
   @BeforeEach
   void start() throws IOException {
-    UnixEndpoint endpoint = UnixEndpoint.parse(temp.resolve("csi.sock").toString());
-    server = FolderDriver.start(endpoint, temp.resolve("volumes"), new Publisher(false));
-    channel = UnixChannel.dial(endpoint);
-  }
-
-  @AfterEach
-  void stop() {
-    channel.close();
-    server.close();
+    fixture = new FolderDriverFixture(temp);
   }
 
   private Volume create(long required, long limit) {
@@ -48,29 +36,44 @@ class ControllerServiceTest {
             .addVolumeCapabilities(VolumeCapability.getDefaultInstance())
             .setCapacityRange(
                 CapacityRange.newBuilder().setRequiredBytes(required).setLimitBytes(limit));
-    return ControllerGrpc.newBlockingStub(channel.channel())
+    return ControllerGrpc.newBlockingStub(fixture.channel())
         .createVolume(request.build())
         .getVolume();
   }
 
   @ParameterizedTest
-  @CsvSource({"10, 0", "10, 10", "5, 10", "5, 20", "5, 0", "0, 10", "0, 0"})
+  @CsvSource({
+    // required bytes, limit; 0 is unspecified
+    "10, 0",
+    "10, 10",
+    "5, 10",
+    "5, 20",
+    "5, 0",
+    "0, 10",
+    "0, 0"
+  })
   void anExistingVolumeWithinTheRangeIsReturned(long required, long limit) {
-    Volume existing = create(10, 0);
+    Volume existing = create(/* required= */ 10, /* limit= */ 0);
 
     assertThat(create(required, limit)).isEqualTo(existing);
   }
 
   @ParameterizedTest
-  @CsvSource({"11, 0", "11, 20", "5, 9", "0, 9"})
+  @CsvSource({
+    // required bytes, limit; 0 is unspecified
+    "11, 0",
+    "11, 20",
+    "5, 9",
+    "0, 9"
+  })
   void anExistingVolumeOutsideTheRangeIsAConflict(long required, long limit) {
-    create(10, 0);
+    create(/* required= */ 10, /* limit= */ 0);
 
     assertThatThrownBy(() -> create(required, limit)).hasMessageStartingWith("ALREADY_EXISTS");
   }
 
   @Test
   void aNewVolumeIsNeverAConflict() {
-    assertThat(create(10, 5).getCapacityBytes()).isEqualTo(10);
+    assertThat(create(/* required= */ 10, /* limit= */ 5).getCapacityBytes()).isEqualTo(10);
   }
 }

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.github.csihealth.csi.unix.UnixEndpoint;
-import io.github.csihealth.csi.unix.UnixServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,14 +23,13 @@ class CsiSanityRealIT {
   void theDriverPassesAndItsHealthIsTested() throws Exception {
     String program = System.getenv("CSI_SANITY");
     assumeTrue(program != null, "CSI_SANITY does not name the program that .ci/build-tools builds");
-    UnixEndpoint endpoint = UnixEndpoint.parse(temp.resolve("csi.sock").toString());
+
     Path output = temp.resolve("output");
-    try (UnixServer server =
-        FolderDriver.start(endpoint, temp.resolve("volumes"), new Publisher(false))) {
+    try (var driver = new FolderDriverFixture(temp)) {
       Process process =
           new ProcessBuilder(
                   program,
-                  "--csi.endpoint=" + server.endpoint(),
+                  "--csi.endpoint=" + driver.endpoint(),
                   "--csi.mountdir=" + temp.resolve("mount"),
                   "--csi.stagingdir=" + temp.resolve("staging"),
                   "--ginkgo.json-report=" + temp.resolve("report.json"),
@@ -46,11 +43,14 @@ class CsiSanityRealIT {
         process.destroyForcibly().onExit().join();
       }
       assertThat(process.exitValue()).as(Files.readString(output)).isZero();
-      assertThat(healthTests()).hasSize(6).allMatch(state -> state.equals("passed"));
+      assertThat(statesOfHealthTests())
+          .as("the six health tests of csi-sanity")
+          .hasSize(6)
+          .allMatch(state -> state.equals("passed"));
     }
   }
 
-  private List<String> healthTests() throws IOException {
+  private List<String> statesOfHealthTests() throws IOException {
     var states = new ArrayList<String>();
     for (JsonNode suite : new ObjectMapper().readTree(temp.resolve("report.json").toFile())) {
       for (JsonNode test : suite.path("SpecReports")) {

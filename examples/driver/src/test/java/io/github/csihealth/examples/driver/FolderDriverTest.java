@@ -1,45 +1,33 @@
 package io.github.csihealth.examples.driver;
 
-import io.github.csihealth.csi.unix.UnixChannel;
-import io.github.csihealth.csi.unix.UnixEndpoint;
-import io.github.csihealth.csi.unix.UnixServer;
 import io.github.csihealth.testkit.conformance.DriverConformance;
 import io.github.csihealth.testkit.conformance.DriverConformanceTest;
 import io.github.csihealth.testkit.conformance.FaultInjector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The driver keeps the rules for health that CSI and Kubernetes have. */
+/** The driver passes the conformance suite. */
 class FolderDriverTest extends DriverConformanceTest {
 
   @TempDir Path temp;
-  private UnixServer server;
-  private UnixChannel channel;
+  @AutoClose private FolderDriverFixture fixture;
 
   @BeforeEach
   void start() throws IOException {
-    UnixEndpoint endpoint = UnixEndpoint.parse(temp.resolve("csi.sock").toString());
-    server = FolderDriver.start(endpoint, temp.resolve("volumes"), new Publisher(false));
-    channel = UnixChannel.dial(endpoint);
-  }
-
-  @AfterEach
-  void stop() {
-    channel.close();
-    server.close();
+    fixture = new FolderDriverFixture(temp);
   }
 
   @Override
   protected DriverConformance driver() {
-    return DriverConformance.of(channel.channel())
+    return DriverConformance.of(fixture.channel())
         .faults(
             new FaultInjector() {
               // An outage moves the folder, and faults are injected wherever it is.
-              private Path volumes = temp.resolve("volumes");
+              private Path volumes = fixture.volumes();
 
               @Override
               public void degradeVolume(String volumeId) throws IOException {
@@ -69,7 +57,7 @@ class FolderDriverTest extends DriverConformanceTest {
 
               @Override
               public void reconnectBackend() throws IOException {
-                volumes = Files.move(volumes, temp.resolve("volumes"));
+                volumes = Files.move(volumes, fixture.volumes());
               }
             });
   }

@@ -4,9 +4,6 @@ import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.HealthPoller;
-import io.github.csihealth.csi.unix.UnixChannel;
-import io.github.csihealth.csi.unix.UnixEndpoint;
-import io.github.csihealth.csi.unix.UnixServer;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
@@ -14,39 +11,47 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A person writes a file, and the driver reports the health in it. */
+/** The driver reports the conditions in a volume's {@code health} file. */
 class HealthFilesTest {
+  private static final String LINE = "DEGRADED ReplicaDown 1 of 3 is down\n";
+  private static final VolumeHealthReport REPLICA_DOWN =
+      VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "ReplicaDown", "1 of 3 is down"));
+
+  @AutoClose private FolderDriverFixture fixture;
+  private HealthPoller poller;
+
+  @BeforeEach
+  void start(@TempDir Path temp) throws IOException {
+    fixture = new FolderDriverFixture(temp);
+    poller = HealthPoller.on(fixture.channel());
+  }
 
   @Test
-  void aLineInTheHealthFileIsACondition(@TempDir Path temp) throws IOException {
-    UnixEndpoint endpoint = UnixEndpoint.parse(temp.resolve("csi.sock").toString());
-    Path volume = Files.createDirectories(temp.resolve("volumes/vol-1"));
-    try (UnixServer server =
-            FolderDriver.start(endpoint, volume.getParent(), new Publisher(false));
-        UnixChannel channel = UnixChannel.dial(server.endpoint())) {
-      HealthPoller poller = HealthPoller.on(channel.channel());
+  void aLineInTheHealthFileIsACondition() throws IOException {
+    Path file = writeHealth("vol-1", LINE);
+    assertThat(poller.poll(/* volumes= */ List.of(), /* unhealthy= */ List.of()))
+        .isEqualTo(Map.of("vol-1", REPLICA_DOWN));
 
-      Path file =
-          Files.writeString(volume.resolve("health"), "DEGRADED ReplicaDown 1 of 3 is down\n");
-      var sick =
-          VolumeHealthReport.of(
-              new VolumeHealthCondition(DEGRADED, "ReplicaDown", "1 of 3 is down"));
-      assertThat(poller.poll(List.of(), List.of())).isEqualTo(Map.of("vol-1", sick));
+    Files.delete(file);
+    assertThat(poller.poll(/* volumes= */ List.of(), /* unhealthy= */ List.of("vol-1")))
+        .isEqualTo(Map.of("vol-1", VolumeHealthReport.HEALTHY));
+  }
 
-      // What cannot be read is no recovery, and does not hide the other volumes.
-      Files.writeString(file, "ReplicaDown");
-      Path other = Files.createDirectory(volume.resolveSibling("vol-2"));
-      Files.writeString(other.resolve("health"), "DEGRADED ReplicaDown 1 of 3 is down\n");
-      assertThat(poller.poll(List.of(), List.of("vol-1")))
-          .isEqualTo(Map.of("vol-1", VolumeHealthReport.UNKNOWN, "vol-2", sick));
-      Files.delete(other.resolve("health"));
+  @Test
+  void aMalformedFileIsNoRecoveryAndHidesNoOtherVolume() throws IOException {
+    writeHealth("vol-1", "ReplicaDown");
+    writeHealth("vol-2", LINE);
+    assertThat(poller.poll(/* volumes= */ List.of(), /* unhealthy= */ List.of("vol-1")))
+        .isEqualTo(Map.of("vol-1", VolumeHealthReport.UNKNOWN, "vol-2", REPLICA_DOWN));
+  }
 
-      Files.delete(file);
-      assertThat(poller.poll(List.of(), List.of("vol-1")))
-          .isEqualTo(Map.of("vol-1", VolumeHealthReport.HEALTHY));
-    }
+  private Path writeHealth(String volumeId, String text) throws IOException {
+    Path volume = Files.createDirectories(fixture.volumes().resolve(volumeId));
+    return Files.writeString(volume.resolve("health"), text);
   }
 }

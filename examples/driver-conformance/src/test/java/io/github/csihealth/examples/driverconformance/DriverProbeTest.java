@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(600)
-class RootCauseTest {
+class DriverProbeTest {
 
   @Test
   void theInnermostCauseIsFound() {
