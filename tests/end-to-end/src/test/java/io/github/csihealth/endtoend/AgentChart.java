@@ -33,6 +33,7 @@ final class AgentChart {
     this.client = client;
     this.shell = shell;
     this.node = node;
+    // Build the monitor's image, as image.tar.
     shell.run(
         "cd '%s'; '%s' %s:latest '%s' '%s'"
             .formatted(
@@ -58,6 +59,8 @@ final class AgentChart {
 
   AgentPod start(String flags, Consumer<PodSpec> change) throws Exception {
     int port = Ports.free();
+    // The pod uses the host network, so sed limits its HTTP endpoint to loopback.
+
     shell.run(
         """
         "$HELM" template %1$s chart -n %2$s --set image.repository=%3$s,image.pullPolicy=Never \\

@@ -15,16 +15,21 @@ import java.nio.file.Path;
  */
 final class AgentCluster implements AutoCloseable {
 
-  private final Closer closer = Closer.create();
-  KubeApiServer server;
-  Disks disks;
-  Node node;
-  BindDriver driver;
-  Shell shell;
-  Workloads pods;
-  AgentChart chart;
+  // The last line of status(), by the exit code's meaning.
+  static final String STATUS_OK = "exit 0\n";
+  static final String STATUS_UNHEALTHY = "exit 13\n";
+  static final String STATUS_UNKNOWN = "exit 14\n";
 
-  /** Close it even if this fails. */
+  private final Closer closer = Closer.create();
+  private KubeApiServer server;
+  private Disks disks;
+  private Node node;
+  private BindDriver driver;
+  private Shell shell;
+  private Workloads pods;
+  private AgentChart chart;
+
+  /** Starts the cluster. Call {@link #close} even if this fails. */
   void start(Path folder) throws Exception {
     disks = new Disks(folder.resolve("disks"));
     closer.register(disks::close);
@@ -34,16 +39,44 @@ final class AgentCluster implements AutoCloseable {
     closer.register(() -> disks.run("umount --lazy \"$1\"", kubelet));
     server = new KubeApiServer();
     closer.register(server::close);
-    server.start(false);
+    server.start(/* volumeHealth= */ false);
     KubernetesClient client = closer.register(Cluster.client(server.kubeconfig()));
     shell = new Shell(Files.createDirectory(folder.resolve("admin")), server.kubeconfig());
     shell.run("kubectl apply -f " + Resources.path("agent/cluster.yaml"));
-    node = new Node(folder, server, false);
+    node = new Node(folder, server, /* volumeHealth= */ false);
     closer.register(node::close);
     driver = new BindDriver(folder, kubelet, disks);
     closer.register(driver::close);
     chart = new AgentChart(folder, server, client, shell, node);
     pods = new Workloads(client);
+  }
+
+  KubeApiServer server() {
+    return server;
+  }
+
+  Disks disks() {
+    return disks;
+  }
+
+  Node node() {
+    return node;
+  }
+
+  BindDriver driver() {
+    return driver;
+  }
+
+  Shell shell() {
+    return shell;
+  }
+
+  Workloads pods() {
+    return pods;
+  }
+
+  AgentChart chart() {
+    return chart;
   }
 
   /** The output of {@code status}, and a last line with its exit code. */

@@ -4,59 +4,25 @@ import static io.github.csihealth.testkit.support.Eventually.eventually;
 
 import com.google.common.collect.MoreCollectors;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.fabric8.kubernetes.api.model.ContainerState;
-import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.dsl.Resource;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A pod of the node agent or of the controller template, and its metrics. */
-record AgentPod(Resource<Pod> pod, int port) {
+/**
+ * A pod of the node agent. Its methods name metrics without the prefix {@code csi_health_node_}.
+ */
+final class AgentPod extends MonitoredPod {
 
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
 
-  /** Waits for the kubelet's probes to succeed. */
-  void awaitReady() {
-    pod.waitUntilReady(2, TimeUnit.MINUTES);
-  }
-
-  /** Waits until the container has exited, even if it was restarted since. */
-  ContainerStateTerminated awaitExit() {
-    return exit(pod.waitUntilCondition(now -> exit(now).isPresent(), 2, TimeUnit.MINUTES))
-        .orElseThrow();
-  }
-
-  private static Optional<ContainerStateTerminated> exit(Pod pod) {
-    return pod.getStatus().getContainerStatuses().stream()
-        .flatMap(status -> Stream.of(status.getLastState(), status.getState()))
-        .map(ContainerState::getTerminated)
-        .filter(Objects::nonNull)
-        .findFirst();
-  }
-
-  void awaitRestart() {
-    pod.waitUntilCondition(now -> restarts(now) > 0, 2, TimeUnit.MINUTES);
-  }
-
-  int restarts() {
-    return restarts(pod.get());
-  }
-
-  private static int restarts(Pod pod) {
-    return pod.getStatus().getContainerStatuses().get(0).getRestartCount();
+  AgentPod(Resource<Pod> pod, int port) {
+    super(pod, port);
   }
 
   /** Waits for the end of a round, and for its Events and patches. */
@@ -65,6 +31,16 @@ record AgentPod(Resource<Pod> pod, int port) {
     await("rounds_total", rounds -> rounds > before);
     await("pending_events", pending -> pending == 0);
     await("pending_writes", pending -> pending == 0);
+  }
+
+  /**
+   * Waits until the metrics show a change that was just made. The second round from now has begun
+   * after the change, and the third after the agent saw a new pod.
+   */
+  void awaitThreeRounds() {
+    for (int round = 0; round < 3; round++) {
+      awaitRound();
+    }
   }
 
   void await(String metric, LongPredicate condition) {
@@ -95,16 +71,5 @@ record AgentPod(Resource<Pod> pod, int port) {
 
   private Stream<String> series(String metric) {
     return samples().filter(line -> line.startsWith("csi_health_node_" + metric + "{"));
-  }
-
-  /** The lines of its metrics that have a value. */
-  Stream<String> samples() {
-    try (var page = URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
-      return new String(page.readAllBytes(), StandardCharsets.UTF_8)
-          .lines()
-          .filter(line -> !line.startsWith("#"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

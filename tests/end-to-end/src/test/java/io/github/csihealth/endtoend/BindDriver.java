@@ -59,7 +59,8 @@ final class BindDriver extends NodeGrpc.NodeImplBase implements AutoCloseable {
       NodePublishVolumeRequest request, StreamObserver<NodePublishVolumeResponse> call) {
     String disk = request.getVolumeContextOrDefault("disk", request.getVolumeId());
     targets.put(disk, request.getTargetPath());
-    if (disks.run("exists \"$1\" || echo missing", disk).isEmpty()) {
+    boolean exists = disks.run("exists \"$1\" || echo missing", disk).isEmpty();
+    if (exists) {
       disks.run("publish \"$@\"", disk, request.getTargetPath());
       respond(call, NodePublishVolumeResponse.getDefaultInstance());
     } else {

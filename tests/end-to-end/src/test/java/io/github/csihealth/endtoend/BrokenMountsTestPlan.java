@@ -22,9 +22,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The mount checks at their default settings, on real file systems. Each is mounted on {@code v}.
+ * The shell commands are functions of {@code src/test/resources/disks.sh}.
  */
 @Isolated("a node that starts meanwhile would copy the mounts, and keep a broken superblock alive")
 class BrokenMountsTestPlan {
+
+  private static final int EXIT_UNHEALTHY = 13;
+  private static final int EXIT_HEALTH_UNKNOWN = 14;
+  private static final String AS_NOBODY = "setpriv --reuid=65534 ";
 
   private final MountHealth mounts = MountHealth.defaults();
   private final MountHealth probing = mounts.withWriteProbe();
@@ -47,6 +52,7 @@ class BrokenMountsTestPlan {
       delimiter = '|',
       textBlock =
           """
+      # setup | fault | reason | repair
       disk v ext4 errors=remount-ro | exhaust_pool v | FilesystemReadOnly | repair v
       disk v ext4 | shut_down v | FilesystemShutDown | repair v
       disk v ext4 errors=continue | ext4_error v | FilesystemErrors | repair v
@@ -61,12 +67,12 @@ class BrokenMountsTestPlan {
       disk a ext4; overlay a v | shut_down a | FilesystemShutDown | umount v; repair a; overlay a v
       mirror v | truncate --size=0 v.2 | RaidDegraded | umount v; memory v
       fuse v | signal STOP v | MountUnresponsive | signal CONT v
-      memory v | failing_fuse v 116 | MountStale | umount -cil v
-      memory v | failing_fuse v 112 | MountDisconnected | umount -cil v
+      memory v | failing_fuse v ESTALE | MountStale | umount -cil v
+      memory v | failing_fuse v EHOSTDOWN | MountDisconnected | umount -cil v
       bind a v | rmdir a | MountSourceDeleted | umount v; bind a v
       disk v ext4 | umount v | MountMissing | mount v.pool/image v
       device d image 32M; format d v | resize d image 0 | BlockDeviceMissing | umount v; disk v ext4
-          device v image | umount v | BlockDeviceMissing | mount --bind "$(<v.loop)" v
+      device v image | umount v | BlockDeviceMissing | mount --bind "$(<v.loop)" v
       device v image | resize v image 0 | BlockDeviceMissing | resize v image 1M
       disk a xfs; device v a/image | shut_down a | BlockDeviceUnreadable | detach v; device v image
       """)
@@ -86,6 +92,7 @@ class BrokenMountsTestPlan {
       delimiter = '|',
       textBlock =
           """
+      # setup | fault | repair
       disk v xfs | exhaust_pool v | repair v
       memory v nr_inodes=3 | touch v/1 v/2 | rm v/1
       """)
@@ -164,6 +171,7 @@ class BrokenMountsTestPlan {
       assertThat(mounts.check(disks.path("other")).isHealthy()).isTrue();
     }
     assertThat(Thread.getAllStackTraces().values())
+        .as("the threads that are stuck in a check")
         .filteredOn(stack -> Arrays.toString(stack).contains("PathCheck"))
         .hasSize(1);
     disks.run("umount -cil \"$PWD/v\"; memory v");
@@ -180,12 +188,13 @@ class BrokenMountsTestPlan {
     assertThat(disks.run(check.formatted("--write-probe ok")))
         .contains("Healthy")
         .doesNotContain("exit");
+    // The output lists the file system, and below it the loop device.
     assertThat(disks.run(check.formatted("data")))
         .containsPattern("data +data +ext4 +ext4 has shut down.*\\n +`-loop[0-9]+ +disk\\n");
     assertThat(disks.run(check.formatted("v ok")))
-        .contains("MountUnresponsive", "Healthy", "exit 13");
-    assertThat(disks.run("setpriv --reuid=65534 " + check.formatted("ok")))
-        .contains("Unknown", "Permission denied", "exit 14");
+        .contains("MountUnresponsive", "Healthy", "exit " + EXIT_UNHEALTHY);
+    assertThat(disks.run(AS_NOBODY + check.formatted("ok")))
+        .contains("Unknown", "Permission denied", "exit " + EXIT_HEALTH_UNKNOWN);
   }
 
   private List<String> reasons(MountHealth checks) {

@@ -39,6 +39,7 @@ final class Cluster implements AutoCloseable {
   private static final String PODS = "/api/v1/namespaces/default/pods/";
   private static final String CSI_NODE = "/apis/storage.k8s.io/v1/csinodes/" + KubeApiServer.NODE;
 
+  /** An annotation that the kubelet sets on its CSINode when it starts. */
   private static final String SET_AT_STARTUP = "storage.alpha.kubernetes.io/migrated-plugins";
 
   private static final String HEALTH_OF_CLAIM =
@@ -50,18 +51,18 @@ final class Cluster implements AutoCloseable {
   private final KubeApiServer server = new KubeApiServer();
   private final KubernetesClient client;
   private final KubernetesClient clientOfNode;
-  final KubernetesVersion version = KubeApiServer.version();
-  final Node node;
-  final FolderDriver driver;
+  private final KubernetesVersion version = KubeApiServer.version();
+  private final Node node;
+  private final FolderDriver driver;
   private final Shell shell;
   private MonitorProcess monitor;
 
   Cluster(Path folder) throws Exception {
-    server.start(true);
+    server.start(/* volumeHealth= */ true);
     client = client(server.kubeconfig());
     clientOfNode = client(server.kubeconfigOfNode());
-    node = new Node(folder, server, true);
-    untilKubeletAcceptsDrivers();
+    node = new Node(folder, server, /* volumeHealth= */ true);
+    awaitKubeletAcceptingDrivers();
     driver = new FolderDriver(folder, node.kubeletFolder());
     shell = new Shell(Files.createDirectory(folder.resolve("admin")), server.kubeconfig());
     shell.run("kubectl apply -k " + Resources.path("driver"));
@@ -70,6 +71,18 @@ final class Cluster implements AutoCloseable {
 
   static KubernetesClient client(String kubeconfig) {
     return new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig)).build();
+  }
+
+  KubernetesVersion version() {
+    return version;
+  }
+
+  Node node() {
+    return node;
+  }
+
+  FolderDriver driver() {
+    return driver;
   }
 
   private void startMonitor() throws Exception {
@@ -81,26 +94,27 @@ final class Cluster implements AutoCloseable {
             Duration.ofMillis(500));
   }
 
-  /** Restarts all that depends on the feature gate, with the gates open or closed. */
-  void restart(boolean serverGate, boolean kubeletGate) throws Exception {
+  /** Restarts all that depends on the feature gate, with each gate enabled or disabled. */
+  void restart(boolean isEnabledInServer, boolean isEnabledInKubelet) throws Exception {
     monitor.stop();
     stopKubelet();
     server.kill();
-    server.start(serverGate);
-    startKubelet(kubeletGate);
+    server.start(isEnabledInServer);
+    startKubelet(isEnabledInKubelet);
     startMonitor();
   }
 
   void stopKubelet() throws Exception {
     node.stopKubelet();
-    driver.registration.deregister();
+    driver.registration().deregister();
+    // Remove the annotation, so that its return shows when the next kubelet is ready.
     shell.run("kubectl annotate csinode " + KubeApiServer.NODE + " " + SET_AT_STARTUP + "-");
   }
 
-  void startKubelet(boolean gate) throws IOException {
-    node.startKubelet(gate);
-    untilKubeletAcceptsDrivers();
-    driver.registration.register();
+  void startKubelet(boolean volumeHealth) throws IOException {
+    node.startKubelet(volumeHealth);
+    awaitKubeletAcceptingDrivers();
+    driver.registration().register();
   }
 
   /**
@@ -108,7 +122,7 @@ final class Cluster implements AutoCloseable {
    * registrar exits, and nothing restarts it here. After a restart, the kubelet would instead take
    * the CSINode for that of another node, and delete it with its health.
    */
-  private void untilKubeletAcceptsDrivers() {
+  private void awaitKubeletAcceptingDrivers() {
     eventually(
         "the kubelet has initialized its CSINode",
         () -> {
@@ -118,7 +132,7 @@ final class Cluster implements AutoCloseable {
         });
   }
 
-  /** Creates a pod and a claim of this name, which is bound to the volume of this name. */
+  /** Creates a pod and a PVC of this name. The PVC is bound to the volume of this name. */
   void createPod(String name) {
     createPod(name, FolderDriver.NAME, KubeApiServer.NODE);
   }
@@ -159,7 +173,10 @@ final class Cluster implements AutoCloseable {
     return OddAnswers.storedIn(client.raw(CSI_NODE), driverName, version);
   }
 
-  /** The versions of all that stores the health of a pod's volume. They change with each write. */
+  /**
+   * The resourceVersions of the PVC and pod of this name, and of the CSINode. They change with each
+   * write.
+   */
   List<String> versions(String name) {
     return Stream.of(CLAIMS + name, PODS + name, CSI_NODE)
         .map(
@@ -181,7 +198,10 @@ final class Cluster implements AutoCloseable {
         .anyMatch(event -> event.getMessage().contains(text));
   }
 
-  /** Whether the node may write the status of an object, and the health in it if it is a claim. */
+  /**
+   * Whether the node is authorized to patch an object's status. The patch is always a PVC's health,
+   * because a node may write only some fields of a PVC. Other kinds ignore that field.
+   */
   boolean nodeMayWrite(Class<? extends HasMetadata> type, String name) {
     try {
       clientOfNode

@@ -1,5 +1,7 @@
 package io.github.csihealth.endtoend;
 
+import static io.github.csihealth.endtoend.AgentCluster.STATUS_UNHEALTHY;
+import static io.github.csihealth.endtoend.AgentCluster.STATUS_UNKNOWN;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,7 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the agent's verdict with a write from inside the container, around each fault. */
+/**
+ * Compares the agent's verdict with a write from inside the container, around each fault. The shell
+ * commands are functions of {@code src/test/resources/disks.sh}, on the pod's $disk and the $target
+ * at which the driver has published it.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(900)
 class ContainerViewTestPlan {
@@ -37,7 +42,7 @@ class ContainerViewTestPlan {
   @AutoClose private final AgentCluster cluster = new AgentCluster();
   private AgentPod agent;
   private boolean hasHostPid = true;
-  private int pods;
+  private int podCount;
 
   /** Also the name of its PVC and of its disk. */
   private String pod;
@@ -51,172 +56,181 @@ class ContainerViewTestPlan {
 
   @BeforeEach
   void namePod() {
-    pod = "pod-" + ++pods;
+    pod = "pod-" + ++podCount;
   }
 
   @AfterEach
   void deletePod() {
-    cluster.pods.delete(pod);
+    cluster.pods().delete(pod);
   }
 
   @ParameterizedTest(name = "hostPID: {0}")
   @ValueSource(booleans = {true, false})
   void aDeadFuseMountStaysAFaultUntilTheContainerRestarts(boolean hostPid) throws Exception {
     useHostPid(hostPid);
-    run("fuse $1");
-    startPod(spec -> {});
-    run("kill_daemon $1");
-    assertVerdict(false, "Inaccessible/MountDisconnected");
-    run("unpublish $2; umount $1; fuse $1; publish $1 $2");
-    assertVerdict(false, "Inaccessible/PodRestartRequired");
+    runOnHost("fuse $disk");
+    startHealthyPod(spec -> {});
+    runOnHost("kill_daemon $disk");
+    assertCannotWriteAndIs("Inaccessible/MountDisconnected");
+    runOnHost("unpublish $target; umount $disk; fuse $disk; publish $disk $target");
+    assertCannotWriteAndIs("Inaccessible/PodRestartRequired");
     stopAgent();
     startAgent();
-    assertVerdict(false, "Inaccessible/PodRestartRequired");
+    assertCannotWriteAndIs("Inaccessible/PodRestartRequired");
     assertThat(recoveries()).isEmpty();
     cluster.restartContainerOf(pod);
-    assertVerdict(true, HEALTHY);
+    assertWritesAndIs(HEALTHY);
     assertThat(recoveries()).hasSize(1);
   }
 
   @Test
   void aMountThatIsReplacedWhileTheAgentIsDownIsFound() throws Exception {
-    useHostPid(true);
-    run("fuse $1");
-    startPod(spec -> {});
+    useHostPid(/* hostPid= */ true);
+    runOnHost("fuse $disk");
+    startHealthyPod(spec -> {});
     stopAgent();
-    assertThat(cluster.status()).contains("default/" + pod, "no longer renews", "exit 14");
-    run("kill_daemon $1; unpublish $2; umount $1; fuse $1; publish $1 $2");
+    assertThat(cluster.status()).contains("default/" + pod, "no longer renews", STATUS_UNKNOWN);
+    runOnHost(
+        "kill_daemon $disk; unpublish $target; umount $disk; fuse $disk; publish $disk $target");
     startAgent();
-    assertVerdict(false, "Inaccessible/PodRestartRequired");
-    assertThat(cluster.status()).contains("next step for PodRestartRequired", "exit 13");
+    assertCannotWriteAndIs("Inaccessible/PodRestartRequired");
+    assertThat(cluster.status()).contains("next step for PodRestartRequired", STATUS_UNHEALTHY);
     cluster.restartContainerOf(pod);
-    assertVerdict(true, HEALTHY);
+    assertWritesAndIs(HEALTHY);
   }
 
   @ParameterizedTest(name = "hostPID: {0}")
   @ValueSource(booleans = {true, false})
   void aMountOnTopReachesAContainerWithPropagation(boolean hostPid) throws Exception {
     useHostPid(hostPid);
-    run("fuse $1");
-    startPod(spec -> mountOf(spec).setMountPropagation("HostToContainer"));
-    run("kill_daemon $1");
-    assertVerdict(false, "Inaccessible/MountDisconnected");
-    run("fuse $1.next; mount -c --bind $1.next $2");
-    assertVerdict(true, HEALTHY);
-    run("umount -ci $2");
+    runOnHost("fuse $disk");
+    startHealthyPod(spec -> mountOf(spec).setMountPropagation("HostToContainer"));
+    runOnHost("kill_daemon $disk");
+    assertCannotWriteAndIs("Inaccessible/MountDisconnected");
+    runOnHost("fuse $disk.next; mount -c --bind $disk.next $target");
+    assertWritesAndIs(HEALTHY);
+    runOnHost("umount -ci $target");
   }
 
   @ParameterizedTest(name = "hostPID: {0}")
   @ValueSource(booleans = {true, false})
   void aMountThatOnlyTheHostHasLostPutsTheNextStartAtRisk(boolean hostPid) throws Exception {
     useHostPid(hostPid);
-    run("memory $1");
-    startPod(spec -> {});
-    run("umount $2");
-    assertVerdict(true, "Degraded/HostMountMissing");
-    run("mount --bind $1 $2");
-    assertVerdict(true, HEALTHY);
+    runOnHost("memory $disk");
+    startHealthyPod(spec -> {});
+    runOnHost("umount $target");
+    assertWritesAndIs("Degraded/HostMountMissing");
+    runOnHost("mount --bind $disk $target");
+    assertWritesAndIs(HEALTHY);
 
-    run("umount $2; rm $1/*");
+    runOnHost("umount $target; rm $disk/*");
     cluster.restartContainerOf(pod);
-    assertVerdict(true, "Inaccessible/MountMissing");
-    assertThat(cluster.disks.path(pod)).as("the write went to the node's disk").isEmptyDirectory();
-    run("rm $2/*; mount --bind $1 $2");
-    assertVerdict(true, "Inaccessible/PodRestartRequired");
-    assertThat(cluster.disks.path(pod)).isEmptyDirectory();
+    assertWritesAndIs("Inaccessible/MountMissing");
+    assertThat(cluster.disks().path(pod))
+        .as("the write went to the node's disk")
+        .isEmptyDirectory();
+    runOnHost("rm $target/*; mount --bind $disk $target");
+    assertWritesAndIs("Inaccessible/PodRestartRequired");
+    assertThat(cluster.disks().path(pod)).isEmptyDirectory();
     cluster.restartContainerOf(pod);
-    assertVerdict(true, HEALTHY);
-    assertThat(cluster.disks.path(pod)).isNotEmptyDirectory();
+    assertWritesAndIs(HEALTHY);
+    assertThat(cluster.disks().path(pod)).isNotEmptyDirectory();
   }
 
   @Test
   void aDeletedSubPathIsAFaultUntilTheContainerRestarts() throws Exception {
-    useHostPid(true);
-    run("memory $1");
-    startPod(spec -> mountOf(spec).setSubPath("tables"));
-    run("rm -r $1/tables; mkdir $1/tables");
-    assertVerdict(false, "Inaccessible/MountSourceDeleted");
+    useHostPid(/* hostPid= */ true);
+    runOnHost("memory $disk");
+    startHealthyPod(spec -> mountOf(spec).setSubPath("tables"));
+    runOnHost("rm -r $disk/tables; mkdir $disk/tables");
+    assertCannotWriteAndIs("Inaccessible/MountSourceDeleted");
     cluster.restartContainerOf(pod);
-    assertVerdict(true, HEALTHY);
+    assertWritesAndIs(HEALTHY);
   }
 
   @Test
   void aWritableVolumeThatIsReadOnlyFromTheStartIsAFault() throws Exception {
-    useHostPid(true);
-    run("memory $1; mount -o remount,ro $1");
-    cluster.pods.createWithShell(pod, spec -> {});
-    cluster.pods.awaitPhase(pod, "Running");
-    assertVerdict(false, "Degraded/FilesystemReadOnly");
-    run("mount -o remount,rw $1; mount -o remount,bind,rw $2");
+    useHostPid(/* hostPid= */ true);
+    runOnHost("memory $disk; mount -o remount,ro $disk");
+    cluster.pods().createWithShell(pod, spec -> {});
+    cluster.pods().awaitPhase(pod, "Running");
+    assertCannotWriteAndIs("Degraded/FilesystemReadOnly");
+    runOnHost("mount -o remount,rw $disk; mount -o remount,bind,rw $target");
     cluster.restartContainerOf(pod);
-    assertVerdict(true, HEALTHY);
+    assertWritesAndIs(HEALTHY);
   }
 
   @Test
   void anInitContainerThatFailsOnAFullVolumeIsReported() throws Exception {
-    useHostPid(true);
-    run("memory $1 size=1m; fill $1");
-    cluster.pods.createWithShell(
-        pod,
-        spec ->
-            spec.setInitContainers(
-                List.of(
-                    new ContainerBuilder(spec.getContainers().get(0))
-                        .withName("init")
-                        .withArgs("-c", WRITE)
-                        .build())));
-    cluster.pods.await(
-        pod,
-        now ->
-            now.getStatus().getInitContainerStatuses().stream()
-                .anyMatch(init -> init.getRestartCount() > 0));
+    useHostPid(/* hostPid= */ true);
+    runOnHost("memory $disk size=1m; fill $disk");
+    cluster
+        .pods()
+        .createWithShell(
+            pod,
+            spec ->
+                spec.setInitContainers(
+                    List.of(
+                        new ContainerBuilder(spec.getContainers().get(0))
+                            .withName("init")
+                            .withArgs("-c", WRITE)
+                            .build())));
+    cluster
+        .pods()
+        .await(
+            pod,
+            now ->
+                now.getStatus().getInitContainerStatuses().stream()
+                    .anyMatch(init -> init.getRestartCount() > 0));
     assertVerdict("Degraded/VolumeFull");
-    assertThat(cluster.pods.get(pod).getStatus().getPhase()).isEqualTo("Pending");
-    run("rm $1/filler");
-    cluster.pods.awaitPhase(pod, "Running");
-    assertVerdict(true, HEALTHY);
+    assertThat(cluster.pods().get(pod).getStatus().getPhase()).isEqualTo("Pending");
+    runOnHost("rm $disk/filler");
+    cluster.pods().awaitPhase(pod, "Running");
+    assertWritesAndIs(HEALTHY);
   }
 
   @Test
   void aRepairWhileTheAgentIsDownIsAnnounced() throws Exception {
-    useHostPid(true);
-    run("memory $1 size=1m");
-    startPod(spec -> {});
-    run("fill $1");
-    assertVerdict(false, "Degraded/VolumeFull");
+    useHostPid(/* hostPid= */ true);
+    runOnHost("memory $disk size=1m");
+    startHealthyPod(spec -> {});
+    runOnHost("fill $disk");
+    assertCannotWriteAndIs("Degraded/VolumeFull");
     stopAgent();
-    run("rm $1/filler");
+    runOnHost("rm $disk/filler");
     startAgent();
-    assertVerdict(true, HEALTHY);
+    assertWritesAndIs(HEALTHY);
     assertThat(recoveries()).hasSize(1);
   }
 
   @Test
   void aPodThatCannotMountIsNamedByStatus() throws Exception {
-    useHostPid(true);
-    cluster.pods.createWithShell(pod, spec -> {}); // The driver finds no disk.
+    useHostPid(/* hostPid= */ true);
+    cluster.pods().createWithShell(pod, spec -> {}); // The driver finds no disk.
     eventually(
         "the kubelet gives up",
-        () -> cluster.pods.events("FailedMount").toString().contains("pv-" + pod));
+        () -> cluster.pods().events("FailedMount").toString().contains("pv-" + pod));
     assertThat(cluster.status())
-        .contains("Pod default/" + pod + " waits", "MountVolume.SetUp failed", "exit 14");
+        .contains("Pod default/" + pod + " waits", "MountVolume.SetUp failed", STATUS_UNKNOWN);
     assertVerdict(HEALTHY);
-    run("memory $1");
-    cluster.pods.awaitPhase(pod, "Running");
-    assertVerdict(true, HEALTHY);
+    runOnHost("memory $disk");
+    cluster.pods().awaitPhase(pod, "Running");
+    assertWritesAndIs(HEALTHY);
     assertThat(cluster.status()).doesNotContain("default/" + pod + " ");
   }
 
   private void startAgent() throws Exception {
-    agent = cluster.chart.start("--set checkInterval=1s,annotatePods=false,hostPID=" + hasHostPid);
+    agent =
+        cluster.chart().start("--set checkInterval=1s,annotatePods=false,hostPID=" + hasHostPid);
     agent.awaitReady();
   }
 
   private void stopAgent() {
-    agent.pod().delete();
+    agent.delete();
     agent.awaitExit();
   }
 
+  /** Restarts the agent if it runs with the other value of the chart's hostPID. */
   private void useHostPid(boolean hostPid) throws Exception {
     if (hostPid != hasHostPid) {
       hasHostPid = hostPid;
@@ -225,31 +239,38 @@ class ContainerViewTestPlan {
     }
   }
 
-  private void startPod(Consumer<PodSpec> change) {
-    cluster.pods.createWithShell(pod, change);
-    cluster.pods.awaitPhase(pod, "Running");
-    assertVerdict(true, HEALTHY);
+  private void startHealthyPod(Consumer<PodSpec> change) {
+    cluster.pods().createWithShell(pod, change);
+    cluster.pods().awaitPhase(pod, "Running");
+    assertWritesAndIs(HEALTHY);
   }
 
   private static VolumeMount mountOf(PodSpec spec) {
     return spec.getContainers().get(0).getVolumeMounts().get(0);
   }
 
-  /** $1 is the disk, and $2 where it is published. */
-  private void run(String commands) {
-    cluster.disks.run(commands, pod, String.valueOf(cluster.driver.target(pod)));
+  /** Runs functions of {@code disks.sh}. $disk is the pod's disk, published at $target. */
+  private void runOnHost(String commands) {
+    String target = String.valueOf(cluster.driver().target(pod)); // Unused until it is published.
+    cluster.disks().run("disk=$1 target=$2; " + commands, pod, target);
   }
 
-  private void assertVerdict(boolean canWrite, String verdict) {
-    assertThat(cluster.node.exec(cluster.pods.containerId(pod), WRITE))
-        .as("a write in the container")
-        .isEqualTo(canWrite);
+  private void assertWritesAndIs(String verdict) {
+    assertThat(writeInContainer()).as("a write in the container").isTrue();
     assertVerdict(verdict);
   }
 
-  /** The second round has begun after the change, and the third after the agent saw the pod. */
+  private void assertCannotWriteAndIs(String verdict) {
+    assertThat(writeInContainer()).as("a write in the container").isFalse();
+    assertVerdict(verdict);
+  }
+
+  private boolean writeInContainer() {
+    return cluster.node().exec(cluster.pods().containerId(pod), WRITE);
+  }
+
   private void assertVerdict(String verdict) {
-    IntStream.range(0, 3).forEach(round -> agent.awaitRound());
+    agent.awaitThreeRounds();
     assertThat(
             agent.conditions().stream()
                 .filter(labels -> labels.get("pod").equals(pod))
@@ -259,7 +280,7 @@ class ContainerViewTestPlan {
   }
 
   private List<String> recoveries() {
-    return cluster.pods.events("VolumeHealthRecovered").stream()
+    return cluster.pods().events("VolumeHealthRecovered").stream()
         .filter(message -> message.contains("PVC " + pod + ")"))
         .toList();
   }

@@ -1,6 +1,8 @@
 package io.github.csihealth.endtoend;
 
+import static io.github.csihealth.endtoend.MonitoredPod.EXIT_SIGTERM;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Container;
@@ -37,30 +39,33 @@ class ControllerTemplateTestPlan {
   @Test
   void aFaultReachesThePvcAndTheStandbyTakesOver() throws Exception {
     try (var server = new KubeApiServer()) {
-      server.start(true);
+      server.start(/* volumeHealth= */ true);
       try (var client = Cluster.client(server.kubeconfig());
-          var node = new Node(folder, server, true)) {
+          var node = new Node(folder, server, /* volumeHealth= */ true)) {
         assertThat(node.importImage(IMAGE)).as("image import").isTrue();
         var shell = new Shell(Files.createDirectory(folder.resolve("admin")), server.kubeconfig());
         install(shell, server);
         new Binder(client, "default").bind("data", "csi.vendor.com", "vol-1");
 
-        AgentPod leader = startReplica(client);
+        MonitoredPod leader = startReplica(client);
         eventually("the first replica leads", () -> leads(leader));
+        // This ConfigMap stands in for the storage API.
         shell.run(
             "kubectl -n storage get configmap my-controller-volumes -o yaml | sed s/online/offline/ | kubectl replace -f -");
-        AgentPod standby = startReplica(client);
+        MonitoredPod standby = startReplica(client);
         eventually("the PVC has the fault", () -> health(client).equals("[Inaccessible/Offline]"));
         assertThat(leads(standby)).isFalse();
         assertThat(leader.restarts()).isZero();
 
-        leader.pod().delete();
-        assertThat(leader.awaitExit().getExitCode()).as("SIGTERM has reached Java").isEqualTo(143);
+        leader.delete();
+        assertThat(leader.awaitExit().getExitCode())
+            .as("SIGTERM has reached Java")
+            .isEqualTo(EXIT_SIGTERM);
         eventually("the standby leads", () -> leads(standby));
         assertThat(standby.restarts()).isZero();
         assertThat(server.audit())
             .isNotEmpty()
-            .noneMatch(event -> event.at("/responseStatus/code").asInt() == 403);
+            .noneMatch(event -> event.at("/responseStatus/code").asInt() == HTTP_FORBIDDEN);
       }
     }
   }
@@ -83,7 +88,7 @@ class ControllerTemplateTestPlan {
   }
 
   /** Creates a pod as the Deployment's controller would, on a free port of the host. */
-  private static AgentPod startReplica(KubernetesClient client) {
+  private static MonitoredPod startReplica(KubernetesClient client) {
     PodTemplateSpec template =
         client
             .apps()
@@ -108,12 +113,12 @@ class ControllerTemplateTestPlan {
             .endMetadata()
             .withSpec(template.getSpec())
             .build();
-    var replica = new AgentPod(client.resource(client.resource(pod).create()), port);
+    var replica = new MonitoredPod(client.resource(client.resource(pod).create()), port);
     replica.awaitReady();
     return replica;
   }
 
-  private static boolean leads(AgentPod replica) {
+  private static boolean leads(MonitoredPod replica) {
     return replica.samples().anyMatch(sample -> sample.startsWith(LEADS));
   }
 

@@ -17,7 +17,7 @@ final class FolderDriver implements AutoCloseable {
 
   static final String NAME = "folders.example.com";
 
-  final Registration registration;
+  private final Registration registration;
   private final Path folder;
   private final Path volumes;
   private final Path socket;
@@ -47,6 +47,10 @@ final class FolderDriver implements AutoCloseable {
             volumes);
   }
 
+  Registration registration() {
+    return registration;
+  }
+
   void kill() {
     driver.kill();
   }
@@ -61,7 +65,7 @@ final class FolderDriver implements AutoCloseable {
     return UnixEndpoint.parse("unix://" + socket);
   }
 
-  /** Creates a volume. Returns the folder for its users, without which it cannot be mounted. */
+  /** Creates a volume. Returns its data folder, without which it cannot be mounted. */
   Path create(String volume) throws IOException {
     return Files.createDirectories(volumes.resolve(volume).resolve("data"));
   }
@@ -80,11 +84,19 @@ final class FolderDriver implements AutoCloseable {
         Arrays.stream(conditions).map(each -> line(each.status(), each.reason(), each.message())));
   }
 
+  void reportHealthy(String volume) throws IOException {
+    report(volume);
+  }
+
+  void reportHealthyStorage() throws IOException {
+    reportStorage();
+  }
+
   private static String line(Enum<?> status, String reason, String message) {
     return status.name() + " " + reason + " " + message;
   }
 
-  /** Replaces the file at once, since the driver may be reading it. */
+  /** Replaces the file atomically, since the driver may be reading it. */
   private void write(Path place, Stream<String> lines) throws IOException {
     Path file = Files.write(folder.resolve("health"), lines.toList());
     Files.move(file, place.resolve("health"), ATOMIC_MOVE);

@@ -56,20 +56,21 @@ class Kep1432TestPlan {
   @Timeout(900)
   void startPod() throws Exception {
     cluster = new Cluster(folder);
-    driver = cluster.driver;
+    driver = cluster.driver();
     Path data = driver.create(APP);
     cluster.createPod(APP);
     eventually("the pod uses its volume", () -> Files.exists(data.resolve("hello")));
-    untilPodRuns(APP); // The kubelet writes that later, which a test would count as a health write.
+    // The kubelet stores the phase later, which a test would count as a health write.
+    awaitRunning(APP);
   }
 
   /** "Recovery clears the condition." */
   @AfterEach
   void recoveryClearsAllConditions() throws IOException {
-    driver.report(APP);
-    driver.reportStorage();
-    untilVolumeHas(APP);
-    untilStorageHas();
+    driver.reportHealthy(APP);
+    driver.reportHealthyStorage();
+    awaitHealthyVolume(APP);
+    awaitHealthyStorage();
   }
 
   /**
@@ -82,7 +83,7 @@ class Kep1432TestPlan {
   void eachVolumeStatusSurfacesOnClaimAndPod(VolumeHealthStatusType status) throws IOException {
     var condition = new VolumeHealthCondition(status, "Injected", "by a test");
     driver.report(APP, condition);
-    untilVolumeHas(APP, condition);
+    awaitVolumeHealth(APP, condition);
   }
 
   /**
@@ -94,7 +95,7 @@ class Kep1432TestPlan {
   void eachStorageStatusSurfacesOnCsiNode(StorageHealthStatusType status) throws IOException {
     var condition = new StorageHealthCondition(status, "Injected", "by a test");
     driver.reportStorage(condition);
-    untilStorageHas(condition);
+    awaitStorageHealth(condition);
   }
 
   /** "Both forms are first-class conditions, not collisions." */
@@ -103,7 +104,7 @@ class Kep1432TestPlan {
     var latency = new VolumeHealthCondition(DEGRADED, "HighLatency", "5 s");
     var multipath = new VolumeHealthCondition(DEGRADED, "MultipathLoss", "1 of 2 paths");
     driver.report(APP, latency, multipath);
-    untilVolumeHas(APP, latency, multipath);
+    awaitVolumeHealth(APP, latency, multipath);
   }
 
   /**
@@ -112,22 +113,22 @@ class Kep1432TestPlan {
    */
   @Test
   void theSameReportIsWrittenOnce() throws IOException {
-    injectFaults();
+    injectFaultsAndAwaitThem();
     List<String> versions = cluster.versions(APP);
-    untilKubeletCalls("NodeGetVolumeHealth", "OK");
-    untilKubeletCalls("NodeGetStorageHealth", "OK");
+    awaitKubeletCalls("NodeGetVolumeHealth", "OK");
+    awaitKubeletCalls("NodeGetStorageHealth", "OK");
     assertThat(cluster.versions(APP)).isEqualTo(versions);
   }
 
   /** "A failed RPC is not a recovery." */
   @Test
   void aKilledDriverClearsNothing() throws IOException {
-    injectFaults();
+    injectFaultsAndAwaitThem();
     driver.kill();
     try {
-      driver.report(APP);
-      driver.reportStorage();
-      untilKubeletCalls("NodeGetCapabilities", "Unavailable");
+      driver.reportHealthy(APP);
+      driver.reportHealthyStorage();
+      awaitKubeletCalls("NodeGetCapabilities", "Unavailable");
       assertThatFaultsAreStored();
     } finally {
       driver.start();
@@ -135,12 +136,12 @@ class Kep1432TestPlan {
   }
 
   @Test
-  void aRestartedKubeletGoesOn() throws Exception {
-    injectFaults();
+  void aRestartedKubeletKeepsTheFaults() throws Exception {
+    injectFaultsAndAwaitThem();
     cluster.stopKubelet();
-    cluster.startKubelet(true);
-    untilKubeletCalls("NodeGetVolumeHealth", "OK");
-    untilKubeletCalls("NodeGetStorageHealth", "OK");
+    cluster.startKubelet(/* volumeHealth= */ true);
+    awaitKubeletCalls("NodeGetVolumeHealth", "OK");
+    awaitKubeletCalls("NodeGetStorageHealth", "OK");
     assertThatFaultsAreStored();
   }
 
@@ -152,16 +153,16 @@ class Kep1432TestPlan {
   void aVolumeThatWasNeverMountedReportsHealth() throws IOException {
     var full = new VolumeHealthCondition(INACCESSIBLE, "ThinPoolOutOfDataSpace", "no space left");
     Path data = driver.create("full");
-    Files.delete(data);
+    Files.delete(data); // Without this folder, the volume cannot be mounted.
     driver.report("full", full);
     cluster.createPod("full");
-    untilVolumeHas("full", full);
+    awaitVolumeHealth("full", full);
     assertThat(cluster.phase("full")).isEqualTo("Pending");
 
     Files.createDirectory(data);
-    driver.report("full");
-    untilVolumeHas("full");
-    untilPodRuns("full");
+    driver.reportHealthy("full");
+    awaitHealthyVolume("full");
+    awaitRunning("full");
   }
 
   /**
@@ -170,35 +171,35 @@ class Kep1432TestPlan {
    * from before the rollback are overwritten". This holds also if only the API server disables it,
    * since "every skew combination degrades cleanly".
    */
-  @ParameterizedTest(name = "in the kubelet it stays open: {0}")
+  @ParameterizedTest(name = "in the kubelet it stays enabled: {0}")
   @ValueSource(booleans = {false, true})
-  void theFeatureGateCanBeClosedAndOpenedAgain(boolean kubeletGate) throws Exception {
-    String late = "late-" + kubeletGate;
-    injectFaults();
-    cluster.restart(false, kubeletGate);
+  void theFeatureGateCanBeDisabledAndEnabledAgain(boolean isEnabledInKubelet) throws Exception {
+    String late = "late-" + isEnabledInKubelet;
+    injectFaultsAndAwaitThem();
+    cluster.restart(/* isEnabledInServer= */ false, isEnabledInKubelet);
     try {
       driver.create(late);
       driver.report(late, REPLICA_DOWN);
       cluster.createPod(late);
-      untilPodRuns(late);
-      eventually("an Event tells the health", () -> cluster.hasEvent(late, "ReplicaDown"));
-      if (kubeletGate) {
-        untilKubeletCalls("NodeGetVolumeHealth", "OK");
+      awaitRunning(late);
+      eventually("an Event reports the health", () -> cluster.hasEvent(late, "ReplicaDown"));
+      if (isEnabledInKubelet) {
+        awaitKubeletCalls("NodeGetVolumeHealth", "OK");
       } else {
-        assertThat(cluster.node.calls("NodeGetVolumeHealth", "OK")).isZero();
+        assertThat(cluster.node().calls("NodeGetVolumeHealth", "OK")).isZero();
       }
       assertThat(cluster.claimHealth(late)).isEmpty();
       assertThat(cluster.podHealth(late)).isEmpty();
       assertThatFaultsAreStored();
 
-      driver.report(APP);
-      driver.reportStorage();
+      driver.reportHealthy(APP);
+      driver.reportHealthyStorage();
     } finally {
-      cluster.restart(true, true);
+      cluster.restart(/* isEnabledInServer= */ true, /* isEnabledInKubelet= */ true);
     }
-    untilVolumeHas(late, REPLICA_DOWN);
-    untilVolumeHas(APP);
-    untilStorageHas();
+    awaitVolumeHealth(late, REPLICA_DOWN);
+    awaitHealthyVolume(APP);
+    awaitHealthyStorage();
   }
 
   /**
@@ -215,11 +216,11 @@ class Kep1432TestPlan {
     assertThat(cluster.nodeMayWrite(PersistentVolumeClaim.class, APP)).isFalse();
   }
 
-  private void injectFaults() throws IOException {
+  private void injectFaultsAndAwaitThem() throws IOException {
     driver.report(APP, REPLICA_DOWN);
     driver.reportStorage(PATH_LOST);
-    untilVolumeHas(APP, REPLICA_DOWN);
-    untilStorageHas(PATH_LOST);
+    awaitVolumeHealth(APP, REPLICA_DOWN);
+    awaitStorageHealth(PATH_LOST);
   }
 
   private void assertThatFaultsAreStored() {
@@ -228,27 +229,35 @@ class Kep1432TestPlan {
     assertThat(cluster.storageHealth(FolderDriver.NAME)).containsExactly(PATH_LOST);
   }
 
-  private void untilVolumeHas(String name, VolumeHealthCondition... conditions) {
+  private void awaitVolumeHealth(String name, VolumeHealthCondition... conditions) {
     var expected = Set.of(conditions);
-    eventually("the claim has " + expected, () -> cluster.claimHealth(name).equals(expected));
+    eventually("the PVC has " + expected, () -> cluster.claimHealth(name).equals(expected));
     eventually(
         "the pod has " + expected, () -> Set.copyOf(cluster.podHealth(name)).equals(expected));
   }
 
-  private void untilStorageHas(StorageHealthCondition... conditions) {
+  private void awaitStorageHealth(StorageHealthCondition... conditions) {
     var expected = Set.of(conditions);
     eventually(
         "the CSINode has " + expected,
         () -> Set.copyOf(cluster.storageHealth(FolderDriver.NAME)).equals(expected));
   }
 
-  private void untilPodRuns(String name) {
+  private void awaitHealthyVolume(String name) {
+    awaitVolumeHealth(name);
+  }
+
+  private void awaitHealthyStorage() {
+    awaitStorageHealth();
+  }
+
+  private void awaitRunning(String name) {
     eventually("the pod runs", () -> cluster.phase(name).equals("Running"));
   }
 
   /** Waits for two more calls with this result, since the first may have begun before. */
-  private void untilKubeletCalls(String method, String result) {
-    long wanted = cluster.node.calls(method, result) + 2;
-    eventually(method + ": " + result, () -> cluster.node.calls(method, result) >= wanted);
+  private void awaitKubeletCalls(String method, String result) {
+    long wanted = cluster.node().calls(method, result) + 2;
+    eventually(method + ": " + result, () -> cluster.node().calls(method, result) >= wanted);
   }
 }

@@ -28,7 +28,10 @@ final class MetricHistory {
 
   private final Shell shell;
   private final Supplier<Stream<String>> scrape;
+
+  /** The values by series and minute. */
   private final Table<String, Integer, String> values = TreeBasedTable.create();
+
   private int minutes;
 
   /** The scrape returns the lines of the metrics that have a value. */
@@ -38,10 +41,11 @@ final class MetricHistory {
   }
 
   /** Scrapes once, and records the result for so many minutes. */
-  void record(int length) {
+  void recordMinutes(int length) {
     for (String line : scrape.get().toList()) {
       int blank = line.lastIndexOf(' ');
       for (int minute = minutes; minute < minutes + length; minute++) {
+        // A counter rises by one each minute, whatever value was scraped.
         String value = line.contains("_total") ? "" + minute : line.substring(blank + 1);
         values.put(line.substring(0, blank), minute, value);
       }
@@ -52,12 +56,15 @@ final class MetricHistory {
   void assertNoAlert(Path folder) throws Exception {
     for (String rules : List.of(RULES, DEPRECATED_RULES)) {
       ObjectNode file = toTestFile(rules);
-      check(file, "count_over_time(ALERTS[1d])", minutes - 1);
+      addQuery(file, "count_over_time(ALERTS[1d])", minutes - 1); // It expects no sample.
       assertPasses(file, folder);
     }
   }
 
-  /** Asserts that one alert fires from this minute to the end, and that no other ever does. */
+  /**
+   * Asserts that one alert about a PVC fires from this minute to the end, and that no other alert
+   * about a PVC ever does.
+   */
   void assertOneAlertFrom(int start, Path folder) throws Exception {
     assertOneAlertFrom(start, RULES, folder);
     assertOneAlertFrom(start, DEPRECATED_RULES, folder);
@@ -67,7 +74,7 @@ final class MetricHistory {
     ObjectNode file = toTestFile(rules);
     for (int minute = start; minute < minutes; minute++) {
       for (String alerts : new String[] {FIRING, "count_over_time(" + FIRING + "[1d])"}) {
-        check(file, "count(" + alerts + ")", minute)
+        addQuery(file, "count(" + alerts + ")", minute)
             .addObject()
             .put("labels", "{}")
             .put("value", 1);
@@ -76,6 +83,7 @@ final class MetricHistory {
     assertPasses(file, folder);
   }
 
+  /** Returns the input of {@code promtool test rules}, with the series but no queries yet. */
   private ObjectNode toTestFile(String rules) {
     ObjectNode file = new JsonMapper().createObjectNode();
     file.putArray("rule_files").add(Path.of(rules).toAbsolutePath().toString());
@@ -93,8 +101,8 @@ final class MetricHistory {
     return file;
   }
 
-  /** Adds a query, and returns its expected samples. */
-  private static ArrayNode check(ObjectNode file, String query, int minute) {
+  /** Adds a query at this minute, and returns its list of expected samples, which is empty. */
+  private static ArrayNode addQuery(ObjectNode file, String query, int minute) {
     return file.withArray("/tests/0/promql_expr_test")
         .addObject()
         .put("expr", query)

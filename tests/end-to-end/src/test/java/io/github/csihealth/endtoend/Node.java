@@ -14,10 +14,10 @@ import java.util.Scanner;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** A node: containerd, and a kubelet with the rights of this node only. */
+/** A node: containerd, and a kubelet with the permissions of this node only. */
 final class Node implements AutoCloseable {
 
-  /** The image of all containers. */
+  /** The default image of pods, which the constructor imports. */
   static final String IMAGE = "localhost/hold:1";
 
   private final Path folder;
@@ -103,7 +103,7 @@ final class Node implements AutoCloseable {
     return Files.readString(Path.of("/proc/" + process.pid(), "mountinfo"));
   }
 
-  /** Starts the kubelet, with its feature gate open or closed. */
+  /** Starts the kubelet, with its feature gate enabled or disabled. */
   void startKubelet(boolean volumeHealth) throws IOException {
     kubelet =
         new Program(
@@ -144,7 +144,7 @@ final class Node implements AutoCloseable {
     }
   }
 
-  /** Ends all that runs on the node. */
+  /** Kills containerd, and with it all processes in its PID namespace. */
   @Override
   public void close() {
     containerd.kill();

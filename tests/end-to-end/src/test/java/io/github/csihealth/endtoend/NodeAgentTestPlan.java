@@ -1,5 +1,7 @@
 package io.github.csihealth.endtoend;
 
+import static io.github.csihealth.endtoend.AgentCluster.STATUS_OK;
+import static io.github.csihealth.endtoend.MonitoredPod.EXIT_SIGTERM;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,36 +30,35 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The node agent as the chart installs it, with the feature gate disabled and a driver that reports
- * no health. A round takes 30 seconds, so the tests are steps of one scenario.
+ * no health. A round takes 30 seconds, so the tests are steps of one scenario, and each says what
+ * it starts from. The scenario has two pods: {@code app} with a volume of each kind, and {@code
+ * hung} with one FUSE mount. The shell commands are functions of {@code
+ * src/test/resources/disks.sh}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(900)
 class NodeAgentTestPlan {
 
+  /** A condition of a pod's volume. The PVC is empty for an inline volume. */
   private record Fault(String pod, String volume, String claim, String status, String reason) {
     Map<String, String> labels() {
-      return Map.of(
-          "node",
-          KubeApiServer.NODE,
-          "namespace",
-          "default",
-          "pod",
-          pod,
-          "volume",
-          volume,
-          "persistentvolumeclaim",
-          claim,
-          "driver_name",
-          BindDriver.NAME,
-          "status",
-          status,
-          "reason",
-          reason);
+      return Map.ofEntries(
+          Map.entry("node", KubeApiServer.NODE),
+          Map.entry("namespace", "default"),
+          Map.entry("pod", pod),
+          Map.entry("volume", volume),
+          Map.entry("persistentvolumeclaim", claim),
+          Map.entry("driver_name", BindDriver.NAME),
+          Map.entry("status", status),
+          Map.entry("reason", reason));
     }
   }
 
+  private static final String AGENT_PROGRAM = "java";
   private static final String ABNORMAL = "VolumeHealthAbnormal";
+  private static final int EXIT_KUBELET_DIRECTORY = 15;
+  private static final int EXIT_MOUNT_HELD = 16;
   private static final int VOLUMES_OF_APP = 5;
   private static final Fault HUNG =
       new Fault("hung", "data", "hung", "Degraded", "MountUnresponsive");
@@ -86,12 +87,12 @@ class NodeAgentTestPlan {
   void startCluster() throws Exception {
     cluster = new AgentCluster();
     cluster.start(folder);
-    disks = cluster.disks;
-    node = cluster.node;
-    driver = cluster.driver;
-    shell = cluster.shell;
-    pods = cluster.pods;
-    chart = cluster.chart;
+    disks = cluster.disks();
+    node = cluster.node();
+    driver = cluster.driver();
+    shell = cluster.shell();
+    pods = cluster.pods();
+    chart = cluster.chart();
     disks.run(
         """
         disk orders ext4; disk app-generic ext4; fuse inline; fuse hung; device raw raw.image
@@ -103,6 +104,7 @@ class NodeAgentTestPlan {
     pods.awaitPhase("hung", "Running");
   }
 
+  /** Starts from two running pods and no agent, and leaves them so. No step depends on it. */
   @Test
   @Order(1)
   void missingPropagationAndAWrongKubeletDirectoryAreErrors() throws Exception {
@@ -117,26 +119,30 @@ class NodeAgentTestPlan {
                     .getVolumeMounts()
                     .forEach(mount -> mount.setMountPropagation("None")));
     try {
-      assertExit(misdirected, 15, "has none of the pods");
-      assertExit(isolated, 15, "mountPropagation: HostToContainer");
+      assertExit(misdirected, EXIT_KUBELET_DIRECTORY, "has none of the pods");
+      assertExit(isolated, EXIT_KUBELET_DIRECTORY, "mountPropagation: HostToContainer");
     } finally {
-      misdirected.pod().delete();
-      isolated.pod().delete();
+      misdirected.delete();
+      isolated.delete();
     }
     assertThat(writes()).isEmpty();
   }
 
+  /** Starts the agent that the steps up to 6 use. */
   @Test
   @Order(2)
   void everyKindOfVolumeIsFoundAndHealthy() throws Exception {
     agent = chart.start("");
     agent.awaitReady();
-    assertThat(agent.value("volumes")).isEqualTo(VOLUMES_OF_APP + 1);
+    assertThat(agent.value("volumes"))
+        .as("those of app, and one of hung")
+        .isEqualTo(VOLUMES_OF_APP + 1);
     assertThat(agent.conditions()).isEmpty();
     assertThat(writes()).isEmpty();
-    eventually("status gives an all-clear", () -> cluster.status().endsWith("exit 0\n"));
+    eventually("status gives an all-clear", () -> cluster.status().endsWith(STATUS_OK));
   }
 
+  /** Starts from healthy volumes, and causes the {@link #FAULTS}. */
   @Test
   @Order(3)
   void faultsShowInMetricsEventsAndStatus() throws Exception {
@@ -156,6 +162,7 @@ class NodeAgentTestPlan {
     }
   }
 
+  /** Starts from the {@link #FAULTS}, which the agent has stored. */
   @Test
   @Order(4)
   void nothingIsWrittenInSteadyState() throws IOException {
@@ -165,6 +172,7 @@ class NodeAgentTestPlan {
     assertThat(writes()).isEqualTo(before);
   }
 
+  /** Starts from the {@link #FAULTS}. Afterwards app is healthy, and the mount of hung hangs. */
   @Test
   @Order(5)
   void repairClearsTheFaultsWhileAnotherMountHangs() throws Exception {
@@ -196,13 +204,15 @@ class NodeAgentTestPlan {
     }
   }
 
+  /** Starts from the hanging mount, and leaves it without an agent. */
   @Test
   @Order(6)
   void sigtermWorksWhileAMountHangs() {
-    agent.pod().delete();
-    assertThat(agent.awaitExit().getExitCode()).isEqualTo(143);
+    agent.delete();
+    assertThat(agent.awaitExit().getExitCode()).isEqualTo(EXIT_SIGTERM);
   }
 
+  /** Starts from the hanging mount. Afterwards hung is gone, and a new agent has restarted once. */
   @Test
   @Order(7)
   void aRestartReleasesTheHungMountOfADeletedPod() throws Exception {
@@ -213,7 +223,7 @@ class NodeAgentTestPlan {
     agent.awaitReady();
     assertWithinTwoRounds(List.of(new Fault("hung", "data", "hung", "Inaccessible", "MountHung")));
     pods.delete("hung");
-    assertExit(agent, 16, driver.target("hung"));
+    assertExit(agent, EXIT_MOUNT_HELD, driver.target("hung"));
     pods.awaitRemoval("hung");
     agent.awaitRestart();
     agent.awaitReady();
@@ -221,7 +231,10 @@ class NodeAgentTestPlan {
     assertThat(agent.conditions()).isEmpty();
   }
 
-  /** At the short interval of the last step, many rounds see pods that start or stop. */
+  /**
+   * Starts from app and the agent of step 7, which checks every second, so that many rounds see
+   * pods that start or stop.
+   */
   @Test
   @Order(8)
   void fiftyPodsRaiseNoAlarmAndLeaveNoMount() throws Exception {
@@ -233,12 +246,12 @@ class NodeAgentTestPlan {
     names.forEach(name -> pods.awaitPhase(name, "Running"));
     agent.await("volumes", volumes -> volumes == VOLUMES_OF_APP + names.size());
     assertThat(agent.conditions()).isEmpty();
-    assertThat(node.mountsOf("java")).contains(names.stream().map(driver::target).toList());
+    assertThat(node.mountsOf(AGENT_PROGRAM)).contains(names.stream().map(driver::target).toList());
 
     List<String> completing = names.subList(0, 25);
     names.subList(25, 50).forEach(pods::delete);
     for (String name : completing) {
-      String container = pods.get(name).getStatus().getContainerStatuses().get(0).getContainerID();
+      String container = pods.containerId(name);
       assertThat(node.terminate(container)).isTrue();
     }
     completing.forEach(name -> pods.awaitPhase(name, "Succeeded"));
@@ -252,9 +265,9 @@ class NodeAgentTestPlan {
 
     assertThat(pods.events(ABNORMAL)).isEqualTo(warnings);
     assertThat(writes()).isEqualTo(before);
-    assertThat(agent.restarts()).isOne();
+    assertThat(agent.restarts()).as("only the restart of step 7").isOne();
     assertThat(agent.value("volumes")).isZero();
-    assertThat((node.mounts() + node.mountsOf("java")).lines())
+    assertThat((node.mounts() + node.mountsOf(AGENT_PROGRAM)).lines())
         .filteredOn(mount -> mount.contains(node.kubeletFolder().toString()))
         .isNotEmpty()
         .noneMatch(mount -> mount.contains("kubernetes.io~csi") || mount.contains("volumeDevices"));
@@ -284,7 +297,7 @@ class NodeAgentTestPlan {
 
   /** The URIs of all writes that agents have attempted, except those of their Lease. */
   private List<String> writes() throws IOException {
-    return cluster.server.audit().stream()
+    return cluster.server().audit().stream()
         .filter(request -> !Set.of("get", "list", "watch").contains(request.path("verb").asText()))
         .map(request -> request.path("requestURI").asText())
         .filter(uri -> !uri.contains("/leases"))

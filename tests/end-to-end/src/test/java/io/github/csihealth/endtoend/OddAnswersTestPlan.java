@@ -8,6 +8,7 @@ import com.google.common.collect.ImmutableMultiset;
 import io.github.csihealth.csi.v1.NodeGetInfoResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
+import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageHealthErrorType;
 import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.NodeGrpc;
 import io.github.csihealth.csi.v1.NodePublishVolumeRequest;
@@ -39,8 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A kubelet stores the odd answers of a driver as the {@code FakeKubelet} of the testkit does. The
- * name of this class keeps it out of the usual build: {@code .ci/end-to-end} runs it.
+ * A kubelet stores the odd responses of a driver as the {@code FakeKubelet} of the testkit does.
+ * The name of this class keeps it out of the usual build: {@code .ci/end-to-end} runs it.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(900)
@@ -60,16 +61,16 @@ class OddAnswersTestPlan {
   @Timeout(900)
   void startPod() throws Exception {
     cluster = new Cluster(folder);
-    registration = new Registration(folder, cluster.node.kubeletFolder(), NAME);
+    registration = new Registration(folder, cluster.node().kubeletFolder(), NAME);
     driver =
-        start(registration, NAME)
+        startDriver(registration, NAME)
             .healthy(OddAnswers.VOLUME)
             .answer(NodeGrpc.getNodePublishVolumeMethod(), OddAnswersTestPlan::publish);
     cluster.createPod(OddAnswers.VOLUME, NAME, NODE);
-    untilKubeletAsks(CsiMethods.NODE_GET_VOLUME_HEALTH);
+    awaitKubeletCalls(CsiMethods.NODE_GET_VOLUME_HEALTH);
   }
 
-  private static FakeDriver start(Registration registration, String name) {
+  private static FakeDriver startDriver(Registration registration, String name) {
     return FakeDriver.start(registration.endpoint())
         .named(name)
         .answer(
@@ -90,7 +91,7 @@ class OddAnswersTestPlan {
   @MethodSource("volumeCases")
   void theKubeletStoresVolumeHealthAsTheFakeDoes(
       Case<NodeGetVolumeHealthResponse, VolumeHealthCondition> odd) {
-    compare(
+    playFromHealthy(
         odd,
         CsiMethods.NODE_GET_VOLUME_HEALTH,
         NodeGetVolumeHealthResponse.getDefaultInstance(),
@@ -101,7 +102,7 @@ class OddAnswersTestPlan {
   @MethodSource("storageCases")
   void theKubeletStoresStorageHealthAsTheFakeDoes(
       Case<NodeGetStorageHealthResponse, StorageHealthCondition> odd) {
-    compare(
+    playFromHealthy(
         odd,
         CsiMethods.NODE_GET_STORAGE_HEALTH,
         NodeGetStorageHealthResponse.getDefaultInstance(),
@@ -111,9 +112,9 @@ class OddAnswersTestPlan {
   @Test
   void healthyIsStoredFromV138On() {
     driver.recover(CsiMethods.NODE_GET_VOLUME_HEALTH).recover(CsiMethods.NODE_GET_STORAGE_HEALTH);
-    untilKubeletAsks(CsiMethods.NODE_GET_VOLUME_HEALTH);
+    awaitKubeletCalls(CsiMethods.NODE_GET_VOLUME_HEALTH);
     var expected =
-        cluster.version == V1_37 ? HealthState.NOT_REPORTED : HealthState.REPORTED_HEALTHY;
+        cluster.version() == V1_37 ? HealthState.NOT_REPORTED : HealthState.REPORTED_HEALTHY;
     eventually(
         "the pod has " + expected, () -> cluster.podStatus(OddAnswers.VOLUME).state() == expected);
     eventually(
@@ -123,34 +124,38 @@ class OddAnswersTestPlan {
   @Test
   void aDeregisteredDriverKeepsItsHealthOnlyOnV137() throws Exception {
     String name = "gone.example.com";
-    try (var registrar = new Registration(folder, cluster.node.kubeletFolder(), name);
-        var leaving = start(registrar, name)) {
+    try (var registrar = new Registration(folder, cluster.node().kubeletFolder(), name);
+        var leaving = startDriver(registrar, name)) {
       leaving.setStorageHealth(
-          StorageBackendHealth.newBuilder().setStatusValue(1).setReason("Busy").build());
+          StorageBackendHealth.newBuilder()
+              .setStatus(StorageHealthErrorType.STORAGE_DEGRADED)
+              .setReason("Busy")
+              .build());
       eventually("its health is stored", () -> !cluster.storageHealth(name).isEmpty());
       registrar.deregister();
       eventually("it is deregistered", () -> !cluster.csiNode().drivers().contains(name));
-      untilKubeletAsks(CsiMethods.NODE_GET_STORAGE_HEALTH);
-      boolean stays = cluster.version == V1_37;
+      awaitKubeletCalls(CsiMethods.NODE_GET_STORAGE_HEALTH);
+      boolean stays = cluster.version() == V1_37;
       eventually(
           "its health stays: " + stays,
           () -> cluster.csiNode().storageHealth().containsKey(name) == stays);
     }
   }
 
-  private <A, C> void compare(
+  private <A, C> void playFromHealthy(
       Case<A, C> odd, MethodDescriptor<?, A> method, A healthy, Supplier<List<C>> stored) {
-    check(new Step<>(healthy, List.of()), method, stored);
-    odd.steps().forEach(step -> check(step, method, stored));
+    respondAndAwaitStored(new Step<>(healthy, List.of()), method, stored);
+    odd.steps().forEach(step -> respondAndAwaitStored(step, method, stored));
   }
 
   /**
-   * What is to stay is there from the beginning, so it is looked at after the kubelet has asked.
+   * Waits for the kubelet to use the response first, because a step may expect that the stored
+   * health does not change.
    */
-  private <A, C> void check(
+  private <A, C> void respondAndAwaitStored(
       Step<A, C> step, MethodDescriptor<?, A> method, Supplier<List<C>> stored) {
     OddAnswers.tell(driver, method, step);
-    untilKubeletAsks(method);
+    awaitKubeletCalls(method);
     var expected = ImmutableMultiset.copyOf(step.stored());
     eventually(
         "stored after %s: %s".formatted(step.answer(), expected),
@@ -158,18 +163,18 @@ class OddAnswersTestPlan {
   }
 
   /**
-   * Waits for two more calls: when the second one begins, the answer to the first has been used.
+   * Waits for two more calls: when the second one begins, the response to the first has been used.
    */
-  private void untilKubeletAsks(MethodDescriptor<?, ?> method) {
+  private void awaitKubeletCalls(MethodDescriptor<?, ?> method) {
     int calls = driver.calls(method);
-    eventually("the kubelet asks", () -> driver.calls(method) >= calls + 2);
+    eventually("the kubelet calls", () -> driver.calls(method) >= calls + 2);
   }
 
   Stream<?> volumeCases() {
-    return OddAnswers.ofVolumes(cluster.version);
+    return OddAnswers.ofVolumes(cluster.version());
   }
 
   Stream<?> storageCases() {
-    return OddAnswers.ofStorage(cluster.version);
+    return OddAnswers.ofStorage(cluster.version());
   }
 }

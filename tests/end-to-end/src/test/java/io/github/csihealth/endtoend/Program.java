@@ -18,7 +18,7 @@ final class Program {
 
   /** Starts a command, which may be one of the programs that {@code .ci/build-tools} builds. */
   Program(Path log, Object... command) {
-    // Java itself looks for programs only in its own PATH.
+    // Go through env, because Java looks for programs only in its own PATH.
     var builder =
         new ProcessBuilder(
                 Stream.concat(Stream.of("env"), Arrays.stream(command))
@@ -26,7 +26,7 @@ final class Program {
                     .toList())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    builder.environment().merge("PATH", assets() + ":", (path, first) -> first + path);
+    builder.environment().put("PATH", assets() + ":" + System.getenv("PATH"));
     builder.environment().put("NODE_NAME", KubeApiServer.NODE);
     try {
       process = builder.start();
@@ -41,28 +41,28 @@ final class Program {
     return Path.of(System.getenv(KubeApiServer.ASSETS));
   }
 
-  /** Some commands start the program in other namespaces, and end with it. */
+  /** Returns the child if there is one, because unshare and nsenter run the program as theirs. */
   ProcessHandle handle() {
-    // After its end, its id may belong to a process of somebody else, with children.
+    // After an exit, the process ID may belong to an unrelated process with children.
     Stream<ProcessHandle> children = process.isAlive() ? process.children() : Stream.empty();
     return children.findFirst().orElseGet(process::toHandle);
   }
 
-  /** Waits for its end. */
+  /** Waits for the exit, and returns whether its code is 0. */
   boolean succeeds() {
     return process.onExit().join().exitValue() == 0;
   }
 
-  /** Ends it as an operator does. */
+  /** Sends SIGTERM, and waits for the exit. */
   void stop() throws InterruptedException {
     handle().destroy();
     if (!process.waitFor(PATIENCE_SECONDS, SECONDS)) {
       kill();
-      throw new AssertionError("it did not end after SIGTERM");
+      throw new AssertionError("it did not exit after SIGTERM");
     }
   }
 
-  /** Ends it at once. */
+  /** Sends SIGKILL, and waits for the exit. */
   void kill() {
     handle().destroyForcibly();
     process.onExit().join();

@@ -13,7 +13,7 @@ final class Registration implements AutoCloseable {
   private final Path registry;
   private Program registrar;
 
-  /** Waits up to 30 seconds for the driver, and registers it with the kubelet of this folder. */
+  /** Starts a registrar, which waits up to 30 seconds for the driver and then registers it. */
   Registration(Path folder, Path kubelet, String driver) throws IOException {
     socket = socketOf(kubelet, driver);
     log = folder.resolve("registrar-of-" + driver + ".log");

@@ -18,7 +18,7 @@ final class Resources {
     return FOLDER.resolve(name).normalize();
   }
 
-  /** The text of a file, with these values in the places that have their names. */
+  /** The text of a file, with each {@code $NAME} replaced by its value. */
   static String text(String name, Map<String, ?> values) {
     try {
       String text = Files.readString(path(name));

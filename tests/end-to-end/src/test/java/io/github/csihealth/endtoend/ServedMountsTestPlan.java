@@ -24,7 +24,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The mount checks on a {@link ScriptedFuse} at {@code v}, which plays clients that no test can
- * run.
+ * run. The shell commands are functions of {@code src/test/resources/disks.sh}. {@code script v
+ * RULE} sets the rule of the daemon, and {@code script v} clears it. The daemon logs its requests
+ * to {@code v.log}, and {@code : >v.log} empties that file.
  */
 @Isolated("a node that starts meanwhile would copy the mounts")
 class ServedMountsTestPlan {
@@ -46,18 +48,19 @@ class ServedMountsTestPlan {
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    ".* 13, MountAccessLost, MountCheckFailed",
-    ".* 11, MountAccessLost, MountCheckFailed",
-    ".* 127, MountAccessLost, MountCheckFailed",
-    ".* 2, MountSourceDeleted, MountSourceDeleted",
-    "opendir 13, MountAccessLost, ''",
-    "statfs 5, FilesystemErrors, MountCheckFailed",
-    "statfs 107, MountDisconnected, MountDisconnected",
-    "statfs 38, '', ''",
-    "create 30, FilesystemReadOnly, ''",
-    "create 13, WriteProbeFailed, ''",
-    "write 28, WriteProbeFailed, WriteProbeFailed",
-    "write 52, WriteProbeFailed, MountCheckFailed",
+    // rule, reason if the mount worked before, reason if it has failed from the start
+    ".* EACCES, MountAccessLost, MountCheckFailed",
+    ".* EAGAIN, MountAccessLost, MountCheckFailed",
+    ".* EKEYEXPIRED, MountAccessLost, MountCheckFailed",
+    ".* ENOENT, MountSourceDeleted, MountSourceDeleted",
+    "opendir EACCES, MountAccessLost, ''",
+    "statfs EIO, FilesystemErrors, MountCheckFailed",
+    "statfs ENOTCONN, MountDisconnected, MountDisconnected",
+    "statfs ENOSYS, '', ''",
+    "create EROFS, FilesystemReadOnly, ''",
+    "create EACCES, WriteProbeFailed, ''",
+    "write ENOSPC, WriteProbeFailed, WriteProbeFailed",
+    "write EBADE, WriteProbeFailed, MountCheckFailed",
     "full, VolumeFull, VolumeFull"
   })
   void whatWorkedBeforeAndFailsNowIsAFault(String rule, String afterWorking, String fromTheStart) {
@@ -75,7 +78,7 @@ class ServedMountsTestPlan {
   void aLinkIntoAnEvictedClientHasLostAccessToo() {
     disks.run("scripted_fuse v ceph-fuse; : >v/file; ln -s v/file link");
     assertThat(reasons(probing.check(disks.path("link")))).isEmpty();
-    disks.run("script v '.* 13'");
+    disks.run("script v '.* EACCES'");
     assertThat(reasons(probing.check(disks.path("link")))).isEqualTo("MountAccessLost");
   }
 
@@ -90,7 +93,7 @@ class ServedMountsTestPlan {
   @Test
   void aCallThatAlwaysFailsAfterTheTimeoutIsMoreThanSlow() {
     MountHealth impatient = MountHealth.defaults().withTimeout(Duration.ofMillis(300));
-    disks.run("scripted_fuse v share; script v 'getattr 112 1000'");
+    disks.run("scripted_fuse v share; script v 'getattr EHOSTDOWN 1000'");
     eventually("the error counts", () -> MountFault.DISCONNECTED.isIn(impatient.check(volume)));
     assertThat(reasons(impatient.check(volume))).isEqualTo("MountDisconnected");
     disks.run("script v");
@@ -108,6 +111,7 @@ class ServedMountsTestPlan {
 
   @ParameterizedTest
   @CsvSource({
+    // source of the mount, file system type
     "blobfuse2, fuse",
     "mountpoint-s3, fuse",
     "bucket, fuse.gcsfuse",
@@ -121,7 +125,7 @@ class ServedMountsTestPlan {
 
   @Test
   void theProbeLeavesOneFileAtMostAlsoAfterARestart() {
-    disks.run("scripted_fuse v bucket; script v 'unlink 1'");
+    disks.run("scripted_fuse v bucket; script v 'unlink EPERM'");
     for (MountHealth checks : List.of(probing, probing, MountHealth.defaults().withWriteProbe())) {
       assertThat(checks.check(volume).unknownConditions())
           .singleElement()

@@ -25,11 +25,11 @@ record Workloads(KubernetesClient client) {
 
   /** Creates the pod of {@code app.yaml}, and its PVCs. */
   void createApp() {
-    bind("orders", BindDriver.NAME);
-    bind("private", BindDriver.NAME);
-    bind("raw", BindDriver.NAME, "Block");
-    String uid = client.resource(read("agent/app.yaml", "app")).create().getMetadata().getUid();
-    bind(
+    createBoundClaim("orders", BindDriver.NAME);
+    createBoundClaim("private", BindDriver.NAME);
+    createBoundClaim("raw", BindDriver.NAME, "Block");
+    String uid = client.resource(readPod("agent/app.yaml", "app")).create().getMetadata().getUid();
+    createBoundClaim(
         "app-generic",
         BindDriver.NAME,
         "Filesystem",
@@ -48,27 +48,27 @@ record Workloads(KubernetesClient client) {
   }
 
   void create(String name, String driver) {
-    bind(name, driver);
-    Pod pod = read("pod.yaml", name);
+    createBoundClaim(name, driver);
+    Pod pod = readPod("pod.yaml", name);
     pod.getSpec().setRestartPolicy("Never");
     client.resource(pod).create();
   }
 
   /** Creates a pod whose container has a shell and the PVC of the same name at /data. */
   void createWithShell(String name, Consumer<PodSpec> change) {
-    bind(name, BindDriver.NAME);
+    createBoundClaim(name, BindDriver.NAME);
     createWithShell(name, name, change);
   }
 
   /** Creates a pod whose container has a shell and an existing PVC at /data. */
   void createWithShell(String name, String claim, Consumer<PodSpec> change) {
-    Pod pod = read("pod.yaml", name);
+    Pod pod = readPod("pod.yaml", name);
     pod.getSpec().getVolumes().get(0).getPersistentVolumeClaim().setClaimName(claim);
     Container app = pod.getSpec().getContainers().get(0);
     app.setImage(AgentChart.IMAGE + ":latest");
     app.setCommand(List.of("sh"));
     app.setArgs(List.of());
-    app.setStdin(true);
+    app.setStdin(true); // The shell waits for input, which keeps the container running.
     change.accept(pod.getSpec());
     client.resource(pod).create();
   }
@@ -77,17 +77,17 @@ record Workloads(KubernetesClient client) {
     return get(pod).getStatus().getContainerStatuses().get(0).getContainerID();
   }
 
-  private Pod read(String file, String name) {
+  private Pod readPod(String file, String name) {
     var values = Map.of("NAME", name, "NODE", KubeApiServer.NODE, "IMAGE", Node.IMAGE);
     return client.getKubernetesSerialization().unmarshal(Resources.text(file, values), Pod.class);
   }
 
   /** Creates a PVC with a file system. */
-  void bind(String name, String driver) {
-    bind(name, driver, "Filesystem");
+  void createBoundClaim(String name, String driver) {
+    createBoundClaim(name, driver, "Filesystem");
   }
 
-  private void bind(String name, String driver, String mode, OwnerReference... owners) {
+  private void createBoundClaim(String name, String driver, String mode, OwnerReference... owners) {
     HasMetadata claim =
         client
             .resource(
