@@ -20,9 +20,9 @@ import java.util.stream.Stream;
  * "110"}, Get works and pages are full. The first list names each volume once. The second names a
  * and b once and c twice, and then fails. The third is complete, but skips c.
  *
- * <p>{@code PagingGapsTest} generates the first three tables from all gaps of three volumes and
- * three lists. Do not edit their rows by hand: if they differ, the test prints the rows to paste
- * here. UNIMPLEMENTED comes last in each, because a controller need not call Get again after it.
+ * <p>{@code PagingGapsTest} checks the first three tables against all gaps of three volumes and
+ * three lists. If it fails, it names a gap to add or to remove. UNIMPLEMENTED comes last in each,
+ * because a controller need not call Get again after it.
  */
 public final class PagingGaps {
   /** All lists are complete. */
