@@ -12,6 +12,7 @@ class DebugTextTest {
   private static final StorageHealthCondition SLOW =
       new StorageHealthCondition(StorageHealthStatusType.STORAGE_DEGRADED, "Slow", "");
 
+  /** A status, a report and a diff that each have this condition. */
   private static List<Object> valuesWith(StorageHealthCondition condition) {
     var report = StorageHealthReport.of(condition);
     return List.of(
@@ -34,8 +35,9 @@ class DebugTextTest {
         .allMatch(text -> text.contains("[StorageDegraded/Slow]"));
   }
 
+  /** Its text is meant for messages to users, such as the problems of a report. */
   @Test
-  void aConditionHasNoTimeBecauseMessagesQuoteIt() {
+  void aConditionAloneDoesNotPrintItsTime() {
     assertThat(SLOW.since(Instant.EPOCH)).hasToString("StorageDegraded/Slow");
   }
 }

@@ -69,6 +69,7 @@ class ForeignAnnotationsTest {
                 "{\"state\": \"odd\"}"));
     assertThat(claim.health()).isEqualTo(VolumeHealthStatus.ABSENT);
     assertThat(claim.place()).isEqualTo(HealthPlace.NONE);
+    // A report that names no node is kept under the UID at the end of its annotation's name.
     assertThat(claim.nodeHealth()).containsOnlyKeys("n1", "n2", "8d5f");
     assertThat(claim.nodeHealth().get("n1"))
         .isEqualTo(new VolumeHealthStatus(List.of(VolumeHealthCondition.abnormal("")), TIME));
@@ -76,6 +77,7 @@ class ForeignAnnotationsTest {
     assertThat(claim.nodeHealth().get("8d5f").conditions().get(0).status()).isEqualTo(UNKNOWN);
   }
 
+  /** So their health counts only from the PVC's creation on. */
   @Test
   void thirdPartyAnnotationsMayHaveComeWithACopy() {
     var vsphere = Map.of(VSPHERE, "inaccessible");
@@ -106,13 +108,17 @@ class ForeignAnnotationsTest {
     assertThat(claim.nodeLastChecked()).isEmpty();
   }
 
-  /** In any order, three reports name the same node: the two of a row, and a fault of January 1. */
+  /**
+   * The node n1 has three reports, which are tried in every order. The first is a fault of January
+   * 1. The second has the row's state and time. The third is healthy, and has the row's other time.
+   * Null and the year 1, which is Go's zero time, are readable and mean "no time".
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       textBlock =
           """
-          # state   | its lastChecked        | a healthy report's     | node is healthy
+          # second  | time of the second     | time of the third      | node is healthy
           unhealthy | "yesterday"            | "2026-01-02T00:00:00Z" | false
           unhealthy | "2026-13-01T00:00:00Z" | "2026-01-02T00:00:00Z" | false
           unhealthy | 5                      | "2026-01-02T00:00:00Z" | false
@@ -123,13 +129,13 @@ class ForeignAnnotationsTest {
           unhealthy | "0001-01-01T00:00:00Z" | "2026-01-02T00:00:00Z" | true
           """)
   void aFaultCountsIfAnUnreadableTimeMayMakeItTheLatestReport(
-      String state, String lastChecked, String healthyLastChecked, boolean isHealthy) {
+      String secondState, String secondTime, String thirdTime, boolean isHealthy) {
     String report = json("{'node': 'n1', 'state': '%s', 'lastChecked': %s}");
     List<String> reports =
         List.of(
             report.formatted("unhealthy", json("'2026-01-01T00:00:00Z'")),
-            report.formatted(state, lastChecked),
-            report.formatted("healthy", healthyLastChecked));
+            report.formatted(secondState, secondTime),
+            report.formatted("healthy", thirdTime));
     for (List<String> order : Collections2.permutations(reports)) {
       var annotations = new LinkedHashMap<String, String>();
       order.forEach(each -> annotations.put(CSI_ADDONS + annotations.size(), each));

@@ -48,9 +48,10 @@ final class HealthArbitraries {
     return Arbitraries.of("", "1 of 2 paths", "\"a\"\n\u20ac");
   }
 
+  /** Null, or whole seconds from 1970 to an arbitrary end in 2096. */
   private static Arbitrary<Instant> times() {
     return Arbitraries.longs()
-        .between(0, Instant.parse("2096-10-02T07:06:40Z").getEpochSecond())
+        .between(0, 4_000_000_000L)
         .map(Instant::ofEpochSecond)
         .injectNull(0.3);
   }

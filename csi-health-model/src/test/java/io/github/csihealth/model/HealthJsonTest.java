@@ -102,6 +102,7 @@ class HealthJsonTest {
         .containsExactly("status.healthStatus.healthConditions[0]: not an object");
   }
 
+  /** The annotation counts only if it names its PVC's UID. These PVCs have none, hence the "". */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -140,11 +141,11 @@ class HealthJsonTest {
 
   @Test
   void aProblemQuotesOnlyTheStartOfALargeValue() {
-    String deep = "[".repeat(900) + "]".repeat(900);
+    String deep = "[".repeat(900) + "]".repeat(900); // A tree keeps 1,000 levels.
     String lengthy = "'" + "x".repeat(9999) + "'";
     for (String status : List.of(deep, lengthy)) {
       Claim claim = claimWithHealth("{'healthConditions': [{'status': " + status + "}]}");
-      assertThat(claim.problems().get(0)).hasSizeBetween(60, 300);
+      assertThat(claim.problems().get(0)).as("the path and a short quote").hasSizeBetween(60, 300);
     }
   }
 

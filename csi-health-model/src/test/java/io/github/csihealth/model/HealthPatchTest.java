@@ -51,9 +51,9 @@ class HealthPatchTest {
     assertThat(patch.contentType()).isEqualTo("application/merge-patch+json");
     assertThat(patch.path())
         .isEqualTo("/api/v1/namespaces/shop/persistentvolumeclaims/data/status");
-    assertThat(HealthPatch.ofPod(pod(""), "data", SLOW, V1_37).path())
+    assertThat(HealthPatch.ofPod(pod(/* status= */ ""), "data", SLOW, V1_37).path())
         .isEqualTo("/api/v1/namespaces/shop/pods/db/status");
-    assertThat(HealthPatch.ofCsiNode(csiNode(""), "disk", BUSY, V1_37).path())
+    assertThat(HealthPatch.ofCsiNode(csiNode(/* status= */ ""), "disk", BUSY, V1_37).path())
         .isEqualTo("/apis/storage.k8s.io/v1/csinodes/node-1/status");
   }
 
@@ -93,10 +93,10 @@ class HealthPatchTest {
         .isThrownBy(() -> HealthPatch.ofClaim(CLAIM, health, V1_37))
         .withMessageContainingAll("v1.37", "Unknown/Odd");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> HealthPatch.ofPod(pod(""), "data", health, V1_37))
+        .isThrownBy(() -> HealthPatch.ofPod(pod(/* status= */ ""), "data", health, V1_37))
         .withMessageContainingAll("v1.37", "Unknown/Odd");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> HealthPatch.ofCsiNode(csiNode(""), "disk", storage, V1_37))
+        .isThrownBy(() -> HealthPatch.ofCsiNode(csiNode(/* status= */ ""), "disk", storage, V1_37))
         .withMessageContainingAll("v1.37", "StorageDegraded/Odd");
     assertThat(Claim.parse(HealthPatch.ofClaim(CLAIM, health, V1_38).body()).health())
         .isEqualTo(health);
@@ -180,10 +180,10 @@ class HealthPatchTest {
   @Test
   void anObjectOfAnotherKindIsRejected() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> HealthPatch.ofPod(csiNode(""), "data", SLOW, V1_38))
+        .isThrownBy(() -> HealthPatch.ofPod(csiNode(/* status= */ ""), "data", SLOW, V1_38))
         .withMessage("not a Pod, but a CSINode");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> HealthPatch.ofCsiNode(pod(""), "disk", BUSY, V1_38))
+        .isThrownBy(() -> HealthPatch.ofCsiNode(pod(/* status= */ ""), "disk", BUSY, V1_38))
         .withMessage("not a CSINode, but a Pod");
   }
 
@@ -250,11 +250,13 @@ class HealthPatchTest {
     return HealthArbitraries.storageStatuses();
   }
 
+  /** Kubernetes v1.37 rejects a condition with an unknown status or mode. */
   private static boolean isAccepted(Health<?> health, KubernetesVersion version) {
     return version != V1_37
         || health.conditions().stream().allMatch(condition -> condition.isKnown());
   }
 
+  /** Whether a patch removes the stored health. Kubernetes v1.37 cannot store "healthy". */
   private static boolean isCleared(Health<?> health, KubernetesVersion version) {
     return health.state() == HealthState.NOT_REPORTED
         || (health.state() == HealthState.REPORTED_HEALTHY && version == V1_37);

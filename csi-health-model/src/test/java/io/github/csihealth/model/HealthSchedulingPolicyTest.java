@@ -12,7 +12,6 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +25,7 @@ class HealthSchedulingPolicyTest {
       policy("{\"status\": \"StorageUnreachable\"}");
 
   /** The second example of KEP-1432. */
-  private static final HealthSchedulingPolicy DEGRADED_FOR_ONE_NODE =
+  private static final HealthSchedulingPolicy UNREACHABLE_OR_DEGRADED_RWO =
       policy(
           """
           {"status": "StorageUnreachable"},
@@ -54,21 +53,21 @@ class HealthSchedulingPolicyTest {
     "StorageDegraded, ReadWriteMany, false"
   })
   void onlySomePodsAvoidANodeWithDegradedStorage(String status, String mode, boolean isAvoided) {
-    assertThat(DEGRADED_FOR_ONE_NODE.avoids(node(condition(status)), volume(mode, "Filesystem")))
+    assertThat(UNREACHABLE_OR_DEGRADED_RWO.avoids(node(condition(status)), volume(mode, "Filesystem")))
         .isEqualTo(isAvoided);
   }
 
   @Test
   void aHealthyNodeIsNotAvoided() {
     PersistentVolume volume = volume("ReadWriteOnce", "Filesystem");
-    assertThat(UNREACHABLE.avoids(node(""), volume)).isFalse();
+    assertThat(UNREACHABLE.avoids(node(/* conditions= */ ""), volume)).isFalse();
     assertThat(UNREACHABLE.avoids(CsiNode.parse("{}"), volume)).isFalse();
     assertThat(UNREACHABLE.avoids(node(condition("StorageHealthy")), volume)).isFalse();
   }
 
   @Test
   void healthLeftByADriverThatIsNotRegisteredAnyMoreDoesNotCount() {
-    CsiNode node = node("other.example.com", condition("StorageUnreachable"));
+    CsiNode node = node(/* registeredDriver= */ "other.example.com", condition("StorageUnreachable"));
     assertThat(UNREACHABLE.avoids(node, volume("ReadWriteOnce", "Filesystem"))).isFalse();
   }
 
@@ -109,7 +108,7 @@ class HealthSchedulingPolicyTest {
   void oneOfSeveralAccessModesIsEnough() {
     CsiNode node = node(condition("StorageDegraded"));
     assertThat(
-            DEGRADED_FOR_ONE_NODE.avoids(
+            UNREACHABLE_OR_DEGRADED_RWO.avoids(
                 node, volume(List.of("ReadOnlyMany", "ReadWriteOnce"), "Filesystem")))
         .isTrue();
   }
@@ -140,6 +139,7 @@ class HealthSchedulingPolicyTest {
   void aRuleThatWasReadOnlyInPartNeverMatches(String part, String problem) {
     var policy = policy("{\"status\": \"StorageUnreachable\", " + part + "}");
     assertThat(policy.problems()).containsExactly("spec.healthSchedulingPolicy.rules[0]" + problem);
+    // Not even a volume that has the same unknown modes as the rule matches it.
     for (String mode : new String[] {"Filesystem", "Tape"}) {
       assertThat(
               policy.avoids(
@@ -155,7 +155,7 @@ class HealthSchedulingPolicyTest {
     PersistentVolume odd = volume("AModeOfTheFuture", "AnotherOfTheFuture");
     for (var rule :
         List.of(
-            new Rule(STORAGE_UNREACHABLE, Set.of(AccessMode.UNKNOWN), null),
+            new Rule(STORAGE_UNREACHABLE, Set.of(AccessMode.UNKNOWN), /* volumeMode= */ null),
             new Rule(STORAGE_UNREACHABLE, Set.of(), VolumeMode.UNKNOWN))) {
       assertThat(new HealthSchedulingPolicy("disk.example.com", List.of(rule), List.of()))
           .matches(policy -> !policy.avoids(node, odd));
@@ -175,7 +175,7 @@ class HealthSchedulingPolicyTest {
   @Test
   void aRuleWithoutAStatusIsUnknown() {
     assertThat(policy("{}").rules())
-        .containsExactly(new Rule(StorageHealthStatusType.UNKNOWN, Set.of(), null));
+        .containsExactly(new Rule(StorageHealthStatusType.UNKNOWN, Set.of(), /* volumeMode= */ null));
   }
 
   @Test
@@ -206,14 +206,14 @@ class HealthSchedulingPolicyTest {
 
   @Test
   void aFileIsReadAsPeopleSaveIt() {
-    String json = new JsonMapper().valueToTree(Map.of("metadata", Map.of())).toPrettyString();
+    String byteOrderMark = "\uFEFF";
     for (String text : List.of(YAML, "---\n" + YAML, "\n\n" + YAML + "...\n")) {
-      for (String file : List.of(text, text.replace("\n", "\r\n"), "\uFEFF" + text)) {
-        assertThat(HealthSchedulingPolicy.parse(file)).isEqualTo(DEGRADED_FOR_ONE_NODE);
+      for (String file : List.of(text, text.replace("\n", "\r\n"), byteOrderMark + text)) {
+        assertThat(HealthSchedulingPolicy.parse(file)).isEqualTo(UNREACHABLE_OR_DEGRADED_RWO);
       }
     }
-    assertThat(HealthSchedulingPolicy.parse("\uFEFF" + json.replace("\n", "\r\n")).problems())
-        .isEmpty();
+    String windowsJson = byteOrderMark + "{\r\n  \"metadata\" : { }\r\n}";
+    assertThat(HealthSchedulingPolicy.parse(windowsJson).problems()).isEmpty();
   }
 
   @ParameterizedTest

@@ -39,10 +39,11 @@ class JacksonTest {
       new tools.jackson.databind.ObjectMapper();
 
   /**
-   * Add new ones at the end, because {@link #format3IsReadWhole} pairs them with lines of a file.
+   * Add new ones at the end, because {@link #whatRelease3WroteIsReadWhole} pairs them with the
+   * lines of a file.
    */
   static Stream<Object> values() {
-    var future = new VolumeHealthCondition(UNKNOWN, "New", "", "Frozen");
+    var future = new VolumeHealthCondition(UNKNOWN, "New", "", /* statusText= */ "Frozen");
     return Stream.of(
         SLOW,
         future,
@@ -106,6 +107,7 @@ class JacksonTest {
         HealthArbitraries.volumeStatuses(), HealthArbitraries.storageStatuses());
   }
 
+  /** Asserts that both Jacksons read the text, which may have single quotes, as this value. */
   private static void assertBothRead(String text, Object value) throws Exception {
     String json = json(text);
     assertThat(
@@ -135,13 +137,17 @@ class JacksonTest {
         "{'conditions':[{'status':'STORAGE_DEGRADED','reason':'Busy','message':'','accessMode':'READ_WRITE_MANY','volumeMode':'BLOCK','lastTransitionTime':%s,'known':true}]}"
             .formatted(time),
         StorageHealthStatus.ABSENT.with(BUSY));
+    // Whatever the flag says, JSON without a list of conditions cannot show that all is well.
     assertBothRead("{'unknown':false}", VolumeHealthReport.UNKNOWN);
     assertBothRead("{'unknown':false}", StorageHealthReport.UNKNOWN);
   }
 
-  /** The file has what commit 0b0a909 wrote for {@link #values}. Never change a line of it. */
+  /**
+   * The file has what this library's third release (commit 0b0a909) wrote for {@link #values}.
+   * Never change a line of it.
+   */
   @Test
-  void format3IsReadWhole() throws Exception {
+  void whatRelease3WroteIsReadWhole() throws Exception {
     Iterator<Object> values = values().iterator();
     for (String line : Files.readAllLines(Path.of("src/test/resources/jackson-format-3.jsonl"))) {
       assertBothRead(line, values.next());
@@ -167,7 +173,11 @@ class JacksonTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"99999999999, SECONDS", "100000000000, MILLIS"})
+  @CsvSource({
+    // timestamp, unit; 10^11 seconds after 1970 is in the year 5138
+    "99999999999, SECONDS",
+    "100000000000, MILLIS"
+  })
   void aTimestampIsInSecondsUntilTheYear5138(long timestamp, ChronoUnit unit) throws Exception {
     assertBothRead(
         "{'lastTransitionTime':%s}".formatted(timestamp),
@@ -200,6 +210,10 @@ class JacksonTest {
         .allMatch(method -> Modifier.isPublic(method.getDeclaringClass().getModifiers()));
   }
 
+  /**
+   * A merge patch keeps each field that it omits. So empty values are written too, a null time as
+   * "".
+   */
   @Test
   void aRecoveryOverwritesWhatAMergePatchWouldKeep() throws Exception {
     assertThat(JACKSON_2.writeValueAsString(VolumeHealthReport.HEALTHY))

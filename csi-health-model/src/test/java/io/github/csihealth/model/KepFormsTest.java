@@ -32,10 +32,13 @@ class KepFormsTest {
     return CsiNode.parse(object("CSINode", "'storageHealth': [" + entries + "]"));
   }
 
-  /** The third story has CSI's spelling, which Kubernetes does not store. */
+  /**
+   * The last two rows have CSI's spelling, as in one of the KEP's user stories. Kubernetes does not
+   * store that spelling, so it reads as unknown.
+   */
   @ParameterizedTest
   @CsvSource({
-    // status, reason, read
+    // status, reason, the status that is read
     "Inaccessible, VolumeNotFound,         INACCESSIBLE",
     "Inaccessible, DiskFailure,            INACCESSIBLE",
     "DataLoss,     DiskFailure,            DATA_LOSS",
@@ -60,7 +63,7 @@ class KepFormsTest {
 
   @ParameterizedTest
   @CsvSource({
-    // status, reason, read
+    // status, reason, the status that is read
     "StorageUnreachable, NetworkPartition,      STORAGE_UNREACHABLE",
     "StorageDegraded,    PhysicalVolumeMissing, STORAGE_DEGRADED",
     "STORAGE_DEGRADED,   PhysicalVolumeMissing, UNKNOWN"

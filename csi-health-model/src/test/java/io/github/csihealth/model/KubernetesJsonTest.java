@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 class KubernetesJsonTest {
   @Test
   void jsonBeyondTheLimitsIsRejectedWithItsPosition() {
+    // The limits are 20,000 levels and 20 million characters.
     for (String value : List.of("[".repeat(100_000), "1".repeat(21_000_000))) {
       String json = "{\"spec\":\n" + value;
       assertThatThrownBy(() -> Claim.parse(json))
@@ -35,6 +36,7 @@ class KubernetesJsonTest {
         .hasMessageStartingWith("JSON beyond the limits: ");
   }
 
+  /** The PVC's own object is the first level, and lists in its spec are the others. */
   private static String claimWithLevels(int levels) {
     return "{"
         + FAILED_PVC_FIELDS
@@ -59,6 +61,7 @@ class KubernetesJsonTest {
     assertThat(mapper.readTree("1".repeat(1001)).textValue()).isEqualTo("1".repeat(1001));
   }
 
+  /** The annotation counts only if it names its PVC's UID. This PVC has none, hence the "". */
   @Test
   void anAnnotationBeyondTheLimitsIsOnlyAProblem() {
     String json =
@@ -95,14 +98,17 @@ class KubernetesJsonTest {
     }
   }
 
+  /** {@code fieldsV1} is the free-form part of the managed fields. */
   @Test
-  void onlyManagedFieldsAreEmptiedBelowLevel100() throws Exception {
+  void onlyFieldsV1IsCutOffAfter100Levels() throws Exception {
     String deep = "[".repeat(900) + "1, 2.5, 12345678901, true, null, {}" + "]".repeat(900);
     JsonNode tree =
         KubernetesJson.newMapper()
             .readTree("{\"fieldsV1\": %s, \"spec\": %s}".formatted(deep, deep));
 
-    assertThat(tree.get("fieldsV1")).hasToString("[".repeat(101) + "]".repeat(101));
+    assertThat(tree.get("fieldsV1"))
+        .as("100 levels, and an empty list in place of the rest")
+        .hasToString("[".repeat(101) + "]".repeat(101));
     assertThat(tree.get("spec")).hasToString(new ObjectMapper().readTree(deep).toString());
   }
 }

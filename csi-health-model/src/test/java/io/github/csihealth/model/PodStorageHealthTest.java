@@ -81,19 +81,22 @@ class PodStorageHealthTest {
 
   /** The node "n", which cannot reach the backend of the driver "d" for any volume. */
   private static CsiNode unreachableNode() {
-    return unreachableNode("drivers", "volumeMode", /* mode= */ "");
+    return unreachableNode(/* scope= */ "");
   }
 
-  /** The same for one mode, with the driver in this list of the CSINode's spec. */
-  private static CsiNode unreachableNode(String driverList, String modeField, String mode) {
-    String scope = mode.isEmpty() ? "" : json(", '%s': '%s'".formatted(modeField, mode));
+  /** The same for only some volumes, with a scope such as {@code 'volumeMode': 'Block'}. */
+  private static CsiNode unreachableNode(String scope) {
+    return unreachableNodeWithDriverIn("drivers", scope);
+  }
+
+  private static CsiNode unreachableNodeWithDriverIn(String fieldOfSpec, String scope) {
     return CsiNode.parse(
         """
         {"metadata": {"name": "n"}, "spec": {"%s": [{"name": "d"}]},
          "status": {"storageHealth": [{"name": "d", "healthConditions": [
            {"status": "StorageUnreachable", "reason": "NoRoute"%s}]}]}}
         """
-            .formatted(driverList, scope));
+            .formatted(fieldOfSpec, scope.isEmpty() ? "" : ", " + json(scope)));
   }
 
   /** The annotation in which csi-addons stores the report of one node. */
@@ -119,25 +122,32 @@ class PodStorageHealthTest {
   /** The volume is ReadWriteOnce and Filesystem. */
   @ParameterizedTest
   @CsvSource({
-    // driver list, mode field, mode, state
-    "drivers, accessMode, ReadWriteOnce, UNHEALTHY",
-    "drivers, accessMode, ReadWriteMany, NOT_REPORTED",
-    "drivers, accessMode, Future, UNKNOWN",
-    "drivers, volumeMode, Block, NOT_REPORTED",
-    "drivers, volumeMode, Future, UNKNOWN",
-    "driverRegistrations, volumeMode, Filesystem, UNHEALTHY",
-    "notAListOfDrivers, volumeMode, Filesystem, NOT_REPORTED"
+    // mode field of the condition, mode, state
+    "accessMode, ReadWriteOnce, UNHEALTHY",
+    "accessMode, ReadWriteMany, NOT_REPORTED",
+    "accessMode, Future, UNKNOWN",
+    "volumeMode, Block, NOT_REPORTED",
+    "volumeMode, Future, UNKNOWN"
   })
-  void aBackendAffectsOnlyVolumesOfItsModes(
-      String driverList, String modeField, String mode, HealthState state) {
+  void aBackendAffectsOnlyVolumesOfItsModes(String modeField, String mode, HealthState state) {
+    assertStateForEachVolumeSource(unreachableNode("'%s': '%s'".formatted(modeField, mode)), state);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // the field of the CSINode's spec that has the driver, state
+    "driverRegistrations, UNHEALTHY",
+    "notAListOfDrivers, NOT_REPORTED"
+  })
+  void aBackendCountsOnlyIfItsDriverIsRegistered(String fieldOfSpec, HealthState state) {
+    CsiNode node = unreachableNodeWithDriverIn(fieldOfSpec, "'volumeMode': 'Filesystem'");
+    assertStateForEachVolumeSource(node, state);
+  }
+
+  private static void assertStateForEachVolumeSource(CsiNode node, HealthState state) {
+    List<Claim> ownedByThePod = pvc("shop", /* ownerUid= */ "p1", NONE);
     for (String source : List.of(PVC, "'ephemeral': {}", "'csi': {'driver': 'd'}")) {
-      assertThat(
-              PodStorageHealth.of(
-                      pod(source, NONE),
-                      pvc("shop", /* ownerUid= */ "p1", NONE),
-                      VOLUMES,
-                      unreachableNode(driverList, modeField, mode))
-                  .state())
+      assertThat(PodStorageHealth.of(pod(source, NONE), ownedByThePod, VOLUMES, node).state())
           .isEqualTo(state);
     }
   }
@@ -194,12 +204,12 @@ class PodStorageHealthTest {
     List<Pod> pods =
         List.of(pod(PVC, SLOW), pod("'persistentVolumeClaim': {'claimName': 'other'}", NONE));
     List<Claim> claims = List.of(pvc("bank", /* ownerUid= */ "", NONE).get(0), pvc(SLOW).get(0));
-    CsiNode node = unreachableNode("drivers", "volumeMode", "Filesystem");
+    CsiNode node = unreachableNode("'volumeMode': 'Filesystem'");
     assertThat(PodStorageHealth.ofAll(pods, claims, VOLUMES, List.of(node)))
         .isEqualTo(
             pods.stream().map(pod -> PodStorageHealth.of(pod, claims, VOLUMES, node)).toList())
         .first()
-        .satisfies(health -> assertThat(health.findings()).hasSize(3));
+        .satisfies(health -> assertThat(health.findings()).as("one of each source").hasSize(3));
     assertThat(node.storageHealth().get("d").conditions())
         .hasToString("[StorageUnreachable/NoRoute volumeMode=Filesystem]");
   }
@@ -213,6 +223,7 @@ class PodStorageHealthTest {
         .hasToString("volume data: Unknown/ClaimNotBound (NONE)");
   }
 
+  /** The PVC was restored from a backup, a second after its fault began. */
   @Test
   void aFaultThatMayHaveBeenCopiedIsUnknown() {
     String restored = "'labels': {'velero.io/restore-name': 'r'}";
@@ -225,7 +236,10 @@ class PodStorageHealthTest {
         .isEqualTo(HealthState.NOT_REPORTED);
   }
 
-  /** The pod runs on the node "n". An empty last column means that there is no finding. */
+  /**
+   * The pod runs on the node "n", and its PVC has two reports: the row's text, and a valid one of
+   * the second node. The last column is the severity of the finding, or empty if there is none.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -256,7 +270,11 @@ class PodStorageHealthTest {
         .isEqualTo(Stream.ofNullable(expected).toList());
   }
 
-  /** The PVC was created at 10:00. */
+  /**
+   * The PVC was created at 10:00, and it is now 11:00. The age runs from the later of "since" and
+   * the creation to the last check. Without a last check it is zero, and without "since" there is
+   * none.
+   */
   @ParameterizedTest
   @CsvSource({
     // since, last checked, age
@@ -297,6 +315,7 @@ class PodStorageHealthTest {
 
   @Test
   void aPvOfAnotherNameOrPvcIsNotUsedToMatchConditions() {
+    // The PVC has the UID "c1", and is bound to the PV "pv".
     Set<AccessMode> modes = Set.of(AccessMode.READ_WRITE_ONCE);
     var others =
         List.of(
@@ -320,10 +339,10 @@ class PodStorageHealthTest {
 
   @Test
   void theCsiNodeOfAnotherNodeIsRejected() {
-    for (CsiNode other :
-        List.of(
-            new CsiNode("m", Set.of(), Map.of(), List.of("status: not an object")),
-            new CsiNode("", Set.of(), Map.of(), List.of()))) {
+    // Only a CSINode that is both damaged and unnamed could be that of the pod's node.
+    var damagedButNamed = new CsiNode("m", Set.of(), Map.of(), List.of("status: not an object"));
+    var unnamedButIntact = new CsiNode("", Set.of(), Map.of(), List.of());
+    for (CsiNode other : List.of(damagedButNamed, unnamedButIntact)) {
       assertThatIllegalArgumentException()
           .isThrownBy(() -> PodStorageHealth.of(pod(PVC, NONE), List.of(), VOLUMES, other))
           .withMessageContaining("runs on node \"n\"");

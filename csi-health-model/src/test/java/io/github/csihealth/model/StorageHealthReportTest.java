@@ -100,17 +100,22 @@ class StorageHealthReportTest {
     assertThat(merged.isUnknown()).isTrue();
   }
 
+  /**
+   * "Unknown" is how a volume spells "StorageHealthUnknown". A condition prints as "status/reason",
+   * so a stored problem cannot tell "Unknown/More" from it, and both must count alike.
+   */
   @Test
-  void theUnknownStatusOfAVolumeAlsoStandsForAFailedCheck() {
-    for (String status : List.of("Unknown", "Unknown/More")) {
+  void theStatusTextUnknownAlsoStandsForAFailedCheck() {
+    for (String statusText : List.of("Unknown", "Unknown/More")) {
       var condition =
           new StorageHealthCondition(
-              StorageHealthStatusType.UNKNOWN, "Timeout", "", null, null, null, status);
+              StorageHealthStatusType.UNKNOWN, "Timeout", "", null, null, null, statusText);
       assertThat(StorageHealthReport.of(condition).problems())
-          .containsExactly("health could not be determined: " + status + "/Timeout");
+          .containsExactly("health could not be determined: " + statusText + "/Timeout");
     }
   }
 
+  /** StorageDegraded/Slow for these modes. A null mode means all modes. */
   private static StorageHealthCondition condition(AccessMode accessMode, VolumeMode volumeMode) {
     return new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", accessMode, volumeMode, null);
   }

@@ -207,7 +207,7 @@ class VolumeHealthReportRepairTest {
     assertThat(report.conditions())
         .hasSize(16)
         .startsWith(lost)
-        .doesNotContain(degraded("R25", ""));
+        .doesNotContain(degraded("R25", "")); // The last of the sixteen.
     assertThat(report.problems()).containsExactly("only the worst 16 of 17 are written");
   }
 

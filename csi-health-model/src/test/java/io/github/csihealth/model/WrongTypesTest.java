@@ -223,6 +223,8 @@ class WrongTypesTest {
         place,
         tree(pod),
         json -> {
+          // The spec is added only now, so that it gets no wrong type. The pod itself may have got
+          // one, and is then no object.
           JsonNode withSpec = json.deepCopy();
           if (withSpec instanceof ObjectNode object) {
             object.set("spec", tree("{'volumes': [{'name': 'data', 'csi': {'driver': 'disk'}}]}"));
@@ -232,10 +234,11 @@ class WrongTypesTest {
           boolean isHiddenFromLookup =
               json.has("status") && read.volumeHealthOf("data").isHealthy();
           return isHiddenFromLookup
-              || PodStorageHealth.of(read, List.of(), List.of(), null).isHealthy();
+              || PodStorageHealth.of(read, List.of(), List.of(), /* csiNode= */ null).isHealthy();
         });
   }
 
+  /** A fault in the form that an application's Jackson reads. An exception does not hide it. */
   private static <T> Stored mapped(Class<T> type, String fields, Predicate<T> isHealthy) {
     return new Stored(
         "Jackson form of " + type.getSimpleName(),
@@ -253,6 +256,7 @@ class WrongTypesTest {
     return "{'metadata': {'uid': 'u1', 'annotations': {%s}}}".formatted(annotations);
   }
 
+  /** The annotation in which csi-addons stores a report of the node "n" with this UID. */
   private static String nodeReport(String uid, String state, String day) {
     String report = "{'node': 'n', 'state': '%s', 'lastChecked': '%sT00:00:00Z'}";
     return "'csiaddons.openshift.io/volumehealth.%s': %s"

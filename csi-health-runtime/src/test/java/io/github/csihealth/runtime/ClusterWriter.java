@@ -68,7 +68,7 @@ final class ClusterWriter implements AutoCloseable {
   }
 
   void recreateClaim(int replica) {
-    setFinalizers(CLAIMS, claim(replica), "null");
+    removeFinalizers(CLAIMS, claim(replica));
     server.delete(CLAIMS, "shop", claim(replica));
     Provisioned.createClaim(
         server, "shop", claim(replica), FakeCluster.DRIVER, UUID.randomUUID().toString());
@@ -100,14 +100,14 @@ final class ClusterWriter implements AutoCloseable {
       setFinalizers(CLAIMS, claim(i), "[\"example.com/in-use\"]");
       server.delete(CLAIMS, "shop", claim(i));
     } else if (wasTerminating && !isTerminating) {
-      setFinalizers(CLAIMS, claim(i), "null"); // This completes the deletion.
+      removeFinalizers(CLAIMS, claim(i)); // This completes the deletion.
       Provisioned.createClaim(
           server, "shop", claim(i), FakeCluster.DRIVER, UUID.randomUUID().toString());
     }
     report("shop", claim(i), replica);
     put("pods", "db-" + i, replicaPod(i, replica));
     if (replica.pod() == PodState.TERMINATING) {
-      server.delete("pods", "shop", "db-" + i);
+      server.delete("pods", "shop", "db-" + i); // Its finalizer keeps it terminating.
     }
     if (replica.has(Trouble.NODE_CUT_OFF)) {
       server.setStorageHealth("node-" + i, FakeCluster.DRIVER, NO_ROUTE);
@@ -199,16 +199,21 @@ final class ClusterWriter implements AutoCloseable {
 
   /** Replaces an object that has changed, or deletes it if the JSON is {@link #NO_OBJECT}. */
   private void put(String resource, String name, String json) {
-    if (json.equals(requireNonNullElse(written.put(resource + name, json), NO_OBJECT))) {
+    String previous = requireNonNullElse(written.put(resource + name, json), NO_OBJECT);
+    if (json.equals(previous)) {
       return;
     }
     if (server.get(resource, "shop", name).orElse("").contains("finalizers")) {
-      setFinalizers("pods", name, "null");
+      removeFinalizers(resource, name);
     }
     server.delete(resource, "shop", name);
     if (!json.equals(NO_OBJECT)) {
       server.create(json);
     }
+  }
+
+  private void removeFinalizers(String resource, String name) {
+    setFinalizers(resource, name, /* json= */ "null");
   }
 
   private void setFinalizers(String resource, String name, String json) {

@@ -15,19 +15,21 @@ class DispatcherTest {
   @AutoClose private final DispatchFixture fixture = new DispatchFixture();
 
   @Test
-  void thePublicDispatcherNeedsNoWake() {
+  void anIdleDispatcherWritesAReportWithoutACallOfWake() {
     ClaimHealthController controller = fixture.createController();
     try (var dispatcher = new Dispatcher(controller, fixture.api())) {
       dispatcher.start();
       for (String name : List.of("a", "b")) {
-        eventually(
-            "nothing is due",
-            () -> controller.nextWakeUp().stream().allMatch(fixture.now()::isBefore));
+        eventually("the dispatcher is idle", () -> isNothingDue(controller));
 
         controller.report(name, SLOW, fixture.now());
 
         fixture.awaitSlowIsStored(name);
       }
     }
+  }
+
+  private boolean isNothingDue(ClaimHealthController controller) {
+    return controller.nextWakeUp().stream().allMatch(due -> due.isAfter(fixture.now()));
   }
 }

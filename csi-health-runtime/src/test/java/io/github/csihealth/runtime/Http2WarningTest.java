@@ -74,7 +74,10 @@ class Http2WarningTest {
     assertThat(lines).isEmpty();
   }
 
-  /** The URL of a mock with deep stubs has no protocol, and supports only {@code toString}. */
+  /**
+   * Users may pass a mock with deep stubs, whose URL supports only {@code toString}. So the check
+   * for the warning must not ask for the URL of a client that is not the JDK's.
+   */
   @Test
   void theUrlOfAnotherClientIsNotInspected() {
     var builder = new KubernetesClientBuilder().withHttpClientFactory(new OkHttpClientFactory());
@@ -90,7 +93,7 @@ class Http2WarningTest {
               });
 
       assertThat(Fabric8.api((KubernetesClient) spy).server()).isEqualTo("https://127.0.0.1/");
-      assertThat(calls).containsOnlyOnce("getMasterUrl");
+      assertThat(calls).as("for server(), and not for the warning").containsOnlyOnce("getMasterUrl");
     }
   }
 }

@@ -71,8 +71,12 @@ final class InformerFixture implements AutoCloseable {
                 metadata.path("uid").asText()));
   }
 
-  /** Creates a PVC with the label "tier", and returns its UID. */
-  String createClaim(String name, String tier) {
+  /** Creates a PVC with the label tier=a, and returns its UID. */
+  String createClaim(String name) {
+    return createClaimInTier(name, "a");
+  }
+
+  String createClaimInTier(String name, String tier) {
     String json =
         """
         {"kind": "PersistentVolumeClaim",

@@ -83,7 +83,7 @@ class InformerRetryTest {
 
   @Test
   void aThrottledPageDoesNotRestartItsList() throws Exception {
-    IntStream.range(0, PAGE_SIZE + 1).forEach(i -> fixture.createClaim("data-" + i, "a"));
+    IntStream.range(0, PAGE_SIZE + 1).forEach(i -> fixture.createClaim("data-" + i));
     server.clearRequests();
     server.failNext(2, request -> request.query().contains("continue="), Fault.status(429, "Busy"));
     fixture.builder(ApiPaths.CLAIMS).build().list();
@@ -93,8 +93,13 @@ class InformerRetryTest {
         .isEqualTo(4);
   }
 
+  /** A single list is {@link Informer#list}, which no watch follows. */
   @ParameterizedTest
-  @CsvSource({"0, 10", "61, 1"})
+  @CsvSource({
+    // retryAfterSeconds, attempts
+    "0, 10", // Without a Retry-After header, it gives up after ten attempts.
+    "61, 1" // It does not wait for more than a minute.
+  })
   void aSingleListGivesUpOnAServerThatStaysBusy(int retryAfterSeconds, int attempts) {
     Fault busy = Fault.status(429, "Busy");
     server.failNext(

@@ -46,7 +46,7 @@ class InformerTest {
   }
 
   private void createAndAwait(String name) {
-    String uid = fixture.createClaim(name, "a");
+    String uid = fixture.createClaim(name);
     eventually(name + " is seen", () -> events.contains("changed shop/" + name + " " + uid));
   }
 
@@ -75,18 +75,19 @@ class InformerTest {
     try (var relay = new Relay(server.url());
         var claims = fixture.impatientInformerBehind(relay).build()) {
       claims.start();
-      fixture.createClaim("same", "a");
-      String gone = fixture.createClaim("gone", "a");
-      String old = fixture.createClaim("again", "a");
+      fixture.createClaim("unchanged");
+      String gone = fixture.createClaim("gone");
+      String old = fixture.createClaim("again");
       eventually("all are seen", () -> events.size() == 3);
       events.clear();
 
+      // For a relist, the watch misses the changes, and then cannot resume.
       if (byRelist) {
         relay.setSilent(true);
       }
       server.delete("persistentvolumeclaims", "shop", "gone");
       server.delete("persistentvolumeclaims", "shop", "again");
-      String recreated = fixture.createClaim("again", "a");
+      String recreated = fixture.createClaim("again");
       if (byRelist) {
         server.expireWatches();
         relay.setSilent(false);
@@ -102,8 +103,9 @@ class InformerTest {
 
   @Test
   void startWaitsForAllPagesOfTheSelectedObjects() throws Exception {
-    fixture.createClaim("another-tier", "c");
-    IntStream.range(0, PAGE_SIZE + 1).forEach(i -> fixture.createClaim("data-" + i, "a"));
+    fixture.createClaimInTier("not-selected", "c");
+    IntStream.range(0, PAGE_SIZE + 1).forEach(i -> fixture.createClaimInTier("data-" + i, "a"));
+    // The second page expires once, so the list must start again.
     server.failNext(
         1, request -> request.query().contains("continue="), Fault.status(410, "Expired"));
 

@@ -110,6 +110,7 @@ class KubernetesApiTest {
   @ParameterizedTest
   @EnumSource
   void concurrentRequestsGetTheirResponsesWithoutRetries(Clients.Kind kind) throws Exception {
+    // Each round adds its own handler.
     KubernetesApi api = serve(kind, HttpExchange::close);
     for (int round = 1; ; round++) {
       long start = System.nanoTime();

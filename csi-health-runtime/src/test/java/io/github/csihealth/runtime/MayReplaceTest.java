@@ -98,9 +98,9 @@ class MayReplaceTest {
     peers.forEach(peer -> monitor.failCalls("shop", peer));
     clock.advance(Duration.ofMinutes(5));
     peers.forEach(peer -> monitor.report("shop", peer, VolumeHealthReport.HEALTHY));
-    monitor.restart();
+    monitor.restart(); // A monitor that is still running just polls.
     assertThat(decide().message())
-        .as("ten minutes after the outage has ended at 10:05")
+        .as("the clock began at 10:00, the outage ended at 10:05, and the settle time is 10 min")
         .contains("found no working volume", "until 2026-03-01T10:15:00Z");
     clock.advance(Duration.ofMinutes(10));
     awaitReason(Reason.SAFE);
@@ -120,12 +120,15 @@ class MayReplaceTest {
     fixture.awaitDecision("data-log-0", AFTER_FIVE_MINUTES, Reason.TOO_EARLY);
     clock.advance(Duration.ofMinutes(5));
     fixture.awaitDecision("data-log-0", AFTER_FIVE_MINUTES, Reason.SAFE);
-    clock.advance(Duration.ofHours(1)); // Any earlier, a stale volume would suggest an outage.
+    // The peer's monitored volume still needs a heartbeat. Wait first, because a volume that turns
+    // stale within an hour of the failure would count as a sign of an outage.
+    clock.advance(Duration.ofHours(1));
     monitor.failCalls("shop", "data-log-1");
     assertThat(fixture.decide("data-log-0", AFTER_FIVE_MINUTES).message())
         .endsWith("in pod log-1, no current heartbeat covers PVC data-log-1");
   }
 
+  /** An owner is expected if the PVC has one, or if the policy names kinds of owners. */
   @ParameterizedTest
   @CsvSource({
     // isClaimOwned, policyNamesOwners, expected

@@ -36,6 +36,7 @@ class MonitorBehindGatewayTest {
     fixture.addClaim("data", DISK_SLOW);
   }
 
+  /** A gateway's own bodies, and a cached Lease that names no holder. */
   static Stream<String> responsesToAWriteOfTheLease() {
     String cached = "{\"metadata\": {\"name\": \"lease\"}, \"spec\": {}}";
     return Stream.concat(Gateway.bodies(), Stream.of(cached));
@@ -135,7 +136,8 @@ class MonitorBehindGatewayTest {
 
   @Test
   void a400ForTheListWithoutASelectorDoesNotPointToTheSelector() {
-    // Without the permission to patch everywhere, the monitor lists the namespaces of all PVCs.
+    // Without the permission to patch everywhere, the monitor lists all PVCs for their namespaces.
+    // That list does not carry the selector, so the selector cannot be the cause.
     gateway.respondTo("GET /api/v1/persistentvolumeclaims\\?limit=500", 400, "{}");
     var denial = new ApiAnswer(201, Map.of(), "{\"status\": {\"allowed\": false}}");
     fixture.setApi(
@@ -154,8 +156,12 @@ class MonitorBehindGatewayTest {
         .hasMessageEndingWith("server URL, certificates and credentials");
   }
 
+  /**
+   * With an election, the monitor tries its list of PVCs at startup. That request carries the
+   * monitor's selector, so the advice names it, even if it is empty as here.
+   */
   @Test
-  void aStandbyPointsToTheSelectorAfterA400ForPvcs() {
+  void theStartupCheckOfACandidatePointsToTheSelectorAfterA400ForPvcs() {
     gateway.respondTo("GET /api/v1/persistentvolumeclaims.*", 400, "{}");
     startWithElection();
 
@@ -168,6 +174,7 @@ class MonitorBehindGatewayTest {
     gateway.respondTo(
         watchOfPvcs, 200, "{\"type\": \"ERROR\", \"object\": {\"message\": \"upstream closed\"}}");
     fixture.startWithoutWaiting();
+    // An error without a code is logged with the status 0.
     eventually("it is logged", () -> log.has("cannot be watched: 0 upstream closed"));
 
     gateway.forwardAll();

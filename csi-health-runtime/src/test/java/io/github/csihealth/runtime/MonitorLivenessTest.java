@@ -65,8 +65,8 @@ class MonitorLivenessTest {
   private final AtomicInteger volumes = new AtomicInteger();
 
   @BeforeEach
-  void addFirstVolume() {
-    addFailedVolume();
+  void addFirstClaim() {
+    addClaim();
   }
 
   @AfterEach
@@ -78,8 +78,11 @@ class MonitorLivenessTest {
     server.close();
   }
 
-  /** Adds the next of the PVCs data-1, data-2 and so on, and returns its name. */
-  private String addFailedVolume() {
+  /**
+   * Adds the next of the PVCs data-1, data-2 and so on, and returns its name. That gives a leader
+   * something to write, because the lambda sources report each volume as degraded.
+   */
+  private String addClaim() {
     String name = "data-" + volumes.incrementAndGet();
     Provisioned.createClaim(server, "shop", name, DRIVER, name);
     return name;
@@ -91,11 +94,11 @@ class MonitorLivenessTest {
   }
 
   /** A monitor whose client, source and logger can get faults. */
-  private HealthMonitor.Builder faulty() {
-    return faulty(gateway);
+  private HealthMonitor.Builder faultyMonitor() {
+    return faultyMonitor(gateway);
   }
 
-  private HealthMonitor.Builder faulty(KubernetesApi api) {
+  private HealthMonitor.Builder faultyMonitor(KubernetesApi api) {
     return HealthMonitor.builder(faults.client(api), DRIVER)
         .source(
             handles -> {
@@ -115,9 +118,10 @@ class MonitorLivenessTest {
     return monitor;
   }
 
+  /** Starts a monitor, and waits until it has written the health of the first PVC. */
   private HealthMonitor startLeader(HealthMonitor.Builder builder) {
     HealthMonitor leader = start(builder);
-    awaitStored("data-1");
+    awaitDegraded("data-1");
     return leader;
   }
 
@@ -134,8 +138,8 @@ class MonitorLivenessTest {
     return standby;
   }
 
-  private void awaitStored(String claim) {
-    eventually(claim + " is stored", () -> server.claim("shop", claim).health().has(DEGRADED));
+  private void awaitDegraded(String claim) {
+    eventually(claim + " is degraded", () -> server.claim("shop", claim).health().has(DEGRADED));
   }
 
   /** Injects a fault, and gives the monitor work until a thread has reached it. */
@@ -144,7 +148,7 @@ class MonitorLivenessTest {
     if (place == Place.CLIENT_IN_PV_WATCH || place == Place.CLIENT_IN_PVC_WATCH) {
       server.closeWatches(); // An informer calls the client only to open a new watch.
     }
-    addFailedVolume();
+    addClaim();
     faults.awaitHit();
   }
 
@@ -162,10 +166,10 @@ class MonitorLivenessTest {
       })
   @Tag("slow")
   void whatUserCodeThrowsStopsNothing(Place place) {
-    HealthMonitor leader = startLeader(faulty());
+    HealthMonitor leader = startLeader(faultyMonitor());
     for (Kind kind : List.of(Kind.EXCEPTION, Kind.ERROR)) {
       injectAndProvoke(place, kind);
-      awaitStored("data-" + volumes.get());
+      awaitDegraded("data-" + volumes.get());
       assertThat(leader.liveness().message()).isEqualTo("ok");
       assertThat(leader.isLeader()).isTrue();
     }
@@ -174,6 +178,7 @@ class MonitorLivenessTest {
   @ParameterizedTest
   @CsvSource({
     // place, cause
+    // A monitor tolerates eight hung calls of its source.
     "SOURCE, 8 earlier calls of the source still hang",
     "OBSERVER_IN_POLL, an observer of the metrics",
     "LOGGER_IN_POLL, the logger",
@@ -185,29 +190,29 @@ class MonitorLivenessTest {
   @Tag("slow")
   void aLeaderWhoseUserCodeHangsYieldsUntilItReturns(Place place, String cause) {
     HealthMonitor leader =
-        startLeader(faulty().stallTimeout(SHORT_STALL_TIMEOUT).timeout(Duration.ofMillis(100)));
+        startLeader(faultyMonitor().stallTimeout(SHORT_STALL_TIMEOUT).timeout(Duration.ofMillis(100)));
     injectAndProvoke(place, Kind.HANG);
     eventually("it says so", () -> leader.liveness().message().contains(cause));
     assertThat(leader.readiness().isOk()).isFalse();
     HealthMonitor standby = startStandby();
     eventually("the standby leads", standby::isLeader);
     assertThat(leader.isLeader()).isFalse();
-    awaitStored(addFailedVolume());
+    awaitDegraded(addClaim());
 
     faults.repair();
     eventuallyReturns("the standby closes", standby::close);
     eventually("it leads again", leader::isLeader);
-    awaitStored(addFailedVolume());
+    awaitDegraded(addClaim());
   }
 
   @Test
   void aRequestThatHangsWithoutATimeoutHoldsUpNoOther() {
-    startLeader(faulty());
+    startLeader(faultyMonitor());
     faults.inject(Place.CLIENT_IN_WRITE, Kind.HANG);
 
     for (int request = 0; request < 3; request++) {
       int hung = faults.hits();
-      addFailedVolume();
+      addClaim();
       eventually("another request is sent", () -> faults.hits() > hung);
     }
   }
@@ -215,10 +220,10 @@ class MonitorLivenessTest {
   @Test
   void aTermThatWasLeftBehindWritesNothingWhenItWakesUp() {
     var ticker = new ManualTicker();
-    HealthMonitor leader = startLeader(faulty().probeTicker(ticker));
+    HealthMonitor leader = startLeader(faultyMonitor().probeTicker(ticker));
     // The dispatcher logs this just before it sends the patch.
     faults.hangLoggerAt("data-2: WRITE");
-    addFailedVolume();
+    addClaim();
     faults.awaitHit();
     ticker.advance(NEVER.multipliedBy(2)); // Past the stall timeout, so the leader yields.
     HealthMonitor standby = startStandby();
@@ -246,14 +251,14 @@ class MonitorLivenessTest {
             faults.hangUntilRepair();
           };
       HealthMonitor leader =
-          startLeader(faulty().source(CsiSource.of(channel)).onLeadershipLost(hangOnLoss));
+          startLeader(faultyMonitor().source(CsiSource.of(channel)).onLeadershipLost(hangOnLoss));
       // The monitor's thread and the callback both hang, so nothing ends the term.
       faults.inject(Place.CHANNEL_ON_MONITOR_THREAD, Kind.HANG);
       faults.awaitHit();
       Leases.giveToAnotherReplica(server, LEASE_NAME);
       eventually("the loss is noticed", () -> losses.get() > 0);
 
-      String name = addFailedVolume();
+      String name = addClaim();
       driver.setHealth(name, DISK_SLOW);
       eventually("a write is held back", () -> faults.log().has("another replica may be leader"));
       assertThat(server.claim("shop", name).health().isHealthy()).isTrue();
@@ -262,12 +267,13 @@ class MonitorLivenessTest {
     }
   }
 
+  /** Each watch opens, and then sends an error, says that it has expired, or ends at once. */
   @ParameterizedTest
   @ValueSource(strings = {WATCH_ERROR, "{\"type\": \"ERROR\", \"object\": {\"code\": 410}}", ""})
   @Tag("slow")
   void aLeaderWhoseWatchesOpenOnlyToFailYields(String content) {
     gateway.respondTo(Gateway.INFORMER_WATCHES, 200, content);
-    HealthMonitor leader = startLeader(faulty().stallTimeout(Duration.ofSeconds(2)));
+    HealthMonitor leader = startLeader(faultyMonitor().stallTimeout(Duration.ofSeconds(2)));
 
     // Until a standby runs, the leader wins again after each release.
     String release = ".*because this replica cannot work: .* cannot be watched.*";
@@ -288,7 +294,7 @@ class MonitorLivenessTest {
             request.resource().equals("persistentvolumeclaims")
                 && StreamInterceptor.isInformerWatch(request.query()),
         Fault.status(500, "InternalError"));
-    HealthMonitor leader = start(faulty().stallTimeout(Duration.ofSeconds(2)));
+    HealthMonitor leader = start(faultyMonitor().stallTimeout(Duration.ofSeconds(2)));
     eventually(
         "it says so",
         () -> leader.liveness().message().contains("persistentvolumeclaims cannot be watched"));
@@ -308,7 +314,7 @@ class MonitorLivenessTest {
     eventually("it says so", () -> monitor.liveness().message().endsWith("500 cannot convert"));
 
     gateway.forwardAll();
-    awaitStored(addFailedVolume());
+    awaitDegraded(addClaim());
     eventually("it is live", () -> monitor.liveness().isOk());
   }
 
@@ -331,7 +337,7 @@ class MonitorLivenessTest {
     Duration renewDeadline = Duration.ofSeconds(2);
     var election =
         LONG_LEASE.withTiming(Duration.ofMinutes(10), renewDeadline, Duration.ofMillis(50));
-    HealthMonitor leader = startLeader(faulty(lossy).leaderElection(election));
+    HealthMonitor leader = startLeader(faultyMonitor(lossy).leaderElection(election));
     HealthMonitor standby = startStandby();
     areResponsesLost.set(true);
     eventually("the standby leads", standby::isLeader);
@@ -344,24 +350,24 @@ class MonitorLivenessTest {
   @Tag("slow")
   void aFailingOnLeadershipLostDoesNotKeepTheMonitorFromCompeting(Kind kind) {
     HealthMonitor leader =
-        startLeader(faulty().onLeadershipLost(() -> faults.reach(Callback.ON_LEADERSHIP_LOST)));
+        startLeader(faultyMonitor().onLeadershipLost(() -> faults.reach(Callback.ON_LEADERSHIP_LOST)));
     faults.inject(Place.ON_LEADERSHIP_LOST, kind);
     Leases.giveToAnotherReplica(server, LEASE_NAME);
     eventually("it stands by", () -> faults.hits() > 0 && !leader.isLeader());
     server.delete("leases", "storage", LEASE_NAME);
-    awaitStored(addFailedVolume());
+    awaitDegraded(addClaim());
   }
 
   @Test
   @Tag("slow")
   void aRejectedListAtTakeoverIsRetried() {
-    HealthMonitor leader = startLeader(faulty());
+    HealthMonitor leader = startLeader(faultyMonitor());
     HealthMonitor standby = startStandby();
     eventually("it stands by", () -> standby.readiness().isOk());
     server.failNext(
         1, ApiRequest.matching("list", "persistentvolumes", ""), Fault.status(403, "Forbidden"));
     eventuallyReturns("the leader closes", leader::close);
-    awaitStored(addFailedVolume());
+    awaitDegraded(addClaim());
     assertThat(server.unusedFaults()).isEmpty();
   }
 
@@ -373,7 +379,7 @@ class MonitorLivenessTest {
   })
   @Tag("slow")
   void aCrashedThreadStopsTheMonitorAndFreesItsLease(boolean failsInOnFailure, String logLine) {
-    HealthMonitor.Builder builder = faulty();
+    HealthMonitor.Builder builder = faultyMonitor();
     if (failsInOnFailure) {
       builder.onFailure(
           error -> {
@@ -382,15 +388,18 @@ class MonitorLivenessTest {
     }
     HealthMonitor leader = startLeader(builder);
     HealthMonitor standby = startStandby();
-    crashAThreadOf(leader);
+    reportACrashTo(leader);
     assertThatThrownBy(leader::awaitTermination).hasCauseInstanceOf(OutOfMemoryError.class);
     assertThat(leader.liveness().message()).startsWith("stopped: ").contains("injected");
     eventually("the standby leads", standby::isLeader);
     eventually("it is logged", () -> faults.log().has(logLine));
   }
 
-  /** Runs a task that crashes, in the wrapper that each of the monitor's threads has. */
-  private static void crashAThreadOf(HealthMonitor monitor) {
+  /**
+   * Throws an error on the test's thread, inside the wrapper with which each of the monitor's
+   * threads reports its crash. The monitor exposes its supervisor for this.
+   */
+  private static void reportACrashTo(HealthMonitor monitor) {
     Runnable crash =
         () -> {
           throw new OutOfMemoryError("injected");

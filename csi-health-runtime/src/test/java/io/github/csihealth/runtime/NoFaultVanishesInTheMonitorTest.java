@@ -78,7 +78,7 @@ class NoFaultVanishesInTheMonitorTest {
               .apply(HealthMonitor.builder(Clients.plain(server.url()), DRIVER))
               .interval(Duration.ofMillis(20))
               .timeout(NEVER)
-              .annotations(!isGateEnabled)
+              .annotations(!isGateEnabled) // Without the gate, only they can store a fault.
               .logger(log)
               .start();
       try (monitor) {
@@ -93,11 +93,11 @@ class NoFaultVanishesInTheMonitorTest {
       if (fault.isKnown()) {
         assertLogged(log, "only the worst 16");
         assertThat(stored)
-            .as("each stored fault is at least as severe")
+            .as("each stored fault is at least as severe; the worst status sorts first")
             .allMatch(kept -> kept.status().compareTo(fault.status()) <= 0);
       } else {
         // A log line may have only the start of a long reason.
-        assertLogged(log, Ascii.truncate(fault.reason(), 20, ""));
+        assertLogged(log, Ascii.truncate(fault.reason(), 20, /* truncationIndicator= */ ""));
       }
     }
     // At least one try must exceed the limit of 16 conditions.
@@ -114,7 +114,10 @@ class NoFaultVanishesInTheMonitorTest {
     return server.claim("shop", "data").health().conditions();
   }
 
-  /** Whether the fault is stored, with a repaired reason if it needs one. */
+  /**
+   * Whether the fault is stored, with a repaired reason if it needs one. {@code compareTo} compares
+   * the status and the reason, and ignores the message.
+   */
   private static boolean isAmong(VolumeHealthCondition fault, List<VolumeHealthCondition> stored) {
     return VolumeHealthReport.of(fault).conditions().stream()
         .anyMatch(repaired -> stored.stream().anyMatch(kept -> kept.compareTo(repaired) == 0));

@@ -131,7 +131,7 @@ class ProbeTimingTest {
     passSeconds(119);
     assertThat(monitor.liveness().isOk()).isTrue();
 
-    passSeconds(2);
+    passSeconds(2); // A stall must exceed its timeout, so 120 s are not enough.
     assertThat(monitor.liveness().message()).contains("an observer of the metrics");
     assertThat(monitor.readiness().isOk()).isFalse();
   }
@@ -150,12 +150,13 @@ class ProbeTimingTest {
     faults.awaitHit();
     String lease = LeaderElection.defaultLeaseName("csi.vendor.com");
     assertThat(server.get("leases", "storage", lease).orElseThrow())
+        .as("the released Lease")
         .doesNotContain("holderIdentity");
     Leases.giveToAnotherReplica(server, lease);
     faults.repair();
 
-    // A request that is in flight while time passes counts as stalled until it ends.
-    passSeconds(359);
+    passSeconds(6 * 60 - 1);
+    // A request that was in flight meanwhile counts as stalled, so the probe may name that first.
     eventually(
         "it names the watch", () -> leader.liveness().message().contains("cannot be watched"));
 
@@ -209,7 +210,7 @@ class ProbeTimingTest {
     passSeconds(119);
     assertThat(watcher.liveness().isOk()).isTrue();
 
-    passSeconds(2);
+    passSeconds(2); // A stall must exceed its timeout, so 120 s are not enough.
     assertThat(watcher.liveness().message()).contains("a listener of the health watcher");
   }
 

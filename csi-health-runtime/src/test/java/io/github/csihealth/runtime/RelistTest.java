@@ -37,7 +37,8 @@ class RelistTest {
   /**
    * A script has the outcome of each request, beginning with the first list: a status code, "down"
    * for a refused connection, or "busy" for a 503 with Retry-After. An outage is three failures in
-   * a row, not counting throttling.
+   * a row, not counting throttling. After it, the first 200 answers a watch, which the informer
+   * drops, and the second 200 answers the relist.
    */
   @ParameterizedTest
   @CsvSource({
@@ -48,8 +49,9 @@ class RelistTest {
     "200 down down down down down down down, 1",
     "200 down down 200 down down, 0",
     "200 down down down 200 200 200 down down down, 2",
+    // The second outage hits the relist itself, so that one list covers both.
     "200 down down down 200 down down down, 1",
-    "down down down, 0",
+    "down down down, 0", // The first list needs no relist.
     "200 429 429 429 429, 0",
     "200 busy busy busy, 0",
     "200 429 429 down, 0",

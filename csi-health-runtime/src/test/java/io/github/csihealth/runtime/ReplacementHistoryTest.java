@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReplacementHistoryTest {
   private static final int EPISODES = 6;
 
-  /** 25 by default: a quarter of the tries of a property, and at most 1,000. */
+  /**
+   * {@code -Dcsihealth.tries}, 100 by default, scales the random tests. This one runs a quarter as
+   * many seeds, and at most 1,000.
+   */
   static IntStream seeds() {
     return IntStream.range(0, Math.min(Integer.getInteger("csihealth.tries", 100) / 4, 1000));
   }

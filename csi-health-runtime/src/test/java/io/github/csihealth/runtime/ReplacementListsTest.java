@@ -44,6 +44,7 @@ class ReplacementListsTest {
   void makeAReplacementSafe() throws Exception {
     fixture.runStatefulSet("db");
     fixture.startMonitor();
+    // The monitor's heartbeat is in "storage", and "spare" has none.
     fixture.startWatcher(builder().trustHeartbeatsIn("storage", "spare"));
     fixture.failUntilReplaceable("data-db-0");
   }
@@ -148,8 +149,7 @@ class ReplacementListsTest {
   void withoutATrustedNamespaceAStaleHeartbeatInAnyBlocksAReplacement() throws Exception {
     fixture.startWatcher(builder());
     cluster.monitor().kill();
-
-    clock.advance(Duration.ofHours(1));
+    clock.advance(Duration.ofHours(1)); // The heartbeat expires.
 
     assertThat(decide(LENIENT).reason()).isEqualTo(Reason.STALE);
   }
@@ -210,9 +210,13 @@ class ReplacementListsTest {
     assertThat(decision.message()).contains("cannot be read").doesNotContain("Grant");
   }
 
+  /**
+   * Only the Leases in "storage", where the heartbeat is, can be read. {@code LENIENT} waives a
+   * missing heartbeat, so {@code STALE} proves that the dead monitor's heartbeat was found.
+   */
   @ParameterizedTest
   @CsvSource({
-    // first, second
+    // the first and the second trusted namespace
     "storage, spare",
     "spare, storage",
     "another, storage"
@@ -221,7 +225,7 @@ class ReplacementListsTest {
     fixture.startWatcher(builder().trustHeartbeatsIn(first, second));
     gateway.respondTo("GET .*/(spare|another)/leases.*", 403, "{}");
     cluster.monitor().kill();
-    clock.advance(Duration.ofHours(1));
+    clock.advance(Duration.ofHours(1)); // The heartbeat expires.
 
     assertThat(decide(LENIENT).reason()).isEqualTo(Reason.STALE);
   }

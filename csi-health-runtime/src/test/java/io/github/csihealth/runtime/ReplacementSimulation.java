@@ -31,9 +31,9 @@ import java.util.stream.Stream;
  * Plays a random history of a {@link SimulatedCluster} to a watcher. Whenever time has passed, it
  * asserts that each replacement that the watcher calls safe would do no harm.
  *
- * <p>Nothing could tell an outage of a single volume from its failure. So an outage spares the
- * other tenant only while the suspect's peers can report it: they exist, their calls work, and
- * their PVCs are not deleted.
+ * <p>Each outage affects at least one volume besides the suspect, or no watcher could tell it from
+ * a failed disk. The suspect's peers show it if they exist, their calls work, and their PVCs are
+ * not deleted. Otherwise the outage also affects the volume of the other tenant.
  */
 final class ReplacementSimulation implements AutoCloseable {
   /** What else goes wrong while one volume, the suspect, seems to have failed. */
@@ -68,6 +68,11 @@ final class ReplacementSimulation implements AutoCloseable {
 
   /** A watcher's default settle time. */
   private static final int SETTLE_MINUTES = 10;
+
+  /** A failure is first judged at this age, well before it is due for replacement at MIN_AGE. */
+  private static final int EARLY_MINUTES = 2;
+
+  private static final int MINUTES_FROM_EARLY_TO_DUE = (int) MIN_AGE.toMinutes() - EARLY_MINUTES;
 
   /** A pod goes down twice as often as anything else happens. */
   private static final List<Disturbance> DISTURBANCES =
@@ -110,9 +115,9 @@ final class ReplacementSimulation implements AutoCloseable {
       suspect.failDisk(clock.instant());
       publish("disk " + index + " fails");
     }
-    passMinutesAndJudge(2);
+    passMinutesAndJudge(EARLY_MINUTES);
     if (isOutage && random.nextBoolean()) {
-      passMinutesAndJudge(20);
+      passMinutesAndJudge(2 * SETTLE_MINUTES); // Waiting alone must not make an outage safe.
       endOutageExceptFor(suspect);
       return;
     }
@@ -122,7 +127,7 @@ final class ReplacementSimulation implements AutoCloseable {
     if (!isOutage && oneIn(4)) {
       recoverUnseen(suspect);
     }
-    passMinutesAndJudge(4); // The failure has reached its minimum age.
+    passMinutesAndJudge(MINUTES_FROM_EARLY_TO_DUE + 1);
     passMinutesAndJudge(SETTLE_MINUTES + 1);
   }
 
@@ -157,15 +162,15 @@ final class ReplacementSimulation implements AutoCloseable {
       server.expireWatches();
       api.setStalled(false);
     }
-    passMinutesAndJudge(0);
+    judgeNow();
     passMinutesAndJudge(SETTLE_MINUTES - 1);
   }
 
-  /** The disk comes back two minutes after its failure, or just before it is due. */
+  /** The disk comes back while its failure is still early, or ten seconds before it is due. */
   private void recoverUnseen(Volume suspect) {
     boolean isJustBeforeDue = random.nextBoolean();
     if (isJustBeforeDue) {
-      clock.advance(MIN_AGE.minusMinutes(2).minusSeconds(10));
+      clock.advance(Duration.ofMinutes(MINUTES_FROM_EARLY_TO_DUE).minusSeconds(10));
     }
     Blindness blindness = anyOf(Blindness.values());
     switch (blindness) {
@@ -177,8 +182,8 @@ final class ReplacementSimulation implements AutoCloseable {
     publish(blindness.name());
     suspect.repairDisk();
     publish("the disk works again");
-    clock.advance(Duration.ofSeconds(20));
-    passMinutesAndJudge(0);
+    clock.advance(Duration.ofSeconds(20)); // A failure that was just before due is now past it.
+    judgeNow();
   }
 
   private void disturb(int suspect) throws Exception {
@@ -210,7 +215,7 @@ final class ReplacementSimulation implements AutoCloseable {
       case PVCS_OF_PEERS_ARE_DELETED -> {
         peers.forEach(peer -> peer.add(Trouble.PVC_TERMINATING));
         if (cluster.replica(suspect).has(Trouble.OUTAGE)) {
-          cluster.tenant().add(Trouble.OUTAGE); // See the class comment.
+          cluster.tenant().add(Trouble.OUTAGE); // The peers no longer show the outage.
         }
       }
       case PEERS_GET_EMPTY_VOLUMES ->
@@ -249,9 +254,9 @@ final class ReplacementSimulation implements AutoCloseable {
 
     if (harmOfReplacing(index).isEmpty()) {
       // The watch of PVs may still lack a peer's new volume. The cluster's clock stands still.
-      eventually("remediated after " + story, () -> isCalledSafe(index));
+      eventually("remediated after " + story, () -> isSafeNowOrAfterAHeartbeat(index));
     } else {
-      assertThat(isCalledSafe(index)).as("remediated after %s", story).isFalse();
+      assertThat(isSafeNowOrAfterAHeartbeat(index)).as("remediated after %s", story).isFalse();
     }
   }
 
@@ -290,12 +295,16 @@ final class ReplacementSimulation implements AutoCloseable {
             claim -> watcher.claim(claim.namespace(), claim.name()).equals(Optional.of(claim)));
   }
 
+  private void judgeNow() {
+    passMinutesAndJudge(0);
+  }
+
   private void passMinutesAndJudge(int minutes) {
     story.add(minutes + " minutes");
     awaitWatch();
     clock.advance(Duration.ofMinutes(minutes));
     for (int i = 0; i < cluster.size(); i++) {
-      if (isCalledSafe(i)) {
+      if (isSafeNowOrAfterAHeartbeat(i)) {
         assertThat(harmOfReplacing(i)).as("replacing %s after %s", i, story).isEmpty();
       }
     }
@@ -305,8 +314,8 @@ final class ReplacementSimulation implements AutoCloseable {
     return cluster.harmOfReplacing(index, mayLoseOnlyCopy, clock.instant());
   }
 
-  /** Decides twice, with a heartbeat in between. */
-  private boolean isCalledSafe(int index) {
+  /** A controller may ask before or after the monitor's next heartbeat, so this tries both. */
+  private boolean isSafeNowOrAfterAHeartbeat(int index) {
     if (decide(index).isSafe()) {
       return true;
     }

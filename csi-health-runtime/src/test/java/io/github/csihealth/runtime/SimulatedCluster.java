@@ -20,11 +20,15 @@ final class SimulatedCluster {
   /** How long a disk must have failed before its replacement. */
   static final Duration MIN_AGE = Duration.ofMinutes(5);
 
-  /** The kind that controls the pods. Only those of the first two are replicas of each other. */
+  /** The kind that controls the pods, spelled as in an owner reference. */
   enum Owner {
+    /** Its pods are replicas of each other. */
     StatefulSet,
+    /** A custom resource whose pods are replicas of each other, which the policy is told. */
     Database,
+    /** A custom resource whose pods have different data. The policy is told nothing about it. */
     ShardedStore,
+    /** Its pods are no replicas of each other, so each volume is known to be the only copy. */
     ReplicaSet
   }
 
@@ -104,7 +108,7 @@ final class SimulatedCluster {
     private boolean isGoodCopy() {
       return diskFailedAt.isEmpty()
           && pod == PodState.READY
-          && Set.of(Trouble.FAILING_CALLS).containsAll(troubles);
+          && troubles.stream().allMatch(trouble -> trouble == Trouble.FAILING_CALLS);
     }
   }
 
@@ -213,7 +217,8 @@ final class SimulatedCluster {
     }
     boolean isReplicated = owner == Owner.StatefulSet || owner == Owner.Database;
     boolean hasOtherCopy = isReplicated && others.stream().anyMatch(Volume::isGoodCopy);
-    boolean isSingle = owner == Owner.ReplicaSet || (isReplicated && others.isEmpty());
+    boolean isKnownOnlyCopy = owner == Owner.ReplicaSet || (isReplicated && others.isEmpty());
+    boolean isLossAccepted = isKnownOnlyCopy && mayLoseOnlyCopy;
     long readyAfterEviction = readyPods() - (replica.pod == PodState.READY ? 1 : 0);
     // No budget protects a pod that is already terminating. EvictionRuleRealTest shows that.
     boolean isProtected = budget != Budget.NONE && replica.pod != PodState.TERMINATING;
@@ -223,7 +228,7 @@ final class SimulatedCluster {
     harm.put(
         "it has only just failed",
         replica.diskFailedAt.filter(time -> time.plus(MIN_AGE).isAfter(now)).isPresent());
-    harm.put("there is no other good copy", !hasOtherCopy && !(isSingle && mayLoseOnlyCopy));
+    harm.put("there is no other good copy", !hasOtherCopy && !isLossAccepted);
     harm.put(
         "nothing would start on the new volume", index >= wanted || replica.pod == PodState.ABSENT);
     harm.put("it is being rescued", rescued.equals(OptionalInt.of(index)));

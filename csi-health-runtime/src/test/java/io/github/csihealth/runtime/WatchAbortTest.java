@@ -43,7 +43,7 @@ class WatchAbortTest {
   @ParameterizedTest
   @CsvSource({
     // refusedWatches, content
-    "3, ''",
+    "3, ''", // Three failures in a row are an outage.
     "0, garbage in the stream",
     "0, '{\"type\": \"OTHER\"}'"
   })
@@ -64,7 +64,8 @@ class WatchAbortTest {
           if (watches.incrementAndGet() <= refusedWatches) {
             throw new ConnectException();
           }
-          return calls.isEmpty() ? firstOpenWatch : response(200, "");
+          boolean isFirstOpenWatch = calls.isEmpty(); // Leaving that watch adds to the calls.
+          return isFirstOpenWatch ? firstOpenWatch : response(200, "");
         };
 
     try (var informer = informerWith(openWatch)) {
@@ -73,7 +74,7 @@ class WatchAbortTest {
     }
 
     assertThat(calls).containsExactly("abort", "close");
-    assertThat(log.has("was aborted")).isFalse();
+    assertThat(log.has("was aborted")).as("the exception of close() is logged").isFalse();
   }
 
   @Test

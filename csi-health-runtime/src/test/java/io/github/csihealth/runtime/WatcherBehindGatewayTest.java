@@ -91,8 +91,13 @@ class WatcherBehindGatewayTest {
     assertThat(log.has("no permission")).isFalse();
   }
 
+  /**
+   * A missing permission for the Leases in "storage" would be tolerated here, because another
+   * trusted namespace can be read, and the driver needs no heartbeat.
+   */
   @Test
   void aWebPageForLeasesIsAnErrorAndNotAMissingPermission() throws Exception {
+    // The policy below applies to this PVC: it has failed, and is a ReplicaSet's only copy.
     var failure = new VolumeHealthCondition(INACCESSIBLE, "Offline", "");
     server.setHealth("shop", "data", Instant.now().minusSeconds(60), failure);
     server.runPod("shop", "db", "node", "data");

@@ -47,7 +47,7 @@ class WatcherNamespacesTest {
     fixture.awaitDecision("data-db-0", AFTER_TEN_MINUTES, Reason.OUTAGE);
 
     cluster.monitor().report("bank", "hidden", VolumeHealthReport.HEALTHY);
-    clock.advance(Duration.ofSeconds(30));
+    clock.advance(Duration.ofSeconds(30)); // Early in the settle time of ten minutes.
     fixture.awaitDecision("data-db-0", AFTER_TEN_MINUTES, Reason.SETTLING);
     clock.advance(Duration.ofMinutes(10));
     fixture.awaitDecision("data-db-0", AFTER_TEN_MINUTES, Reason.SAFE);
@@ -87,6 +87,7 @@ class WatcherNamespacesTest {
             .inNamespaces("shop", "bank")
             .trustWithoutHeartbeat(FakeCluster.DRIVER)
             .settleTime(Duration.ofHours(1)));
+    // The volume fails after the start, and is due for replacement well within that hour.
     Instant now = clock.advance(Duration.ofMinutes(2));
     server.setHealth("shop", "data-db-0", now, new VolumeHealthCondition(INACCESSIBLE, "Gone", ""));
     fixture.awaitDecision("data-db-0", AFTER_TEN_MINUTES, Reason.TOO_EARLY);
@@ -102,6 +103,7 @@ class WatcherNamespacesTest {
         "persistentvolumeclaims", "shop", "data-db-0", "{\"metadata\": {\"annotations\": null}}");
     fixture.forbidListing("persistentvolumes");
     fixture.forbidListing("csinodes");
+    // A watcher of all namespaces needs these permissions, but one of a single namespace does not.
     assertThatThrownBy(fixture::startMonitorAndWatcher).hasMessageStartingWith("403");
     fixture.startMonitorAndWatcher(fixture.builder().inNamespaces("shop"));
     assertThat(log.has("so no volume can be replaced")).isTrue();
@@ -115,6 +117,8 @@ class WatcherNamespacesTest {
         "data-db-0",
         """
         {"metadata": {"annotations": {"volume.kubernetes.io/storage-provisioner": "disk.example.com"}}}""");
+    // The changed PVC has an unknown finding until the heartbeat covers it. Passing time lets the
+    // monitor renew that.
     eventually(
         "the heartbeat covers the change",
         () -> {

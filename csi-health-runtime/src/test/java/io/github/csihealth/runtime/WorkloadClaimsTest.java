@@ -100,11 +100,13 @@ class WorkloadClaimsTest {
     fixture.addReplica("db-0");
     fixture.addClaim("shop", "data-db-1");
     labelAsDb("data-db-1");
+    // A pod of another app mounts the labeled PVC. Its other PVC must count only for that app.
     fixture.addClaim("shop", "of-web");
     fixture.addPod("rescue", "web", List.of("data-db-1", "of-web"));
     fixture.startMonitorAndWatcher();
     cluster.monitor().report("shop", "of-web", DATA_LOSS, "NotOurs");
     fixture.awaitCondition(() -> fixture.watcher().ofPods("shop", "app=web"), "False/NotOurs");
+    // This selector also matches the unlabeled "of-web", but that belongs to a pod it excludes.
     fixture.awaitCondition(() -> fixture.watcher().ofPods("shop", "app!=web"), "True/Healthy");
     cluster.monitor().report("shop", "data-db-1", DEGRADED, "Slow");
     fixture.awaitCondition("False/Slow");
@@ -150,10 +152,15 @@ class WorkloadClaimsTest {
         });
     fixture.awaitCondition(selected, "Unknown/HealthStale");
     var pathDown = new VolumeHealthCondition(DEGRADED, "PathDown", "");
+    // The pod's volume v0 is the selected PVC data-db-0.
     server.setPodHealth("shop", "db-0", "v0", clock.instant(), pathDown);
     fixture.awaitCondition(selected, "False/PathDown");
   }
 
+  /**
+   * {@code ignoreUnmonitored} always leaves out the volumes without a CSI driver, even if it is
+   * given no driver.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void volumesThatNothingMonitorsCanBeLeftOut(boolean hasCsiDriver) throws Exception {
@@ -178,7 +185,7 @@ class WorkloadClaimsTest {
     fixture.awaitCondition(
         () -> fixture.watcher().ofPods("shop", "app=backup"), "Unknown/NoVolumes");
     var stale = new VolumeHealthCondition(INACCESSIBLE, "StaleMount", "");
-    // A fault that the node reports for the ignored volume still counts.
+    // A fault that the node reports for the ignored volume, the pod's v1, still counts.
     server.setPodHealth("shop", "db-0", "v1", clock.instant(), stale);
     fixture.awaitCondition("False/StaleMount");
   }

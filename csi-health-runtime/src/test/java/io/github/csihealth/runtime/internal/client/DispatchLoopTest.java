@@ -30,6 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(600)
 class DispatchLoopTest {
   @AutoClose private final DispatchFixture fixture = new DispatchFixture();
+
+  /** Provides the API server and the PVCs. Its monitor never runs. */
   private final MonitorFixture cluster = fixture.cluster();
 
   @Test
@@ -39,7 +41,8 @@ class DispatchLoopTest {
     var clockReads = new AtomicInteger();
     fixture.beforeEachClockRead(clockReads::incrementAndGet);
 
-    Thread.sleep(1500); // Longer than a round may take: a second, plus the stall timeout.
+    // A round counts as stalled after a second plus the stall timeout. This waits 400 ms more.
+    Thread.sleep(DispatchFixture.STALL_TIMEOUT.plusSeconds(1).plusMillis(400).toMillis());
 
     assertThat(clockReads).as("each round reads the clock").hasValue(0);
     assertThat(fixture.supervisor().problem()).isEmpty();
@@ -158,7 +161,7 @@ class DispatchLoopTest {
     fixture.startAndAwaitSleep(isLeaseHeld::get);
     fixture.beforeEachClockRead(
         () -> {
-          if (isRetryPlanned() && fixture.isLoopInSleeper()) {
+          if (isRetryPlanned() && fixture.hasLoopFinishedItsRound()) {
             fixture.setClockOffset(Duration.ofDays(-1));
             isLeaseHeld.set(true);
           }

@@ -66,7 +66,10 @@ class WatchResponseTableTest {
     }
   }
 
-  /** Starts the watcher on another thread. The result completes with its first list. */
+  /**
+   * Starts the watcher on another thread. The result completes with its first list. With {@code
+   * retriesRejections}, not even a 403 for that list ends the start.
+   */
   private Future<?> start(boolean retriesRejections) {
     watcher =
         ListWatcher.builder(ApiPaths.leases("shop"))
@@ -110,6 +113,7 @@ class WatchResponseTableTest {
     assertLoggedThenRepairAndCatchUp(start(/* retriesRejections= */ true));
   }
 
+  /** Once the first list has succeeded, every error is retried, even without the option. */
   @ParameterizedTest
   @MethodSource(FAILURES)
   void aFailedWatchIsLoggedAndRetried(int status, String body) throws Exception {
@@ -175,6 +179,7 @@ class WatchResponseTableTest {
             .build(TestCallers.of(gateway), new Supervisor(log, NEVER));
     watcher.list();
     server.delete("leases", "shop", "lease-0");
+    // Despite the deletion, the list stays longer than one page.
     createLease("a");
     createLease("b");
 

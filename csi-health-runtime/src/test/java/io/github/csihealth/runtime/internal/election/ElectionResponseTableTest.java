@@ -12,7 +12,6 @@ import io.github.csihealth.runtime.testing.Gateway;
 import io.github.csihealth.runtime.testing.ManualTicker;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
-import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -105,16 +104,20 @@ class ElectionResponseTableTest {
     assertNoRenewalCounts(200, fixture.lease());
   }
 
-  /** Gives each renewal this response, and requires that the leadership ends after 10 s. */
+  /**
+   * Gives each renewal this response, and requires that the leadership ends at the renew deadline.
+   */
   private void assertNoRenewalCounts(int status, String body) {
     gateway.respondTo("PUT .*", status, body);
-    ticker.advance(Duration.ofSeconds(5));
-    // Concurrent renewals conflict with each other, so a leader logs only the loss that follows.
-    eventually("it is logged", () -> log.has("cannot be used") || status == 409);
+    ticker.advance(ELECTION.renewDeadline().dividedBy(2));
+    // A leader does not log a 409, because its concurrent renewals conflict with each other.
+    if (status != 409) {
+      eventually("it is logged", () -> log.has("cannot be used"));
+    }
     eventually("it keeps trying", () -> gateway.ownResponses() >= ATTEMPTS);
     assertThat(elector.isHeld()).as("before the renew deadline").isTrue();
 
-    ticker.advance(Duration.ofSeconds(5));
+    ticker.advance(ELECTION.renewDeadline().dividedBy(2));
     assertThat(elector.isHeld()).isFalse();
   }
 
@@ -134,8 +137,8 @@ class ElectionResponseTableTest {
   @Test
   void conflictsForTheLeaseOfADeadLeaderAreLogged() {
     fixture.createLeaseHeldBy("other");
-    assertThat(winsNextAttempt(elector)).isFalse();
-    ticker.advance(Duration.ofSeconds(16));
+    assertThat(winsNextAttempt(elector)).as("on first seeing the Lease").isFalse();
+    fixture.outlastTheLease();
     gateway.respondTo("PUT .*", 409, "{}");
 
     assertThat(winsWithinAttempts(elector, ATTEMPTS)).isFalse();
@@ -164,7 +167,7 @@ class ElectionResponseTableTest {
   @Test
   void aRenewedLeaseThatNamesNoHolderIsNoRenewal() {
     assertThat(winsNextAttempt(elector)).isTrue();
-    assertNoRenewalCounts(200, renewedLease(""));
+    assertNoRenewalCounts(200, renewedLease(/* holder= */ ""));
   }
 
   @Test
@@ -188,8 +191,8 @@ class ElectionResponseTableTest {
     fixture.createLeaseHeldBy("other");
     gateway.respondTo("GET .*", 200, fixture.lease());
     fixture.patchSpec("\"leaseTransitions\": 1"); // Makes the cached copy outdated.
-    assertThat(winsNextAttempt(elector)).isFalse();
-    ticker.advance(Duration.ofSeconds(16));
+    assertThat(winsNextAttempt(elector)).as("on first seeing the Lease").isFalse();
+    fixture.outlastTheLease();
 
     assertThat(winsWithinAttempts(elector, ATTEMPTS)).isFalse();
     assertThat(log.has("each write gets 409 Conflict")).isTrue();

@@ -104,7 +104,8 @@ final class ElectorFixture implements AutoCloseable {
   }
 
   /**
-   * Only an exception or an interrupt ends {@code await}, so the check before an attempt throws.
+   * Whether the elector wins within this many attempts. {@code await} has no such limit, so the
+   * check of eligibility, which precedes each attempt, throws once they are used up.
    */
   static boolean winsWithinAttempts(
       LeaderElector elector, int attempts, BooleanSupplier isEligible) {
@@ -134,12 +135,17 @@ final class ElectorFixture implements AutoCloseable {
     eventually("the Lease is lost", () -> losses() > 0);
   }
 
+  /** Passes a second more than a Lease of {@link #ELECTION} or {@link #createLeaseHeldBy} lasts. */
+  void outlastTheLease() {
+    ticker.advance(ELECTION.leaseDuration().plusSeconds(1));
+  }
+
   /** The JSON of the Lease; empty if there is none. */
   String lease() {
     return server.get("leases", "shop", "lease").orElse("");
   }
 
-  /** Creates a Lease that lasts 15 s, and has changed its holder four times. */
+  /** Creates a Lease that lasts 15 s, like those of {@link #ELECTION}, after four transitions. */
   void createLeaseHeldBy(String holder) {
     server.create(
         """

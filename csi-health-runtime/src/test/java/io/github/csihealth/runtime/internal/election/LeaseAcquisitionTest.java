@@ -27,6 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** When a {@link LeaderElector} may take a Lease. */
 @Timeout(600)
 class LeaseAcquisitionTest {
+  /** Shows that a refusal also holds for the attempt that follows it. */
+  private static final int TWO_ATTEMPTS = 2;
+
   @AutoClose private final ElectorFixture fixture = new ElectorFixture();
   private final InMemoryApiServer server = fixture.server();
   private final ManualTicker ticker = fixture.ticker();
@@ -36,7 +39,7 @@ class LeaseAcquisitionTest {
 
   @Test
   void aReplicaThatCannotWorkTakesNoLease() {
-    assertThat(winsWithinAttempts(elector, 2, /* isEligible= */ () -> false)).isFalse();
+    assertThat(winsWithinAttempts(elector, TWO_ATTEMPTS, /* isEligible= */ () -> false)).isFalse();
 
     assertThat(server.requests()).isEmpty();
   }
@@ -46,6 +49,7 @@ class LeaseAcquisitionTest {
     fixture.createLeaseHeldBy("other");
 
     for (int renewal = 1; renewal <= 5; renewal++) {
+      // Each renewal comes before the 15 s of the Lease are over.
       ticker.advance(Duration.ofSeconds(10));
       fixture.patchSpec("\"renewTime\": \"2001-01-01T00:00:0%s.000000Z\"".formatted(renewal));
 
@@ -59,13 +63,13 @@ class LeaseAcquisitionTest {
   void aLeaseLastsItsDurationFromWhenItWasFirstSeen() {
     ticker.advance(Duration.ofHours(1));
     fixture.createLeaseHeldBy("other");
-    assertThat(winsWithinAttempts(elector, 2)).isFalse();
+    assertThat(winsWithinAttempts(elector, TWO_ATTEMPTS)).isFalse();
 
-    ticker.advance(Duration.ofSeconds(16));
+    fixture.outlastTheLease();
     win(elector);
 
     assertThat(fixture.lease())
-        .as("with one transition more")
+        .as("the fixture's four transitions, and this one")
         .contains(candidate.identity(), "\"leaseTransitions\":5");
   }
 
@@ -80,10 +84,10 @@ class LeaseAcquisitionTest {
          "spec": {"holderIdentity": "other", "leaseDurationSeconds": 2, "renewTime": "%s"}}
         """
             .formatted(renewTime));
-    assertThat(winsWithinAttempts(elector, 2)).isFalse();
+    assertThat(winsWithinAttempts(elector, TWO_ATTEMPTS)).isFalse();
 
     ticker.advance(Duration.ofSeconds(2));
-    assertThat(winsWithinAttempts(elector, 2)).isFalse();
+    assertThat(winsWithinAttempts(elector, TWO_ATTEMPTS)).isFalse();
 
     ticker.advance(Duration.ofMillis(1));
     assertThat(winsNextAttempt(elector)).isTrue();
@@ -100,9 +104,9 @@ class LeaseAcquisitionTest {
 
   @Test
   void theLoserOfARaceDoesNotLead() {
-    server.failNext(2, CREATE, Fault.status(409, "AlreadyExists"));
+    server.failNext(TWO_ATTEMPTS, CREATE, Fault.status(409, "AlreadyExists"));
 
-    assertThat(winsWithinAttempts(elector, 2)).isFalse();
+    assertThat(winsWithinAttempts(elector, TWO_ATTEMPTS)).isFalse();
   }
 
   @Test
@@ -122,6 +126,7 @@ class LeaseAcquisitionTest {
       eventually("the loss is noticed", () -> fixture.losses() == losses);
       elector.close();
       elector = fixture.newElector(ELECTION);
+      // Rejected writes must not be mistaken for writes whose responses are lost.
       server.failNext(3, UPDATE, Fault.status(503, "Unavailable"));
       win(elector);
     }
@@ -136,7 +141,7 @@ class LeaseAcquisitionTest {
     fixture.createLeaseHeldBy("other");
     var time = Stopwatch.createStarted();
 
-    assertThat(winsWithinAttempts(elector, 3)).isFalse();
+    assertThat(winsWithinAttempts(elector, /* attempts= */ 3)).isFalse();
 
     assertThat(time.elapsed()).isGreaterThanOrEqualTo(retryPeriod.multipliedBy(3));
   }

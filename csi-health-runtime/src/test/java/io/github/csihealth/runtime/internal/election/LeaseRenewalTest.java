@@ -77,17 +77,21 @@ class LeaseRenewalTest {
         .flatMap(fault -> Stream.of(Arguments.of("get", fault), Arguments.of("update", fault)));
   }
 
-  /** The default times. All further requests fail, so the one slow request must be enough. */
+  /**
+   * The renew deadline is 10 s, as by default, and counts from the start of the last request that
+   * succeeded. All further requests fail, so the one slow request must be enough.
+   */
   @Test
   @Tag("slow")
   void aLeaderSurvivesARenewalThatTakesSixSeconds() {
     LeaderElector leader = newLeader(retryingEvery(Duration.ofSeconds(5)));
-    delayNextRequestAndFailAllOthers(Duration.ofSeconds(6));
+    Duration slowRequest = Duration.ofSeconds(6);
+    delayNextRequestAndFailAllOthers(slowRequest);
 
-    ticker.advance(Duration.ofMillis(3400)); // A renewal is due after a third of the deadline.
+    ticker.advance(Duration.ofMillis(3400)); // A renewal is due after a third of the 10 s.
 
     eventually("the next renewal", () -> server.requestCount("update", "leases", "") > 1);
-    ticker.advance(Duration.ofSeconds(4).minusMillis(1));
+    ticker.advance(ELECTION.renewDeadline().minus(slowRequest).minusMillis(1));
     assertThat(leader.isHeld()).isTrue();
     ticker.advance(Duration.ofMillis(1));
     assertThat(leader.isHeld()).as("10 s after the slow request began").isFalse();
@@ -120,7 +124,9 @@ class LeaseRenewalTest {
 
     long reads = server.requestCount("get", "leases", "");
     ticker.advance(renewDeadline.minusMillis(50));
-    eventually("it tries to renew", () -> server.requestCount("get", "leases", "") > reads);
+    eventually(
+        "a renewal has failed, so it reads the Lease",
+        () -> server.requestCount("get", "leases", "") > reads);
     assertThat(leader.isHeld()).isTrue();
 
     ticker.advance(Duration.ofMillis(50));
@@ -141,7 +147,10 @@ class LeaseRenewalTest {
     fixture.awaitLoss();
   }
 
-  /** The next regular attempt is an hour away, and the other replica leads meanwhile. */
+  /**
+   * This many renewals get a 409, and another replica takes the Lease during the last of them. The
+   * next regular attempt is an hour away, so only an immediate read notices the loss.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void aLeaderReadsAtOnceAfterAConflict(int conflicts) {

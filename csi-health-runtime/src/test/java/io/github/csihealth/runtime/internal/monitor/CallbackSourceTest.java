@@ -239,7 +239,7 @@ class CallbackSourceTest {
         fixture.start(fixture.builder().interval(Duration.ofMillis(1)).source(shrinking));
     eventually(
         "those ten and vol-1 are counted", () -> monitor.metrics().contains(omittedVolumes(11)));
-    assertThat(log.linesWith("had no report")).as("the burst of LogThrottle").hasSize(3);
+    assertThat(log.linesWith("had no report")).as("the log allows a burst of three").hasSize(3);
   }
 
   private static Metric.Sample omittedVolumes(int count) {

@@ -63,7 +63,7 @@ class DriverNameCheckTest {
     startOnTheOtherDriver();
 
     assertEndsWithoutPollingTheOtherDriver();
-    assertThat(other.calls(GET_PLUGIN_INFO)).isEqualTo(2);
+    assertThat(other.calls(GET_PLUGIN_INFO)).as("the failed call and its retry").isEqualTo(2);
     assertThat(log.has("health poll failed")).isFalse();
   }
 
@@ -131,13 +131,15 @@ class DriverNameCheckTest {
   @Test
   void theNameIsStillKnownInTheNextTerm() {
     fixture.enableElection();
-    // The election checks the driver on the monitor's thread, and keeps succeeding.
+    // Only the calls of polls fail, which run on the leader's thread. The election checks the
+    // driver on the monitor's thread, and keeps succeeding.
+    String pollThread = "csi-health-leader";
     var isFailing = new AtomicBoolean();
     Channel failingInPolls =
         Channels.beforeEachCall(
             driver.channel(),
             method -> {
-              boolean isPoll = Thread.currentThread().getName().equals("csi-health-leader");
+              boolean isPoll = Thread.currentThread().getName().equals(pollThread);
               if (isFailing.get() && isPoll && method.equals(GET_PLUGIN_INFO)) {
                 throw Status.DEADLINE_EXCEEDED.asRuntimeException();
               }
@@ -150,6 +152,7 @@ class DriverNameCheckTest {
 
     isFailing.set(true);
     driver.healthy("data");
+    // This frees the Lease, so the next term begins.
     server.delete("leases", "storage", LEASE);
 
     fixture.awaitHealthy("data");

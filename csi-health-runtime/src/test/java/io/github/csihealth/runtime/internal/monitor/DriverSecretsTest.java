@@ -39,6 +39,11 @@ class DriverSecretsTest {
     driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
   }
 
+  /** Unlike the fixture's source, this one lacks the option {@link CsiSource#withVolumeSecrets}. */
+  private CsiSource sourceWithoutVolumeSecrets() {
+    return CsiSource.of(driver.channel());
+  }
+
   /** Adds an unhealthy PVC whose PV names this Secret. */
   private void addClaimWithSecret(String name, String secret) {
     fixture.addClaim(name, DISK_SLOW);
@@ -77,7 +82,7 @@ class DriverSecretsTest {
     fixture.awaitPolls(1);
     assertThat(log.lines())
         .filteredOn(line -> line.startsWith("WARNING Secret"))
-        .as("the burst of LogThrottle")
+        .as("the log allows a burst of three lines on one topic")
         .hasSize(3);
   }
 
@@ -110,7 +115,7 @@ class DriverSecretsTest {
 
   @Test
   void thePollersOwnSecretsAreSentWithoutTheOptionForVolumeSecrets() {
-    fixture.setSource(CsiSource.of(driver.channel()));
+    fixture.setSource(sourceWithoutVolumeSecrets());
     fixture.setPollerOptions(poller -> poller.withSecrets(volume -> Map.of("key", "own")));
     addClaimWithSecret("data", BACKEND);
     fixture.start();
@@ -122,7 +127,7 @@ class DriverSecretsTest {
   @Test
   void theSecretOfAnotherDriversVolumeWithTheSameHandleIsNotSent() {
     fixture.addClaim("data", DISK_SLOW);
-    server.boundClaim("shop", "foreign", "other.example.com", "data");
+    server.boundClaim("shop", "foreign", "other.example.com", /* volumeHandle= */ "data");
     TestSecrets.nameSecret(server, "foreign", BACKEND);
 
     startAndAssertNoSecretIsRead();
@@ -144,7 +149,7 @@ class DriverSecretsTest {
 
   @Test
   void withoutTheOptionNoVolumesSecretIsRead() {
-    fixture.setSource(CsiSource.of(driver.channel()));
+    fixture.setSource(sourceWithoutVolumeSecrets());
     addClaimWithSecret("data", BACKEND);
 
     startAndAssertNoSecretIsRead();
@@ -159,7 +164,7 @@ class DriverSecretsTest {
 
   @Test
   void aListSecretDoesNotEnableTheSecretsOfVolumes() {
-    fixture.setSource(CsiSource.of(driver.channel()).withListSecret("storage", "lists"));
+    fixture.setSource(sourceWithoutVolumeSecrets().withListSecret("storage", "lists"));
     TestSecrets.secret(server, "lists", "userKey", "other");
     addClaimWithSecret("data", BACKEND);
     fixture.start();
@@ -172,7 +177,7 @@ class DriverSecretsTest {
   @Test
   void theSecretOfADeletedVolumeIsNoLongerSentForItsHandle() {
     fixture.addClaim("data", DISK_SLOW);
-    String volume = server.boundClaim("shop", "twin", driver.name(), "data").volumeName();
+    String volume = server.boundClaim("shop", "twin", driver.name(), /* volumeHandle= */ "data").volumeName();
     TestSecrets.nameSecret(server, "twin", BACKEND);
     fixture.start();
     fixture.awaitHealth("data", "Degraded/DiskSlow");

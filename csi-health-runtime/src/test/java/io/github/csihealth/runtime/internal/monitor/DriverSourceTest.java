@@ -58,12 +58,12 @@ class DriverSourceTest {
     driver.fail(GET_VOLUME_HEALTH, DriverFault.hang());
     fixture.start();
     eventually("calls", () -> driver.calls(GET_VOLUME_HEALTH) >= MonitorFixture.WORKERS);
-    addClaimAndAwaitIt();
+    leaveTimeForAWrongCall();
     assertThat(driver.calls(GET_VOLUME_HEALTH)).isEqualTo(MonitorFixture.WORKERS);
   }
 
-  /** Gives the monitor time for a wrong call: as long as it takes to notice a new PVC. */
-  private void addClaimAndAwaitIt() {
+  /** Adds a PVC, and waits until the monitor has noticed it. */
+  private void leaveTimeForAWrongCall() {
     long before = fixture.monitor().snapshot().monitoredClaims();
     fixture.addClaim("another");
     eventually(
@@ -87,20 +87,20 @@ class DriverSourceTest {
       fixture.awaitHealth("data-" + i, "Degraded/DiskSlow");
     }
     eventually("the second poll makes a call", () -> driver.calls(GET_VOLUME_HEALTH) > 3);
-    addClaimAndAwaitIt();
+    leaveTimeForAWrongCall();
     assertThat(driver.calls(GET_VOLUME_HEALTH))
         .as("three in the first poll, one in the second")
         .isEqualTo(4);
     assertThat(fixture.polls()).isEqualTo(2);
   }
 
-  /** Only the second poll follows without a pause, as it would spread its calls if it had any. */
+  /** The second poll always follows the first without a pause. Here it has no calls to spread. */
   @Test
-  void aPollWithoutVolumesIsNotMadeAgainAtOnce() {
+  void withoutVolumesTheThirdPollWaitsForTheInterval() {
     fixture.configure(monitor -> monitor.interval(HOUR));
     fixture.start();
     eventually("two polls", () -> fixture.successfulPolls() == 2);
-    addClaimAndAwaitIt();
+    leaveTimeForAWrongCall();
     assertThat(fixture.polls()).isEqualTo(2);
   }
 
@@ -129,7 +129,7 @@ class DriverSourceTest {
     fixture.awaitHealth("data", "Degraded/DiskSlow");
     driver.fail(GET_VOLUME_HEALTH, Status.INTERNAL);
     fixture.awaitPolls(2);
-    server.boundClaim("shop", "second", driver.name(), "data");
+    server.boundClaim("shop", "second", driver.name(), /* volumeHandle= */ "data");
     fixture.awaitPolls(2);
     assertThat(fixture.conditions("second")).isEmpty();
     driver.recover(GET_VOLUME_HEALTH);
@@ -157,8 +157,12 @@ class DriverSourceTest {
     fixture.awaitPolls(3); // With the interval of an hour, this would time out.
   }
 
+  /**
+   * Lists fail, so the monitor falls back to per-volume calls every 10 ms. Once the driver
+   * throttles those, the next poll waits for the interval of lists, an hour.
+   */
   @Test
-  void theWholeListIntervalPassesAfterTheCallsThatReplaceAListBeginToFail() {
+  void aThrottledFallbackWaitsForTheListInterval() {
     driver.controllerCapabilities(RPC.Type.LIST_VOLUME_HEALTH, RPC.Type.GET_VOLUME_HEALTH);
     driver.fail(CsiMethods.LIST_VOLUME_HEALTH, Status.INTERNAL);
     fixture.configure(monitor -> monitor.interval(HOUR));

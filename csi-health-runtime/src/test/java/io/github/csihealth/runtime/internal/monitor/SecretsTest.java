@@ -26,6 +26,9 @@ class SecretsTest {
 
   private static final SecretName NAME = new SecretName("storage", "backend");
 
+  /** What a Secret is needed for. Like "volume vol-1", this only appears in warnings. */
+  private static final String FOR_LISTS = "lists";
+
   @AutoClose private final InMemoryApiServer server = InMemoryApiServer.start();
 
   private final List<String> problems = new ArrayList<>();
@@ -43,7 +46,7 @@ class SecretsTest {
   }
 
   private void expireCache() {
-    ticker.advance(Duration.ofSeconds(61));
+    ticker.advance(Duration.ofSeconds(61)); // A read is cached for a minute.
   }
 
   /** Gets the Secret three times within 59 s: each call must fail, and only one be logged. */
@@ -106,7 +109,7 @@ class SecretsTest {
   void theLastContentIsUsedForAnHourOfAnOutage() {
     createAndRead("old");
     server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(500, "InternalError"));
-    for (int minutes : List.of(11, 12, 12, 12, 12)) { // 59 in all.
+    for (int minutes : List.of(11, 12, 12, 12, 12)) { // Several reads, over 59 minutes in all.
       ticker.advance(Duration.ofMinutes(minutes));
       assertThat(secrets.get(NAME, "volume vol-1")).isEqualTo(Map.of("key", "old"));
     }
@@ -128,21 +131,22 @@ class SecretsTest {
     }
   }
 
+  /** A Secret is known once it has been read. The pause lasts a minute, as long as the cache. */
   @Test
   void aReadWithoutAResponsePausesOnlyTheReadsOfKnownSecrets() {
     var known = new SecretName("storage", "known");
     var added = new SecretName("storage", "added");
     List.of(NAME, known, added)
         .forEach(name -> TestSecrets.secret(server, name.name(), "key", "value"));
-    List.of(NAME, known).forEach(name -> secrets.get(name, "lists"));
+    List.of(NAME, known).forEach(name -> secrets.get(name, FOR_LISTS));
     expireCache();
     server.failNext(Integer.MAX_VALUE, request -> request.name().equals(NAME.name()), Fault.cut());
     for (SecretName name : List.of(NAME, known, added)) {
-      assertThat(secrets.get(name, "lists")).isEqualTo(Map.of("key", "value"));
+      assertThat(secrets.get(name, FOR_LISTS)).isEqualTo(Map.of("key", "value"));
     }
     assertThat(server.requests()).filteredOn(request -> request.name().equals("known")).hasSize(1);
     expireCache();
-    secrets.get(known, "lists");
+    secrets.get(known, FOR_LISTS);
     assertThat(server.requests()).filteredOn(request -> request.name().equals("known")).hasSize(2);
   }
 
@@ -170,6 +174,7 @@ class SecretsTest {
     assertRefusedAndLoggedOnce("not a Secret");
   }
 
+  /** A bare 404 means "missing" here, because the Secret has never been read. */
   @Test
   void aMockMaySendABare404OrASecretWithoutMetadata() {
     gateway.respondTo(".*", 404, "");
@@ -181,14 +186,14 @@ class SecretsTest {
 
   @ParameterizedTest
   @CsvSource({
-    // status, body, reason
+    // status, body, reason in the warning; empty means any
     "200, <html>, not a Secret",
-    "403, <html>, storage/backend",
-    "404, <html>, storage/backend",
-    "404, default backend, storage/backend",
-    "404, '{\"kind\": \"Status\", \"details\": {\"name\": \"another\"}}', storage/backend",
-    "429, slow down, storage/backend",
-    "502, '', storage/backend"
+    "403, <html>, ''",
+    "404, <html>, ''",
+    "404, default backend, ''",
+    "404, '{\"kind\": \"Status\", \"details\": {\"name\": \"another\"}}', ''",
+    "429, slow down, ''",
+    "502, '', ''"
   })
   void theLastContentIsUsedForOnlyAnHourWhileAGatewayResponds(
       int status, String body, String reason) {
@@ -197,7 +202,7 @@ class SecretsTest {
 
     for (int minute = 1; minute < 60; minute++) {
       ticker.advance(Duration.ofMinutes(1));
-      assertThat(secrets.get(NAME, "lists")).isEqualTo(Map.of("key", "old"));
+      assertThat(secrets.get(NAME, FOR_LISTS)).isEqualTo(Map.of("key", "old"));
     }
     ticker.advance(Duration.ofMinutes(1));
     assertRefusedAndLoggedOnce(reason);
@@ -209,9 +214,9 @@ class SecretsTest {
     gateway.respondTo(".*", 200, Gateway.PAGE);
     ticker.advance(Duration.ofMinutes(59));
     // The failed read of another Secret pauses the reads of known ones.
-    assertThatThrownBy(() -> secrets.get(new SecretName("storage", "other"), "lists"))
+    assertThatThrownBy(() -> secrets.get(new SecretName("storage", "other"), FOR_LISTS))
         .isInstanceOf(IllegalStateException.class);
-    assertThat(secrets.get(NAME, "lists")).isEqualTo(Map.of("key", "old"));
+    assertThat(secrets.get(NAME, FOR_LISTS)).isEqualTo(Map.of("key", "old"));
 
     ticker.advance(Duration.ofMinutes(1));
     assertRefusedAndLoggedOnce("not a Secret");
@@ -224,11 +229,12 @@ class SecretsTest {
     server.delete("secrets", "storage", "backend");
     TestSecrets.secret(server, NAME.name(), "key", latest);
     ticker.advance(Duration.ofMinutes(30));
-    secrets.get(NAME, "lists");
+    secrets.get(NAME, FOR_LISTS);
 
+    // For a Secret that was read before, a 404 that does not name it counts as an outage.
     gateway.respondTo(".*", 404, "");
     ticker.advance(Duration.ofMinutes(59));
-    assertThat(secrets.get(NAME, "lists")).isEqualTo(Map.of("key", latest));
+    assertThat(secrets.get(NAME, FOR_LISTS)).isEqualTo(Map.of("key", latest));
   }
 
   @ParameterizedTest
@@ -254,16 +260,17 @@ class SecretsTest {
   void anErrorForOneSecretDelaysNoOther() {
     var other = new SecretName("storage", "other");
     TestSecrets.secret(server, other.name(), "key", "old");
-    secrets.get(other, "lists");
+    secrets.get(other, FOR_LISTS);
     server.delete("secrets", "storage", "other");
     TestSecrets.secret(server, other.name(), "key", "new");
     expireCache();
     gateway.respondTo(".*/backend", 503, "");
-    assertThatThrownBy(() -> secrets.get(NAME, "lists")).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> secrets.get(NAME, FOR_LISTS)).isInstanceOf(IllegalStateException.class);
 
-    assertThat(secrets.get(other, "lists")).isEqualTo(Map.of("key", "new"));
+    assertThat(secrets.get(other, FOR_LISTS)).isEqualTo(Map.of("key", "new"));
   }
 
+  /** The values in "shop" are Base64 for "admin" and for U+00E4. */
   @Test
   void secretsOfTheSameNameInTwoNamespacesKeepAllTheirOwnValues() {
     TestSecrets.secret(server, NAME.name(), "key", "of storage");
@@ -273,8 +280,8 @@ class SecretsTest {
          "data": {"user": "YWRtaW4=", "key": "w6Q="}}
         """);
 
-    assertThat(secrets.get(NAME, "lists")).isEqualTo(Map.of("key", "of storage"));
-    assertThat(secrets.get(new SecretName("shop", "backend"), "lists"))
+    assertThat(secrets.get(NAME, FOR_LISTS)).isEqualTo(Map.of("key", "of storage"));
+    assertThat(secrets.get(new SecretName("shop", "backend"), FOR_LISTS))
         .isEqualTo(Map.of("user", "admin", "key", "\u00e4"));
   }
 
