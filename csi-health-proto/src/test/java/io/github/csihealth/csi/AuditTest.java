@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * A health list omits healthy and deleted volumes alike. So the poller of a central controller
- * audits them: each poll calls a sample of the unlisted volumes.
+ * audits them: each poll calls a sample of the unlisted volumes. A volume is missing after two
+ * {@code NOT_FOUND} responses, unless they look like an outage.
  */
 @Timeout(600)
 class AuditTest {
@@ -40,23 +41,23 @@ class AuditTest {
     fixture.restartWithEmptyHealthList();
     List<String> volumes = IntStream.range(100, 200).mapToObj(i -> "v" + i).toList();
     driver.scriptGets(volumes, CsiMessages::healthy);
-    fixture.poller().poll(volumes, /* unhealthy= */ List.of());
+    fixture.bind(volumes);
+    fixture.pollTimes(1); // Audits only v100, because calls are not yet known to work.
+
     driver.scriptGet("v100", Status.NOT_FOUND);
+    // The fourth sample reaches the last of the other 99 volumes, and wraps around to v100.
     for (int i = 0; i < 4; i++) {
       assertThat(fixture.poller().poll(volumes, /* unhealthy= */ List.of())).isEmpty();
     }
-    // The first poll audits one volume, and each later poll a whole sample.
     assertThat(driver.gets).hasSize(1 + 4 * SAMPLE_SIZE).containsAll(volumes);
     assertThat(volumes)
         .filteredOn(volume -> !fixture.poller().isConfirmed(volume))
         .containsExactly("v100");
-    fixture.poller().poll(volumes, /* unhealthy= */ List.of());
-    assertThat(fixture.poller().missingVolumes()).containsExactly("v100");
+    assertThat(fixture.missingAfterPolls(1)).as("after its second NOT_FOUND").containsExactly("v100");
 
     driver.scriptGet("v100", healthy("v100"));
-    fixture.poller().poll(volumes, /* unhealthy= */ List.of());
-    fixture.poller().poll(volumes, /* unhealthy= */ List.of());
-    assertThat(fixture.poller().missingVolumes()).isEmpty();
+    fixture.pollTimes(1); // Skips v100, which backs off after two failed calls.
+    assertThat(fixture.missingAfterPolls(1)).isEmpty();
     assertThat(fixture.reported()).containsExactly("v100");
   }
 
@@ -70,6 +71,7 @@ class AuditTest {
 
     fixture.poller().poll(volumes, /* unhealthy= */ List.of("v201"));
 
+    // The unhealthy v201 is called in addition to a whole sample.
     assertThat(driver.gets).hasSize(SAMPLE_SIZE + 1).contains("v201").doesNotContain("v200");
   }
 
@@ -103,6 +105,7 @@ class AuditTest {
     fixture.restartWithEmptyHealthList();
     driver.scriptGet("v2", Status.NOT_FOUND);
     driver.scriptPages(lastPage(healthy("v3")));
+    // Poll 1 audits only v1, so v2 gets its two NOT_FOUND responses in polls 2 and 3.
     assertThat(fixture.missingAfterPolls(3)).containsExactlyInAnyOrder("v1", "v2");
   }
 

@@ -35,7 +35,8 @@ import java.util.function.Function;
 /**
  * A controller plugin that returns the responses that a test has scripted, on the calling thread.
  * Wherever a test scripts a response, it can pass a {@link Status} instead, with which the call
- * fails. At first, the plugin offers {@link #LIST} and {@link #GET}.
+ * fails. ControllerGetVolumeHealth hangs for a volume without a response. At first, the plugin
+ * offers {@link #LIST} and {@link #GET}.
  */
 final class FakeControllerPlugin extends ControllerGrpc.ControllerImplBase
     implements AutoCloseable {

@@ -121,8 +121,10 @@ public final class Faults {
     var volumes = new HashSet<String>();
     for (AccessMode accessMode : EnumSet.complementOf(EnumSet.of(AccessMode.UNKNOWN))) {
       for (VolumeMode volumeMode : List.of(VolumeMode.BLOCK, VolumeMode.FILESYSTEM)) {
+        // Of the volume, only the two modes matter to mayAffect.
         var volume =
-            new PersistentVolume("pv", "disk", "vol-1", "u", true, Set.of(accessMode), volumeMode);
+            new PersistentVolume(
+                "pv", "disk", "vol-1", "claim-uid", /* isBound= */ true, Set.of(accessMode), volumeMode);
         if (!(condition instanceof StorageHealthCondition storage) || storage.mayAffect(volume)) {
           volumes.add(accessMode + " " + volumeMode);
         }
@@ -149,7 +151,7 @@ public final class Faults {
    */
   public static <C extends HealthCondition<C>> void assertNoNarrowerStays(List<C> in, List<C> out) {
     List<C> lost = lost(in, out);
-    for (C kept : in.stream().filter(fault -> !isCovered(fault, lost)).toList()) {
+    for (C kept : in.stream().filter(fault -> !lost.contains(fault)).toList()) {
       assertThat(lost)
           .as("what is lost while %s stays", label(kept))
           .noneMatch(fault -> rank(fault) == rank(kept) && isWider(fault, kept));
@@ -160,8 +162,8 @@ public final class Faults {
     return volumesOf(one).containsAll(volumesOf(other)) && !volumesOf(one).equals(volumesOf(other));
   }
 
-  /** Fails the property unless several of its tries lose a fault. */
-  public static void requireSomeLosses(List<?> lost) {
+  /** Records whether this try lost a fault. The property fails unless at least five tries do. */
+  public static void requireLossesInSomeTries(List<?> lost) {
     Statistics.label("loss").collect(!lost.isEmpty());
     Statistics.label("loss").coverage(tries -> tries.check(true).count(count -> count >= 5));
   }

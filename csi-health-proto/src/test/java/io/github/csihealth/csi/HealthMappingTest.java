@@ -45,6 +45,7 @@ class HealthMappingTest {
     assertThat(HealthMapping.toReport(health).conditions()).singleElement().hasToString(condition);
   }
 
+  /** CSI defines statuses from 1 to 3 at most, and 0 means that none is set. */
   @ParameterizedTest
   @CsvSource({"0", "4", "99", "-1"})
   void anUnrecognizedStatusIsUnknown(int status) {
@@ -56,7 +57,13 @@ class HealthMappingTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, Unknown, StorageHealthUnknown", "4, 4, 4", "5, 5, 5", "-1, -1, -1"})
+  @CsvSource({
+    // status, volumeText, storageText
+    "0, Unknown, StorageHealthUnknown",
+    "4, 4, 4",
+    "5, 5, 5",
+    "-1, -1, -1"
+  })
   void theNumberOfANewerStatusIsKept(int status, String volumeText, String storageText) {
     VolumeHealthReport report = HealthMapping.toReport(health("v1", entry(status, "Moving", "")));
 
@@ -165,13 +172,15 @@ class HealthMappingTest {
   }
 
   @Test
-  void anUnrecognizedStatusIsNamedBesideAFailedCheckButMarkersAreNot() {
+  void markersAreNotCountedAmongTheUnrecognizedStatuses() {
     var message =
         health(
             "vol-1",
             entry(DEGRADED_VALUE, "Slow", ""),
+            // The marker that ends the repeated conditions.
             entry(NO_STATUS, "LastKnownHealth", ""),
             entry(FUTURE_STATUS, "New", ""),
+            // The marker of a failed check, which is a problem of its own.
             entry(NO_STATUS, "HealthUnknown", ""));
 
     assertThat(HealthMapping.toReport(message).problems())

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which secrets the poller sends, and that it redacts them from all that a driver returns. */
+/**
+ * Which secrets the poller sends, and that it redacts them from all that a driver returns. An
+ * unhealthy volume that the list omits gets a call of its own.
+ */
 class HealthPollerSecretsTest {
 
   private static final List<String> NO_VOLUMES = List.of();
@@ -48,7 +51,7 @@ class HealthPollerSecretsTest {
     driver.scriptPages(page("t1"), lastPage());
     driver.scriptGet("v1", healthy("v1"));
     driver.scriptGet("v2", healthy("v2"));
-    poller.poll(NO_VOLUMES, List.of("v1", "v2"));
+    poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1", "v2"));
     assertThat(driver.secrets)
         .isEqualTo(
             Map.of("v1", Map.of("key", "secret-of-v1"), "v2", Map.of("key", "secret-of-v2")));
@@ -63,12 +66,12 @@ class HealthPollerSecretsTest {
         lastPage(
             health("listed", entry(DEGRADED_VALUE, "Bad_secret-of-all", "with secret-of-all"))));
     driver.scriptGet(
-        "got", health("got", entry(DEGRADED_VALUE, "secret-of-got", "with secret-of-got")));
+        "called", health("called", entry(DEGRADED_VALUE, "secret-of-called", "with secret-of-called")));
     driver.scriptGet("failed", Status.INTERNAL.withDescription("secret-of-failed is wrong"));
     var reported = new ArrayList<VolumeHealthReport>();
     poller = poller.onReport((volume, report) -> reported.add(report));
-    var reports = poller.poll(NO_VOLUMES, List.of("got", "failed"));
-    assertThat(reports).containsOnlyKeys("listed", "got");
+    var reports = poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("called", "failed"));
+    assertThat(reports).containsOnlyKeys("listed", "called");
     assertThat(reports.toString() + reported).contains("with ***").doesNotContain("secret");
     assertThat(poller.problem())
         .hasValue("ControllerGetVolumeHealth for volume failed: INTERNAL: *** is wrong");
@@ -105,27 +108,30 @@ class HealthPollerSecretsTest {
       driver.scriptGet(
           "v1", Status.UNAVAILABLE.withDescription("x".repeat(padding) + " secret-of-v1 is wrong"));
       poller.poll(List.of("v1"), NONE_UNHEALTHY);
-      assertThat(poller.problem().orElseThrow()).contains("xxx").doesNotContain("x s");
+      assertThat(poller.problem().orElseThrow())
+          .contains("xxx")
+          .as("the end of the padding, followed by the first letter of the secret")
+          .doesNotContain("x s");
     }
   }
 
   @Test
-  void aFailedSecretLookupSkipsOnlyItsVolume() {
+  void aFailedSecretLookupSkipsOnlyItsVolumeAndItsErrorIsRedacted() {
     driver.offer(GET);
     driver.scriptGet("v1", healthy("v1"));
     poller =
         poller.withSecrets(
             volume -> {
               if (volume.equals("v1")) {
-                return Map.of("key", "known");
+                return Map.of("key", "secret-of-v1");
               }
-              throw new IllegalStateException("nothing like known for " + volume);
+              throw new IllegalStateException("found only secret-of-v1");
             });
     assertThat(poller.poll(List.of("v0", "v1"), NONE_UNHEALTHY)).containsOnlyKeys("v1");
     assertThat(driver.gets).containsExactly("v1");
     assertThat(poller.problem())
         .hasValue(
-            "the secrets for volume v0: java.lang.IllegalStateException: nothing like *** for v0");
+            "the secrets for volume v0: java.lang.IllegalStateException: found only ***");
   }
 
   @Test
@@ -168,12 +174,12 @@ class HealthPollerSecretsTest {
     var secrets = Map.of("pool", "replicated");
     var ordinary = entry(DEGRADED_VALUE, "UnderReplicated", "a replica timed out");
     driver.scriptPages(lastPage(health("listed", ordinary)));
-    driver.scriptGet("got", health("got", ordinary));
+    driver.scriptGet("called", health("called", ordinary));
     var reports =
         poller
             .withSecrets(volume -> secrets)
             .withListSecrets(() -> secrets)
-            .poll(NO_VOLUMES, List.of("got"));
+            .poll(NO_VOLUMES, /* unhealthy= */ List.of("called"));
     assertThat(reports.values())
         .hasSize(2)
         .containsOnly(HealthMapping.toReport(health("any", ordinary)));
@@ -203,7 +209,7 @@ class HealthPollerSecretsTest {
     driver.scriptGet("v1", Status.INTERNAL.withDescription("secret-of-all is wrong"));
     poller = poller.withSecrets(volume -> Map.of());
 
-    poller.poll(NO_VOLUMES, List.of("v1"));
+    poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1"));
 
     assertThat(poller.problem().orElseThrow()).endsWith("INTERNAL: *** is wrong");
   }
@@ -248,7 +254,7 @@ class HealthPollerSecretsTest {
       driver.scriptPages(isListed ? lastPage(health) : lastPage());
       driver.scriptGet("v1", health);
 
-      assertThat(poller.poll(NO_VOLUMES, List.of("v1")))
+      assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1")))
           .containsEntry(
               "v1",
               HealthMapping.toReport(

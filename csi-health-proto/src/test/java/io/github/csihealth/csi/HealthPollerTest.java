@@ -75,7 +75,7 @@ class HealthPollerTest {
       driver.scriptGet("unproven", Status.INTERNAL);
       driver.scriptPages(lastPage(degraded("listed", "A")), Status.RESOURCE_EXHAUSTED);
       var volumes = List.of("listed", "omitted", "unproven");
-      var first = poller.poll(volumes, List.of("unproven"));
+      var first = poller.poll(volumes, /* unhealthy= */ List.of("unproven"));
       assertThat(volumes).filteredOn(poller::isConfirmed).containsExactly("listed", "omitted");
       assertThat(poller.poll(volumes, NONE_UNHEALTHY)).isEqualTo(first);
       assertThat(volumes).noneMatch(poller::isConfirmed);
@@ -93,7 +93,7 @@ class HealthPollerTest {
     void aRepeatedPageTokenEndsTheList() {
       driver.scriptGet("v2", Status.INTERNAL);
       driver.scriptPages(page("a", degraded("v1", "A")), page("b"), page("a"));
-      assertThat(poller.poll(NO_VOLUMES, List.of("v2"))).isEqualTo(Map.of("v1", A));
+      assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v2"))).isEqualTo(Map.of("v1", A));
       assertThat(driver.tokens())
           .as("the list, and its retry in the same poll")
           .containsExactly("", "a", "b", "", "a");
@@ -129,6 +129,7 @@ class HealthPollerTest {
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
+      // An oversized page halves the size, and each later poll doubles it, up to 1,000.
       assertThat(driver.pageSizes()).containsExactly(1000, 1000, 500, 250, 250, 500, 1000, 1000);
     }
 
@@ -162,7 +163,7 @@ class HealthPollerTest {
       var unknown = health("v1", entry(FUTURE_STATUS, "NewThing", ""));
       driver.scriptPages(
           lastPage(unknown, health("", entry(DEGRADED_VALUE, "A", "")), degraded("v2", "B")));
-      var reports = poller.poll(NO_VOLUMES, List.of("v1", "v2"));
+      var reports = poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1", "v2"));
       assertThat(reports).containsEntry("v2", B);
       assertThat(reports.get("v1").isUnknown()).isTrue();
       assertThat(poller.problem()).isEmpty();
@@ -186,7 +187,7 @@ class HealthPollerTest {
       driver.scriptPages(lastPage());
       driver.scriptGet("v1", Status.UNAVAILABLE);
       for (int i = 0; i < 10; i++) {
-        assertThat(poller.poll(List.of("v1"), List.of("v1"))).isEmpty();
+        assertThat(poller.poll(List.of("v1"), /* unhealthy= */ List.of("v1"))).isEmpty();
         assertThat(poller.problem()).isPresent();
       }
     }
@@ -195,11 +196,11 @@ class HealthPollerTest {
     void twoConsecutiveListsProveARecoveryIfGetIsUnimplemented() {
       driver.scriptGet("v1", Status.UNIMPLEMENTED);
       driver.scriptPages(lastPage(), Status.UNAVAILABLE, lastPage());
-      assertThat(poller.poll(NO_VOLUMES, List.of("v1"))).isEmpty();
-      assertThat(poller.poll(NO_VOLUMES, List.of("v1")))
+      assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1"))).isEmpty();
+      assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1")))
           .as("after a failed list and its retry")
           .isEmpty();
-      assertThat(poller.poll(NO_VOLUMES, List.of("v1"))).isEqualTo(Map.of("v1", HEALTHY));
+      assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1"))).isEqualTo(Map.of("v1", HEALTHY));
     }
 
     @Test
@@ -209,7 +210,7 @@ class HealthPollerTest {
       driver.scriptPages(lastPage(degraded("v1", "A"), degraded("v2", "A")));
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       driver.scriptPages(page("t1", degraded("v1", "B"), degraded("v3", "B")), Status.UNAVAILABLE);
-      assertThat(poller.poll(NO_VOLUMES, List.of("v1", "v2")))
+      assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1", "v2")))
           .isEqualTo(Map.of("v1", degradedReport("A", "B"), "v2", A, "v3", B));
       assertThat(poller.problem().orElseThrow()).contains("UNAVAILABLE");
     }
@@ -322,7 +323,7 @@ class HealthPollerTest {
     void aResponseForNoVolumeOrAnotherOneGivesNoReport() {
       driver.scriptGet("v1", ControllerGetVolumeHealthResponse.getDefaultInstance());
       driver.scriptGet("v2", healthy("v1"));
-      assertThat(poller.poll(volumes, volumes)).isEmpty();
+      assertThat(poller.poll(volumes, /* unhealthy= */ volumes)).isEmpty();
       assertThat(poller.problem().orElseThrow()).contains("no volume or another one");
     }
 
@@ -331,7 +332,7 @@ class HealthPollerTest {
       driver.scriptGet("v1", health("v1", entry(FUTURE_STATUS, "NewThing", "")));
       driver.scriptGet("v2", Status.UNIMPLEMENTED);
       for (int i = 0; i < 3; i++) {
-        var reports = poller.poll(volumes, volumes);
+        var reports = poller.poll(volumes, /* unhealthy= */ volumes);
         assertThat(reports).containsOnlyKeys("v1");
         assertThat(reports.get("v1").isUnknown()).isTrue();
       }
@@ -345,10 +346,10 @@ class HealthPollerTest {
     void aDriverWithoutGetVolumeHealthIsNotPolled() {
       int unknownCapability = 999;
       driver.offer(RPC.Type.CREATE_DELETE_VOLUME_VALUE, unknownCapability);
-      assertThat(poller.poll(List.of("v1"), List.of("v1"))).isEmpty();
+      assertThat(poller.poll(List.of("v1"), /* unhealthy= */ List.of("v1"))).isEmpty();
       assertThat(poller.problem()).hasValue("the driver does not offer GET_VOLUME_HEALTH");
       driver.offer(LIST);
-      assertThat(poller.poll(List.of("v1"), List.of("v1"))).isEmpty();
+      assertThat(poller.poll(List.of("v1"), /* unhealthy= */ List.of("v1"))).isEmpty();
       assertThat(poller.problem().orElseThrow()).contains("without GET_VOLUME_HEALTH");
       assertThat(driver.listRequests).isEmpty();
       assertThat(driver.gets).isEmpty();

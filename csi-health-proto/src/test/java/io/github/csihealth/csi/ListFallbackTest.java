@@ -36,6 +36,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  * After two failed lists in a row, the poller calls each volume instead. A poll retries the first
  * failed list at once, unless it was throttled. Unless a test says otherwise, the calls find v1
  * degraded and v2 healthy.
+ *
+ * <p>A list that keeps timing out, or a volume that keeps failing, backs off: it is tried in polls
+ * 1, 2, 4 and 8, and then in every eighth.
+ *
+ * <p>If the call for an unhealthy volume returns {@code UNIMPLEMENTED}, its recovery is proven by
+ * two complete lists in a row that omit it.
  */
 @Timeout(600)
 class ListFallbackTest {
@@ -81,11 +87,12 @@ class ListFallbackTest {
   @Test
   void listsThatTimeOutBackOffAndResume() {
     driver.scriptPages(Status.DEADLINE_EXCEEDED);
-    assertThat(pollAndRecordLists(23)).containsExactly(1, 1, 2, 4, 8, 16);
-    assertThat(driver.gets).hasSize(23 * VOLUMES.size());
+    int pollsOfOutage = 23; // The next list is due in poll 24.
+    assertThat(pollAndRecordLists(pollsOfOutage)).containsExactly(1, 1, 2, 4, 8, 16);
+    assertThat(driver.gets).hasSize(pollsOfOutage * VOLUMES.size());
     driver.scriptPages(lastPage());
     assertThat(pollAndRecordLists(3)).containsExactly(1, 2, 3);
-    assertThat(driver.gets).as("no further calls").hasSize(23 * VOLUMES.size());
+    assertThat(driver.gets).as("no further calls").hasSize(pollsOfOutage * VOLUMES.size());
     assertThat(poller.lists()).isTrue();
   }
 
@@ -93,7 +100,7 @@ class ListFallbackTest {
   void aRecoveryIsFoundInTheFirstPollAfterAnOutage() {
     driver.scriptPages(Status.UNAVAILABLE);
     driver.scriptGets(VOLUMES, id -> Status.UNAVAILABLE);
-    poll(9);
+    poll(9); // Longer than any backoff.
     assertThat(poller.lists()).isTrue();
     driver.scriptPages(lastPage());
     driver.scriptGet("v1", healthy("v1"));
@@ -109,7 +116,7 @@ class ListFallbackTest {
         lastLegacyPage(withoutCondition("v1"), withoutCondition("v2")),
         lastLegacyPage(legacyHealthy("v1"), legacyHealthy("v2")));
     assertThat(pollAndRecordLists(63)).containsExactly(1, 62, 63);
-    assertThat(driver.gets).hasSize(61 * VOLUMES.size());
+    assertThat(driver.gets).as("calls in polls 1 to 61").hasSize(61 * VOLUMES.size());
   }
 
   @ParameterizedTest
@@ -124,14 +131,18 @@ class ListFallbackTest {
   @Test
   void aCompleteListRestartsTheCountOfFailedLists() {
     driver.scriptPages(Status.RESOURCE_EXHAUSTED, lastPage(), Status.RESOURCE_EXHAUSTED);
-    poll(3);
+    poll(3); // One list each, because a throttled list is not retried.
     assertThat(driver.gets).isEmpty();
     assertThat(poller.lists()).isTrue();
   }
 
   /** A throttled first list is not retried, so that order takes two polls. */
   @ParameterizedTest
-  @CsvSource({"INTERNAL, RESOURCE_EXHAUSTED, 1", "RESOURCE_EXHAUSTED, INTERNAL, 2"})
+  @CsvSource({
+    // first, second, polls
+    "INTERNAL, RESOURCE_EXHAUSTED, 1",
+    "RESOURCE_EXHAUSTED, INTERNAL, 2"
+  })
   void twoListsThatFailInDifferentWaysCauseTheFallback(
       Status.Code first, Status.Code second, int polls) {
     driver.scriptPages(first.toStatus(), second.toStatus());
@@ -146,7 +157,7 @@ class ListFallbackTest {
       names = {"OK", "DEADLINE_EXCEEDED"})
   void eachPollTriesOneListUnlessListsTimeOut(Status.Code code) {
     driver.scriptPages(code.toStatus());
-    poll(2);
+    poll(2); // By now, the poller has fallen back.
     assertThat(pollAndRecordLists(5)).containsExactly(1, 2, 3, 4, 5);
   }
 
@@ -192,10 +203,10 @@ class ListFallbackTest {
   }
 
   @Test
-  void theListThatEndsAnOutageEndsTheBackoffOfVolumesOnce() {
+  void onlyTheFirstCompleteListAfterAnOutageResetsTheBackoffOfVolumes() {
     driver.scriptPages(Status.INTERNAL);
     driver.scriptGet("v1", Status.INTERNAL);
-    poll(8);
+    poll(8); // Brings v1 to its longest backoff.
     driver.scriptPages(lastPage());
 
     var pollsWithACall = new ArrayList<Integer>();
@@ -206,7 +217,7 @@ class ListFallbackTest {
         pollsWithACall.add(poll);
       }
     }
-    assertThat(pollsWithACall).containsExactly(1, 2, 4, 8);
+    assertThat(pollsWithACall).as("a new backoff, as v1 still fails").containsExactly(1, 2, 4, 8);
   }
 
   @Test
@@ -268,9 +279,9 @@ class ListFallbackTest {
   void aMalformedResponseProvesNoRecoveryOfAnOmittedVolume() {
     driver.scriptPages(lastPage());
     driver.scriptGet("v1", ControllerGetVolumeHealthResponse.getDefaultInstance());
-    driver.scriptGet("v2", healthy(""));
+    driver.scriptGet("v2", healthy("")); // It has no volume ID.
     for (int i = 0; i < 4; i++) {
-      assertThat(poller.poll(VOLUMES, VOLUMES)).isEmpty();
+      assertThat(poller.poll(VOLUMES, /* unhealthy= */ VOLUMES)).isEmpty();
       assertThat(VOLUMES).noneMatch(poller::isConfirmed);
     }
     assertThat(driver.gets).as("calls in polls 1, 2 and 4").hasSize(3 * VOLUMES.size());

@@ -24,11 +24,17 @@ import org.junit.jupiter.params.provider.ValueSource;
  * When a deleted volume counts as missing, for a driver from before CSI v1.13. It takes two {@code
  * NOT_FOUND} responses and a list that omits the volume.
  *
+ * <p>A volume that is not found backs off: it is called in polls 1, 2, 4 and 8, and then in every
+ * eighth. After a list without health, 60 polls skip the list, unless a proof needs one.
+ *
  * <p>Each test starts with a driver whose calls <b>do not find v1</b>, and find v2 healthy.
  */
 @Timeout(600)
 class MissingLegacyVolumesTest {
   private static final List<String> VOLUMES = List.of("v1", "v2");
+
+  /** Outlasts the longest backoff of a volume or a list. The exact number does not matter. */
+  private static final int SEVERAL_POLLS = 10;
 
   @AutoClose private final FakeControllerPlugin driver = new FakeControllerPlugin();
   private final DeletionFixture fixture = new DeletionFixture(driver);
@@ -49,10 +55,10 @@ class MissingLegacyVolumesTest {
   void aDeletedVolumeIsMissingUntilItIsReported(boolean isCentral) {
     fixture.restartPoller(isCentral);
     scriptBothListedOnceThen(lastLegacyPage(legacyHealthy("v2")));
-    assertThat(fixture.missingAfterPolls(2)).isEmpty();
+    assertThat(fixture.missingAfterPolls(2)).as("a list with v1, and one NOT_FOUND").isEmpty();
     assertThat(fixture.missingAfterPolls(1)).containsExactly("v1");
     driver.scriptPages(Status.RESOURCE_EXHAUSTED);
-    assertThat(fixture.missingAfterPolls(10)).containsExactly("v1");
+    assertThat(fixture.missingAfterPolls(SEVERAL_POLLS)).containsExactly("v1");
     scriptBothListedOnceThen(Status.INTERNAL);
     assertThat(fixture.missingAfterPolls(1)).isEmpty();
   }
@@ -98,7 +104,7 @@ class MissingLegacyVolumesTest {
     assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();
 
     driver.scriptPages(lastLegacyPage(legacyHealthy("v2")));
-    assertThat(fixture.missingAfterPolls(10)).containsExactly("v1");
+    assertThat(fixture.missingAfterPolls(SEVERAL_POLLS)).containsExactly("v1");
   }
 
   @ParameterizedTest
@@ -118,7 +124,7 @@ class MissingLegacyVolumesTest {
         lastLegacyPage(
             withoutCondition(""), legacyHealthy(""), legacyAbnormal("", "the backend is down")));
     driver.scriptGet("v2", Status.NOT_FOUND);
-    assertThat(fixture.missingAfterPolls(10)).isEmpty();
+    assertThat(fixture.missingAfterPolls(SEVERAL_POLLS)).isEmpty();
   }
 
   @ParameterizedTest
@@ -137,13 +143,11 @@ class MissingLegacyVolumesTest {
   void aListedVolumeIsNotMissingDespiteNotFound(boolean isCentral) {
     fixture.restartPoller(isCentral);
     driver.scriptPages(lastLegacyPage(withoutCondition("v1"), withoutCondition("v2")));
+    // Poll 1 lists, and so does poll 3, after the second NOT_FOUND. The next list is in poll 64.
     assertThat(fixture.missingAfterPolls(50)).isEmpty();
-    assertThat(driver.listRequests)
-        .as("the first list, and one after the second NOT_FOUND")
-        .hasSize(2);
+    assertThat(driver.listRequests).hasSize(2);
     driver.scriptPages(lastLegacyPage(withoutCondition("v2")));
-    // The next list is due 60 polls after the second.
-    assertThat(fixture.missingAfterPolls(30)).containsExactly("v1");
+    assertThat(fixture.missingAfterPolls(30)).as("after poll 80").containsExactly("v1");
   }
 
   @ParameterizedTest
@@ -153,6 +157,7 @@ class MissingLegacyVolumesTest {
     driver.scriptPages(
         lastLegacyPage(withoutCondition("v1"), withoutCondition("v2")),
         lastLegacyPage(withoutCondition("v2")));
+    // Polls 1 and 2 get NOT_FOUND, poll 3 lists, and poll 4 calls v1 again.
     assertThat(fixture.missingAfterPolls(4)).containsExactly("v1");
   }
 
@@ -173,6 +178,7 @@ class MissingLegacyVolumesTest {
       fixture.restartPoller(/* isCentral= */ true);
       driver.scriptPages(lastLegacyPage(other));
       assertThat(fixture.missingAfterPolls(1)).isEmpty();
+      // After a list without health, poll 3 lists again, and poll 4 calls v1 again.
       assertThat(fixture.missingAfterPolls(3)).containsExactly("v1");
     }
   }
@@ -202,7 +208,7 @@ class MissingLegacyVolumesTest {
   void aLegacyDriverWithoutAListProvesNoDeletion() {
     fixture.restartPoller(/* isCentral= */ true);
     driver.offer(LEGACY_CONDITION, LEGACY_GET);
-    assertThat(fixture.missingAfterPolls(30)).isEmpty();
+    assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();
   }
 
   @Test
@@ -219,7 +225,7 @@ class MissingLegacyVolumesTest {
     scriptBothListedOnceThen(lastLegacyPage(legacyHealthy("v2")));
     fixture.pollTimes(2);
     driver.scriptPages(lastLegacyPage(withoutCondition("v1"), legacyHealthy("v2")));
-    assertThat(fixture.missingAfterPolls(10)).isEmpty();
+    assertThat(fixture.missingAfterPolls(SEVERAL_POLLS)).isEmpty();
   }
 
   @Test
@@ -232,12 +238,12 @@ class MissingLegacyVolumesTest {
   }
 
   @Test
-  void aVolumeThatALegacyListNeverIncludedIsNotSeenByItsOwnCall() {
+  void aSuccessfulCallDoesNotLetANeverListedVolumeBecomeMissing() {
     driver.scriptPages(lastLegacyPage(legacyHealthy("v2")));
     driver.scriptGet("v1", legacyResponse(legacyHealthy("v1")));
     fixture.pollTimes(1);
     driver.scriptGet("v1", Status.NOT_FOUND);
-    assertThat(fixture.missingAfterPolls(10)).isEmpty();
+    assertThat(fixture.missingAfterPolls(SEVERAL_POLLS)).isEmpty();
   }
 
   @ParameterizedTest
@@ -247,13 +253,14 @@ class MissingLegacyVolumesTest {
     fixture.bind(List.of("v1", "v2", "v3"));
     driver.scriptPages(lastLegacyPage(legacyHealthy("v2")));
     driver.scriptGet("v3", legacyResponse(legacyHealthy("v3")));
-    assertThat(fixture.missingAfterPolls(4)).isEmpty();
+    assertThat(fixture.missingAfterPolls(4)).as("the list omits v3, which exists").isEmpty();
 
     if (isListed) {
       driver.scriptPages(lastLegacyPage(legacyHealthy("v2"), legacyHealthy("v3")));
     } else {
       fixture.bind(VOLUMES);
     }
+    // The two NOT_FOUND responses that count come in polls 8 and 16.
     assertThat(fixture.missingAfterPolls(12)).containsExactly("v1");
   }
 
@@ -262,7 +269,7 @@ class MissingLegacyVolumesTest {
     fixture.restartPoller(/* isCentral= */ true);
     fixture.bind(List.of("v1"));
     driver.scriptPages(lastLegacyPage(legacyHealthy("1")));
-    assertThat(fixture.missingAfterPolls(10)).isEmpty();
+    assertThat(fixture.missingAfterPolls(SEVERAL_POLLS)).isEmpty();
   }
 
   @Test
@@ -277,6 +284,7 @@ class MissingLegacyVolumesTest {
   void aPollThatSkipsTheListAndFindsNoVolumeProvesNoDeletion() {
     scriptBothListedOnceThen(lastLegacyPage(withoutCondition("v3")));
     driver.scriptGet("v2", Status.NOT_FOUND);
+    // The list of poll 2 has no health, so poll 3 skips the list.
     assertThat(fixture.missingAfterPolls(3)).isEmpty();
   }
 }

@@ -62,6 +62,7 @@ class NoFaultVanishesFromAPollTest {
     return Faults.ofVolume(/* maxSize= */ 30);
   }
 
+  /** Twelve faults can exceed the limit of 16, because a fault may take one entry per mode. */
   @Provide
   Arbitrary<List<StorageHealthCondition>> storage() {
     return Faults.ofStorage(/* maxSize= */ 12);
@@ -136,10 +137,10 @@ class NoFaultVanishesFromAPollTest {
       List<C> faults, Extras extras, HealthReport<C> report) {
     Faults.assertNoMilderStays(faults, report.conditions());
     List<C> lost = Faults.lost(faults, report.conditions());
-    Faults.requireSomeLosses(lost);
-    assertThat(report.problems().toString().contains("only the worst 16"))
-        .isEqualTo(!lost.isEmpty());
-    int maxProblems = 20;
+    Faults.requireLossesInSomeTries(lost);
+    boolean namesALoss = report.problems().toString().contains("only the worst 16");
+    assertThat(namesALoss).isEqualTo(!lost.isEmpty());
+    int maxProblems = 20; // The limit of HealthReport.
     boolean hasNoRoomForMoreProblems = report.problems().size() == maxProblems;
     if (extras.hasNewStatus() && !hasNoRoomForMoreProblems) {
       assertThat(report.problems()).contains("unknown status or mode, not written: 99/New");
@@ -165,6 +166,7 @@ class NoFaultVanishesFromAPollTest {
   /** Returns two parts of a message, of which the second has a fault and all of the extras. */
   private static List<VolumeHealth> split(VolumeHealth health) {
     var entries = health.getHealthStatusesList();
+    // The extras are the last two entries at most, and this cut leaves three if there are as many.
     int cut = entries.size() / 4;
     var empty = healthy(ID);
     return List.of(

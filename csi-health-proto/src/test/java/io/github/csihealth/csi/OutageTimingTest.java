@@ -64,7 +64,7 @@ class OutageTimingTest {
 
   /**
    * A poller, and a backend that scripts the driver's response before each of its calls. {@code
-   * deleted} has the volumes that the backend does not find even without an outage.
+   * deleted} has the volumes that the backend does not find, apart from a scheduled outage.
    */
   private final class OutageFixture implements ClientInterceptor {
     final Rpcs rpcs;
@@ -156,21 +156,22 @@ class OutageTimingTest {
 
   @ParameterizedTest
   @CsvSource({
-    // rpcs, polls
+    // rpcs, pollsToProof
     "GET_ALONE, 2",
     "LIST_OF_ALL_VOLUMES, 2",
     "LIST_WITHOUT_HEALTHY_VOLUMES, 2",
     "LEGACY, 2",
+    // Two NOT_FOUND responses, then a poll that lists, then one that calls again.
     "LEGACY_LIST_WITHOUT_HEALTH, 4"
   })
-  void anEarlierOutageDoesNotDelayTheProofOfDeletions(Rpcs rpcs, int polls) {
+  void anEarlierOutageDoesNotDelayTheProofOfDeletions(Rpcs rpcs, int pollsToProof) {
     for (int length : List.of(0, 1, 6, 11, LONGEST_OUTAGE)) {
       var fixture = new OutageFixture(rpcs, /* isCentral= */ true);
-      fixture.pollTimes(2);
+      fixture.pollTimes(2); // Finds all volumes.
       fixture.scheduleOutage(/* afterCalls= */ 0, length);
       fixture.pollTimes(150); // Outlasts the outage, and the backoffs that it causes.
       fixture.deleted.addAll(List.of("v1", "v3"));
-      assertThat(fixture.pollTimes(polls))
+      assertThat(fixture.pollTimes(pollsToProof))
           .as("outage of %s calls", length)
           .isEqualTo(fixture.deleted);
     }
@@ -181,17 +182,21 @@ class OutageTimingTest {
   void aListThatFindsVolumesEndsAnOutageAtOnce(Rpcs rpcs) {
     var fixture = new OutageFixture(rpcs, /* isCentral= */ true);
     fixture.pollTimes(1);
-    fixture.deleted.addAll(VOLUMES);
+    fixture.deleted.addAll(VOLUMES); // Looks like an outage.
     assertThat(fixture.pollTimes(1)).isEmpty();
     fixture.deleted.retainAll(Set.of("v1"));
     assertThat(fixture.pollTimes(1)).containsExactly("v1");
   }
 
+  /**
+   * v1 is called in the first, second and fourth of the four polls. Its second NOT_FOUND proves
+   * nothing, because that poll finds v2 again, whose NOT_FOUND was thus false. The third does.
+   */
   @ParameterizedTest
   @EnumSource(names = {"GET_ALONE", "LIST_WITHOUT_HEALTHY_VOLUMES"})
   void aFlappingVolumeDelaysTheProofOfADeletionByOneCall(Rpcs rpcs) {
     var fixture = new OutageFixture(rpcs, /* isCentral= */ true);
-    fixture.pollTimes(2);
+    fixture.pollTimes(2); // Finds all volumes.
     fixture.deleted.add("v1");
     for (int flaps = 0; flaps < 2; flaps++) {
       fixture.deleted.add("v2");
@@ -205,13 +210,13 @@ class OutageTimingTest {
   @Test
   void aPollWithoutNotFoundEndsAnOutage() {
     var fixture = new OutageFixture(Rpcs.LIST_WITHOUT_HEALTHY_VOLUMES, /* isCentral= */ true);
-    fixture.pollTimes(2);
+    fixture.pollTimes(2); // Finds all volumes.
     fixture.deleted.add("v1");
     fixture.pollTimes(1);
-    fixture.deleted.addAll(VOLUMES);
+    fixture.deleted.addAll(VOLUMES); // Looks like an outage.
     fixture.pollTimes(1);
     fixture.deleted.retainAll(Set.of("v1"));
-    assertThat(fixture.pollTimes(1)).as("v1 is backing off").isEmpty();
+    assertThat(fixture.pollTimes(1)).as("v1 is backing off, so no call gets NOT_FOUND").isEmpty();
     assertThat(fixture.pollTimes(1)).containsExactly("v1");
   }
 
@@ -221,6 +226,7 @@ class OutageTimingTest {
     driver.scriptPages(lastPage(healthy("v1"), healthy("v2")), lastPage(healthy("v2")), lastPage());
     driver.scriptGet("v1", Status.NOT_FOUND);
     driver.scriptGet("v2", healthy("v2"));
+    // v1 leaves the list in poll 2, and v2 in poll 3, when v1 gets its second NOT_FOUND.
     for (int i = 0; i < 3; i++) {
       poller.poll(VOLUMES, /* unhealthy= */ List.of());
     }

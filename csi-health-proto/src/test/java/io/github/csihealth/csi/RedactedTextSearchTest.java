@@ -46,6 +46,7 @@ class RedactedTextSearchTest {
   void theStartOfASecretIsRemovedFromTheEndOfALongText() {
     String start = "x".repeat(120) + " ";
     assertThat(RedactedText.of(start + "s3cr...", SECRETS)).isEqualTo(start + "***...");
+    // A lone surrogate has no UTF-8 form, which must not break the count of bytes.
     assertThat(RedactedText.of(start + "\ud800 s3cret", SECRETS)).isEqualTo(start + "\ud800 ***");
   }
 
@@ -119,24 +120,32 @@ class RedactedTextSearchTest {
   }
 
   /**
-   * Each text has the shortest part of its secret that one of the rules of {@link RedactedText}
-   * finds.
+   * Each text has the least of its secret that the rule above the row still finds.
    */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
         // secret | text | redacted
+        // Four letters of a word, unchanged, at the end of another word.
         "root | in a chroot | in a ch***",
+        // Four letters in another case, as a whole word.
         "root | as ROOT | as ***",
+        // Four characters that look random, unchanged, anywhere.
         "!X9y | !X9yabc | ***abc",
+        // Eight letters of a word, unchanged, anywhere.
         "sunshine | xsunshinex | x***x",
+        // Any eight consecutive letters and digits that include a digit.
         "Sunflower2024 | xflower20x | x***x",
         "pool7-sunshine | x7sunshinx | x***x",
+        // Any 16 consecutive letters.
         "correct-horse-battery-staple | xcorrecthorsebattx | x***x",
+        // Eight consecutive letters before an ellipsis.
         "correct-horse-battery-staple | got correct-h… twice | got ***… twice",
+        // Another case, as a whole word in CamelCase.
         "sesame | BadCHAPSesame | BadCHAP***",
         "sesame | badSesameX | bad***X",
+        // Another case, also with letters outside ASCII.
         "grüne wiese | got GRÜNE WIESE | got ***",
       })
   void theShortestMatchesAreRedacted(String secret, String text, String redacted) {
@@ -152,13 +161,13 @@ class RedactedTextSearchTest {
   /** A limit of 128 bytes leaves 125 if it falls into a character of four. */
   @Test
   void theShortestTruncatedTextLosesTheStartOfASecret() {
-    String start = "x".repeat(120) + " ";
+    String start = "x".repeat(120) + " "; // With "s3cr", 125 bytes.
     assertThat(RedactedText.of(start + "s3cr", SECRETS)).isEqualTo(start + "***");
   }
 
   @Test
   void aTextCountsAsTruncatedByItsBytes() {
-    String start = "\u00e9".repeat(60) + " ";
+    String start = "\u00e9".repeat(60) + " "; // With "s3cr", 65 characters and 125 bytes.
 
     assertThat(RedactedText.of(start + "s3cr", SECRETS)).isEqualTo(start + "***");
   }
@@ -168,6 +177,7 @@ class RedactedTextSearchTest {
     String start = "x".repeat(125) + " ";
     String secret = "unconventional-mountaineering";
 
+    // Fewer than four letters are never redacted. A hyphen at the end stays.
     for (int length = 4; length <= secret.length(); length++) {
       assertThat(RedactedText.of(start + secret.substring(0, length), List.of(secret)))
           .isIn(start + "***", start + "***-");
@@ -282,8 +292,10 @@ class RedactedTextSearchTest {
     // key, text, redacted
     "admin, BadHunter2 for HUNTER2, Bad*** for ***",
     "account, BadHunter2 for HUNTER2, Bad*** for ***",
+    // These two keys hold a name, which is redacted only unchanged and as a separate word.
     "adminID, BadHunter2, BadHunter2",
     "accountName, BadHunter2, BadHunter2",
+    // The argument of a short option counts as a separate word.
     "admin, -phunter2, -p***",
     "user, -phunter2, -p***",
     "user, login -phunter2 as head-shunter2, login -p*** as head-shunter2"

@@ -48,6 +48,7 @@ class DriverSecretsTest {
 
   @AutoClose private final DriverLog log = new DriverLog();
 
+  /** The driver uses each text as a reason and in messages. Only the last has no secret. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -63,8 +64,9 @@ class DriverSecretsTest {
             new VolumeHealthCondition(DEGRADED, text, "first line\n" + text + "\nlast line"),
             // The limit of 128 bytes falls into the text.
             new VolumeHealthCondition(DEGRADED, "Cut", "x".repeat(120) + text),
-            new VolumeHealthCondition(INACCESSIBLE, "Twice", SECRET),
-            new VolumeHealthCondition(INACCESSIBLE, "Twice", "z"));
+            // These two have the same status and reason, so they cannot both be sent.
+            new VolumeHealthCondition(INACCESSIBLE, "Duplicate", SECRET),
+            new VolumeHealthCondition(INACCESSIBLE, "Duplicate", "no secret"));
     var storage =
         StorageHealthReport.of(
             new StorageHealthCondition(StorageHealthStatusType.STORAGE_DEGRADED, text, text));
@@ -119,7 +121,7 @@ class DriverSecretsTest {
   }
 
   @Test
-  void aReasonWithoutASecretStays() {
+  void aReasonWithoutASecretIsKeptOrRepairedButNotRedacted() {
     var faults =
         VolumeHealthReport.of(
             new VolumeHealthCondition(DEGRADED, "path-lost", "path 1"),
@@ -133,6 +135,7 @@ class DriverSecretsTest {
                   .getVolumeHealth()
                   .getHealthStatusesList())
           .extracting(entry -> entry.getReason() + " " + entry.getMessage())
+          // "path-lost" is no valid reason. Its repair ends with the start of its SHA-256.
           .containsExactly("NoLogin wrong password ***", "pathLost_a678cfb7 path 1");
     }
   }

@@ -77,7 +77,7 @@ class HungSourceTest {
     return calls.call(new HealthRequest(volumeId, "", "", Map.of()));
   }
 
-  private void timeOut() {
+  private void timeOutNewestCall() {
     assertThat(fireNewestTimer()).isEqualTo(TIMEOUT);
   }
 
@@ -97,7 +97,7 @@ class HungSourceTest {
     CompletableFuture<String> response = get(volumeId);
     newHangs.take();
     assertThat(response).isNotDone();
-    timeOut();
+    timeOutNewestCall();
     assertThatThrownBy(response::get).hasMessageContaining("DEADLINE_EXCEEDED");
   }
 
@@ -121,14 +121,15 @@ class HungSourceTest {
 
   @Test
   void theBackoffDoublesUpToItsCapAndTheThreadsOfAVolumeAreLimited() throws Exception {
-    var backoffs = new ArrayList<Long>();
-    for (int i = 0; i < 16; i++) {
+    var backoffsInTimeouts = new ArrayList<Long>();
+    int maxThreadsPerVolume = 16;
+    for (int i = 0; i < maxThreadsPerVolume; i++) {
       hangAndTimeOut("vol-1");
-      backoffs.add(endBackoff().dividedBy(TIMEOUT));
+      backoffsInTimeouts.add(endBackoff().dividedBy(TIMEOUT));
     }
     isBackendHung = false;
 
-    assertThat(backoffs).startsWith(1L, 2L, 4L, 8L, 16L, 32L, 64L, 64L).endsWith(64L);
+    assertThat(backoffsInTimeouts).startsWith(1L, 2L, 4L, 8L, 16L, 32L, 64L, 64L).endsWith(64L);
     assertThatThrownBy(get("vol-1")::get)
         .hasMessageContainingAll(
             "RESOURCE_EXHAUSTED", "limit of 16 threads", "If they hang, restart the driver");
@@ -163,17 +164,17 @@ class HungSourceTest {
   }
 
   @Test
-  void aRetryDoesNotWaitForTheThreadsOfListsAndAQueuedCallIsNotRetried() throws Exception {
+  void aRetryBypassesTheLimitButAQueuedCallIsNotRetried() throws Exception {
     calls = calls.limitedTo(1); // As the calls for the volumes of a legacy list are limited.
-    hangAndTimeOut("vol-1");
+    hangAndTimeOut("vol-1"); // Keeps the only slot.
     endBackoff();
     isBackendHung = false;
     CompletableFuture<String> queued = get("vol-2");
-    timeOut();
+    timeOutNewestCall();
     endBackoff();
 
     assertThat(queued).isCompletedExceptionally();
-    assertThat(get("vol-2")).isCompletedExceptionally();
-    assertThat(get("vol-1").get()).isEqualTo("in time");
+    assertThat(get("vol-2")).as("its first call is still queued").isCompletedExceptionally();
+    assertThat(get("vol-1").get()).as("a retry needs no free slot").isEqualTo("in time");
   }
 }

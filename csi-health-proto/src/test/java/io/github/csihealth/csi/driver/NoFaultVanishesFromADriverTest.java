@@ -90,7 +90,7 @@ class NoFaultVanishesFromADriverTest {
 
     Faults.assertNoMilderStays(faults, sent);
     List<VolumeHealthCondition> lost = Faults.lost(faults, sent);
-    Faults.requireSomeLosses(lost);
+    Faults.requireLossesInSomeTries(lost);
     boolean logsALoss = !logged("only the worst 16 of " + faults.size()).isEmpty();
     assertThat(logsALoss).isEqualTo(!lost.isEmpty());
   }
@@ -101,22 +101,23 @@ class NoFaultVanishesFromADriverTest {
     int half = faults.size() / 2;
     volumeReport = VolumeHealthReport.of(faults.subList(0, half));
     var unused = call(rpc); // The service repeats these faults while a check fails.
+    // A partial report has faults, and says that another check has failed.
     volumeReport = PartialReports.ofVolume(faults.subList(half, faults.size()));
 
     List<VolumeHealthCondition> sent = conditions(call(rpc));
 
     Faults.assertNoMilderStays(faults, sent);
-    Faults.requireSomeLosses(Faults.lost(faults, sent));
+    Faults.requireLossesInSomeTries(Faults.lost(faults, sent));
   }
 
   @Property(seed = SEED)
   void theStorageLosesOnlyItsMildestAndNarrowestFaultsAndLogsThem(
-      @ForAll("storage") List<StorageHealthCondition> faults, @ForAll boolean repeatsSome) {
+      @ForAll("storage") List<StorageHealthCondition> faults, @ForAll boolean hasFailedCheck) {
     storageReport = StorageHealthReport.of(faults);
-    if (repeatsSome) {
+    if (hasFailedCheck) {
       int half = faults.size() / 2;
       storageReport = StorageHealthReport.of(faults.subList(0, half));
-      var unused = callStorage();
+      var unused = callStorage(); // The service repeats these faults while a check fails.
       log.lines.clear();
       storageReport = PartialReports.ofStorage(faults.subList(half, faults.size()));
     }
@@ -126,7 +127,7 @@ class NoFaultVanishesFromADriverTest {
     Faults.assertNoMilderStays(faults, sent);
     Faults.assertNoNarrowerStays(faults, sent);
     List<StorageHealthCondition> lost = Faults.lost(faults, sent);
-    Faults.requireSomeLosses(lost);
+    Faults.requireLossesInSomeTries(lost);
     assertThat(faults)
         .filteredOn(fault -> logged("do not fit").contains(Faults.label(fault)))
         .isEqualTo(lost);
@@ -162,9 +163,12 @@ class NoFaultVanishesFromADriverTest {
   private <C extends HealthCondition<C>> void assertMergesAreLogged(
       List<C> reported, List<C> sent) {
     List<C> lost = Faults.lost(reported, sent);
-    Faults.requireSomeLosses(lost);
+    Faults.requireLossesInSomeTries(lost);
     for (C fault : lost) {
-      assertThat(sent).anyMatch(condition -> condition.compareTo(fault.with("Redacted", "")) == 0);
+      // A reason with a secret becomes "Redacted", so the fault has merged into a condition with
+      // that reason and its own status. compareTo ignores the message.
+      C redacted = fault.with("Redacted", /* message= */ "");
+      assertThat(sent).anyMatch(condition -> condition.compareTo(redacted) == 0);
     }
     if (lost.isEmpty()) {
       assertThat(logged("are not sent")).isEmpty();
@@ -216,7 +220,7 @@ class NoFaultVanishesFromADriverTest {
             .map(Faults::label)
             .filter(label -> !sent.getMessage().contains(label))
             .toList();
-    Faults.requireSomeLosses(lost);
+    Faults.requireLossesInSomeTries(lost);
     if (!lost.isEmpty()) {
       assertThat(logged("the message of the VolumeCondition")).contains("truncated");
     }

@@ -61,6 +61,7 @@ class VolumeConditionsTest {
     threads.shutdownNow();
   }
 
+  /** Returns a service that reports the health that {@link #healthOf} gives each volume ID. */
   private HealthService health() {
     return HealthService.on(threads).volumes(this::healthOf).volumeConditions();
   }
@@ -71,7 +72,7 @@ class VolumeConditionsTest {
       case "slow" -> Optional.of(SLOW);
       case "healthy" -> Optional.of(VolumeHealthReport.HEALTHY);
       case "unknown" ->
-          Optional.of(VolumeHealthReport.of(new VolumeHealthCondition(UNKNOWN, "O", "")));
+          Optional.of(VolumeHealthReport.of(new VolumeHealthCondition(UNKNOWN, "AnyReason", "")));
       case "gone" -> Optional.empty();
       default -> throw Status.UNAVAILABLE.asRuntimeException();
     };
@@ -93,7 +94,7 @@ class VolumeConditionsTest {
   }
 
   @Test
-  void aRepeatedConditionHasNoMarker() {
+  void aRepeatedConditionIsNotMarkedAsLastKnownHealth() {
     var report = new AtomicReference<>(SLOW);
     var lost = VolumeHealthReport.of(new VolumeHealthCondition(INACCESSIBLE, "PathLost", ""));
     try (var driver =
@@ -103,6 +104,8 @@ class VolumeConditionsTest {
                 .volumeConditions())) {
       assertThat(get(driver, "slow")).isEqualTo(ABNORMAL);
       report.set(VolumeHealthReport.combine(List.of(lost, VolumeHealthReport.UNKNOWN)));
+      // The check fails in part, so the service repeats DiskSlow. The marker LastKnownHealth,
+      // which follows repeated conditions in the health RPCs, is not in the message.
       assertThat(get(driver, "slow").getMessage())
           .startsWith("PathLost; DiskSlow: 500 ms; HealthUnknown");
       assertThat(list(driver, "slow")).containsExactly(get(driver, "slow"));
@@ -134,9 +137,9 @@ class VolumeConditionsTest {
                 });
     try (var driver = serve(health)) {
       for (int lists = 1; lists <= 2; lists++) {
-        assertThat(listPage(driver, "", "first")).hasSize(1);
-        assertThat(listPage(driver, "page-2", "healthy")).hasSize(1);
-        assertThat(listPage(driver, "page-3", "slow"))
+        assertThat(listPage(driver, /* token= */ "", "any")).hasSize(1);
+        assertThat(listPage(driver, /* token= */ "page-2", "healthy")).hasSize(1);
+        assertThat(listPage(driver, /* token= */ "page-3", "slow"))
             .containsExactly(fails ? unknown("UNAVAILABLE") : ABNORMAL);
         assertThat(scans).hasValue(lists);
       }
@@ -186,6 +189,7 @@ class VolumeConditionsTest {
             .volumeConditions();
     try (var log = new DriverLog();
         var driver = serve(health)) {
+      // Two lists of different volumes, each with more volumes than there are threads.
       for (String prefix : List.of("a-", "b-")) {
         assertThat(
                 list(
@@ -195,7 +199,7 @@ class VolumeConditionsTest {
             .containsOnly(unknown("DEADLINE_EXCEEDED"));
       }
       assertThat(hung).hasSize(128);
-      assertThat(log.lines).hasSize(1);
+      assertThat(log.lines).as("one line for all failures").hasSize(1);
       get(driver, "b-0");
       assertThat(hung).as("a single volume does not queue behind lists").hasSize(129);
     }

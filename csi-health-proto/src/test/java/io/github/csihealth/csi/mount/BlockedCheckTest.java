@@ -1,8 +1,8 @@
 package io.github.csihealth.csi.mount;
 
 import static io.github.csihealth.csi.mount.RecordedNode.createNamedPipe;
-import static io.github.csihealth.csi.mount.RecordedNode.reasons;
-import static io.github.csihealth.csi.mount.RecordedNode.text;
+import static io.github.csihealth.csi.mount.ReportTexts.reasons;
+import static io.github.csihealth.csi.mount.ReportTexts.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -25,13 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledOnOs(OS.LINUX)
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class BlockedCheckTest {
+  private final FakeClock clock = new FakeClock();
   private RecordedNode node;
   private Path volume;
   private Path counter;
 
   @BeforeEach
   void start(@TempDir Path folder) throws Exception {
-    node = new RecordedNode(folder);
+    node = new RecordedNode(folder, clock);
     volume = node.mount("pod/volume", "253:3 / @ rw - ext4 /dev/dm-3 rw");
     counter = node.addExt4Device();
     Files.delete(counter);
@@ -59,9 +60,9 @@ class BlockedCheckTest {
     while (!opened.isDone()) {
       assertThat(reasons(impatient.check(volume))).isEqualTo("MountUnresponsive");
     }
-    node.advanceSeconds(59);
+    clock.advanceSeconds(59);
     assertThat(reasons(impatient.check(volume))).isEqualTo("MountUnresponsive");
-    node.advanceSeconds(2);
+    clock.advanceSeconds(2);
     while (!MountFault.HUNG.isIn(impatient.check(volume))) {
       Thread.sleep(1);
     }

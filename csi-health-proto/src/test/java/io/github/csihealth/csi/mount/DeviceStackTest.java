@@ -1,6 +1,6 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.csi.mount.RecordedNode.text;
+import static io.github.csihealth.csi.mount.ReportTexts.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.MoreFiles;
@@ -23,18 +23,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 @EnabledOnOs(OS.LINUX)
 class DeviceStackTest {
 
+  private final FakeClock clock = new FakeClock();
   private RecordedNode node;
   private MountHealth mounts;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
-    node = new RecordedNode(folder);
-    mounts = node.checks(Duration.ofSeconds(50));
+    node = new RecordedNode(folder, clock);
+    mounts = node.checks();
   }
 
   @AfterEach
   void stop() {
-    node.close();
+    clock.close();
   }
 
   /**
@@ -60,6 +61,7 @@ class DeviceStackTest {
           iscsi-offline             | as recorded                  |                                                       | Inaccessible/BlockDeviceUnreadable: device sda is offline: its iSCSI session is lost
           luks-disk-unplugged       | as recorded                  |                                                       | Inaccessible/BlockDeviceMissing: device sdc is detached
           lvm-partial               | as recorded                  |                                                       | Degraded/MemberDeviceFailed: 1 of 2 devices is down (sdb)
+          # dm-5 is a mirror of two members of 98304 sectors. The lost member is dm-4, and dm-0 and dm-3 hold metadata.
           lvm-raid-disk-unplugged   | as recorded                  |                                                       | Degraded/RaidDegraded: 1 of 2 RAID members is down (lvm_raid_disk_unplugged-lv_rimage_1)
           lvm-raid-disk-unplugged   | no part is named _rmeta      | dm-0/dm/name=a; dm-3/dm/name=b                        | Degraded/MemberDeviceFailed: 2 of 4 devices are down (b, lvm_raid_disk_unplugged-lv_rimage_1)
           lvm-raid-disk-unplugged   | its size needs both members  | dm-5/size=196608                                      | Inaccessible/BlockDeviceMissing: 1 of 2 RAID members is down (lvm_raid_disk_unplugged-lv_rimage_1)
@@ -105,12 +107,16 @@ class DeviceStackTest {
 
   /** Only multipathd gives a device the UUID "mpath-...". With dmsetup, it may have none. */
   @ParameterizedTest
-  @CsvSource({"'', StoragePathDown", "LVM-abc, MemberDeviceFailed"})
+  @CsvSource({
+    // uuid, reason
+    "'', StoragePathDown",
+    "LVM-abc, MemberDeviceFailed"
+  })
   void aMultipathDeviceWithoutItsUuidIsKnownByItsRequestQueues(String uuid, String reason)
       throws IOException {
     Path volume = node.stage("driver", "multipath-under-lvm");
     node.change("dm-0/dm/uuid=" + uuid);
-    node.write("sys/devices/virtual/block/dm-0/mq/0/nr_tags", "2048");
+    node.write("sys/devices/virtual/block/dm-0/mq/0/nr_tags", "2048"); // A request queue.
 
     assertThat(text(mounts.check(volume))).startsWith("Degraded/" + reason);
   }
@@ -119,11 +125,13 @@ class DeviceStackTest {
   void queuedIoIsInaccessibleOnlyAfterAMinuteWithoutABreak() throws IOException {
     Path volume = node.stage("driver", "nvme-reconnecting");
     assertThat(mounts.check(volume)).matches(MountFault.UNRESPONSIVE::isIn);
-    node.advanceSeconds(59);
+    clock.advanceSeconds(59);
     assertThat(mounts.check(volume)).matches(MountFault.UNRESPONSIVE::isIn);
-    node.advanceSeconds(1);
+    clock.advanceSeconds(1);
     assertThat(mounts.check(volume)).matches(MountFault.HUNG::isIn);
-    assertThat(mounts.inspectAll(List.of(volume)).get(volume).isStuck()).isFalse();
+    assertThat(mounts.inspectAll(List.of(volume)).get(volume).isStuck())
+        .as("whether a system call of the check is blocked")
+        .isFalse();
     node.change("state=live");
     assertThat(text(mounts.check(volume))).isEqualTo("Healthy");
     node.change("state=connecting");
@@ -148,7 +156,7 @@ class DeviceStackTest {
   @Test
   void aFaultThatEndsBeforeTheSecondSampleIsNotReported() throws IOException {
     Path volume = node.stage("driver", "lvm-raid-disk-unplugged");
-    node.inEachWait(
+    clock.inEachWait(
         () -> Files.delete(node.root.resolve("sys/devices/virtual/block/dm-5/slaves/dm-4")));
     Files.delete(node.root.resolve("sys/devices/virtual/block/dm-5/slaves/dm-3"));
     assertThat(text(mounts.check(volume))).isEqualTo("Healthy");
@@ -159,9 +167,9 @@ class DeviceStackTest {
   void aKnownFaultIsReportedWithoutWaiting() throws IOException {
     Path volume = node.stage("driver", "md-degraded");
     var first = mounts.check(volume);
-    Duration elapsed = node.elapsed();
+    Duration elapsed = clock.elapsed();
     assertThat(mounts.check(volume)).isEqualTo(first);
-    assertThat(node.elapsed()).isEqualTo(elapsed);
+    assertThat(clock.elapsed()).isEqualTo(elapsed);
   }
 
   @ParameterizedTest
@@ -175,7 +183,7 @@ class DeviceStackTest {
   void onlyUnavailableOrOfflineAluaPathsAreDown(String first, String second, String expected)
       throws IOException {
     Path volume = node.stage("driver", "multipath-under-lvm");
-    node.change("0:0:0:0/state=running; session20/state=LOGGED_IN");
+    node.change("0:0:0:0/state=running; session20/state=LOGGED_IN"); // Repairs the path sda.
     node.write("sys/devices/virtual/block/dm-0/slaves/sda/device/access_state", first);
     node.write("sys/devices/virtual/block/dm-0/slaves/sdb/device/access_state", second);
     assertThat(text(mounts.check(volume))).startsWith(expected);
@@ -240,16 +248,24 @@ class DeviceStackTest {
   void aHiddenSysfsDirectoryIsNotMistakenForADetachedDevice() throws IOException {
     Path volume = node.mount("v", "8:0 / @ rw - xfs /dev/sda rw");
     MoreFiles.deleteDirectoryContents(node.root.resolve("sys/dev/block"));
-    assertThat(text(mounts.check(volume))).contains("MountCheckFailed", "empty or hidden");
+    assertThat(text(mounts.check(volume)))
+        .as("no device is visible")
+        .contains("MountCheckFailed", "empty or hidden");
 
     node.write("sys/class/block/sdb/dev", "8:16");
-    assertThat(text(mounts.check(volume))).endsWith("device sda is detached");
+    assertThat(text(mounts.check(volume)))
+        .as("class/block has only another device")
+        .endsWith("device sda is detached");
     node.write("sys/class/block/sda/dev", "8:0");
     node.write("sys/class/block/sda/size", "8");
-    assertThat(text(mounts.check(volume))).isEqualTo("Healthy");
+    assertThat(text(mounts.check(volume)))
+        .as("class/block has the device")
+        .isEqualTo("Healthy");
 
     Files.createSymbolicLink(node.root.resolve("sys/dev/block/8:0"), Path.of("../../hidden/sda"));
-    assertThat(text(mounts.check(volume))).contains("MountCheckFailed", "sda is hidden");
+    assertThat(text(mounts.check(volume)))
+        .as("its link leads to a hidden directory")
+        .contains("MountCheckFailed", "sda is hidden");
   }
 
   @ParameterizedTest
@@ -273,22 +289,32 @@ class DeviceStackTest {
   }
 
   @Test
-  void aBtrfsWithAnUnknownSourceIsThePoolThatNoOtherMountNames() throws IOException {
+  void aBtrfsWithAnUnknownSourceIsFoundByEliminationOrByDeviceNumber() throws IOException {
     Path volume = node.mount("v", "0:99 / @ rw - btrfs /dev/longhorn/v rw");
-    assertThat(text(mounts.check(volume))).contains("MountCheckFailed", "/dev/longhorn/v");
+    assertThat(text(mounts.check(volume)))
+        .as("there is no pool")
+        .contains("MountCheckFailed", "/dev/longhorn/v");
     for (String disk : List.of("sdx", "sdy")) {
       node.write("sys/fs/btrfs/" + disk + "/devices/" + disk + "/size", "8");
       node.write("sys/fs/btrfs/" + disk + "/devices/" + disk + "/device/state", "running");
     }
-    assertThat(text(mounts.check(volume))).isEqualTo("Healthy");
+    assertThat(text(mounts.check(volume)))
+        .as("both possible pools are healthy")
+        .isEqualTo("Healthy");
     node.change("sdx/device/state=offline");
-    assertThat(text(mounts.check(volume))).contains("MountCheckFailed", "which btrfs");
+    assertThat(text(mounts.check(volume)))
+        .as("only one of the possible pools has a fault")
+        .contains("MountCheckFailed", "which btrfs");
 
     Path other = node.mount("w", "0:98 / @ rw - btrfs /dev/sdy rw");
-    assertThat(text(mounts.check(volume))).endsWith("device sdx is offline");
+    assertThat(text(mounts.check(volume)))
+        .as("another mount names the pool of sdy")
+        .endsWith("device sdx is offline");
     node.unmount(other);
     node.write("dev/longhorn/v", ""); // A plain file has the number 0:0.
     node.write("sys/fs/btrfs/sdx/devices/sdx/dev", "0:0");
-    assertThat(text(mounts.check(volume))).endsWith("device sdx is offline");
+    assertThat(text(mounts.check(volume)))
+        .as("the number of the device file is that of sdx")
+        .endsWith("device sdx is offline");
   }
 }

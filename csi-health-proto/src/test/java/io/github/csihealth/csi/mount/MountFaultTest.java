@@ -1,6 +1,6 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.csi.mount.RecordedNode.reasons;
+import static io.github.csihealth.csi.mount.ReportTexts.reasons;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.VolumeHealthCondition;

@@ -1,6 +1,6 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.csi.mount.RecordedNode.reasons;
+import static io.github.csihealth.csi.mount.ReportTexts.reasons;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.driver.HealthRequest;
@@ -25,22 +25,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MountHealthRequestTest {
   private static final String VOLUME = "pod/volume";
 
+  private final FakeClock clock = new FakeClock();
   private RecordedNode node;
   private Path volume;
   private MountHealth mounts;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
-    node = new RecordedNode(folder);
+    node = new RecordedNode(folder, clock);
     volume = Files.createDirectories(node.root.resolve(VOLUME));
     mounts = node.checks();
-    node.write("sys/dev/block/8:1/size", "8");
+    node.write("sys/dev/block/8:1/size", "8"); // The device that the tests mount.
   }
 
   @Test
   void aVolumeIsMissingOnlyOnceItShouldBePublished() throws IOException {
-    assertThat(checkRequest("", "")).isEqualTo("Healthy");
+    assertThat(checkRequest(/* publishPath= */ "", /* stagingPath= */ "")).isEqualTo("Healthy");
     assertThat(checkRequest(node.root.resolve("later").toString(), volume.toString()))
+        .as("the publish path does not exist yet")
         .isEqualTo("Healthy");
     assertThat(checkPublishedAt(volume)).as("awaits its mount").isEqualTo("MountCheckFailed");
     node.mount(VOLUME, "8:1 / @ rw - xfs /dev/sda1 rw");
@@ -48,7 +50,7 @@ class MountHealthRequestTest {
         .as("mounted after the table was read")
         .isEqualTo("Healthy");
     node.unmount(volume);
-    node.advanceSeconds(1); // The cached mount table expires.
+    clock.advanceSeconds(1); // The cached mount table expires.
     assertThat(checkPublishedAt(volume)).isEqualTo("MountMissing");
     Files.delete(volume);
     assertThat(checkPublishedAt(volume)).as("unpublished").isEqualTo("Healthy");
@@ -56,25 +58,26 @@ class MountHealthRequestTest {
 
   @Test
   void anEmptyTargetMayAwaitItsMountForTwoMinutes() throws IOException {
-    Files.setLastModifiedTime(volume, FileTime.from(node.wallClock()));
-    node.advance(Duration.ofMillis(119_999));
+    Files.setLastModifiedTime(volume, FileTime.from(clock.wallClock()));
+    clock.advance(Duration.ofMillis(119_999));
     assertThat(checkPublishedAt(volume)).isEqualTo("MountCheckFailed");
-    node.advance(Duration.ofMillis(1));
+    clock.advance(Duration.ofMillis(1));
     assertThat(checkPublishedAt(volume)).isEqualTo("MountMissing");
   }
 
   @Test
   void aMountThatWasLostBeforeTheDriverStartedIsMissing() throws IOException {
     Files.setLastModifiedTime(volume, FileTime.fromMillis(0));
-    assertThat(checkPublishedAt(volume)).isEqualTo("MountMissing");
-    assertThat(checkPublishedAt(node.write("used/data", "").getParent())).isEqualTo("MountMissing");
+    assertThat(checkPublishedAt(volume)).as("empty but old").isEqualTo("MountMissing");
+    Path newButNotEmpty = node.write("used/data", "").getParent();
+    assertThat(checkPublishedAt(newButNotEmpty)).isEqualTo("MountMissing");
   }
 
   @Test
   void withoutAPublishPathTheStagedMountsAreChecked() throws IOException {
     node.mount(VOLUME, "8:1 / @ rw - xfs a ro");
     assertThat(checkStagedAt(volume)).isEqualTo("FilesystemReadOnly");
-    assertThat(checkStagedAt(volume.getParent())).isEqualTo("FilesystemReadOnly");
+    assertThat(checkStagedAt(volume.getParent())).as("one level above").isEqualTo("FilesystemReadOnly");
     assertThat(checkStagedAt(node.root)).as("two levels above the mount").isEqualTo("Healthy");
     assertThat(checkRequest("/\0", "")).as("an invalid path").isEqualTo("MountCheckFailed");
   }
@@ -87,6 +90,11 @@ class MountHealthRequestTest {
     assertThat(checkStagedAt(staging)).isEqualTo("Healthy");
   }
 
+  /**
+   * The kubelet sends "pv/dev" as the staging path in health requests, and "staging/pv" in
+   * NodeStageVolume. It publishes a device at publish/pv/POD, and afterwards creates the file
+   * pv/dev/POD. Only a pod with that file must have a mount.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"pv/dev", "staging/pv"})
   void theDevicesOfARawBlockVolumeAreFoundFromItsStagingPath(String name) throws IOException {
@@ -94,11 +102,13 @@ class MountHealthRequestTest {
     Path device = node.write("volumeDevices/publish/pv/pod-1", "");
     assertThat(checkStagedAt(staging)).as("being published").isEqualTo("Healthy");
     node.write("volumeDevices/pv/dev/pod-1", "");
-    assertThat(checkStagedAt(staging)).isEqualTo("BlockDeviceMissing");
+    assertThat(checkStagedAt(staging)).as("published, but no mount").isEqualTo("BlockDeviceMissing");
     node.writeMountTable("2 1 0:5 /sda " + device + " rw - devtmpfs udev rw");
     node.write("volumeDevices/publish/pv/pod-2", "");
-    node.advanceSeconds(1); // The cached mount table expires.
-    assertThat(checkStagedAt(staging)).isEqualTo("Healthy");
+    clock.advanceSeconds(1); // The cached mount table expires.
+    assertThat(checkStagedAt(staging))
+        .as("pod-1 is mounted, and pod-2 is being published")
+        .isEqualTo("Healthy");
   }
 
   @ParameterizedTest
@@ -106,10 +116,10 @@ class MountHealthRequestTest {
   void requestsShareTheTableForASecond(String superblock) throws IOException {
     node.mount(VOLUME, "8:1 / @ rw - xfs a " + superblock);
     String first = checkPublishedAt(volume);
-    Files.delete(node.root.resolve("proc/self/mountinfo"));
-    node.advance(Duration.ofMillis(999));
+    Files.delete(node.root.resolve("proc/self/mountinfo")); // So a new read of it fails.
+    clock.advance(Duration.ofMillis(999));
     assertThat(checkPublishedAt(volume)).isEqualTo(first).isNotEqualTo("MountCheckFailed");
-    node.advance(Duration.ofMillis(1));
+    clock.advance(Duration.ofMillis(1));
     assertThat(checkPublishedAt(volume)).isEqualTo("MountCheckFailed");
   }
 

@@ -1,7 +1,7 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.csi.mount.RecordedNode.reasons;
-import static io.github.csihealth.csi.mount.RecordedNode.text;
+import static io.github.csihealth.csi.mount.ReportTexts.reasons;
+import static io.github.csihealth.csi.mount.ReportTexts.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.csi.mount.RecordedNode.reasons;
+import static io.github.csihealth.csi.mount.ReportTexts.reasons;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -29,7 +29,7 @@ class PathResolverTest {
     node = new RecordedNode(folder);
     volume = Files.createDirectories(node.root.resolve(VOLUME));
     mounts = node.checks();
-    node.write("sys/dev/block/8:1/size", "8");
+    node.write("sys/dev/block/8:1/size", "8"); // The device that the tests mount.
   }
 
   @Test
@@ -53,6 +53,7 @@ class PathResolverTest {
                         Path.of("").toAbsolutePath().relativize(odd)))
                 .values())
         .hasSize(5)
+        // The mount is read-only, so this fault shows that it was found.
         .allMatch(MountFault.READ_ONLY::isIn);
   }
 
@@ -61,9 +62,11 @@ class PathResolverTest {
     // target, reason
     "pod/volume, Healthy",
     "pod/volume/data, Healthy",
+    // "alias" is a symlink to pod/volume.
     "alias/../volume/./data, Healthy",
     "pod/volume/gone, MountSourceDeleted",
     "/dev/no-such-disk, BlockDeviceMissing",
+    // The symlink itself is named "link", so this is a loop.
     "link, MountCheckFailed"
   })
   void aVolumePublishedAsASymlinkIsCheckedAtItsTarget(Path target, String reason)
@@ -73,6 +76,12 @@ class PathResolverTest {
     Files.createSymbolicLink(node.root.resolve("alias"), volume);
     assertThat(reasons(mounts.check(Files.createSymbolicLink(node.root.resolve("link"), target))))
         .isEqualTo(reason);
+  }
+
+  @Test
+  void aMissingPathWhoseLastElementIsNoSymlinkIsNotFound() throws IOException {
+    node.mount(VOLUME, "8:1 / @ rw - xfs /dev/sda1 rw");
+    Files.createSymbolicLink(node.root.resolve("alias"), volume);
     assertThat(reasons(mounts.check(node.root.resolve("alias/gone")))).isEqualTo("PathNotFound");
   }
 }

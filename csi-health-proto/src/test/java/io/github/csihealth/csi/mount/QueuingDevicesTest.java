@@ -1,7 +1,7 @@
 package io.github.csihealth.csi.mount;
 
 import static io.github.csihealth.csi.mount.RecordedNode.createNamedPipe;
-import static io.github.csihealth.csi.mount.RecordedNode.text;
+import static io.github.csihealth.csi.mount.ReportTexts.text;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,18 +38,22 @@ class QueuingDevicesTest {
     ON_REQUEST
   }
 
+  /** A device with this number accepts a directory or a pipe as its device file. */
+  private static final String NUMBER_OF_ORDINARY_FILES = "0:0";
+
+  private final FakeClock clock = new FakeClock();
   private RecordedNode node;
   private MountHealth mounts;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
-    node = new RecordedNode(folder);
-    mounts = node.checks(Duration.ofSeconds(50));
+    node = new RecordedNode(folder, clock);
+    mounts = node.checks();
   }
 
   @AfterEach
   void stop() {
-    node.close();
+    clock.close();
   }
 
   /** Adds a device that shows the kernel's default timeout. */
@@ -72,7 +75,7 @@ class QueuingDevicesTest {
    */
   private void assertIsRead(Path volume, String number, Read expected) throws IOException {
     Path home = node.root.resolve("sys/dev/block/" + number).toRealPath();
-    Files.writeString(home.resolve("dev"), "0:0"); // The device number of any ordinary file.
+    Files.writeString(home.resolve("dev"), NUMBER_OF_ORDINARY_FILES);
     Files.createDirectories(node.root.resolve("dev/" + home.getFileName()));
     String failedRead = "MountCheckFailed: reading .* failed";
     assertThat(text(mounts.withReadsOfAllDevices().check(volume))).containsPattern(failedRead);
@@ -122,17 +125,21 @@ class QueuingDevicesTest {
   @Test
   void aMultipathDeviceIsNotReadEvenUnderLvm() throws IOException {
     Path volume = node.stage("driver", "multipath-under-lvm");
-    node.change("0:0:0:0/state=running; session20/state=LOGGED_IN");
+    node.change("0:0:0:0/state=running; session20/state=LOGGED_IN"); // Repairs the path sda.
     assertIsRead(volume, "253:1", Read.ON_REQUEST);
   }
 
+  /**
+   * Both samples find the device suspended, but a request completes between them, so it has no
+   * fault. A read would fail, and give MountCheckFailed.
+   */
   @Test
   void aDeviceThatIsSuspendedAgainAfterProgressIsNotRead() throws IOException {
     addDisk("dm-0/slaves/sda");
     node.write("sys/devices/dm-0/dm/suspended", "1");
-    node.write("sys/devices/dm-0/dev", "0:0");
+    node.write("sys/devices/dm-0/dev", NUMBER_OF_ORDINARY_FILES);
     Files.createDirectories(node.root.resolve("dev/dm-0"));
-    node.inEachWait(() -> node.write("sys/devices/dm-0/stat", "1"));
+    clock.inEachWait(() -> node.write("sys/devices/dm-0/stat", "1")); // One completed read.
     assertThat(text(mounts.check(mount("9:9", "dm-0")))).isEqualTo("Healthy");
   }
 
@@ -145,12 +152,17 @@ class QueuingDevicesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"tcp, 30000, ON_REQUEST", "pcie, 30000, BY_DEFAULT", "pcie, 4294966296, ON_REQUEST"})
-  void onlyPcieNvmeWithAShortTimeoutIsRead(String transport, String timeout, Read expected)
+  @CsvSource({
+    // transport, timeoutMillis, expected
+    "tcp, 30000, ON_REQUEST",
+    "pcie, 30000, BY_DEFAULT",
+    "pcie, 4294966296, ON_REQUEST"
+  })
+  void onlyPcieNvmeWithAShortTimeoutIsRead(String transport, String timeoutMillis, Read expected)
       throws IOException {
     Path volume = node.stage("driver", "nvme-reconnecting");
     node.change("state=live; transport=" + transport);
-    node.write("sys/devices/virtual/nvme-fabrics/ctl/nvme1/nvme1c1n1/queue/io_timeout", timeout);
+    node.write("sys/devices/virtual/nvme-fabrics/ctl/nvme1/nvme1c1n1/queue/io_timeout", timeoutMillis);
     assertIsRead(volume, "259:2", expected);
   }
 
@@ -179,7 +191,11 @@ class QueuingDevicesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"5, BY_DEFAULT", "-1, ON_REQUEST"})
+  @CsvSource({
+    // retries, expected
+    "5, BY_DEFAULT",
+    "-1, ON_REQUEST"
+  })
   void aScsiDiskWithUnlimitedRetriesIsNotRead(String retries, Read expected) throws IOException {
     node.write("sys/devices/sda/device/scsi_disk/0:0:0:0/max_retries", retries);
     assertIsRead(mount("9:9", "sda"), "9:9", expected);
@@ -203,6 +219,7 @@ class QueuingDevicesTest {
 
   @ParameterizedTest
   @CsvSource({
+    // fastFailSeconds, lossSeconds, expected
     "off, 60, BY_DEFAULT",
     "5, 2147483647, BY_DEFAULT",
     "off, 2147483647, ON_REQUEST",
@@ -217,7 +234,11 @@ class QueuingDevicesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"15, BY_DEFAULT", "off, ON_REQUEST"})
+  @CsvSource({
+    // fastFailSeconds, expected
+    "15, BY_DEFAULT",
+    "off, ON_REQUEST"
+  })
   void anSrpDiskWithoutAShortPortTimeoutIsNotRead(String fastFailSeconds, Read expected)
       throws IOException {
     String port = "sys/devices/host4/port-4:1/srp_remote_ports/port-4:1/";
@@ -229,7 +250,7 @@ class QueuingDevicesTest {
   @Test
   void aDiskOfUnknownStateIsNotRead() throws IOException {
     Path volume = mount("9:9", "sda");
-    node.write("sys/devices/sda/dev", "0:0");
+    node.write("sys/devices/sda/dev", NUMBER_OF_ORDINARY_FILES);
     Files.createDirectories(node.root.resolve("dev/sda"));
     Files.createDirectories(node.root.resolve("sys/devices/sda/device/state"));
     assertThat(text(mounts.check(volume))).contains("state of sda").doesNotContain("reading");
@@ -239,10 +260,10 @@ class QueuingDevicesTest {
    * Keeps 64 requests in flight on sda (the ninth counter), and completes one (the first) in each
    * wait.
    */
-  private void keepLoaded() throws IOException {
+  private void keepSdaBusy() throws IOException {
     var completed = new AtomicInteger();
     node.write("sys/devices/sda/stat", "0 0 0 0 0 0 0 0 64");
-    node.inEachWait(
+    clock.inEachWait(
         () ->
             node.write("sys/devices/sda/stat", completed.incrementAndGet() + " 0 0 0 0 0 0 0 64"));
   }
@@ -250,7 +271,7 @@ class QueuingDevicesTest {
   @Test
   void aBusyDiskIsNotRead() throws IOException {
     Path volume = mount("9:9", "sda");
-    keepLoaded();
+    keepSdaBusy();
     assertIsRead(volume, "9:9", Read.ON_REQUEST);
   }
 
@@ -260,7 +281,7 @@ class QueuingDevicesTest {
     Path volume = mount("9:9", "dm-0");
     Path slaves = Files.createDirectory(node.root.resolve("sys/devices/dm-0/slaves"));
     Files.createSymbolicLink(slaves.resolve("sda"), Path.of("../../sda"));
-    keepLoaded();
+    keepSdaBusy();
     assertIsRead(volume, "9:9", Read.BY_DEFAULT);
   }
 
@@ -268,24 +289,28 @@ class QueuingDevicesTest {
   void aBusyDiskIsStillReadAfterAFailedRead() throws IOException {
     Path volume = mount("9:9", "sda");
     assertIsRead(volume, "9:9", Read.BY_DEFAULT);
-    keepLoaded();
+    keepSdaBusy();
     assertIsRead(volume, "9:9", Read.BY_DEFAULT);
   }
 
   /** Opening a named pipe blocks, as a read does in a long queue. */
   @ParameterizedTest
-  @CsvSource({"0, MountUnresponsive", "1, Healthy"})
+  @CsvSource({
+    // completionsPerStep, result
+    "0, MountUnresponsive",
+    "1, Healthy"
+  })
   void aReadThatWaitsIsNoFaultWhileOtherRequestsComplete(int completionsPerStep, String result)
       throws Exception {
     Path volume = mount("9:9", "sda");
-    node.write("sys/devices/sda/dev", "0:0");
+    node.write("sys/devices/sda/dev", NUMBER_OF_ORDINARY_FILES);
     Path pipe = Files.createDirectories(node.root.resolve("dev")).resolve("sda");
     createNamedPipe(pipe);
     var completed = new AtomicInteger();
     // The counter of completed requests grows whenever the check reads the clock.
-    node.atEachReadOfTheClock(
+    clock.atEachReadOfTheClock(
         () -> node.replace("sys/devices/sda/stat", "" + completed.addAndGet(completionsPerStep)));
-    node.callsThatTimeOut = Set.of(Watchdog.Kind.DEVICE);
+    clock.timeOutAtOnce(Watchdog.Kind.DEVICE);
     try {
       assertThat(text(mounts.check(volume))).contains(result);
     } finally {
@@ -296,8 +321,16 @@ class QueuingDevicesTest {
     }
   }
 
+  /**
+   * The folders are the mounts of loop0 and loop1. Each image is on its own device, or on the
+   * other.
+   */
   @ParameterizedTest
-  @CsvSource({"v7:0, v7:1", "v7:1, v7:0"})
+  @CsvSource({
+    // folderOfFirst, folderOfSecond
+    "v7:0, v7:1",
+    "v7:1, v7:0"
+  })
   void aLoopDeviceWhoseFileNameLeadsBackToItIsNotRead(String folderOfFirst, String folderOfSecond)
       throws IOException {
     Path volume = mount("7:0", "loop0");
@@ -318,6 +351,7 @@ class QueuingDevicesTest {
     assertIsRead(mount("9:9", "dm-0"), "9:9", Read.BY_DEFAULT);
   }
 
+  /** Gives a loop device a backing file in this folder. */
   private void addImage(String loop, Path folder) throws IOException {
     Path image = Files.createTempFile(folder, "image", "");
     node.write("sys/devices/" + loop + "/loop/backing_file", image.toString());
@@ -347,8 +381,9 @@ class QueuingDevicesTest {
   })
   void aLoopDeviceIsNotReadIfItsBackingStorageMayQueue(String backing, String file, Read expected)
       throws IOException {
+    boolean isFilesystemType = Set.of("tmpfs", "nfs4").contains(backing);
     Path folder =
-        backing.contains("fs")
+        isFilesystemType
             ? node.mount("files", "0:9 / @ rw - " + backing + " a rw")
             : mount("8:8", backing);
     Files.createFile(folder.resolve("image"));

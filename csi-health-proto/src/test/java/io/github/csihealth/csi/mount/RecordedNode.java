@@ -1,62 +1,43 @@
 package io.github.csihealth.csi.mount;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.github.csihealth.model.HealthReport;
-import io.github.csihealth.model.VolumeHealthCondition;
-import io.github.csihealth.model.VolumeHealthReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /**
- * A node in a folder, with a mount table and a sysfs that the test writes, and a virtual clock.
- * {@link #stage} loads a sysfs that {@code tests/kernel/run --record} has recorded.
+ * A node in a folder, with a mount table and a sysfs that the test writes. Its checks run on a
+ * {@link FakeClock}. {@link #stage} loads a sysfs that {@code tests/kernel/run --record} has
+ * recorded.
  *
  * <p>A line for {@link #mount} is the end of one in {@code /proc/self/mountinfo}: {@code DEVICE
  * ROOT @ OPTIONS - TYPE SOURCE SUPERBLOCK_OPTIONS}, where "@" stands for the mount point.
  */
-final class RecordedNode implements AutoCloseable {
+final class RecordedNode {
 
-  private record Timer(long due, Supplier<CompletableFuture<?>> task) {}
-
-  private static final String ROOT_MOUNT = "1 1 0:1 / / rw - rootfs none rw";
-
-  /** The calls of these kinds time out at once. Other calls never time out. */
-  volatile Set<Watchdog.Kind> callsThatTimeOut = Set.of();
-
-  private volatile ThrowingCallable inEachWait = () -> {};
-  private volatile ThrowingCallable atEachReadOfTheClock = () -> {};
+  private static final int ROOT_ID = 1;
+  private static final String ROOT_MOUNT = ROOT_ID + " " + ROOT_ID + " 0:1 / / rw - rootfs none rw";
 
   final Path root;
-  private final Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-  private final AtomicLong nanos = new AtomicLong();
-  private final Queue<Timer> timers = new ConcurrentLinkedQueue<>();
-  private final Map<Path, Integer> ids = new HashMap<>();
+  private final FakeClock clock;
+  private final Map<Path, Integer> mountIds = new HashMap<>();
   private final List<String> mounts = new ArrayList<>();
-  private boolean isClosed;
 
   RecordedNode(Path folder) throws IOException {
+    this(folder, new FakeClock());
+  }
+
+  RecordedNode(Path folder, FakeClock clock) throws IOException {
+    this.clock = clock;
     root = folder.toRealPath();
     write("sys/dev/block/1:0/size", "8"); // Every node has some other device.
     writeMountTable("");
@@ -69,82 +50,12 @@ final class RecordedNode implements AutoCloseable {
 
   /** Returns such checks with the default timeout. */
   MountHealth checks() {
-    return checksWith(
-        (delay, kind, result) -> {
-          if (callsThatTimeOut.contains(kind)) {
-            result.completeExceptionally(new TimeoutException());
-          }
-        });
+    return MountHealth.defaultsFor(root, clock.asTime());
   }
 
   /** Returns such checks, except that any system call times out after this much real time. */
   MountHealth checksWithRealTimeout(Duration timeout) {
-    return checksWith(Watchdog.REAL_TIMER).withTimeout(timeout);
-  }
-
-  private MountHealth checksWith(Watchdog.Timer callTimer) {
-    var time =
-        new Time() {
-          @Override
-          public long read() {
-            runHook(atEachReadOfTheClock);
-            return nanos.get();
-          }
-
-          @Override
-          CompletableFuture<Void> after(Duration delay) {
-            nanos.addAndGet(delay.toNanos());
-            return CompletableFuture.runAsync(() -> runHook(inEachWait));
-          }
-
-          @Override
-          Watchdog.Timer callTimer() {
-            return callTimer;
-          }
-
-          @Override
-          Instant now() {
-            return wallClock();
-          }
-
-          @Override
-          void schedule(Duration delay, Supplier<CompletableFuture<?>> task) {
-            timers.add(new Timer(nanos.get() + delay.toNanos(), task));
-          }
-        };
-    return MountHealth.defaultsFor(root, time);
-  }
-
-  /** Sets what happens whenever a check waits between two samples of a device. */
-  void inEachWait(ThrowingCallable hook) {
-    inEachWait = hook;
-  }
-
-  void atEachReadOfTheClock(ThrowingCallable hook) {
-    atEachReadOfTheClock = hook;
-  }
-
-  private synchronized void runHook(ThrowingCallable hook) {
-    if (!isClosed) {
-      assertThatCode(hook).doesNotThrowAnyException();
-    }
-  }
-
-  /**
-   * Stops the hooks, which write files. A call that has timed out outlives its test, and would
-   * otherwise run them while JUnit deletes the folder.
-   */
-  @Override
-  public synchronized void close() {
-    isClosed = true;
-  }
-
-  Duration elapsed() {
-    return Duration.ofNanos(nanos.get());
-  }
-
-  Instant wallClock() {
-    return start.plus(elapsed());
+    return MountHealth.defaultsFor(root, clock.asTimeWithRealTimeouts()).withTimeout(timeout);
   }
 
   /**
@@ -183,40 +94,6 @@ final class RecordedNode implements AutoCloseable {
     }
   }
 
-  /** Adds the device 253:3 with an ext4 that has had no errors, and returns its error counter. */
-  @CanIgnoreReturnValue
-  Path addExt4Device() throws IOException {
-    write("sys/dev/dm-3/size", "8");
-    Files.createSymbolicLink(root.resolve("sys/dev/block/253:3"), Path.of("../dm-3"));
-    return write("sys/fs/ext4/dm-3/errors_count", "0");
-  }
-
-  /**
-   * Adds or replaces the mount at a directory, which is created. The class comment explains the
-   * line.
-   */
-  @CanIgnoreReturnValue
-  Path mount(String directory, String line) throws IOException {
-    Path point = Files.createDirectories(root.resolve(directory));
-    mounts.removeIf(mount -> mount.contains(" " + point + " "));
-    mounts.add(
-        ids.computeIfAbsent(point, unused -> ids.size() + 2)
-            + " 1 "
-            + line.replace(" @ ", " " + point + " "));
-    writeMountTable(String.join("\n", mounts));
-    return point;
-  }
-
-  void unmount(Path point) throws IOException {
-    mounts.removeIf(mount -> mount.contains(" " + point + " "));
-    writeMountTable(String.join("\n", mounts));
-  }
-
-  /** Writes a mount table that has the root filesystem and these complete lines. */
-  void writeMountTable(String lines) throws IOException {
-    write("proc/self/mountinfo", lines.isEmpty() ? ROOT_MOUNT : ROOT_MOUNT + "\n" + lines);
-  }
-
   /**
    * Applies changes such as {@code md/degraded=0; md/level=raid0} to all sysfs files whose paths
    * have these endings.
@@ -236,46 +113,37 @@ final class RecordedNode implements AutoCloseable {
     }
   }
 
-  /** Lets time pass between two checks, and runs what was scheduled for it. */
-  void advanceSeconds(int seconds) {
-    advance(Duration.ofSeconds(seconds));
+  /** Adds the device 253:3 with an ext4 that has had no errors, and returns its error counter. */
+  @CanIgnoreReturnValue
+  Path addExt4Device() throws IOException {
+    write("sys/dev/dm-3/size", "8");
+    Files.createSymbolicLink(root.resolve("sys/dev/block/253:3"), Path.of("../dm-3"));
+    return write("sys/fs/ext4/dm-3/errors_count", "0");
   }
 
-  void advance(Duration duration) {
-    long end = nanos.get() + duration.toNanos();
-    while (!timers.isEmpty() && timers.element().due() <= end) {
-      Timer next = timers.remove();
-      nanos.accumulateAndGet(next.due(), Math::max);
-      next.task().get().join();
-    }
-    nanos.set(end);
+  /**
+   * Adds or replaces the mount at a directory, which is created. The class comment explains the
+   * line.
+   */
+  @CanIgnoreReturnValue
+  Path mount(String directory, String line) throws IOException {
+    Path point = Files.createDirectories(root.resolve(directory));
+    mounts.removeIf(mount -> mount.contains(" " + point + " "));
+    int id = mountIds.computeIfAbsent(point, unused -> ROOT_ID + 1 + mountIds.size());
+    // A line starts with the IDs of the mount and of its parent.
+    mounts.add(id + " " + ROOT_ID + " " + line.replace(" @ ", " " + point + " "));
+    writeMountTable(String.join("\n", mounts));
+    return point;
   }
 
-  /** Lets time pass in which the process does not run. */
-  void freezeSeconds(int seconds) {
-    nanos.addAndGet(Duration.ofSeconds(seconds).toNanos());
+  void unmount(Path point) throws IOException {
+    mounts.removeIf(mount -> mount.contains(" " + point + " "));
+    writeMountTable(String.join("\n", mounts));
   }
 
-  int scheduledTasks() {
-    return timers.size();
-  }
-
-  /** Returns "Healthy", or all conditions of a report, joined by " + ". */
-  static String text(HealthReport<?> report) {
-    return report.isHealthy()
-        ? "Healthy"
-        : Stream.concat(report.conditions().stream(), report.unknownConditions().stream())
-            .map(Object::toString)
-            .collect(Collectors.joining(" + "));
-  }
-
-  /** Like {@link #text}, but with only the reason of each condition. */
-  static String reasons(VolumeHealthReport report) {
-    return report.isHealthy()
-        ? "Healthy"
-        : Stream.concat(report.conditions().stream(), report.unknownConditions().stream())
-            .map(VolumeHealthCondition::reason)
-            .collect(Collectors.joining(" + "));
+  /** Writes a mount table that has the root filesystem and these complete lines. */
+  void writeMountTable(String lines) throws IOException {
+    write("proc/self/mountinfo", lines.isEmpty() ? ROOT_MOUNT : ROOT_MOUNT + "\n" + lines);
   }
 
   static void createNamedPipe(Path file) throws IOException, InterruptedException {

@@ -8,18 +8,18 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executor;
 
-/** Calls a source as {@code HealthService} does, except that the call never times out. */
+/** Calls a source as {@code HealthService} does, but no timer ends the call at its timeout. */
 final class ServiceCalls {
   private ServiceCalls() {}
 
-  /** The source can see the executor and the timeout, but no timer enforces the timeout. */
+  /** The source can see the executor and the timeout, and may stop waiting by itself. */
   static VolumeHealthReport callAsService(
-      Executor executor, CombinedSource source, Duration timeout) throws Exception {
+      Executor executor, CombinedSource source, Duration serviceTimeout) throws Exception {
     var calls =
         new SharedCalls<HealthRequest, VolumeHealthReport>(
             request -> source.get(request)::orElseThrow,
             request -> new SourceThreads.Subject("nodeVolumes", ""),
             new SourceThreads(executor, (future, delay) -> {}));
-    return calls.call(new HealthRequest("id", "/target", "", Map.of()), timeout).get();
+    return calls.call(new HealthRequest("id", "/target", "", Map.of()), serviceTimeout).get();
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,12 +22,14 @@ class StorageLayerTest {
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     node = new RecordedNode(folder);
-    mounts = node.checks(Duration.ofSeconds(50));
+    mounts = node.checks();
   }
 
   @Test
   void onlyTheLayersThatFailedNameAFault() throws IOException {
+    // In this recording, the iSCSI session of sda is lost.
     Path volume = node.stage("driver", "multipath-under-lvm");
+    // A layer has a name, a type, a fault or "", and the layers below it.
     var paths =
         List.of(
             new StorageLayer(

@@ -1,13 +1,12 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.csi.mount.RecordedNode.text;
+import static io.github.csihealth.csi.mount.ReportTexts.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.github.csihealth.csi.driver.HealthRequest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,13 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** The storage health of a driver, which follows from the paths to its volumes' devices. */
 @EnabledOnOs(OS.LINUX)
 class StoragePathsTest {
+  private final FakeClock clock = new FakeClock();
   private RecordedNode node;
   private MountHealth mounts;
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
-    node = new RecordedNode(folder);
-    mounts = node.checks(Duration.ofSeconds(50));
+    node = new RecordedNode(folder, clock);
+    mounts = node.checks();
   }
 
   @Test
@@ -32,16 +32,16 @@ class StoragePathsTest {
     assertThat(checkStorageOf("driver")).isEqualTo("Healthy");
     node.stage("driver", "nvme-reconnecting");
     node.stage("other", "multipath-under-lvm");
-    node.advanceSeconds(1); // The cached mount table expires.
+    clock.advanceSeconds(1); // The cached mount table expires.
     assertThat(checkStorageOf("driver"))
         .matches("StorageDegraded/StoragePathDown: 1 of 1 path is down .*");
-    node.advanceSeconds(60);
+    clock.advanceSeconds(60);
     assertThat(checkStorageOf("driver")).startsWith("StorageUnreachable/AllStoragePathsDown");
     assertThat(checkStorageOf("other"))
         .isEqualTo("StorageDegraded/StoragePathDown: 1 of 2 paths is down (sda)");
     node.stage("driver", "nvme-one-path-down");
     node.change("nvme1/state=live");
-    node.advanceSeconds(1); // The cached mount table expires.
+    clock.advanceSeconds(1); // The cached mount table expires.
     assertThat(checkStorageOf("driver"))
         .isEqualTo("StorageDegraded/StoragePathDown: 1 of 2 paths is down (nvme0)");
   }
@@ -61,7 +61,7 @@ class StoragePathsTest {
     Path volume =
         node.mount("pods/a/volumes/kubernetes.io~csi/pv/mount", "8:96 / @ rw - xfs /dev/sdg rw");
     node.write(volume.resolveSibling("vol_data.json").toString(), "{\"driverName\": \"driver\"}");
-    node.advanceSeconds(1); // The cached mount table expires.
+    clock.advanceSeconds(1); // The cached mount table expires.
     assertThat(checkStorageOf("driver")).contains("StoragePathsUnknown", "device sdg is detached");
   }
 

@@ -1,6 +1,6 @@
 package io.github.csihealth.csi.mount;
 
-import static io.github.csihealth.csi.mount.RecordedNode.text;
+import static io.github.csihealth.csi.mount.ReportTexts.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Detecting stuck I/O from the kernel's counters, on LVM over a multipath device with two working
- * paths.
+ * paths. A check that finds a request in flight samples the counters until one completes, for at
+ * most {@link #TIMEOUT}. That time counts toward the minute after which a volume is hung.
  */
 @EnabledOnOs(OS.LINUX)
 class StuckIoTest {
@@ -37,6 +38,11 @@ class StuckIoTest {
   private static final String MULTIPATH = "sys/devices/virtual/block/dm-0/";
   private static final String PATHS = MULTIPATH + "slaves/";
 
+  // The SCSI addresses of the two disks, which name their directories in sysfs.
+  private static final String SDA = "0:0:0:0";
+  private static final String SDB = "1:0:0:0";
+
+  private final FakeClock clock = new FakeClock();
   private RecordedNode node;
   private MountHealth mounts;
   private Path volume;
@@ -44,19 +50,20 @@ class StuckIoTest {
 
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
-    node = new RecordedNode(folder);
+    node = new RecordedNode(folder, clock);
     mounts = node.checks(TIMEOUT);
     volume = node.stage("driver", "multipath-under-lvm");
-    node.change("0:0:0:0/state=running; session20/state=LOGGED_IN");
+    // In the recording, sda is offline and its iSCSI session is lost. This repairs both.
+    node.change(SDA + "/state=running; session20/state=LOGGED_IN");
     setRequests(completed(0));
     node.write(TOP + "queue/iostats", "1");
     assertThat(check()).isEqualTo("Healthy");
-    assertThat(node.elapsed()).isZero();
+    assertThat(clock.elapsed()).isZero();
   }
 
   @AfterEach
   void stop() {
-    node.close();
+    clock.close();
   }
 
   /** The requests that a device has completed so far, and those that are in flight. */
@@ -96,7 +103,7 @@ class StuckIoTest {
   }
 
   private void setBothPaths(String state) throws IOException {
-    node.change("0:0:0:0/state=" + state + "; 1:0:0:0/state=" + state);
+    node.change(SDA + "/state=" + state + "; " + SDB + "/state=" + state);
   }
 
   @CanIgnoreReturnValue
@@ -111,24 +118,30 @@ class StuckIoTest {
   void requestsThatDoNotCompleteAreUnresponsiveAndThenHung() throws IOException {
     setRequests(completed(5).reading(1).writing(2));
     assertThat(check()).matches("Degraded/MountUnresponsive: requests to .*-lv are in flight.*");
-    assertThat(node.elapsed()).isBetween(TIMEOUT, TIMEOUT.plusSeconds(1));
-    node.advanceSeconds(28);
+    assertThat(clock.elapsed()).isBetween(TIMEOUT, TIMEOUT.plusSeconds(1));
+    clock.advanceSeconds(28);
     assertThat(check()).contains("MountUnresponsive");
-    node.advanceSeconds(2);
+    clock.advanceSeconds(2);
     assertThat(check()).startsWith("Inaccessible/MountHung");
-    assertThat(mounts.inspectAll(List.of(volume)).get(volume).isStuck()).isFalse();
+    assertThat(mounts.inspectAll(List.of(volume)).get(volume).isStuck())
+        .as("whether a system call of the check is blocked")
+        .isFalse();
     setRequests(completed(8));
     assertThat(check()).isEqualTo("Healthy");
   }
 
   @ParameterizedTest
-  @CsvSource({"4900, Healthy", "5300, MountUnresponsive"})
+  @CsvSource({
+    // millis, result
+    "4900, Healthy",
+    "5300, MountUnresponsive"
+  })
   void byDefaultAReadMayTakeFiveSeconds(int millis, String result) throws IOException {
     mounts = node.checks();
     setRequests(completed(5).reading(1));
-    node.inEachWait(
+    clock.inEachWait(
         () -> {
-          if (node.elapsed().toMillis() >= millis) {
+          if (clock.elapsed().toMillis() >= millis) {
             setRequests(completed(6));
           }
         });
@@ -139,12 +152,12 @@ class StuckIoTest {
   void writesAloneAreHealthyForAMinuteAndThenDegraded() throws IOException {
     setRequests(completed(5).writing(2));
     assertThat(check()).isEqualTo("Healthy");
-    assertThat(node.elapsed()).isLessThan(Duration.ofSeconds(1));
-    node.advanceSeconds(58);
+    assertThat(clock.elapsed()).isLessThan(Duration.ofSeconds(1));
+    clock.advanceSeconds(58);
     assertThat(check()).isEqualTo("Healthy");
-    node.advanceSeconds(2);
+    clock.advanceSeconds(2);
     assertThat(check()).startsWith("Degraded/MountUnresponsive: writes");
-    node.advanceSeconds(600);
+    clock.advanceSeconds(600);
     assertThat(check()).startsWith("Degraded/MountUnresponsive: writes");
   }
 
@@ -152,10 +165,10 @@ class StuckIoTest {
   void aReadBehindStuckWritesIsTimedFromItsOwnStart() throws IOException {
     setRequests(completed(5).writing(2));
     check();
-    node.advanceSeconds(600);
+    clock.advanceSeconds(600);
     setRequests(completed(5).reading(1).writing(2));
     assertThat(check()).startsWith("Degraded/MountUnresponsive: requests");
-    node.advanceSeconds(30);
+    clock.advanceSeconds(30);
     assertThat(check()).contains("MountHung");
   }
 
@@ -163,11 +176,11 @@ class StuckIoTest {
   void aReadThatHasReachedNoDiskIsHealthyForAMinuteAndThenDegraded() throws IOException {
     setRequests(TOP, completed(5).reading(1));
     assertThat(check()).isEqualTo("Healthy");
-    node.advanceSeconds(58);
+    clock.advanceSeconds(58);
     assertThat(check()).isEqualTo("Healthy");
-    node.advanceSeconds(2);
+    clock.advanceSeconds(2);
     assertThat(check()).startsWith("Degraded/MountUnresponsive: requests");
-    node.advanceSeconds(600);
+    clock.advanceSeconds(600);
     assertThat(check()).startsWith("Degraded/MountUnresponsive: requests");
   }
 
@@ -175,44 +188,49 @@ class StuckIoTest {
   void aThrottledReadHasTheWholeTimeoutOnceItReachesADisk() throws IOException {
     setRequests(TOP, completed(5).reading(1));
     check();
-    node.advanceSeconds(40);
+    clock.advanceSeconds(40);
     setRequests(PATHS + "sda/", completed(0).reading(1));
-    node.inEachWait(() -> setRequests(TOP, completed(6)));
+    clock.inEachWait(() -> setRequests(TOP, completed(6)));
     assertThat(check()).isEqualTo("Healthy");
   }
 
   @Test
   void requestsThatAreCountedAtTheirStartAreNoProgress() throws IOException {
     setRequests(completed(0).reading(1));
-    node.inEachWait(() -> setRequests(completed(++waits).reading(1 + waits)));
+    clock.inEachWait(() -> setRequests(completed(++waits).reading(1 + waits)));
     assertThat(check()).contains("MountUnresponsive");
   }
 
   @Test
   void anIncreaseInTotalRequestTimeCountsAsProgress() throws IOException {
     setRequests(completed(5).reading(1));
-    // The count of reads stays at 12, but their total time grows from 0 ms to 1,000 ms.
+    // The count of reads (column 1) stays at 12, but their time (column 4) grows to 1,000 ms.
+    // The requests in flight (column 9) drop by one, which alone would be no progress.
     node.write(TOP + "stat", "12 0 96 0 0 0 0 0 12 9 9");
-    node.inEachWait(() -> node.write(TOP + "stat", "12 0 96 1000 0 0 0 0 11 9 9"));
+    clock.inEachWait(() -> node.write(TOP + "stat", "12 0 96 1000 0 0 0 0 11 9 9"));
     assertThat(check()).isEqualTo("Healthy");
   }
 
   @Test
   void countersAreUnsignedAndWrapAround() throws IOException {
-    setRequests(completed(-1).reading(1));
-    node.inEachWait(() -> setRequests(completed(0).reading(1)));
+    setRequests(completed(-1).reading(1)); // The largest unsigned number.
+    clock.inEachWait(() -> setRequests(completed(0).reading(1)));
     assertThat(check()).isEqualTo("Healthy");
   }
 
   @ParameterizedTest
-  @CsvSource({"0, Healthy", "1, MountUnresponsive"})
-  void aRequestThatIsSplitIsHealthyUnlessADiskIsStuck(int onOtherDisk, String result)
+  @CsvSource({
+    // readsOnOtherDisk, result
+    "0, Healthy",
+    "1, MountUnresponsive"
+  })
+  void aRequestThatIsSplitIsHealthyUnlessADiskIsStuck(int readsOnOtherDisk, String result)
       throws IOException {
     setRequests(TOP, completed(5).reading(1));
     setRequests(PATHS + "sda/", completed(0).reading(1));
-    setRequests(PATHS + "sdb/", completed(0).reading(onOtherDisk));
-    node.inEachWait(
-        () -> setRequests(PATHS + "sda/", completed(node.elapsed().toSeconds()).reading(1)));
+    setRequests(PATHS + "sdb/", completed(0).reading(readsOnOtherDisk));
+    clock.inEachWait(
+        () -> setRequests(PATHS + "sda/", completed(clock.elapsed().toSeconds()).reading(1)));
     assertThat(check()).contains(result);
   }
 
@@ -220,7 +238,7 @@ class StuckIoTest {
   void theStuckDiskOfAnIdleVolumeIsNotWaitedFor() throws IOException {
     setRequests(MULTIPATH, completed(5).reading(1));
     assertThat(check()).isEqualTo("Healthy");
-    assertThat(node.elapsed()).isZero();
+    assertThat(clock.elapsed()).isZero();
   }
 
   @ParameterizedTest
@@ -230,16 +248,20 @@ class StuckIoTest {
     node.write(MULTIPATH + "queue/iostats", "0");
     setRequests(PATHS + "sda/", completed(5).reading(1));
     assertThat(check()).contains("MountUnresponsive");
-    node.advanceSeconds(30);
+    clock.advanceSeconds(30);
     assertThat(check()).contains("MountHung");
     setRequests(PATHS + "sdb/", completed(1));
-    node.inEachWait(() -> setRequests(PATHS + "sdb/", completed(2)));
+    clock.inEachWait(() -> setRequests(PATHS + "sdb/", completed(2)));
     assertThat(check()).isEqualTo("Healthy");
   }
 
   /** A device has hardware queues if it has the directory "mq". */
   @ParameterizedTest
-  @CsvSource({"mq/0, Healthy", "other, MountUnresponsive"})
+  @CsvSource({
+    // file, result
+    "mq/0, Healthy",
+    "other, MountUnresponsive"
+  })
   void requestsInAHardwareQueueWithoutStatisticsAreNoStall(String file, String result)
       throws IOException {
     for (String device : List.of(TOP, MULTIPATH)) {
@@ -254,26 +276,26 @@ class StuckIoTest {
   void aPartitionUsesTheIostatsSettingOfItsDisk() throws IOException {
     Path partition = node.stage("driver", "partition-offline");
     Path home = node.root.resolve("sys/dev/block/8:1").toRealPath();
-    node.change("0:0:1:0/state=running");
+    node.change("0:0:1:0/state=running"); // Repairs the offline disk of this recording.
     node.write(home + "/../queue/iostats", "0");
     node.write(home + "/../mq/0", "");
     setRequests(home + "/", completed(5).reading(1));
     assertThat(text(mounts.check(partition))).isEqualTo("Healthy");
-    node.advanceSeconds(600);
+    clock.advanceSeconds(600);
     assertThat(text(mounts.check(partition))).isEqualTo("Healthy");
   }
 
   @Test
   void aBusyDiskIsHealthyAtItsFirstCompletion() throws IOException {
     setRequests(completed(0).reading(64).writing(64));
-    node.inEachWait(() -> setRequests(completed(++waits).reading(64).writing(64)));
+    clock.inEachWait(() -> setRequests(completed(++waits).reading(64).writing(64)));
     assertThat(check()).isEqualTo("Healthy");
     assertThat(waits).isOne();
   }
 
   @Test
   void stuckRequestsDoNotHideALostPath() throws IOException {
-    node.change("0:0:0:0/state=transport-offline");
+    node.change(SDA + "/state=transport-offline");
     setRequests(completed(5).reading(1));
     assertThat(check()).contains("MountUnresponsive", "StoragePathDown");
   }
@@ -282,7 +304,7 @@ class StuckIoTest {
   @Test
   void aSlowDiskIsHealthy() throws IOException {
     setRequests(completed(0).reading(1));
-    node.inEachWait(() -> setRequests(completed(node.elapsed().toSeconds() / 29).reading(1)));
+    clock.inEachWait(() -> setRequests(completed(clock.elapsed().toSeconds() / 29).reading(1)));
     for (int i = 0; i < 4; i++) {
       assertThat(check()).isEqualTo("Healthy");
     }
@@ -290,17 +312,21 @@ class StuckIoTest {
 
   @Test
   void idleTimeDoesNotCountTowardAHang() throws IOException {
-    node.advanceSeconds(600);
+    clock.advanceSeconds(600);
     setRequests(completed(0).reading(1));
     assertThat(check()).contains("MountUnresponsive");
   }
 
   @ParameterizedTest
-  @CsvSource({"0, MountHung", "1, MountUnresponsive"})
+  @CsvSource({
+    // completed, reason
+    "0, MountHung",
+    "1, MountUnresponsive"
+  })
   void progressBetweenTwoSuspensionsEndsTheFirst(int completed, String reason) throws IOException {
     node.change("dm-1/dm/suspended=1");
     assertThat(check()).contains("MountUnresponsive", "is suspended");
-    node.advanceSeconds(60);
+    clock.advanceSeconds(60);
     setRequests(completed(completed));
     assertThat(check()).contains(reason);
   }
@@ -309,61 +335,78 @@ class StuckIoTest {
   @CsvSource({
     // pause, resume
     "dm-1/dm/suspended=1, dm-1/dm/suspended=0",
+    // Both disks, SDA and SDB.
     "0:0:0:0/state=blocked; 1:0:0:0/state=blocked, 0:0:0:0/state=running; 1:0:0:0/state=running"
   })
   void twoPausesOfAnIdleVolumeAreNoHang(String pause, String resume) throws IOException {
     node.change(pause);
     assertThat(check()).contains("MountUnresponsive");
     node.change(resume);
-    node.advanceSeconds(120);
-    assertThat(node.scheduledTasks()).isZero();
+    clock.advanceSeconds(120);
+    assertThat(clock.scheduledTasks()).isZero();
     node.change(pause);
     assertThat(check()).contains("MountUnresponsive");
   }
 
   @ParameterizedTest
-  @CsvSource({"0, MountUnresponsive", "1, MountHung"})
+  @CsvSource({
+    // reads, reason
+    "0, MountUnresponsive",
+    "1, MountHung"
+  })
   void aGapBetweenSamplesCountsOnlyIfARequestStayedInFlight(int reads, String reason)
       throws IOException {
     node.change("dm-1/dm/suspended=1");
     setRequests(completed(5).reading(reads));
     check();
-    node.freezeSeconds(120);
+    clock.freezeSeconds(120);
     assertThat(check()).contains(reason);
   }
 
   @ParameterizedTest
-  @CsvSource({"15, MountHung", "16, MountUnresponsive"})
-  void aGapOfMoreThan15SecondsBetweenSamplesRestartsTheMinute(int gap, String reason)
+  @CsvSource({
+    // gapSeconds, reason
+    "15, MountHung",
+    "16, MountUnresponsive"
+  })
+  void aGapOfMoreThan15SecondsBetweenSamplesRestartsTheMinute(int gapSeconds, String reason)
       throws IOException {
     setBothPaths("blocked");
     check();
-    node.freezeSeconds(gap);
-    node.advanceSeconds(60 - gap);
+    clock.freezeSeconds(gapSeconds);
+    clock.advanceSeconds(60 - gapSeconds);
     assertThat(check()).contains(reason);
   }
 
   @ParameterizedTest
-  @CsvSource({"4, MountHung", "5, MountUnresponsive"})
-  void aRecoveryBetweenChecksIsSeenIfItLastsFiveSeconds(int recovery, String reason)
+  @CsvSource({
+    // recoverySeconds, reason
+    "4, MountHung",
+    "5, MountUnresponsive"
+  })
+  void aRecoveryBetweenChecksIsSeenIfItLastsFiveSeconds(int recoverySeconds, String reason)
       throws IOException {
     setBothPaths("blocked");
     check();
     setBothPaths("running");
-    node.advanceSeconds(recovery);
+    clock.advanceSeconds(recoverySeconds);
     setBothPaths("blocked");
-    node.advanceSeconds(60 - recovery);
+    clock.advanceSeconds(60 - recoverySeconds);
     assertThat(check()).contains(reason);
   }
 
   @ParameterizedTest
-  @CsvSource({"249, Healthy", "251, StoragePathDown"})
+  @CsvSource({
+    // millis, result
+    "249, Healthy",
+    "251, StoragePathDown"
+  })
   void aNewFaultIsReportedIfItLastsAQuarterOfASecond(int millis, String result) throws IOException {
-    node.change("0:0:0:0/state=offline");
-    node.inEachWait(
+    node.change(SDA + "/state=offline");
+    clock.inEachWait(
         () -> {
-          if (node.elapsed().toMillis() >= millis) {
-            node.change("0:0:0:0/state=running");
+          if (clock.elapsed().toMillis() >= millis) {
+            node.change(SDA + "/state=running");
           }
         });
     assertThat(check()).contains(result);
@@ -373,7 +416,7 @@ class StuckIoTest {
   void aNewRequestAfterAGapBetweenSamplesDoesNotProveAHang() throws IOException {
     node.change("dm-1/dm/suspended=1");
     check();
-    node.freezeSeconds(120);
+    clock.freezeSeconds(120);
     setRequests(completed(0).reading(1));
     assertThat(check()).contains("MountUnresponsive");
   }
@@ -381,7 +424,7 @@ class StuckIoTest {
   @Test
   void theRequestsOfOtherVolumesDoNotEndASuspension() throws IOException {
     node.change("dm-1/dm/suspended=1");
-    node.inEachWait(() -> setRequests(PATHS + "sda/", completed(++waits)));
+    clock.inEachWait(() -> setRequests(PATHS + "sda/", completed(++waits)));
     assertThat(check()).contains("MountUnresponsive");
   }
 
@@ -398,26 +441,32 @@ class StuckIoTest {
     setBothPaths("blocked");
     check();
     check();
-    node.advanceSeconds(3590);
-    assertThat(node.scheduledTasks()).isOne();
-    node.advanceSeconds(20);
-    assertThat(node.scheduledTasks()).isZero();
+    // Ten seconds before the hour ends, and ten seconds after.
+    clock.advanceSeconds(3590);
+    assertThat(clock.scheduledTasks()).isOne();
+    clock.advanceSeconds(20);
+    assertThat(clock.scheduledTasks()).isZero();
   }
 
   @Test
   void aSuspensionThatEndsWithinTheTimeoutIsHealthy() throws IOException {
     node.change("dm-0/dm/suspended=1");
-    node.inEachWait(() -> node.change("dm-0/dm/suspended=" + (++waits < 100 ? 1 : 0)));
+    // The device resumes in the hundredth wait between two samples.
+    clock.inEachWait(() -> node.change("dm-0/dm/suspended=" + (++waits < 100 ? 1 : 0)));
     assertThat(check()).isEqualTo("Healthy");
   }
 
   @ParameterizedTest
-  @CsvSource({TOP + ", MountHung", PATHS + "sda/, MountUnresponsive"})
+  @CsvSource({
+    // device, reason
+    TOP + ", MountHung",
+    PATHS + "sda/, MountUnresponsive"
+  })
   void whileAllPathsAreDownOnlyACompletionOnAPathIsProgress(String device, String reason)
       throws IOException {
     setBothPaths("blocked");
     assertThat(check()).contains("MountUnresponsive", "2 of 2 paths");
-    node.advanceSeconds(60);
+    clock.advanceSeconds(60);
     node.write(device + "stat", "99"); // The first counter is that of completed reads.
     assertThat(check()).contains(reason);
   }
@@ -426,7 +475,7 @@ class StuckIoTest {
   void aCounterThatCannotBeReadIsUnknownAndHidesNoFault() throws IOException {
     node.write(TOP + "stat", "many");
     assertThat(check()).matches("Unknown/MountCheckFailed: .*-lv in /sys: stat is not a list.*");
-    node.change("0:0:0:0/state=offline");
+    node.change(SDA + "/state=offline");
     assertThat(check()).contains("Degraded/StoragePathDown", "MountCheckFailed");
   }
 
@@ -440,7 +489,7 @@ class StuckIoTest {
   @Test
   void aDiskWhoseStateCannotBeReadHidesNoOtherDisk() throws Exception {
     Files.createDirectory(node.root.resolve(PATHS + "sdb/device/access_state"));
-    node.change("0:0:0:0/state=transport-offline");
+    node.change(SDA + "/state=transport-offline");
     assertThat(check()).contains("Degraded/StoragePathDown", "cannot read the state of sdb");
     assertThat(text(mounts.storageOf("driver").get(new HealthRequest("", "", "", Map.of()))))
         .contains("StoragePathDown", "StoragePathsUnknown");

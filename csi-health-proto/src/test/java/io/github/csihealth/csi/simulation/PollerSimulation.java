@@ -38,7 +38,10 @@ final class PollerSimulation {
   private final double[] lastChecks;
 
   private final List<Outcome.Poll> polls = new ArrayList<>();
+
+  /** What the driver has seen in the current poll. The driver updates it with each call. */
   private SimulatedDriver.Traffic traffic;
+
   private double longestWait;
 
   PollerSimulation(Scenario scenario, double from, double to) {
@@ -52,7 +55,7 @@ final class PollerSimulation {
         VirtualPollers.ofController(driver, time)
             .withMaxCalls(scenario.host.maxCalls)
             .spreadOver(Duration.ofSeconds(Math.round(60 * scenario.host.perVolumeInterval)))
-            .onReport((handle, report) -> recordIfNew(Integer.parseInt(handle)));
+            .onReport((handle, report) -> recordCheckIfCalled(Integer.parseInt(handle)));
   }
 
   Outcome run() {
@@ -60,11 +63,11 @@ final class PollerSimulation {
       double start = time.minute();
       verify(start < to + MAX_WAIT, "%s: a volume is never checked", scenario);
       traffic = driver.beginPoll();
-      IntPredicate isBound = volume -> scenario.bound.include(volume, start);
+      IntPredicate hasPvc = volume -> scenario.withPvc.include(volume, start);
       if (scenario.rpcs == Rpcs.NODE) {
-        pollNode(isBound);
+        pollNode(hasPvc);
       } else {
-        pollController(isBound);
+        pollController(hasPvc);
       }
       polls.add(new Outcome.Poll(start, traffic.calls, traffic.failures, traffic.hasListed));
       time.pass(pauseAfterPoll(start));
@@ -83,37 +86,40 @@ final class PollerSimulation {
     return Math.max(0, start + scenario.host.perVolumeInterval - time.minute());
   }
 
-  private void pollController(IntPredicate isBound) {
-    List<String> handles = scenario.handles(isBound);
+  private void pollController(IntPredicate hasPvc) {
+    List<String> handles = scenario.handles(hasPvc);
     List<String> unhealthy =
-        scenario.handles(isBound.and(scenario.isInDoubt.or(SimulatedDriver::hasFault)));
+        scenario.handles(
+            hasPvc.and(
+                volume ->
+                    scenario.isUnhealthyButUnlisted(volume) || SimulatedDriver.hasFault(volume)));
     Map<String, VolumeHealthReport> reports =
         polls.isEmpty()
             ? controllerPoller.pollNow(handles, unhealthy)
             : controllerPoller.poll(handles, unhealthy);
     for (String handle : handles) {
       int volume = Integer.parseInt(handle);
-      boolean isListed = traffic.hasListed && !scenario.isInDoubt.test(volume);
+      boolean isListed = traffic.hasListed && !scenario.isUnhealthyButUnlisted(volume);
       if (isListed) {
         recordCheck(volume);
       }
-      boolean isChecked = isListed || traffic.succeeded.get(volume);
+      boolean isChecked = isListed || traffic.hasSucceeded(volume);
       verifyResult(volume, isChecked, controllerPoller.isConfirmed(handle), reports.get(handle));
     }
   }
 
-  private void pollNode(IntPredicate isBound) {
+  private void pollNode(IntPredicate hasPvc) {
     List<NodeHealthPoller.Volume> mounts =
-        scenario.handles(isBound).stream()
+        scenario.handles(hasPvc).stream()
             .map(handle -> new NodeHealthPoller.Volume(handle, "/" + handle, ""))
             .toList();
     var reports = nodePoller.poll(mounts).volumes();
     for (NodeHealthPoller.Volume mount : mounts) {
       int volume = Integer.parseInt(mount.id());
       verifyResult(
-          volume, traffic.succeeded.get(volume), reports.containsKey(mount), reports.get(mount));
+          volume, traffic.hasSucceeded(volume), reports.containsKey(mount), reports.get(mount));
     }
-    traffic.succeeded.stream().forEach(this::recordCheck);
+    traffic.succeededVolumes().forEach(this::recordCheck);
   }
 
   /** Only a checked volume is confirmed, and only a response can make a volume healthy. */
@@ -130,9 +136,9 @@ final class PollerSimulation {
     }
   }
 
-  /** After a failed list, the poller also repeats earlier reports. */
-  private void recordIfNew(int volume) {
-    if (traffic.succeeded.get(volume)) {
+  /** A report is no check if the poller only repeats it, as it does after a failed list. */
+  private void recordCheckIfCalled(int volume) {
+    if (traffic.hasSucceeded(volume)) {
       recordCheck(volume);
     }
   }
@@ -149,6 +155,7 @@ final class PollerSimulation {
     return IntStream.range(0, scenario.size).anyMatch(this::isWaiting);
   }
 
+  /** A watched volume waits until its first check after the measured time. */
   private boolean isWaiting(int volume) {
     return scenario.isWatched.test(volume) && lastChecks[volume] <= to;
   }

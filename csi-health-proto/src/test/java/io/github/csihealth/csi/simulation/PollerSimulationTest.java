@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * The bounds on waits and on failed calls, for one family of scenarios in each test. Times are
- * minutes.
+ * minutes. A volume's <i>wait</i> is how long a new fault of it could go unnoticed.
  *
  * <p>The bounds named {@code PROMISED_...} follow from docs/behavior.md, from "Limits on calls" on,
  * and so do the five timeouts with one concurrent call. Similar scenarios are held to them too. The
@@ -154,7 +154,7 @@ class PollerSimulationTest {
               .labeled(code, end)
               .offering(rpcs)
               .failing(code, (volume, minute) -> isBetween(minute, ONSET, end))
-              .measureWaitsBetween(end, end)
+              .measureWaitFrom(end)
               .assertWaitAtMost(waitAfter(code))
               .assertFailuresPerPollAtMost(PROMISED_FAILURES);
         }
@@ -163,7 +163,7 @@ class PollerSimulationTest {
             .labeled(code, end, "half")
             .failing(code, (volume, minute) -> isDown.test(volume) && isBetween(minute, ONSET, end))
             .watching(isDown)
-            .measureWaitsBetween(end, end)
+            .measureWaitFrom(end)
             .assertWaitAtMost(waitAfter(code))
             .fromMinute(ONSET + 1)
             .assertFailuresPerPollAtMost(PROMISED_FAILURES);
@@ -201,15 +201,16 @@ class PollerSimulationTest {
   void anArrayReturnsWhileTheOtherStaysDown(Code code) {
     for (int size : sizes(200, 2000)) {
       IntPredicate isSecond = secondArrayOf(size);
+      double recovery = 13;
       for (double start : List.of(ONSET, 10.0)) {
         new Scenario(size)
             .labeled(code, start)
             .failing(
                 code,
                 (volume, minute) ->
-                    isSecond.test(volume) ? isBetween(minute, start, 13) : minute > ONSET)
+                    isSecond.test(volume) ? isBetween(minute, start, recovery) : minute > ONSET)
             .watching(isSecond)
-            .measureWaitsBetween(13, 13)
+            .measureWaitFrom(recovery)
             .assertWaitAtMost(code == RESOURCE_EXHAUSTED ? waitAmongFailing(size) : waitAfter(code))
             .assertMeanFailuresAtMost(FAILURES_IN_PARTIAL_OUTAGE);
       }
@@ -223,6 +224,7 @@ class PollerSimulationTest {
       IntPredicate isSecond = secondArrayOf(size);
       new Scenario(size)
           .labeled(code)
+          // The first array is down for the later part of every five minutes.
           .failing(code, (volume, minute) -> !isSecond.test(volume) && minute % 5 > ONSET)
           .watching(isSecond)
           .measureWaitsBetween(ONSET, 14)
@@ -262,7 +264,7 @@ class PollerSimulationTest {
               (volume, minute) ->
                   volume < size / 2 && minute > ONSET && !(returns.test(volume) && minute > 12))
           .watching(returns)
-          .measureWaitsBetween(12, 12)
+          .measureWaitFrom(12)
           .assertWaitAtMost(waitAmongFailing(size))
           .assertMeanFailuresAtMost(FAILURES_IN_PARTIAL_OUTAGE);
     }
@@ -284,7 +286,7 @@ class PollerSimulationTest {
             .offering(rpcs)
             .lists(minute -> minute < 8 ? code : OK)
             .failing(code, (volume, minute) -> calls.getAndIncrement() >= 50 && minute < 8)
-            .measureWaitsBetween(8, 8)
+            .measureWaitFrom(8)
             .assertWaitAtMost(LISTS.contains(rpcs) ? ONE_LIST_INTERVAL : waitAfter(code))
             .fromMinute(firstPollCallsAll ? 1 : 0)
             .assertFailuresPerPollAtMost(PROMISED_FAILURES);
@@ -315,6 +317,10 @@ class PollerSimulationTest {
     }
   }
 
+  /**
+   * All volumes have a stored fault that the lists omit, so each needs its own call. Only that of
+   * volume 0 succeeds, which is polled from minute 19 on.
+   */
   @ParameterizedTest
   @FieldSource("PROMPT_ERRORS")
   void aNewRecoveryIsConfirmedAmongFailingOnes(Code code) {
@@ -323,11 +329,11 @@ class PollerSimulationTest {
         new Scenario(size)
             .labeled(code)
             .offering(rpcs)
-            .inDoubt(volume -> true)
-            .bound((volume, minute) -> volume > 0 || minute > 19)
+            .unhealthyButUnlisted(volume -> true)
+            .havingPvc((volume, minute) -> volume > 0 || minute > 19)
             .failing(code, (volume, minute) -> volume > 0)
             .watching(volume -> volume == 0)
-            .measureWaitsBetween(19, 19)
+            .measureWaitFrom(19)
             .assertWaitAtMost(PROMISED_WAIT)
             .assertFailuresPerPollAtMost(PROMISED_FAILURES);
       }
@@ -372,7 +378,7 @@ class PollerSimulationTest {
       for (double start : List.of(6.0, 27.0)) {
         new Scenario(size)
             .labeled(code, start)
-            .bound((volume, minute) -> isOwn.test(volume) || minute > ONSET)
+            .havingPvc((volume, minute) -> isOwn.test(volume) || minute > ONSET)
             .gets(
                 (volume, minute) -> {
                   if (isBetween(minute, start, 30)) {
@@ -395,10 +401,10 @@ class PollerSimulationTest {
     for (int size : sizes(200, 50, 2000, 5000)) {
       new Scenario(size)
           .labeled(code)
-          .bound((volume, minute) -> volume > 0 || minute > 10 + ONSET)
+          .havingPvc((volume, minute) -> volume > 0 || minute > 10 + ONSET)
           .failing(code, (volume, minute) -> volume > 0)
           .watching(volume -> volume == 0)
-          .measureWaitsBetween(10 + ONSET, 10 + ONSET)
+          .measureWaitFrom(10 + ONSET)
           .assertWaitAtMost(PROMISED_WAIT)
           .assertMeanFailuresAtMost(failuresOnANode(code, size));
     }
@@ -435,11 +441,11 @@ class PollerSimulationTest {
       for (Host host : List.of(Host.SIDECAR, Host.MONITOR)) {
         // How many times as many calls the poller needs as the quota allows.
         double shortage = limit.size / host.perVolumeInterval / limit.perMinute;
-        double measuredWait = 10 + 6 * shortage;
+        double maxWait = 10 + 6 * shortage; // Only a guard against regressions.
         throttled(limit, new Quota(kind, limit.perMinute), RESOURCE_EXHAUSTED)
             .polledBy(host)
             .measureWaitsBetween(10, 40)
-            .assertWaitAtMost(measuredWait)
+            .assertWaitAtMost(maxWait)
             .fromMinute(10)
             .assertMeanFailuresAtMost(350);
       }
@@ -454,6 +460,7 @@ class PollerSimulationTest {
             .watching(volume -> false)
             .measureWaitsBetween(0, 5)
             .polls();
+    // The poll would take one minute without throttling.
     assertThat(polls.get(2).start() - polls.get(1).start()).isBetween(1.5, 2.0);
   }
 
@@ -539,21 +546,31 @@ class PollerSimulationTest {
   // Timeouts
 
   @ParameterizedTest
-  @CsvSource({"SIDECAR_WITH_ONE_CALL, 5", "SIDECAR, 50", "MONITOR, 110"})
-  void aSilentBackendCostsFewTimeouts(Host host, int timeouts) {
+  @CsvSource({
+    // host, maxTimeouts
+    "SIDECAR_WITH_ONE_CALL, 5",
+    "SIDECAR, 50",
+    "MONITOR, 110"
+  })
+  void aSilentBackendCostsFewTimeouts(Host host, int maxTimeouts) {
     for (int size : sizes(20, 200, 1000)) {
       new Scenario(size)
           .polledBy(host)
           .failing(DEADLINE_EXCEEDED, (volume, minute) -> isBetween(minute, ONSET, 30))
-          .measureWaitsBetween(30, 30)
+          .measureWaitFrom(30)
           .assertWaitAtMost(PROMISED_WAIT)
-          .assertFailuresPerPollAtMost(timeouts);
+          .assertFailuresPerPollAtMost(maxTimeouts);
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"GET, SIDECAR_WITH_ONE_CALL, 5", "GET, SIDECAR, 50", "NODE, MONITOR, 110"})
-  void volumesThatTimeOutDelayTheOthersOnlyAtFirst(Rpcs rpcs, Host host, int timeouts) {
+  @CsvSource({
+    // rpcs, host, maxTimeouts
+    "GET, SIDECAR_WITH_ONE_CALL, 5",
+    "GET, SIDECAR, 50",
+    "NODE, MONITOR, 110"
+  })
+  void volumesThatTimeOutDelayTheOthersOnlyAtFirst(Rpcs rpcs, Host host, int maxTimeouts) {
     for (int size : sizes(20, 200, 1000)) {
       for (Part part : parts(0.1, 0.5, 0.9)) {
         IntPredicate isDown = part.of(size);
@@ -574,7 +591,7 @@ class PollerSimulationTest {
             .measureWaitsBetween(later, later + 20)
             .assertWaitAtMost(3)
             .fromMinute(later)
-            .assertFailuresPerPollAtMost(timeouts);
+            .assertFailuresPerPollAtMost(maxTimeouts);
       }
     }
   }

@@ -28,8 +28,8 @@ final class Scenario {
   Host host = Host.SIDECAR;
   Backend gets = (volume, minute) -> OK;
   DoubleFunction<Code> lists = minute -> OK;
-  Volumes bound = (volume, minute) -> true;
-  IntPredicate isInDoubt = volume -> false;
+  Volumes withPvc = (volume, minute) -> true;
+  private IntPredicate isUnhealthyButUnlisted = volume -> false;
   IntPredicate isWatched = volume -> true;
 
   /** Creates a scenario with this many volumes, which are numbered from 0. */
@@ -70,14 +70,14 @@ final class Scenario {
   }
 
   /** Limits the volumes that have a PVC, and are therefore polled. */
-  Scenario bound(Volumes value) {
-    bound = value;
+  Scenario havingPvc(Volumes value) {
+    withPvc = value;
     return this;
   }
 
   /** Gives these volumes a stored fault, and omits them from lists. */
-  Scenario inDoubt(IntPredicate value) {
-    isInDoubt = value;
+  Scenario unhealthyButUnlisted(IntPredicate value) {
+    isUnhealthyButUnlisted = value;
     return this;
   }
 
@@ -90,6 +90,16 @@ final class Scenario {
   /** Polls from minute 0, and measures the waits for faults that begin between these minutes. */
   Outcome measureWaitsBetween(double from, double to) {
     return new PollerSimulation(this, from, to).run();
+  }
+
+  /** Polls from minute 0, and measures the wait from this minute until each volume is checked. */
+  Outcome measureWaitFrom(double minute) {
+    return measureWaitsBetween(minute, minute);
+  }
+
+  /** Whether lists omit the volume although it has a stored fault, as they do after a recovery. */
+  boolean isUnhealthyButUnlisted(int volume) {
+    return isUnhealthyButUnlisted.test(volume);
   }
 
   List<String> handles(IntPredicate included) {

@@ -26,8 +26,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status.Code;
 import java.util.BitSet;
 import java.util.Random;
+import java.util.stream.IntStream;
 
-/** A driver whose calls end as its scenario says. The handle of a volume is its number. */
+/** A driver whose calls end as its {@link Scenario} says. A volume's handle is its number. */
 final class SimulatedDriver extends Channel {
   // In minutes. A call that does not time out takes 20 to 40 ms.
   private static final double TIMEOUT = Options.DEFAULT_TIMEOUT.toSeconds() / 60.0;
@@ -35,11 +36,21 @@ final class SimulatedDriver extends Channel {
 
   /** What the driver has seen of one poll. */
   static final class Traffic {
-    final BitSet called = new BitSet();
-    final BitSet succeeded = new BitSet();
+    // These have one bit per volume.
+    private final BitSet called = new BitSet();
+    private final BitSet succeeded = new BitSet();
+
     int calls;
     int failures;
     boolean hasListed;
+
+    boolean hasSucceeded(int volume) {
+      return succeeded.get(volume);
+    }
+
+    IntStream succeededVolumes() {
+      return succeeded.stream();
+    }
   }
 
   private final Scenario scenario;
@@ -57,6 +68,7 @@ final class SimulatedDriver extends Channel {
     return volume % 50 == 3;
   }
 
+  /** Returns the traffic of a new poll, which the driver updates with each call. */
   Traffic beginPoll() {
     traffic = new Traffic();
     return traffic;
@@ -86,14 +98,14 @@ final class SimulatedDriver extends Channel {
   private ControllerListVolumeHealthResponse healthList() {
     var list = ControllerListVolumeHealthResponse.newBuilder();
     scenario
-        .handles(volume -> hasFault(volume) && !scenario.isInDoubt.test(volume))
+        .handles(volume -> hasFault(volume) && !scenario.isUnhealthyButUnlisted(volume))
         .forEach(handle -> list.addEntries(healthOf(handle)));
     return list.build();
   }
 
   private ListVolumesResponse volumeList() {
     var list = ListVolumesResponse.newBuilder();
-    for (String handle : scenario.handles(scenario.isInDoubt.negate())) {
+    for (String handle : scenario.handles(volume -> !scenario.isUnhealthyButUnlisted(volume))) {
       var entry = list.addEntriesBuilder();
       entry.getVolumeBuilder().setVolumeId(handle);
       entry.getStatusBuilder().setUnknownFields(HealthMapping.toVolumeCondition(healthOf(handle)));

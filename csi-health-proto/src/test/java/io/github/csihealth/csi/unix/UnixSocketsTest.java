@@ -113,7 +113,7 @@ class UnixSocketsTest {
   /** gRPC's own limit is 4 MiB. */
   @Test
   void receivesLargeResponses() throws Exception {
-    String large = "x".repeat(5 << 20);
+    String large = "x".repeat(5 * 1024 * 1024);
     try (UnixServer server = startPlugin(large);
         UnixChannel channel = UnixChannel.dial(endpoint)) {
       assertThat(awaitPluginName(channel)).isEqualTo(large);
@@ -162,7 +162,8 @@ class UnixSocketsTest {
       Status status = statusOfCall(channel);
 
       assertThat(status.getCode()).as("%.600s", status).isEqualTo(Status.Code.DATA_LOSS);
-      assertThat(status.getDescription()).hasSize(8192).endsWith("x...");
+      int maxDescriptionLength = 8192;
+      assertThat(status.getDescription()).hasSize(maxDescriptionLength).endsWith("x...");
     }
   }
 
@@ -440,7 +441,7 @@ class UnixSocketsTest {
   /** A thread that has done its last work may take a moment to go. */
   private static void assertOurThreadsEnd() throws InterruptedException {
     for (Thread thread : ourThreads()) {
-      thread.join(300_000);
+      thread.join(MINUTES.toMillis(5));
     }
     assertThat(ourThreads()).isEmpty();
   }
