@@ -96,19 +96,21 @@ final class BackendFixture implements AutoCloseable {
               more.addCapabilitiesBuilder().getRpcBuilder().setType(RPC.Type.CREATE_DELETE_VOLUME);
               return more.build();
             });
+    // Without given volumes, the suite creates some.
     return suite(rpc, new FakeBackend(), source, canCreate)
         .volumes(List.of())
         .volumePaths(Map.of());
   }
 
+  /** Serves the RPC with what {@code hasFault} says. {@link Lie} only replaces the response. */
   private static ClientInterceptor serving(HealthView rpc, Predicate<String> hasFault) {
-    Function<String, VolumeHealth> health =
+    Function<String, VolumeHealth> healthOf =
         id ->
             hasFault.test(id)
                 ? health(id, entry(VolumeHealthErrorType.DEGRADED, "ReplicaDown", ""))
                 : health(id);
     if (rpc instanceof LegacyView legacy) {
-      return servingLegacy(legacy.legacyCall(), health.andThen(HealthMapping::toVolumeCondition));
+      return servingLegacy(legacy.legacyCall(), healthOf.andThen(HealthMapping::toVolumeCondition));
     }
     return switch (rpc.call()) {
       case GET ->
@@ -116,14 +118,14 @@ final class BackendFixture implements AutoCloseable {
               CsiMethods.GET_VOLUME_HEALTH,
               (request, good) ->
                   ControllerGetVolumeHealthResponse.newBuilder()
-                      .setVolumeHealth(health.apply(request.getVolumeId()))
+                      .setVolumeHealth(healthOf.apply(request.getVolumeId()))
                       .build());
       case NODE ->
           Lie.about(
               CsiMethods.NODE_GET_VOLUME_HEALTH,
               (request, good) ->
                   NodeGetVolumeHealthResponse.newBuilder()
-                      .setVolumeHealth(health.apply(request.getVolumeId()))
+                      .setVolumeHealth(healthOf.apply(request.getVolumeId()))
                       .build());
       case STORAGE ->
           Lie.about(
@@ -144,7 +146,7 @@ final class BackendFixture implements AutoCloseable {
               (request, good) -> {
                 Page page = Page.of(request.getStartingToken(), request.getMaxEntries());
                 return FakeDriver.page(
-                    page.nextToken(), page.ids().stream().map(health).toArray(VolumeHealth[]::new));
+                    page.nextToken(), page.ids().stream().map(healthOf).toArray(VolumeHealth[]::new));
               });
     };
   }
@@ -188,7 +190,7 @@ final class BackendFixture implements AutoCloseable {
   /** A page of the volumes. A token is the first ID of its page. */
   private record Page(List<String> ids, String nextToken) {
     static Page of(String token, int maxEntries) {
-      int from = Math.max(0, VOLUMES.indexOf(token));
+      int from = Math.max(0, VOLUMES.indexOf(token)); // An unknown token starts the list.
       int to = maxEntries == 0 ? VOLUMES.size() : from + maxEntries;
       return new Page(VOLUMES.subList(from, to), to < VOLUMES.size() ? VOLUMES.get(to) : "");
     }

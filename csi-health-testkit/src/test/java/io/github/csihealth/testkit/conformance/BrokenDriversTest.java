@@ -66,7 +66,8 @@ class BrokenDriversTest {
    * A driver with a fault.
    *
    * @param driver its description
-   * @param fault returns the interceptor that turns a good driver into this one
+   * @param fault returns the interceptor that turns a good driver into this one, and may also
+   *     change the settings of the good driver
    * @param rules the names of the rules that it breaks
    * @param ambiguous those of the rules that only warn, although they are required, because the
    *     injector could have caused the same
@@ -162,16 +163,16 @@ class BrokenDriversTest {
     drivers.add(
         new Broken(
             "a list without Get",
-            without(ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH),
+            withoutCapability(ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH),
             "ControllerListVolumeHealth is offered only together with ControllerGetVolumeHealth"));
     drivers.add(
         new Broken(
             "a list that is not offered",
-            without(ControllerServiceCapability.RPC.Type.LIST_VOLUME_HEALTH),
+            withoutCapability(ControllerServiceCapability.RPC.Type.LIST_VOLUME_HEALTH),
             "Health calls are implemented if and only if they are offered"));
   }
 
-  private static ClientInterceptor without(ControllerServiceCapability.RPC.Type type) {
+  private static ClientInterceptor withoutCapability(ControllerServiceCapability.RPC.Type type) {
     return Lie.changing(
         CONTROLLER_GET_CAPABILITIES,
         answer -> {
@@ -244,7 +245,7 @@ class BrokenDriversTest {
             "NodeGetVolumeHealth fails with INVALID_ARGUMENT for a relative path"));
     drivers.add(
         new Broken(
-            "the node wants a short path",
+            "the node wants a path of 1 to 127 bytes",
             Lie.about(
                 NODE_GET_VOLUME_HEALTH,
                 (request, good) -> {
@@ -448,6 +449,7 @@ class BrokenDriversTest {
                       KEEPS_VOLUMES_APART,
                       SURVIVES_AN_OUTAGE,
                       CATCHES_UP))
+              // Only the node's rule is ambiguous: for Get, the list shows the true health.
               .withAmbiguous("NodeGetVolumeHealth " + KEEPS_VOLUMES_APART));
     }
     // The storage stays faulty, so its later rules are inconclusive.
@@ -510,6 +512,7 @@ class BrokenDriversTest {
     return Lie.changing(method, answer -> fail(Status.INTERNAL));
   }
 
+  /** Replaces each entry that a call reports with a list of entries. */
   private static ClientInterceptor reportingEach(
       HealthCall call, Function<VolumeHealthEntry, List<VolumeHealthEntry>> change) {
     return reporting(
@@ -638,7 +641,7 @@ class BrokenDriversTest {
             "healthy volumes are listed",
             good -> {
               good.fake.listHealthy(true);
-              return reporting(HealthCall.LIST, health -> health);
+              return reporting(HealthCall.LIST, health -> health); // The setting alone is the bug.
             },
             Set.of("ControllerListVolumeHealth leaves out healthy volumes")));
     drivers.add(

@@ -25,9 +25,11 @@ class FailedInjectionsTest {
 
   @AutoClose private final VolumeDriver driver = new VolumeDriver();
   private final RunState run = new RunState();
+
+  /** The faults that exist now. Each is named by its volume's ID, "storage" or "outage". */
   private final Set<String> faults = new HashSet<>();
 
-  /** Throws after it has made one particular fault: a volume's ID, "storage" or "outage". */
+  /** Makes each fault, but throws "timed out" after the one that is named {@code failing}. */
   private class Injector implements FaultInjector {
     private final String failing;
     private boolean canRepairIt = true;
@@ -95,6 +97,7 @@ class FailedInjectionsTest {
   @CsvSource({
     // the fault whose injection throws, verdict, rule
     "volume-1, INCONCLUSIVE, " + ONE_FAULT,
+    // A failed second fault only warns, because an injector may hold one fault at a time.
     "volume-2, WARN, " + TWO_FAULTS,
     "storage, INCONCLUSIVE, " + STORAGE,
     "outage, INCONCLUSIVE, " + OUTAGE
@@ -109,7 +112,12 @@ class FailedInjectionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"volume-1, " + ONE_FAULT, "storage, " + STORAGE, "outage, " + OUTAGE})
+  @CsvSource({
+    // the fault whose injection and repair throw, rule
+    "volume-1, " + ONE_FAULT,
+    "storage, " + STORAGE,
+    "outage, " + OUTAGE
+  })
   void aFaultThatCannotBeRepairedIsReported(String failing, String rule) {
     var injector = new Injector(failing).unableToRepairIt();
 

@@ -59,9 +59,9 @@ class HonestDriversTest {
 
   private void assertMayRepeatTheLastKnownHealth(HealthView rpc) {
     for (String rule : List.of(SURVIVES_AN_OUTAGE, REPORTS_AN_EARLIER_FAULT, CATCHES_UP)) {
-      var cache = new HashMap<String, Boolean>();
+      var hasFaultById = new HashMap<String, Boolean>();
       Source lastKnown =
-          (backend, id) -> backend.isDisconnected() ? cache.get(id) : backend.readInto(cache, id);
+          (backend, id) -> backend.isDisconnected() ? hasFaultById.get(id) : backend.readInto(hasFaultById, id);
       assertVerdict(fixture.check(rpc, rule, lastKnown), PASS);
     }
   }
@@ -85,8 +85,10 @@ class HonestDriversTest {
   }
 
   private static Source laggingByOneRead() {
-    var cache = new HashMap<String, Boolean>();
-    return (backend, id) ->
-        backend.countRead() == 1 ? cache.getOrDefault(id, false) : backend.readInto(cache, id);
+    var hasFaultById = new HashMap<String, Boolean>();
+    return (backend, id) -> {
+      boolean isFirstReadSinceAChange = backend.countRead() == 1;
+      return isFirstReadSinceAChange ? hasFaultById.getOrDefault(id, false) : backend.readInto(hasFaultById, id);
+    };
   }
 }

@@ -55,14 +55,15 @@ class LyingDriversTest {
   void theFirstPollIsNoBaseline() {
     for (HealthView rpc : RPCS) {
       Rule rule = Rules.of(rpc, REPORTS_AN_EARLIER_FAULT);
-      // The suite also calls Get to check that given volumes exist, so let it create them.
+      // The suite calls Get to check that given volumes exist, which would use up the first poll.
+      // So for Get, let it create the volumes.
       var suite =
           rpc.equals(new CurrentView(HealthCall.GET))
               ? fixture.suiteThatCreatesVolumes(rpc, ignoringFaultsUntilOnceHealthy())
               : fixture.suite(rpc, new FakeBackend(), ignoringFaultsUntilOnceHealthy());
+      suite.volumeConditions(); // Enables the rules for CSI v1.12 too.
       // Run the earlier rules that may call the RPC, to show that none uses up the first poll.
       suite
-          .volumeConditions()
           .selectedRules()
           .takeWhile(earlier -> !earlier.name().equals(rule.name()))
           .filter(earlier -> earlier.name().matches("(Health calls|" + rpc + ") .*"))

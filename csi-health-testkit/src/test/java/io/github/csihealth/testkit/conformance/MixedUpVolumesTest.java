@@ -63,12 +63,12 @@ class MixedUpVolumesTest implements FaultInjector {
     return Lie.changing(
         GET_VOLUME_HEALTH,
         response ->
-            isBesideAFault(response.getVolumeHealth())
+            isOfBWhileAHasAFault(response.getVolumeHealth())
                 ? response.toBuilder().setVolumeHealth(health.get()).build()
                 : response);
   }
 
-  private boolean isBesideAFault(VolumeHealth health) {
+  private boolean isOfBWhileAHasAFault(VolumeHealth health) {
     return health.getVolumeId().equals("b") && faults.contains("a");
   }
 
@@ -124,7 +124,7 @@ class MixedUpVolumesTest implements FaultInjector {
         Lie.changing(
             NODE_GET_VOLUME_HEALTH,
             response ->
-                isBesideAFault(response.getVolumeHealth())
+                isOfBWhileAHasAFault(response.getVolumeHealth())
                     ? response.toBuilder().setVolumeHealth(FAULTY_B).build()
                     : response);
 
@@ -145,6 +145,7 @@ class MixedUpVolumesTest implements FaultInjector {
 
   @Test
   void aVolumeMayRecoverBetweenAGetAndAList() {
+    // Get agrees with the list from the first list on.
     var recovers =
         replacingGetOfB(() -> fake.calls(LIST_VOLUME_HEALTH) == 0 ? FAULTY_B : health("b"));
 
@@ -154,6 +155,8 @@ class MixedUpVolumesTest implements FaultInjector {
 
   @Test
   void aVolumeMayFailAgainBetweenAListAndAGet() {
+    // The suite calls Get and the list in turn. Volume b really fails after the first list, so the
+    // second list agrees with Get.
     var failsAgain =
         replacingGetOfB(
             () -> {

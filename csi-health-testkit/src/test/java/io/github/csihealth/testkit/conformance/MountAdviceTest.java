@@ -18,6 +18,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -82,10 +83,14 @@ class MountAdviceTest {
                   NodeGrpc.newBlockingStub(node.channel()).nodeGetVolumeHealth(request));
       var conformance =
           driver.conformance(ClientInterceptors.intercept(driver.fake.channel(), toNode));
-      var progress = new ArrayList<RuleResult>();
+      var withRulesNotEnabled = new ArrayList<RuleResult>();
 
-      assertThat(conformance.run(progress::add)).noneMatch(RuleResult::isNotEnabled);
-      assertThat(progress)
+      List<RuleResult> returned = conformance.run(/* progress= */ withRulesNotEnabled::add);
+
+      assertThat(returned)
+          .as("only the progress callback gets the rules that are not enabled")
+          .noneMatch(RuleResult::isNotEnabled);
+      assertThat(withRulesNotEnabled)
           .filteredOn(result -> result.verdict() != Verdict.PASS)
           .isNotEmpty()
           .allSatisfy(

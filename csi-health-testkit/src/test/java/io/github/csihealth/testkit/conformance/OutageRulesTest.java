@@ -50,25 +50,27 @@ class OutageRulesTest {
       assertVerdict(fixture.suiteThatCreatesVolumes(rpc, healthyIfNotCached()).check(rule), FAIL);
       assertVerdict(
           fixture.suiteThatCreatesVolumes(rpc, failingIfNotIn(new HashMap<>())).check(rule), PASS);
-      assertVerdict(fixture.suiteThatCreatesVolumes(rpc, FakeBackend::hasAlert).check(rule), PASS);
+      Source followingAlerts = FakeBackend::hasAlert; // It needs neither backend calls nor a cache.
+      assertVerdict(fixture.suiteThatCreatesVolumes(rpc, followingAlerts).check(rule), PASS);
 
       // The driver may know an existing volume's health from before the rule.
-      var allHealthy = new HashMap<>(Maps.toMap(VOLUMES, id -> false));
+      var allHealthy = new HashMap<>(Maps.toMap(VOLUMES, id -> /* hasFault= */ false));
       assertVerdict(fixture.check(rpc, SURVIVES_AN_OUTAGE, failingIfNotIn(allHealthy)), PASS);
     }
   }
 
   private static Source healthyIfNotCached() {
-    var cache = new HashMap<String, Boolean>();
+    var hasFaultById = new HashMap<String, Boolean>();
     return (backend, id) ->
-        backend.isDisconnected() ? cache.getOrDefault(id, false) : backend.readInto(cache, id);
+        backend.isDisconnected() ? hasFaultById.getOrDefault(id, false) : backend.readInto(hasFaultById, id);
   }
 
-  private static Source failingIfNotIn(Map<String, Boolean> cache) {
+  /** In an outage it uses this cache. For other volumes it reads the backend, which throws. */
+  private static Source failingIfNotIn(Map<String, Boolean> hasFaultById) {
     return (backend, id) ->
-        backend.isDisconnected() && cache.containsKey(id)
-            ? cache.get(id)
-            : backend.readInto(cache, id);
+        backend.isDisconnected() && hasFaultById.containsKey(id)
+            ? hasFaultById.get(id)
+            : backend.readInto(hasFaultById, id);
   }
 
   @Test
@@ -145,11 +147,11 @@ class OutageRulesTest {
   void aListMayLoseNoneOfItsVolumes() {
 
     for (String lost : VOLUMES) {
-      Source losing =
+      Source hidingOneFaultInOutage =
           (backend, id) ->
               backend.faultyVolumes().contains(id)
                   && !(backend.isDisconnected() && id.equals(lost));
-      assertVerdict(fixture.check(LIST, SURVIVES_AN_OUTAGE, losing), FAIL);
+      assertVerdict(fixture.check(LIST, SURVIVES_AN_OUTAGE, hidingOneFaultInOutage), FAIL);
     }
     // The rule uses a third volume only if there is one.
     var twoVolumes =
@@ -159,6 +161,7 @@ class OutageRulesTest {
 
   @Test
   void unknownStatusesAloneAreHonestOnlyForTheController() {
+    // In the outage, both RPCs respond with this health instead of failing.
     VolumeHealth unknown =
         health("a", entry(VolumeHealthErrorType.UNKNOWN_VOLUME_HEALTH_TYPE, "HealthUnknown", ""));
     var get =

@@ -12,20 +12,24 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Which entries of a response Kubernetes can store, and which requirement the others miss. */
 class ReportRulesTest {
+  private static final int MAX_CONDITIONS = 16;
+  private static final int MAX_MESSAGE_BYTES = 1024;
+
 
   @Test
   void eachProblemOfTheModelNamesOnlyItsOwnRequirement() {
     VolumeHealthEntry valid = degraded("PathDown");
     int undefinedStatus = 99;
-    String tooLong = "x".repeat(1025);
+    String tooLong = "x".repeat(MAX_MESSAGE_BYTES + 1);
 
     assertUnmet(
         "statuses and modes", List.of(valid.toBuilder().setStatusValue(undefinedStatus).build()));
     assertUnmet("a reason of", List.of(degraded("path-down")));
     assertUnmet("a message of", List.of(valid.toBuilder().setMessage(tooLong).build()));
     assertUnmet("each status and reason only once", List.of(valid, valid));
-    assertUnmet("at most 16", IntStream.range(0, 17).mapToObj(i -> degraded("Path" + i)).toList());
+    assertUnmet("at most 16", IntStream.range(0, MAX_CONDITIONS + 1).mapToObj(i -> degraded("Path" + i)).toList());
   }
 
   @Test
@@ -43,25 +47,26 @@ class ReportRulesTest {
   @Test
   void theMarkerCountsTowardTheLimitOfStorageConditions() {
     var response = NodeGetStorageHealthResponse.newBuilder();
-    response.addBackendHealthBuilder().setReason("HealthUnknown");
-    for (int entries = 2; entries <= 17; entries++) {
+    response.addBackendHealthBuilder().setReason("HealthUnknown"); // The marker is entry 1.
+    for (int entries = 2; entries <= MAX_CONDITIONS + 1; entries++) {
       response
           .addBackendHealthBuilder()
           .setStatus(StorageHealthErrorType.STORAGE_DEGRADED)
           .setReason("Path" + entries);
-      assertThat(Report.of(response.build()).problems().isEmpty()).isEqualTo(entries <= 16);
+      assertThat(Report.of(response.build()).problems().isEmpty()).isEqualTo(entries <= MAX_CONDITIONS);
     }
   }
 
   @Test
   void reasonsAreComparedInFull() {
     String start = "R".repeat(400); // Longer than the 300 characters that a detail quotes.
-    assertThat(new Report.Entry("DEGRADED", start + "A", "", "").key())
-        .isNotEqualTo(new Report.Entry("DEGRADED", start + "B", "", "").key());
+    assertThat(new Report.Entry("DEGRADED", start + "A", /* message= */ "", /* modes= */ "").key())
+        .isNotEqualTo(new Report.Entry("DEGRADED", start + "B", /* message= */ "", /* modes= */ "").key());
   }
 
   @Test
   void theMarkersOfARepeatedFindingAreValid() {
+    // While its check fails, a driver may repeat an earlier fault, marked with LastKnownHealth.
     VolumeHealth repeated =
         FakeDriver.health(
             "a",

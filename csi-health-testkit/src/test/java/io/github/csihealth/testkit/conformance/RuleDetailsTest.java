@@ -19,13 +19,14 @@ class RuleDetailsTest {
 
   @Test
   void detailsQuoteTheDriverAndSayWhatIsValid() {
+    String textOf130Bytes = "é".repeat(65);
     conformance.faults(
         new FaultInjector() {
           @Override
           public void degradeVolume(String volumeId) {
             driver.fake.setHealth(
                 volumeId,
-                FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "path-down", "é".repeat(65)));
+                FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "path-down", textOf130Bytes));
           }
 
           @Override
@@ -33,12 +34,16 @@ class RuleDetailsTest {
         });
     driver.fake.fail(
         CsiMethods.NODE_GET_STORAGE_HEALTH, Status.INTERNAL.withDescription("no array"));
-    assertThat(conformance.run().toString())
+    String results = conformance.run().toString();
+
+    assertThat(results)
         .contains(
             "{status: DEGRADED, reason: \"path-down\",",
             "Kubernetes needs a reason of a letter",
             "has 130 bytes, but CSI allows 128",
-            "answered INTERNAL \"no array\" instead of OK")
+            "answered INTERNAL \"no array\" instead of OK");
+    assertThat(results)
+        .as("the model's own text, 'invalid reason, written as <repaired reason>'")
         .doesNotContain("written as");
   }
 

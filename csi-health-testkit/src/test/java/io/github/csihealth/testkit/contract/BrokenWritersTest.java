@@ -94,6 +94,7 @@ class BrokenWritersTest {
 
   @Test
   void aServerSideApplyCannotReplaceTheHealthOfAnotherManager() {
+    // An apply has no "$patch": "delete", so a recovery is an entry with only the driver's name.
     Writer applies =
         (node, driver, report, now) ->
             mergeByName(node, driver, report, now)
@@ -171,6 +172,7 @@ class BrokenWritersTest {
           @Override
           protected Optional<HealthPatch> patch(
               String json, String volume, VolumeHealthReport report, Instant now) {
+            // The bug: the patch is built from a pod without that field.
             String pod = json.replace(",\"hostPhase\":\"Mounted\"", "");
             VolumeHealthStatus stored = Pod.parse(pod).volumeHealthOf(volume);
             return Optional.of(HealthReconciler.reconcile(stored, report, now, V1_38))
@@ -193,12 +195,16 @@ class BrokenWritersTest {
     Writer neverRecovers = PlainWriter.with(Bug.NEVER_RECOVERS)::patch;
     Writer alsoSkipsInlineVolumes =
         (pod, volume, report, now) ->
-            neverRecovers.patch(pod, volume, report, now).filter(patch -> !pod.contains("\"csi\""));
+            neverRecovers.patch(pod, volume, report, now).filter(patch -> !hasInlineVolume(pod));
 
     var outcomes =
         runOnPods(alsoSkipsInlineVolumes, options -> options.disable(RECOVERY_CLEARS_CONDITIONS));
 
     assertThat(onlyFailureOf(outcomes, REPORTS_ARE_STORED)).hasMessageContaining("inline CSI");
+  }
+
+  private static boolean hasInlineVolume(String pod) {
+    return pod.contains("\"csi\"");
   }
 
   /** A strategic merge patch of one driver needs no precondition to keep the other drivers. */
@@ -236,15 +242,14 @@ class BrokenWritersTest {
   @Test
   void aBugThatOnlyARandomHistoryFindsHasItsSeed() {
     Writer correct = PlainWriter.correct()::patch;
-    Writer stopsInMarch =
+    Instant march = Instant.parse("2026-03-01T00:00:00Z"); // Only random histories get there.
+    Writer neverRecoversFromMarch =
         (node, driver, report, now) ->
             correct
                 .patch(node, driver, report, now)
-                .filter(
-                    patch ->
-                        !report.isHealthy() || now.isBefore(Instant.parse("2026-03-01T00:00:00Z")));
+                .filter(patch -> !report.isHealthy() || now.isBefore(march));
 
-    var outcomes = runOnCsiNodes(stopsInMarch, MERGE_PATCH, DEFAULTS);
+    var outcomes = runOnCsiNodes(neverRecoversFromMarch, MERGE_PATCH, DEFAULTS);
 
     assertThat(onlyFailureOf(outcomes, RECOVERY_CLEARS_CONDITIONS))
         .hasMessageContaining("-Dcsihealth.seed=");

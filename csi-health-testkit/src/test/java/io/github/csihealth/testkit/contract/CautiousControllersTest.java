@@ -25,17 +25,23 @@ import org.opentest4j.TestAbortedException;
 /** Controllers may back off, wait or exit during an outage, as long as they resume after it. */
 @Tag("slow")
 class CautiousControllersTest {
+  private static final long POLL_INTERVAL_MILLIS = 5;
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** After an outage, the contract waits three timeouts for a controller, and then this long. */
+  private static final Duration DEFAULT_LONG_PAUSE = new ContractOptions().longPause;
+
   /** Without the two disabled rules, the contract plays fewer outages. */
   private final ContractOptions options =
       new ContractOptions()
-          .timeout(Duration.ofSeconds(2))
+          .timeout(TIMEOUT)
           .disable(DRIVERS_WITHOUT_LIST_ARE_POLLED, HUNG_RPCS_TIME_OUT);
 
   @AutoClose private final ContractFixture contract = new ContractFixture(options);
 
   @BeforeEach
   void shortenTheWaitForAPausedController() {
-    options.longPause = Duration.ofMillis(100);
+    options.longPause = Duration.ofMillis(100); // Only tests change it, so it has no setter.
   }
 
   /** Doubles its pause after each failed poll, up to a cap. */
@@ -78,7 +84,7 @@ class CautiousControllersTest {
             } catch (StatusRuntimeException e) {
               failures++;
             }
-            Thread.sleep(5);
+            Thread.sleep(POLL_INTERVAL_MILLIS);
           }
         });
   }
@@ -121,7 +127,8 @@ class CautiousControllersTest {
 
   @Test
   void aBackoffThatGrowsAsLongAsTheOutageFails() throws Exception {
-    contract.open(backingOffUpTo(Duration.ofDays(365)));
+    Duration asGoodAsNoCap = Duration.ofDays(365);
+    contract.open(backingOffUpTo(asGoodAsNoCap));
 
     assertThatThrownBy(() -> contract.check(DRIVER_OUTAGES_ARE_SURVIVED))
         .hasMessageContainingAll("DRIVER_OUTAGES_ARE_SURVIVED is violated", "cap the backoff");
@@ -136,6 +143,7 @@ class CautiousControllersTest {
           var nextPoll = new AtomicReference<>(Instant.MIN);
           return ControllerUnderTest.stepped(
               () -> {
+                // An idle step neither polls nor reads the clock.
                 boolean isIdleStep = steps.incrementAndGet() % 2 == 0;
                 if (isIdleStep || env.clock().instant().isBefore(nextPoll.get())) {
                   return;
@@ -162,7 +170,7 @@ class CautiousControllersTest {
             try {
               return PlainController.listing(env).stepped();
             } catch (StatusRuntimeException e) {
-              Thread.sleep(5);
+              Thread.sleep(POLL_INTERVAL_MILLIS);
             }
           }
         };
@@ -200,8 +208,9 @@ class CautiousControllersTest {
   @Test
   @Tag("nightly")
   void aCircuitBreakerThatOutlastsThreeTimeoutsSkipsTheRule() throws Exception {
-    options.longPause = new ContractOptions().longPause; // Back to the default.
-    Duration sixTimeouts = Duration.ofSeconds(12);
+    // The controller resumes after the three timeouts, but within the long pause that follows them.
+    options.longPause = DEFAULT_LONG_PAUSE;
+    Duration sixTimeouts = TIMEOUT.multipliedBy(6);
     Starter pausing =
         env ->
             ControllerUnderTest.loop(
@@ -210,7 +219,7 @@ class CautiousControllersTest {
                     try (var controller = PlainController.listing(env)) {
                       while (true) {
                         controller.poll();
-                        Thread.sleep(5);
+                        Thread.sleep(POLL_INTERVAL_MILLIS);
                       }
                     } catch (StatusRuntimeException e) {
                       Thread.sleep(sixTimeouts.toMillis());

@@ -25,12 +25,15 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 class ControllerRunnerTest {
   private static final Duration LONG_TIMEOUT = Duration.ofDays(1);
+  private static final Duration PAUSE = Duration.ofMillis(1);
 
   /** More than the 20 rounds that {@link ControllerWaiter} plays before it needs real time. */
   private static final int BEYOND_SIMULATED_ROUNDS = 30;
 
   private final ScheduledExecutorService informer = Executors.newSingleThreadScheduledExecutor();
   private final List<Instant> polls = new ArrayList<>();
+
+  /** Asked in each step. In an idle step the controller returns without polling. */
   private BooleanSupplier isIdle = () -> false;
   private ContractEnvironment env;
   private ControllerRunner runner;
@@ -54,13 +57,14 @@ class ControllerRunnerTest {
                 return;
               }
               polls.add(env.clock().instant());
-              env.vendorHealth();
+              env.vendorHealth(); // The runner counts this call as a poll.
               inEachPoll.run();
             });
     runner = new ControllerRunner(env, () -> controller, timeout);
     runner.start(REPORTS_ARE_STORED);
   }
 
+  /** Returns {@code Void}, so that an executor can run it as a {@code Callable}. */
   private Void sendGet(String resource) throws IOException {
     URI.create(env.apiServerUrl() + "/api/v1/" + resource).toURL().openStream().close();
     return null;
@@ -82,7 +86,8 @@ class ControllerRunnerTest {
     assertThat(runner.awaitWithoutBackoff(REPORTS_ARE_STORED, () -> false)).isFalse();
 
     assertThat(intervalsInSeconds()).containsOnly(10L);
-    assertThat(env.time().now()).isEqualTo(reported.plus(Duration.ofMinutes(6)).plusSeconds(10));
+    Instant firstPollAfterSixMinutes = reported.plus(Duration.ofMinutes(6)).plusSeconds(10);
+    assertThat(env.time().now()).isEqualTo(firstPollAfterSixMinutes);
   }
 
   @Test
@@ -107,7 +112,8 @@ class ControllerRunnerTest {
 
     assertThat(runner.await(REPORTS_ARE_STORED, () -> false)).isFalse();
 
-    assertThat(intervalsInSeconds()).startsWith(10L, 20L, 40L).endsWith(640L, 640L);
+    long longest = 640; // About 11 minutes.
+    assertThat(intervalsInSeconds()).startsWith(10L, 20L, 40L).endsWith(longest, longest);
     assertThat(Duration.between(start, env.time().now()))
         .isBetween(Duration.ofHours(2), Duration.ofHours(3));
   }
@@ -119,10 +125,10 @@ class ControllerRunnerTest {
   }
 
   @Test
-  void aWatchThatBeginsJustBeforeAStepCounts() throws Exception {
+  void aWatchThatBeginsJustBeforeAStepCountsAsAnInformer() throws Exception {
     start(LONG_TIMEOUT, () -> sendGet("persistentvolumeclaims"));
     sendGet("persistentvolumes?watch=true");
-    env.beginStep();
+    env.beginStep(); // The watch now belongs to an earlier step of the history.
 
     assertThat(getsRealTime()).isTrue();
   }
@@ -178,8 +184,8 @@ class ControllerRunnerTest {
 
   @Test
   void aStandstillEndsTheWaitingForPausesOnlyOnceARuleHasFailed() throws Exception {
-    start(Duration.ofMillis(1), () -> {});
-    standStillFor(Duration.ofMillis(1));
+    start(/* timeout= */ PAUSE, () -> {});
+    standStillFor(PAUSE); // A standstill is a pause of a whole timeout.
     assertThat(outwaitsAPause()).isTrue();
 
     runner.waiter().stopWaitingIfStoodStill(); // The contract calls this when a rule fails.
@@ -189,7 +195,7 @@ class ControllerRunnerTest {
   @Test
   void aPauseBelowTheTimeoutIsNoStandstill() throws Exception {
     start(LONG_TIMEOUT, () -> {});
-    standStillFor(Duration.ofMillis(1));
+    standStillFor(PAUSE);
 
     runner.waiter().stopWaitingIfStoodStill(); // The contract calls this when a rule fails.
     assertThat(outwaitsAPause()).isTrue();

@@ -112,12 +112,17 @@ class CorrectControllersTest {
       }
     }
 
-    assertThat(combinations(eachHabit(), 1)).isEqualTo(combinations(all, 1));
-    assertThat(combinations(Iterables.concat(eachHabit(), remainingPairs()), 2))
-        .isEqualTo(combinations(all, 2));
+    assertThat(combinations(eachHabit(), /* size= */ 1))
+        .isEqualTo(combinations(all, /* size= */ 1));
+    assertThat(combinations(Iterables.concat(eachHabit(), remainingPairs()), /* size= */ 2))
+        .isEqualTo(combinations(all, /* size= */ 2));
   }
 
-  /** Such a controller lists so rarely that the contract ends a paging gap before its last list. */
+  /**
+   * In a paging gap, a few lists in a row skip unhealthy volumes. {@link GapPlayer} gives a gap up
+   * after 20 polls, in which these controllers read at least three lists, two or three, one or two,
+   * and only one.
+   */
   @ParameterizedTest
   @ValueSource(ints = {6, 7, 13, 20})
   void listingOnlyInSomePollsPasses(int pollsPerList) throws Exception {
@@ -130,6 +135,7 @@ class CorrectControllersTest {
     contract.assertPasses(FAILED_RPCS_CLEAR_NOTHING, ONE_ABSENCE_IS_NO_RECOVERY);
   }
 
+  /** Returns each set of {@code size} habits that some row has together. */
   private static Set<Set<Object>> combinations(Iterable<Habits> rows, int size) {
     var combinations = new HashSet<Set<Object>>();
     for (Habits row : rows) {
@@ -148,7 +154,10 @@ class CorrectControllersTest {
     };
   }
 
-  /** The contract for a storage system whose three conditions have this many statuses. */
+  /**
+   * The contract for a storage system whose three conditions have this many statuses. Its
+   * controller flags unlisted volumes: it stores a fault for each that a vendor API omits.
+   */
   private static final class LimitedContract extends ControllerContract {
     private final Habits habits;
     private final int statuses;

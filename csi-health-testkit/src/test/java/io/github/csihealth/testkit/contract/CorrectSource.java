@@ -29,7 +29,7 @@ final class CorrectSource {
     this.env = env;
   }
 
-  /** Calls the driver until one call has succeeded. */
+  /** Returns whether the driver offers a list. A failed call throws; a success is cached. */
   boolean offersList() {
     return offersList.get();
   }
@@ -56,8 +56,8 @@ final class CorrectSource {
       token = page.getNextToken();
     } while (!token.isEmpty());
 
-    absences.addAll(handles);
-    absences.removeAll(reports.keySet());
+    absences.addAll(handles); // One more for each volume.
+    absences.removeAll(reports.keySet()); // Back to zero for the listed ones.
     for (String handle : handles) {
       if (absences.count(handle) >= 2) {
         reports.put(handle, VolumeHealthReport.HEALTHY);

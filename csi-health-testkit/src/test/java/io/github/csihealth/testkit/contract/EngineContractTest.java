@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The SDK's engine also keeps the optional rules. */
 @Tag("slow")
 class EngineContractTest extends ControllerContract {
-  /** A history with a controller is slow, so it plays 5 instead of the default of 100. */
+  /** A twentieth of what the system property asks for, or else 5, because each history is slow. */
   private static final int HISTORIES = Integer.getInteger("csihealth.histories", 100) / 20;
 
   /** One test plays all histories, which are thousands in the nightly build. */
@@ -43,7 +43,7 @@ class EngineContractTest extends ControllerContract {
                         request.path(),
                         request.contentType(),
                         request.body());
-                return new ApiAnswer(response.statusCode(), Map.of(), response.body());
+                return new ApiAnswer(response.statusCode(), /* headers= */ Map.of(), response.body());
               },
               env.clock()::instant);
         });

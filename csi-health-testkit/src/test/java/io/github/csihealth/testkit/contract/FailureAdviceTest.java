@@ -19,6 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class FailureAdviceTest {
 
+  /** "Lists may omit a healthy volume" suits only a recovery that was never written. */
+  private static final String ADVICE_ON_A_MISSED_RECOVERY = "Lists may omit";
+
   private final ContractOptions options = new ContractOptions().seed(1);
   @AutoClose private final ContractFixture contract = new ContractFixture(options);
 
@@ -29,6 +32,7 @@ class FailureAdviceTest {
     "CONFIRMS_AN_ABSENCE_BY_NOT_FOUND, After a failed call",
     "USES_PARTIAL_LIST_OF_A_RETRY, After a failed call",
     "CLEARS_AT_ONCE, only after a second list",
+    // The failure describes each list in a line, such as "- skips a, names b, names c".
     "TRUSTS_A_LIST_WITH_ENTRIES, - skips a",
     "ALWAYS_WRITES, Last write: PATCH",
     "SKIPS_TERMINATING_PVCS, The PVC is Terminating",
@@ -39,7 +43,7 @@ class FailureAdviceTest {
     contract.openBroken(bug);
     assertThatThrownBy(() -> contract.check(bug.rule))
         .hasMessageContaining(advice)
-        .hasMessageNotContaining("Lists may omit");
+        .hasMessageNotContaining(ADVICE_ON_A_MISSED_RECOVERY);
   }
 
   @Test
@@ -78,7 +82,8 @@ class FailureAdviceTest {
   @Test
   void aVendorApiWithItsConditionsGetsNoHint() throws Exception {
     int maxPerReport = 1;
-    options.conditions(maxPerReport, options.conditions.get(0), options.conditions.get(1));
+    var defaults = options.conditions; // Any will do, as long as the user has set them.
+    options.conditions(maxPerReport, defaults.get(0), defaults.get(1));
     contract.openBroken(NEVER_WRITES, CLEARS_WHAT_A_VENDOR_OMITS);
 
     assertThatThrownBy(() -> contract.check(REPORTS_ARE_STORED))
@@ -87,7 +92,7 @@ class FailureAdviceTest {
 
   @Test
   void aControllerThatPollsCsiGetsNoHintAboutConditions() throws Exception {
-    contract.openBroken(NEVER_WRITES, CLEARS_AT_ONCE);
+    contract.openBroken(NEVER_WRITES, CLEARS_AT_ONCE); // Neither bug uses the vendor API.
 
     assertThatThrownBy(() -> contract.check(REPORTS_ARE_STORED))
         .hasMessageNotContaining("options.conditions");
@@ -101,7 +106,7 @@ class FailureAdviceTest {
         env -> {
           ApiRequests.get(env, lease);
           ApiRequests.send(env, "POST", reviews, "application/json", "{}");
-          ApiRequests.get(env, "/api/v1/pvcs");
+          ApiRequests.get(env, "/api/v1/pvcs"); // All three are rejected. Only this is a mistake.
           return PlainController.listing(env, NEVER_WRITES).stepped();
         });
     assertThatThrownBy(() -> contract.check(NEVER_WRITES.rule))

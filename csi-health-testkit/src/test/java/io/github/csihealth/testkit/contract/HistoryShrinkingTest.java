@@ -15,17 +15,22 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class HistoryShrinkingTest {
 
+  private static final Duration NO_TIME_LIMIT = Eventually.NEVER;
+
+  /** A heading, and two steps. */
+  private static final int MAX_LINES_WHEN_SHRUNK = 3;
+
   private final ContractOptions options = new ContractOptions().seed(1);
   @AutoClose private final ContractFixture contract = new ContractFixture(options);
 
   @Test
   void aRandomFailureIsShrunkAndItsSeedReplaysIt() throws Exception {
-    options.timeToShrink = Eventually.NEVER;
+    options.timeToShrink = NO_TIME_LIMIT;
     contract.openBroken(NEVER_CLEARS);
     String failure =
         Assertions.assertThrows(AssertionError.class, contract::checkRandomHistories).getMessage();
     String history = failure.substring(failure.indexOf("Shrunk history"));
-    assertThat(history.lines()).as("a heading, and one or two steps").hasSizeBetween(2, 3);
+    assertThat(history.lines()).as("a heading, and one or two steps").hasSizeBetween(2, MAX_LINES_WHEN_SHRUNK);
     options.seed(Long.parseLong(history.replaceAll("(?s).*seed=(\\d+).*", "$1"))).histories(1);
     assertThatThrownBy(contract::checkRandomHistories).hasMessageEndingWith(history);
   }
@@ -37,7 +42,6 @@ class HistoryShrinkingTest {
     String failure =
         Assertions.assertThrows(AssertionError.class, contract::checkRandomHistories).getMessage();
     assertThat(failure.substring(failure.indexOf("Shrunk history")).lines())
-        .as("longer than when it is fully shrunk")
-        .hasSizeGreaterThan(3);
+        .hasSizeGreaterThan(MAX_LINES_WHEN_SHRUNK);
   }
 }

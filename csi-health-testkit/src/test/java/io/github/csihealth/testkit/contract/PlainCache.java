@@ -7,6 +7,8 @@ import static io.github.csihealth.testkit.contract.ControllerBug.STOPS_AT_A_SHOR
 import static io.github.csihealth.testkit.contract.ControllerBug.STOPS_IF_THE_FIRST_READ_FAILS;
 import static io.github.csihealth.testkit.contract.ControllerBug.WATCHES_FROM_NOW_AFTER_410;
 import static io.github.csihealth.testkit.contract.ControllerBug.WATCHES_ONCE;
+import static java.net.HttpURLConnection.HTTP_GONE;
+import static java.net.HttpURLConnection.HTTP_OK;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -66,6 +68,7 @@ final class PlainCache implements AutoCloseable {
     return new PlainCache(env, resource, bugs, /* watches= */ true, lag);
   }
 
+  /** Lists on each call, unless the cache has stopped or its watch has taken over. */
   List<JsonNode> objects() throws Exception {
     boolean hasStartedToWatch = watcher.getState() != Thread.State.NEW;
     if (!isStopped && !hasStartedToWatch) {
@@ -83,9 +86,10 @@ final class PlainCache implements AutoCloseable {
     JsonNode page;
     do {
       var response = ApiRequests.get(env, path + "?limit=" + PAGE_SIZE + "&continue=" + token);
-      if (response.statusCode() != 200) {
+      if (response.statusCode() != HTTP_OK) {
         stopIfItHas(
-            response.statusCode() == 410 ? STOPS_AT_AN_EXPIRED_PAGE : STOPS_AT_A_FAILED_READ);
+            response.statusCode() == HTTP_GONE ? STOPS_AT_AN_EXPIRED_PAGE : STOPS_AT_A_FAILED_READ);
+        // The next bug is used without watches, so only a first read has no version.
         if (version.isEmpty()) {
           stopIfItHas(STOPS_IF_THE_FIRST_READ_FAILS);
         }
@@ -109,7 +113,7 @@ final class PlainCache implements AutoCloseable {
           var before = objects;
           list();
           if (bugs.contains(WATCHES_FROM_NOW_AFTER_410)) {
-            objects = before;
+            objects = before; // It takes only the list's version, and misses the changes.
           }
         }
         watchOnce();

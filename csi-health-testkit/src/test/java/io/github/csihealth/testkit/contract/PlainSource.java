@@ -42,6 +42,7 @@ import java.util.Set;
  */
 final class PlainSource {
 
+  private static final int ABSENCES_OF_A_RECOVERY = 2;
   private static final VolumeHealth HEALTHY = VolumeHealth.getDefaultInstance();
 
   private final ContractEnvironment env;
@@ -99,6 +100,8 @@ final class PlainSource {
     if (bugs.contains(A_FAILED_LIST_IS_AN_ABSENCE)) {
       absences.addAll(listed.keySet());
     }
+    // That bug is in PlainLister. In this class its controller is only more cautious: it forgets
+    // absences after a failure, and prefers Get. So the bug shows only for a driver without Get.
     if (bugs.contains(USES_PARTIAL_LIST_OF_A_RETRY)) {
       absences.clear();
     }
@@ -109,10 +112,11 @@ final class PlainSource {
     if (!usesList) {
       return getter.get(handle);
     }
-    return listed.containsKey(handle) ? recordPresence(handle) : recordAbsence(handle);
+    return listed.containsKey(handle) ? healthOfListed(handle) : healthOfUnlisted(handle);
   }
 
-  private Optional<VolumeHealth> recordPresence(String handle) {
+  /** Also resets the count of the volume's absences. */
+  private Optional<VolumeHealth> healthOfListed(String handle) {
     if (!bugs.contains(ADDS_UP_ABSENCES)) {
       absences.setCount(handle, 0);
     }
@@ -123,7 +127,8 @@ final class PlainSource {
     return Optional.of(health);
   }
 
-  private Optional<VolumeHealth> recordAbsence(String handle) {
+  /** Counts the absence, unless a bug decides in another way. */
+  private Optional<VolumeHealth> healthOfUnlisted(String handle) {
     if (bugs.contains(CONFIRMS_AN_ABSENCE_BY_NOT_FOUND)) {
       return getter.get(handle, Status.Code.NOT_FOUND);
     }
@@ -140,7 +145,7 @@ final class PlainSource {
     if (countedInThisPoll.add(handle) || bugs.contains(COUNTS_ONCE_PER_PVC)) {
       absences.add(handle);
     }
-    boolean hasRecovered = absences.count(handle) >= 2 || aBugClearsEarly(handle);
+    boolean hasRecovered = absences.count(handle) >= ABSENCES_OF_A_RECOVERY || aBugClearsEarly(handle);
     return hasRecovered ? Optional.of(HEALTHY) : Optional.empty();
   }
 
@@ -149,7 +154,7 @@ final class PlainSource {
         || bugs.contains(CLEARS_WHAT_A_VENDOR_OMITS)
         || (bugs.contains(TRUSTS_A_LIST_WITH_ENTRIES) && !listed.isEmpty())
         || (bugs.contains(ANY_GET_IS_A_RECOVERY) && getter.get(handle).isPresent())
-        || (bugs.contains(COUNTS_ALL_VOLUMES_TOGETHER) && listsInARowThatLostAVolume >= 2)
+        || (bugs.contains(COUNTS_ALL_VOLUMES_TOGETHER) && listsInARowThatLostAVolume >= ABSENCES_OF_A_RECOVERY)
         || (bugs.contains(STARTS_WITH_ONE_ABSENCE) && completeLists == 1);
   }
 
@@ -158,7 +163,7 @@ final class PlainSource {
         env.vendorHealth(),
         conditions ->
             FakeDriver.health(
-                "",
+                /* volumeId= */ "",
                 conditions.stream()
                     .map(each -> FakeDriver.entry(csiStatusOf(each), each.reason(), each.message()))
                     .toArray(VolumeHealth.VolumeHealthEntry[]::new)));

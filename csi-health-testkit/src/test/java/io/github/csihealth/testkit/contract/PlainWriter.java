@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 record PlainWriter(Bug bug, boolean usesJsonPatch) {
 
   /**
-   * Each bug has the rule that must find it, and a part of that failure's message. A prefix limits
-   * it to pods or CSINodes.
+   * Each bug has the rule that must find it, and a part of that failure's message. A bug whose
+   * name starts with POD_ or NODE_ applies only to pods or to CSINodes.
    */
   enum Bug {
     NONE(REPORTS_ARE_STORED, ""),
@@ -95,6 +95,7 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     return new PlainWriter(Bug.NONE, /* usesJsonPatch= */ true);
   }
 
+  /** Patches the entry with this name: that of a pod's volume, or of a CSINode's driver. */
   Optional<HealthPatch> patch(String json, String name, HealthReport<?> report, Instant now) {
     if (bug == Bug.THROWS) {
       throw new IllegalStateException("no client");
@@ -272,7 +273,9 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     if (bug == Bug.HAS_NO_PRECONDITION
         || (bug == Bug.HAS_NO_PRECONDITION_FOR_A_NEW_LIST && isNewList)
         || (bug == Bug.HAS_NO_PRECONDITION_FOR_A_RECOVERY && report.isHealthy())) {
-      metadata.removeAll().put("uid", Json.metadata(object, "uid"));
+      // It sends only the UID, which does not reveal a concurrent write.
+      metadata.remove("resourceVersion");
+      metadata.put("uid", Json.metadata(object, "uid"));
     }
     if (bug == Bug.POD_ERASES_CONDITIONS) {
       status.putNull("conditions");

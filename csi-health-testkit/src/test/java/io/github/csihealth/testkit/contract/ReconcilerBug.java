@@ -75,6 +75,9 @@ enum ReconcilerBug {
   MOVES_THE_TIME_BACK(CLOCK_SKEW_IS_TOLERATED),
   NEVER_MOVES_THE_TIME_BACK(CLOCK_SKEW_IS_TOLERATED);
 
+  /** How much of a reason {@link #KEYS_BY_THE_START_OF_REASONS} compares. */
+  private static final int COMPARED_CHARS = 63;
+
   final ContractRule rule;
   private final KubernetesVersion version;
 
@@ -92,7 +95,7 @@ enum ReconcilerBug {
     Instant time = stored.lastTransitionTime();
     Duration age = time == null ? Duration.ZERO : Duration.between(time, now);
     HealthChange change = HealthChange.between(stored, correct);
-    boolean isUnknown = report.state() == HealthState.UNKNOWN;
+    boolean isWhollyUnknown = report.state() == HealthState.UNKNOWN;
     boolean isPartlyUnknown = report.isUnknown() && !report.conditions().isEmpty();
     boolean isFailedCheck = report.equals(VolumeHealthReport.UNKNOWN);
     return switch (this) {
@@ -117,7 +120,7 @@ enum ReconcilerBug {
           stored.isHealthy() || time.isAfter(Instant.MIN) ? correct : stored;
       case NEVER_CLEARS_UNKNOWN ->
           report.isHealthy() && stored.state() == HealthState.UNKNOWN ? stored : correct;
-      case DEBOUNCES_RECOVERIES ->
+      case DEBOUNCES_RECOVERIES -> // It ignores a recovery within 30 seconds of the last change.
           report.isHealthy() && age.toSeconds() > 0 && age.toSeconds() < 30 ? stored : correct;
       case REFRESHES_HOURLY ->
           age.toHours() > 0 && !stored.isHealthy() ? correct.since(now) : correct;
@@ -128,7 +131,7 @@ enum ReconcilerBug {
       case IGNORES_THE_CASE_OF_REASONS ->
           keyedBy(each -> each.status() + Ascii.toLowerCase(each.reason()), stored, correct);
       case KEYS_BY_THE_START_OF_REASONS ->
-          keyedBy(each -> each.status() + Ascii.truncate(each.reason(), 63, ""), stored, correct);
+          keyedBy(each -> each.status() + Ascii.truncate(each.reason(), COMPARED_CHARS, ""), stored, correct);
       case COMPARES_REASONS_BY_IDENTITY ->
           report.conditions().stream()
                   .allMatch(
@@ -142,12 +145,14 @@ enum ReconcilerBug {
           withMessages(message -> message.replaceAll("\\P{ASCII}", "?"), correct);
       case MOVES_THE_TIME_FOR_A_MESSAGE ->
           change == HealthChange.MESSAGES ? correct.since(now) : correct;
-      case STORES_A_FAILED_CHECK -> isUnknown ? storeUnknown(stored, report, now) : correct;
+      case STORES_A_FAILED_CHECK -> isWhollyUnknown ? storeUnknown(stored, report, now) : correct;
       case EXPIRES_FAULTS_THAT_CANNOT_BE_CHECKED ->
-          isUnknown && age.toDays() > 0 ? storeUnknown(stored, report, now) : correct;
+          isWhollyUnknown && age.toDays() > 0 ? storeUnknown(stored, report, now) : correct;
       case TAKES_NO_CONDITIONS_FOR_HEALTHY -> report.conditions().isEmpty() ? ABSENT : correct;
       case DROPS_A_STORED_UNKNOWN -> correct.state() == HealthState.UNKNOWN ? ABSENT : correct;
-      case KEEPS_ITS_OWN_HEALTHY -> isUnknown ? stored : correct;
+      // An unknown report must replace a stored Healthy with Unknown in v1.38, and must remove it
+      // in v1.37, where only another writer can have stored it.
+      case KEEPS_ITS_OWN_HEALTHY, KEEPS_THE_HEALTHY_OF_ANOTHER_WRITER -> isWhollyUnknown ? stored : correct;
       case SKIPS_REPORTS_WITH_PROBLEMS -> report.problems().isEmpty() ? correct : stored;
       case IGNORES_MESSAGES -> change == HealthChange.MESSAGES ? stored : correct;
       case A_PARTIAL_REPORT_REPLACES ->
@@ -164,10 +169,9 @@ enum ReconcilerBug {
                   correct.lastTransitionTime())
               : correct;
       case AN_UNRECOGNIZED_STATUS_REPLACES ->
-          isUnknown && !isFailedCheck ? storeUnknown(stored, report, now) : correct;
+          isWhollyUnknown && !isFailedCheck ? storeUnknown(stored, report, now) : correct;
       case STORES_UNRECOGNIZED_STATUSES ->
           correct.state() == HealthState.UNKNOWN ? storeUnknown(stored, report, now) : correct;
-      case KEEPS_THE_HEALTHY_OF_ANOTHER_WRITER -> isUnknown ? stored : correct;
       case RECOVERS_WITHOUT_A_TIME -> change == HealthChange.RECOVERED ? ABSENT : correct;
       case MOVES_THE_TIME_BACK -> change == HealthChange.CONDITIONS ? correct.since(now) : correct;
       case NEVER_MOVES_THE_TIME_BACK -> age.isNegative() ? correct.since(time) : correct;

@@ -2,7 +2,10 @@ package io.github.csihealth.testkit.contract;
 
 import org.junit.jupiter.api.Tag;
 
-/** The contract's rules about recovery alone, as the test for mutants of the poller. */
+/**
+ * Only the rules about recovery, with one fixed history. The PIT execution "recovery" in pom.xml
+ * runs this class against each mutant of the poller, to measure how many of them these rules find.
+ */
 @Tag("nightly")
 class RecoveryContractTest extends EngineContractTest {
   @Override

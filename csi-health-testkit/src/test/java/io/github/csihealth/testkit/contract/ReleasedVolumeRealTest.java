@@ -44,7 +44,7 @@ class ReleasedVolumeRealTest {
       var claims = new TestClaims(environment, "default", List.of(VolumeVariant.PLAIN));
       String volume = claims.getOrCreate("data").volumeName();
       JsonNode before = volumeIn(environment, volume);
-      claims.recreate("data", List.of(), ABSENT);
+      claims.recreate("data", /* report= */ List.of(), /* stored= */ ABSENT);
       return Change.between(before, volumeIn(environment, volume));
     } finally {
       environment.close();
@@ -54,21 +54,21 @@ class ReleasedVolumeRealTest {
   private static JsonNode volumeIn(ContractEnvironment environment, String name)
       throws IOException {
     return new JsonMapper()
-        .readTree(environment.server().get(TestClaim.PV_RESOURCE, "", name).orElseThrow());
+        .readTree(environment.server().get(TestClaim.PV_RESOURCE, /* namespace= */ "", name).orElseThrow());
   }
 
   private static Change inARealCluster() throws Exception {
     var cluster = new ControlPlane();
     try {
-      String uid = cluster.create(CLAIMS, claimOf("old")).at("/metadata/uid").asText();
+      String uid = cluster.create(CLAIMS, claimForVolume("old")).at("/metadata/uid").asText();
       cluster.create(
-          VOLUMES, new VolumeObjects("default", "data", uid).volume("old", DRIVER, "v", "Pending"));
+          VOLUMES, new VolumeObjects("default", "data", uid).volume("old", DRIVER, /* handle= */ "v", "Pending"));
       cluster.await(() -> phaseOf(cluster.get(CLAIMS + "/data")).equals("Bound"));
       JsonNode before = cluster.get(VOLUMES + "/old");
 
       cluster.delete(CLAIMS + "/data");
-      cluster.await(() -> !cluster.get(CLAIMS + "/data").has("spec"));
-      cluster.create(CLAIMS, claimOf("new"));
+      cluster.await(() -> isGone(cluster, CLAIMS + "/data"));
+      cluster.create(CLAIMS, claimForVolume("new"));
       cluster.await(() -> !phaseOf(cluster.get(VOLUMES + "/old")).equals("Bound"));
       return Change.between(before, cluster.get(VOLUMES + "/old"));
     } finally {
@@ -76,8 +76,13 @@ class ReleasedVolumeRealTest {
     }
   }
 
-  private static JsonNode claimOf(String volume) {
-    return new VolumeObjects("default", "data", "").claim(volume, "Pending", ABSENT);
+  /** For a missing object the server returns a {@code Status}, which has no spec. */
+  private static boolean isGone(ControlPlane cluster, String path) {
+    return !cluster.get(path).has("spec");
+  }
+
+  private static JsonNode claimForVolume(String volume) {
+    return new VolumeObjects("default", "data", /* claimUid= */ "").claim(volume, "Pending", ABSENT);
   }
 
   private static String phaseOf(JsonNode object) {

@@ -34,6 +34,9 @@ import org.junit.jupiter.api.Test;
 class ReplayTest {
   private static final long FIRST_SEED = 1;
 
+  /** A run ends at its first failure, so this is only an upper limit. */
+  private static final int ENOUGH_HISTORIES = 1000;
+
   /** Only random histories reach this time. */
   private static final Instant LATE = Instant.parse("2026-02-20T00:00:00Z");
 
@@ -60,7 +63,7 @@ class ReplayTest {
           var health = env.vendorHealth();
           Instant now = env.clock().instant();
           var volumes =
-              PersistentVolume.parseList(env.server().list("persistentvolumes").toString());
+              env.server().list("persistentvolumes").stream().map(PersistentVolume::parse).toList();
           for (String json : env.server().list("persistentvolumeclaims")) {
             Claim claim = Claim.parse(json);
             for (PersistentVolume volume : volumes) {
@@ -85,9 +88,9 @@ class ReplayTest {
   }
 
   private static String shrunkHistoryFrom(long seed) {
-    var options = new ContractOptions().seed(seed).histories(1000).disable(ContractRule.values());
+    var options = new ContractOptions().seed(seed).histories(ENOUGH_HISTORIES).disable(ContractRule.values());
     options.enable(REPORTS_ARE_STORED, ALL_VOLUMES_IN_USE_ARE_MONITORED, FAILED_WRITES_ARE_RETRIED);
-    options.timeToShrink = Eventually.NEVER;
+    options.timeToShrink = Eventually.NEVER; // No time limit, so both runs shrink alike.
     String failure =
         assertThrows(
                 AssertionError.class,
@@ -95,6 +98,7 @@ class ReplayTest {
                   var contract = new ContractFixture(options);
                   try {
                     contract.open(ReplayTest::givingUpOnSharedPvcs);
+                    // Random histories vary the kind of PVC only once this test has passed.
                     contract.check(ALL_VOLUMES_IN_USE_ARE_MONITORED);
                     contract.checkRandomHistories();
                   } finally {
@@ -150,7 +154,7 @@ class ReplayTest {
         seed ->
             firstFailureOf(
                 runOnPods(
-                    skippingObjectsWith("\"Job\""), options -> options.seed(seed).histories(1000)));
+                    skippingObjectsWith("\"Job\""), options -> options.seed(seed).histories(ENOUGH_HISTORIES)));
 
     assertThat(assertSeedReplays(failure)).contains("Handle this case too: a Job owns the pod.");
   }
@@ -163,7 +167,7 @@ class ReplayTest {
                 runOnCsiNodes(
                     skippingObjectsWith("ip-192"),
                     MERGE_PATCH,
-                    options -> options.seed(seed).histories(1000)));
+                    options -> options.seed(seed).histories(ENOUGH_HISTORIES)));
 
     assertThat(assertSeedReplays(failure)).contains("Handle this case too: the node is ip-192");
   }

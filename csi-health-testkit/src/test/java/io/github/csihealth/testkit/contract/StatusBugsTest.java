@@ -34,6 +34,7 @@ class StatusBugsTest {
   private static final List<List<VolumeHealthStatusType>> SINGLE_STATUSES =
       HealthSchema.defaultStatuses().stream().map(List::of).toList();
 
+  /** The controller is stepped on the simulated clock, so it needs no real time to react. */
   private final ContractOptions options = new ContractOptions().timeout(Duration.ofMillis(1));
   @AutoClose private final ContractFixture contract = new ContractFixture(options);
 
@@ -110,6 +111,7 @@ class StatusBugsTest {
         (uid, stored, next) -> {
           boolean isChangeOfFault =
               !stored.isHealthy() && !next.isHealthy() && !next.equals(stored);
+          // The first change of each PVC is only recorded.
           boolean isLaterChange = isChangeOfFault && !changedUids.add(uid);
           return isLaterChange ? Mistake.KEEPS_THE_TIME : Mistake.NONE;
         });
@@ -135,6 +137,7 @@ class StatusBugsTest {
             Mistake.WRITES_AGAIN,
             List.of(DATA_LOSS),
             List.of(DATA_LOSS)));
+    // This run meets the bug, and leaves the failure to the test of the bug's own rule.
     contract.assertSkips(REPORTS_ARE_STORED);
 
     assertThatThrownBy(() -> contract.check(UNCHANGED_HEALTH_IS_NOT_WRITTEN))

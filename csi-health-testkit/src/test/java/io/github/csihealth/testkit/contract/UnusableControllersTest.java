@@ -16,6 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class UnusableControllersTest {
 
+  /** Each {@link ContractSession} creates a PVC with the name "idle". */
+  private static final String STATUS_OF_A_PVC =
+      "/api/v1/namespaces/default/persistentvolumeclaims/idle/status";
+
   private final ContractOptions options = new ContractOptions().seed(1);
   @AutoClose private final ContractFixture contract = new ContractFixture(options);
 
@@ -31,7 +35,7 @@ class UnusableControllersTest {
     openControllerThatPatchesAs("application/json");
     assertFailsOnce(
         "rejected:",
-        "PATCH /api/v1/namespaces/default/persistentvolumeclaims/idle/status -> 415",
+        "PATCH " + STATUS_OF_A_PVC + " -> 415",
         "application/merge-patch+json");
   }
 
@@ -74,14 +78,10 @@ class UnusableControllersTest {
         env ->
             ControllerUnderTest.stepped(
                 () -> {
+                  // These two calls make the step count as a poll on the simulated clock.
                   var unused = env.clock().instant();
                   env.vendorHealth();
-                  ApiRequests.send(
-                      env,
-                      "PATCH",
-                      "/api/v1/namespaces/default/persistentvolumeclaims/idle/status",
-                      contentType,
-                      "{}");
+                  ApiRequests.send(env, "PATCH", STATUS_OF_A_PVC, contentType, "{}");
                 }));
   }
 
