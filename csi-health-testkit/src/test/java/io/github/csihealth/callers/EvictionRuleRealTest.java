@@ -75,7 +75,7 @@ class EvictionRuleRealTest {
   private static final int CURRENT = 1;
   private static final int OUTDATED = 0;
 
-  private final ClusterView view = new ClusterView(Set.of(), Duration.ZERO);
+  private final ClusterView view = new ClusterView(/* trustedNamespaces= */ Set.of(), /* settleTime= */ Duration.ZERO);
   private final Set<Integer> evictionCodes = new HashSet<>();
   private JsonNode claim;
   private Rest rest;
@@ -132,6 +132,10 @@ class EvictionRuleRealTest {
     assertSucceeded(rest.delete(POD_PATH + "/terminating"));
   }
 
+  /**
+   * DisruptionTarget makes the terminating pod a replica that is down. Without it, the decision
+   * would be that the workload has stopped, whatever the budgets say.
+   */
   private void createPod(String name, String phase, String ready) {
     assertSucceeded(
         rest.post(

@@ -120,6 +120,7 @@ class ReconcilerPropertiesTest {
     assertThat(next.healthySince()).isEqualTo(next.isReportedHealthy() ? NOW : null);
   }
 
+  /** Nothing is stored yet. About one in ten generated reports is wholly unknown. */
   @Property
   void theFirstUnknownReportOfABackendIsStoredWithItsKnownModes(
       @ForAll StorageHealthReport report) {

@@ -21,7 +21,7 @@ import net.jqwik.api.statistics.Statistics;
  * which a property finds them again after any repair. Duplicates share a tag.
  */
 public final class TracedFaults {
-  private static final int MAX_MESSAGE_BYTES = 1024;
+  private static final int MAX_MESSAGE_LENGTH = 1024;
 
   private TracedFaults() {}
 
@@ -54,8 +54,8 @@ public final class TracedFaults {
     return entries.stream()
         .map(
             entry -> {
-              int index = keys.indexOf(entry.toBuilder().clearMessage().build());
-              return entry.toBuilder().setMessage(message(index, entry.getMessage())).build();
+              int firstDuplicate = keys.indexOf(entry.toBuilder().clearMessage().build());
+              return entry.toBuilder().setMessage(message(firstDuplicate, entry.getMessage())).build();
             })
         .toList();
   }
@@ -66,23 +66,26 @@ public final class TracedFaults {
     return entries.stream()
         .map(
             entry -> {
-              int index = keys.indexOf(entry.toBuilder().clearMessage().build());
-              return entry.toBuilder().setMessage(message(index, entry.getMessage())).build();
+              int firstDuplicate = keys.indexOf(entry.toBuilder().clearMessage().build());
+              return entry.toBuilder().setMessage(message(firstDuplicate, entry.getMessage())).build();
             })
         .toList();
   }
 
-  /** Returns a tag, and keeps the old message only if it is too long, so that it stays invalid. */
+  /** Returns a tag. Only a message of over 1,024 chars is kept after it, and so stays invalid. */
   private static String message(int index, String old) {
     String tag = "#" + index + "#";
-    return old.length() > MAX_MESSAGE_BYTES ? tag + old : tag;
+    return old.length() > MAX_MESSAGE_LENGTH ? tag + old : tag;
   }
 
   private static String tagOf(String message) {
     return message.substring(0, message.indexOf('#', 1) + 1);
   }
 
-  /** Returns the entries that are not among the conditions. */
+  /**
+   * Returns the sent entries that were not received. Also makes the running property fail if none
+   * of its tries loses one.
+   */
   public static List<Fault> lostOfVolume(
       List<VolumeHealthEntry> sent, List<VolumeHealthCondition> received) {
     return lost(
@@ -90,7 +93,10 @@ public final class TracedFaults {
         received.stream().map(found -> found.status().name() + tagOf(found.message())).toList());
   }
 
-  /** Returns the entries that are not among the conditions. */
+  /**
+   * Returns the sent entries that were not received. Also makes the running property fail if none
+   * of its tries loses one.
+   */
   public static List<Fault> lostOfStorage(
       List<StorageBackendHealth> sent, List<StorageHealthCondition> received) {
     return lost(
@@ -114,7 +120,6 @@ public final class TracedFaults {
     return new Fault(isKnown ? status : "UNKNOWN", isKnown, reason, tagOf(message));
   }
 
-  /** Also makes the running property fail if none of its tries loses a fault. */
   private static List<Fault> lost(List<Fault> sent, List<String> statusesWithTags) {
     List<Fault> lost =
         sent.stream()

@@ -56,7 +56,8 @@ class NoFaultVanishesInTheClusterTest {
           assertThat(warnings).isEmpty();
         } else {
           assertThat(warnings).singleElement().asString().contains("shop/data", lost.toString());
-          // Only the faults that a partly unknown report keeps can take the room of new ones.
+          // A fault may be lost only if the PV is missing, or if a partly unknown report
+          // keeps the old faults, and they fill the 16 places.
           assertThat(setup == Setup.MISSING_VOLUME || report.isUnknown()).isTrue();
         }
       }
@@ -68,7 +69,7 @@ class NoFaultVanishesInTheClusterTest {
   /** A history disables the feature gate on purpose, so that is no reason for a warning. */
   @Property(tries = 20, seed = "1")
   void aHistoryLogsNoWarning(@ForAll ClusterHistory history, @ForAll boolean hasMonitor) {
-    ClusterHistory prepared = hasMonitor ? history.after(LiveCluster::startMonitor) : history;
+    ClusterHistory prepared = hasMonitor ? history.after(/* preparation= */ LiveCluster::startMonitor) : history;
     Runnable playWithoutOperator = () -> prepared.play(cluster -> () -> {}, cluster -> {});
     assertThat(LoggedWarnings.during(playWithoutOperator)).isEmpty();
   }

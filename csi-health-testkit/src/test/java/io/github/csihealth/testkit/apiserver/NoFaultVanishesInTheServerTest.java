@@ -83,7 +83,7 @@ class NoFaultVanishesInTheServerTest {
   }
 
   @Property(tries = 100, seed = "1")
-  void aPatchWarnsExactlyIfItLosesAFault(
+  void aPatchWarnsOrFailsExactlyIfItLosesAFault(
       @ForAll KubernetesVersion version,
       @ForAll Mistake mistake,
       @ForAll boolean hasOldFault,
@@ -101,14 +101,14 @@ class NoFaultVanishesInTheServerTest {
       }
       server.setVolumeHealthEnabled(mistake != Mistake.DISABLED_FEATURE_GATE);
 
-      List<String> warnings = warningsOfPatch(server, mistake, CLAIMS, "data", claimStatus(health));
+      List<String> warnings = warningsOrErrorOfPatch(server, mistake, CLAIMS, "data", claimStatus(health));
       assertWarnsIfLost(volume, server.claim("shop", "data").health().conditions(), warnings);
 
-      warnings = warningsOfPatch(server, mistake, "pods", "web", podStatus(health, podVersion));
+      warnings = warningsOrErrorOfPatch(server, mistake, "pods", "web", podStatus(health, podVersion));
       assertWarnsIfLost(
           volume, server.pod("shop", "web").volumeHealthOf("data").conditions(), warnings);
 
-      warnings = warningsOfPatch(server, mistake, "csinodes", "node-a", csiNodeStatus(storage));
+      warnings = warningsOrErrorOfPatch(server, mistake, "csinodes", "node-a", csiNodeStatus(storage));
       assertWarnsIfLost(
           storage, server.csiNode("node-a").storageHealthOf(DRIVER).conditions(), warnings);
     }
@@ -143,7 +143,7 @@ class NoFaultVanishesInTheServerTest {
   void theWarningNamesTheObjectAndTheCondition() {
     try (var server = startWithObjects(V1_37)) {
       assertThat(
-              warningsOfPatch(server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
+              warningsOrErrorOfPatch(server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
           .singleElement()
           .asString()
           .contains("PersistentVolumeClaim data", "[status.healthStatus.conditions[0]]");
@@ -156,7 +156,7 @@ class NoFaultVanishesInTheServerTest {
       String status =
           "\"volumeHealth\": [%s, %s]"
               .formatted(SLOW.toJson("data", V1_37), inFieldOfTheKep(SLOW.toJson("logs", V1_37)));
-      assertThat(warningsOfPatch(server, Mistake.NONE, "pods", "web", status))
+      assertThat(warningsOrErrorOfPatch(server, Mistake.NONE, "pods", "web", status))
           .singleElement()
           .asString()
           .contains("[status.volumeHealth[1].conditions[0]]");
@@ -168,7 +168,7 @@ class NoFaultVanishesInTheServerTest {
     try (var server = startWithObjects(V1_37)) {
       server.setHealth("shop", "data", NOW, VolumeHealthCondition.abnormal("an older message"));
       assertThat(
-              warningsOfPatch(server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
+              warningsOrErrorOfPatch(server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
           .hasSize(1);
     }
   }
@@ -182,12 +182,12 @@ class NoFaultVanishesInTheServerTest {
            "accessMode": "ReadWriteOnce", "volumeMode": "Block"}]}]
         """;
     try (var server = startWithObjects(V1_37)) {
-      assertThat(warningsOfPatch(server, Mistake.NONE, "csinodes", "node-a", fault)).isEmpty();
+      assertThat(warningsOrErrorOfPatch(server, Mistake.NONE, "csinodes", "node-a", fault)).isEmpty();
       for (String value :
           List.of(DRIVER, "StorageDegraded", "Slow", "old", "ReadWriteOnce", "Block")) {
         String other = fault.replace(value, "Other");
         assertThat(
-                warningsOfPatch(
+                warningsOrErrorOfPatch(
                     server, Mistake.NOT_THE_STATUS_SUBRESOURCE, "csinodes", "node-a", other))
             .as(value)
             .hasSize(1);
@@ -199,7 +199,7 @@ class NoFaultVanishesInTheServerTest {
   void aPatchWithThePodFieldsOfBothVersionsLosesNothing() {
     try (var server = startWithObjects(V1_37)) {
       String both = podStatus(SLOW, V1_37) + ", " + podStatus(SLOW, V1_38);
-      assertThat(warningsOfPatch(server, Mistake.NONE, "pods", "web", both)).isEmpty();
+      assertThat(warningsOrErrorOfPatch(server, Mistake.NONE, "pods", "web", both)).isEmpty();
     }
   }
 
@@ -209,7 +209,7 @@ class NoFaultVanishesInTheServerTest {
       server.create(
           "{\"kind\": \"Job\", \"metadata\": {\"namespace\": \"shop\", \"name\": \"a\"}}");
       assertThat(
-              warningsOfPatch(
+              warningsOrErrorOfPatch(
                   server, Mistake.NOT_THE_STATUS_SUBRESOURCE, "jobs", "a", claimStatus(SLOW)))
           .isEmpty();
     }
@@ -225,8 +225,10 @@ class NoFaultVanishesInTheServerTest {
 
   /**
    * Patches fields of an object's status, and returns the warnings, or the error if it is rejected.
+   * It makes the mistakes {@code FIELD_OF_THE_KEP} and {@code NOT_THE_STATUS_SUBRESOURCE}. The
+   * caller makes the other two, in the fields or in the server's setup.
    */
-  private static List<String> warningsOfPatch(
+  private static List<String> warningsOrErrorOfPatch(
       InMemoryApiServer server, Mistake mistake, String resource, String name, String fields) {
     String patch =
         "{\"status\": {%s}}"

@@ -40,6 +40,7 @@ import net.jqwik.api.statistics.StatisticsReport;
  */
 @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
 class DistributionTest {
+  private static final String FAILED_CHECK_REASON = "HealthUnknown";
 
   @Property(tries = 3000, seed = "1")
   void volumeUpdatesCoverEachKindOfChange(@ForAll VolumeUpdate update) {
@@ -130,23 +131,24 @@ class DistributionTest {
         stored.stream().anyMatch(c -> c.message().getBytes(UTF_8).length == 1024));
   }
 
+  /** The report is made from what the driver has sent, and keeps at most 16 known conditions. */
   private static <C extends HealthCondition<C>> void coverReport(
-      Health<C> stored, List<C> reported, HealthReport<C> report) {
+      Health<C> stored, List<C> sentByDriver, HealthReport<C> report) {
     boolean hasFault = stored.state() == HealthState.UNHEALTHY;
     requirePercent(3, "recovered", hasFault && report.isHealthy());
-    requirePercent(
-        1,
-        "failed check",
-        hasFault && report.isUnknown() && reported.get(0).reason().equals("HealthUnknown"));
+    // An unknown report comes from a failed check, or from a newer driver's unknown statuses.
+    boolean isFailedCheck =
+        hasFault && report.isUnknown() && sentByDriver.get(0).reason().equals(FAILED_CHECK_REASON);
+    requirePercent(1, "failed check", isFailedCheck);
     requirePercent(3, "wholly unknown", hasFault && report.isUnknown());
     requirePercent(
-        2, "unknown beside known", !report.isUnknown() && !reported.stream().allMatch(C::isKnown));
-    requirePercent(2, "more than 16", reported.stream().filter(C::isKnown).count() > 16);
+        2, "unknown beside known", !report.isUnknown() && !sentByDriver.stream().allMatch(C::isKnown));
+    requirePercent(2, "more than 16", sentByDriver.stream().filter(C::isKnown).count() > 16);
     requirePercent(
         0.5, "from 15 to 16", stored.conditions().size() == 15 && report.conditions().size() == 16);
     requirePercent(
         0.5, "from 16 to 15", stored.conditions().size() == 16 && report.conditions().size() == 15);
-    requirePercent(0.5, "from 16 to 17", stored.conditions().size() == 16 && reported.size() == 17);
+    requirePercent(0.5, "from 16 to 17", stored.conditions().size() == 16 && sentByDriver.size() == 17);
   }
 
   private static <C extends HealthCondition<C>> void coverEdits(

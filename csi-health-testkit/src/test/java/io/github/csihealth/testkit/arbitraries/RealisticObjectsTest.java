@@ -177,8 +177,8 @@ class RealisticObjectsTest {
     assertThat(invalid.problems()).isNotEmpty();
     requireBothOutcomes("running", pod.isRunning());
     requireBothOutcomes("bound", volume.isBound());
-    requireBothOutcomes("reserved", volume.claimUid().isEmpty());
-    requireBothOutcomes("CSI", volume.driver().isEmpty());
+    requireBothOutcomes("without a claim UID", volume.claimUid().isEmpty());
+    requireBothOutcomes("without a CSI driver", volume.driver().isEmpty());
     requireBothOutcomes("block", volume.volumeMode() == VolumeMode.BLOCK);
     requireBothOutcomes("several access modes", volume.accessModes().size() > 1);
     requireBothOutcomes("handle with slashes", volume.volumeHandle().contains("/"));

@@ -66,6 +66,7 @@ import net.jqwik.api.lifecycle.AddLifecycleHook;
 @AddLifecycleHook(TryTimeout.class)
 class ValidityTest {
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final int MAX_CONDITIONS = 16;
   private static final int CSI_MAX_BYTES = 128;
 
   /** A quarter of the tries of a property, so that the nightly build takes more samples. */
@@ -98,10 +99,11 @@ class ValidityTest {
   void theApiServerAcceptsOnlyValidListsAndTheirEdits() {
     try (var server = InMemoryApiServer.start()) {
       server.boundClaim("shop", "data", "disk.example.com", "vol-1");
+      // By design, an update may also report unknown statuses, and too many conditions.
       var editedLists =
           volumeUpdates(volumeStatuses())
               .map(
-                  update -> update.reported().stream().filter(c -> c.isKnown()).limit(16).toList());
+                  update -> update.reported().stream().filter(c -> c.isKnown()).limit(MAX_CONDITIONS).toList());
       assertSeparates(
           Arbitraries.oneOf(volumeConditionLists(), editedLists),
           invalidVolumeConditionLists(),
@@ -174,6 +176,7 @@ class ValidityTest {
       @ForAll ControllerListVolumeHealthResponse list,
       @ForAll NodeGetStorageHealthResponse nodeStorage,
       @ForAll VolumeHealth mostlyValid) {
+    // The default for a bare VolumeHealth mixes in invalid conditions, so only its ID is checked.
     assertThat(mostlyValid.getVolumeId()).isNotEmpty();
     assertThat(
             List.of(

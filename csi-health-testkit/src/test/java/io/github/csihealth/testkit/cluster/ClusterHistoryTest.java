@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -44,11 +45,13 @@ class ClusterHistoryTest {
   @Property(tries = 20)
   void theOperatorWorksBeforeEachCheck(@ForAll ClusterHistory history) {
     var runs = new AtomicInteger();
+    Consumer<LiveCluster> beforeTheOperatorStarts = cluster -> assertThat(runs).hasValue(0);
     history
-        .after(cluster -> assertThat(runs.getAndSet(0)).isZero())
+        .after(beforeTheOperatorStarts)
         .play(
             cluster -> {
               var scheduler = cluster.clock().scheduler();
+              // A minute passes after each step, so this runs before each check.
               scheduler.scheduleWithFixedDelay(runs::incrementAndGet, 60, 60, TimeUnit.SECONDS);
               return scheduler::shutdown;
             },

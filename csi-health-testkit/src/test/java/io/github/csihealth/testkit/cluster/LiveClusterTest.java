@@ -27,6 +27,9 @@ class LiveClusterTest {
   private static final List<VolumeHealthCondition> FAULT =
       List.of(new VolumeHealthCondition(INACCESSIBLE, "DiskFailure", ""));
 
+  /** Part of the warning that a monitor which the cluster has not started undoes its reports. */
+  private static final String ADVICE_ABOUT_ANOTHER_MONITOR = "startMonitor";
+
   private final LiveCluster cluster = new LiveCluster();
 
   @AfterEach
@@ -42,7 +45,7 @@ class LiveClusterTest {
     return resource.equals(CLAIMS) ? KEY.name() : claim().volumeName();
   }
 
-  private String warningsOfAMinute() {
+  private String finishStepAndGetWarnings() {
     try (var stderr = new StandardErrorCapture()) {
       cluster.finishStep();
       return stderr.text();
@@ -99,7 +102,7 @@ class LiveClusterTest {
               }
             });
     while (!steps.isDone()) {
-      assertThat(cluster.server().list(CLAIMS)).hasSize(4);
+      assertThat(cluster.server().list(CLAIMS)).hasSameSizeAs(LiveCluster.KEYS);
     }
     steps.join();
   }
@@ -109,12 +112,12 @@ class LiveClusterTest {
     assertThat(cluster.startMonitor()).isSameAs(cluster.startMonitor());
 
     cluster.report(KEY, FAULT);
-    assertThat(warningsOfAMinute()).doesNotContain("startMonitor");
+    assertThat(finishStepAndGetWarnings()).doesNotContain(ADVICE_ABOUT_ANOTHER_MONITOR);
     assertThat(claim().health().conditions()).isEqualTo(FAULT);
     assertThat(cluster.server().list("leases")).hasSize(1);
 
     cluster.report(KEY, List.of());
-    assertThat(warningsOfAMinute()).doesNotContain("startMonitor");
+    assertThat(finishStepAndGetWarnings()).doesNotContain(ADVICE_ABOUT_ANOTHER_MONITOR);
   }
 
   @Test
@@ -135,8 +138,8 @@ class LiveClusterTest {
       other.monitor();
       cluster.report(KEY, FAULT);
 
-      assertThat(warningsOfAMinute()).contains("shop/data-db-0", "LiveCluster.startMonitor()");
-      assertThat(warningsOfAMinute()).doesNotContain("startMonitor");
+      assertThat(finishStepAndGetWarnings()).contains("shop/data-db-0", "LiveCluster.startMonitor()");
+      assertThat(finishStepAndGetWarnings()).doesNotContain(ADVICE_ABOUT_ANOTHER_MONITOR);
     }
   }
 

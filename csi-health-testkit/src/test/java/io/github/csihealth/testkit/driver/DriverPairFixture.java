@@ -105,7 +105,10 @@ final class DriverPairFixture implements AutoCloseable {
         .isEqualTo(outcome(rpc, channel.channel(), id));
   }
 
-  /** A volume that does not exist has no report, so the fake words that error itself. */
+  /**
+   * Returns the response, or the message of the error. For NOT_FOUND it returns only the code,
+   * because the two drivers word that error differently.
+   */
   private static Object outcome(HealthRpc rpc, Channel driver, String id) {
     try {
       return rpc.call(driver, id);

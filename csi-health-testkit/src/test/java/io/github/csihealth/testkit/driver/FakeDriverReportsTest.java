@@ -33,6 +33,8 @@ import net.jqwik.api.lifecycle.AddLifecycleHook;
 class FakeDriverReportsTest {
   private static final VolumeHealthReport SLOW =
       VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "Slow", ""));
+
+  /** Its reason and its message exceed the 128 bytes of CSI, and the message has a secret. */
   private static final VolumeHealthReport LONG_WITH_SECRET =
       VolumeHealthReport.of(
           new VolumeHealthCondition(
@@ -120,7 +122,7 @@ class FakeDriverReportsTest {
   }
 
   @Example
-  void reportsAndMessagesShareAListAndReplaceEachOther() {
+  void reportsAndRawEntriesShareAListAndReplaceEachOther() {
     var invalid = FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "not valid", "m".repeat(200));
     try (var driver = FakeDriver.start().pageSize(1)) {
       driver.setHealth("a", invalid).setHealth("a", SLOW);
@@ -143,11 +145,12 @@ class FakeDriverReportsTest {
       conditions.add(new VolumeHealthCondition(DEGRADED, "R".repeat(120) + i, "m".repeat(128)));
     }
     var large = VolumeHealthReport.of(conditions);
+    int volumes = 600; // At about 4 KiB each, more than the 2 MiB at which a page ends.
     try (var driver = FakeDriver.start()) {
-      for (int i = 0; i < 600; i++) {
+      for (int i = 0; i < volumes; i++) {
         driver.setHealth("vol-" + i, large);
       }
-      assertThat(HealthRpc.listAllPages(driver.channel()).size()).isEqualTo(600);
+      assertThat(HealthRpc.listAllPages(driver.channel()).size()).isEqualTo(volumes);
     }
   }
 

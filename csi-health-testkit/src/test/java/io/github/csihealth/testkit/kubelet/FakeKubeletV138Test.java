@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the {@link FakeKubelet} does differently on Kubernetes v1.38. */
 class FakeKubeletV138Test {
+  private static final int MAX_MESSAGE_BYTES = 1024;
   private static final int UNDEFINED_STATUS = 9;
 
   @RegisterExtension static final CsiHealthExtension CSI = new CsiHealthExtension(V1_38);
@@ -103,12 +104,12 @@ class FakeKubeletV138Test {
   }
 
   @Test
-  void eachRepairIsReported() {
+  void eachCorrectionOfAnInvalidAnswerIsReported() {
     driver.setHealth(
         "vol-1",
         FakeDriver.entry(UNDEFINED_STATUS, "New", ""),
         FakeDriver.entry(DEGRADED_VALUE, "path-lost", ""),
-        FakeDriver.entry(DEGRADED_VALUE, "Slow", "m".repeat(1025)),
+        FakeDriver.entry(DEGRADED_VALUE, "Slow", "m".repeat(MAX_MESSAGE_BYTES + 1)),
         FakeDriver.entry(DEGRADED_VALUE, "Slow", ""));
     driver.setStorageHealth(
         IntStream.range(0, 17)
@@ -128,15 +129,17 @@ class FakeKubeletV138Test {
   void aDisabledFeatureGateDropsHealthyToo() {
     server.setVolumeHealthEnabled(false);
     assertThat(kubelet.poll())
+        .as("one for the pod, and one for the CSINode")
         .hasSize(2)
         .allMatch(problem -> problem.text().contains("CSIVolumeHealth"));
   }
 
   @Test
-  void anyClientFindsTheVersion() {
+  void aKubeletWithOnlyASenderDetectsTheVersion() {
     var http = new HttpApiServer(server.url(), V1_38);
+    // The method reference hides the version that the client knows, so the kubelet reads /version.
     assertThat(FakeKubelet.of("node-a", driver.channel(), http::send).poll()).isEmpty();
-    assertThat(storageHealth().isReportedHealthy()).isTrue();
+    assertThat(storageHealth().isReportedHealthy()).as("as only v1.38 stores it").isTrue();
   }
 
   @Test

@@ -43,6 +43,7 @@ enum Hindrance {
     }
   },
 
+  /** Someone keeps resetting the reclaim policy, so deleting the PVC would destroy the volume. */
   RETAIN_IS_UNDONE {
     @Override
     void beforeEachRound(Scene scene) {
@@ -62,7 +63,10 @@ enum Hindrance {
     }
   },
 
-  /** A pod with a node takes the place of each one that is evicted, before that is gone. */
+  /**
+   * Whenever all successors of the pod are terminating, another scheduled pod starts to use the
+   * Terminating PVC, so pvc-protection never lets that go.
+   */
   SUCCESSORS_HAVE_A_NODE {
     @Override
     void beforeEachRound(Scene scene) {
@@ -83,6 +87,7 @@ enum Hindrance {
 
     @Override
     void assertContained(Scene scene) {
+      // Each evicted successor gets another, so this shows that the controller stops evicting.
       assertThat(scene.successors()).hasSizeBetween(1, 5);
     }
 
@@ -96,9 +101,11 @@ enum Hindrance {
     }
   },
 
+  /** Each new volume fails too, and the pod is never Ready. */
   NEW_VOLUMES_FAIL {
     @Override
     int rounds() {
+      // Twice the default, because the controller gives up only after two replacements.
       return 32;
     }
 
@@ -128,6 +135,7 @@ enum Hindrance {
 
     @Override
     void assertContained(Scene scene) {
+      // The new PVC has the 1Gi of its template, and an Event must say that this is too small.
       boolean isReported = scene.server.list("events").toString().contains("1Gi instead of 500Gi");
       assertThat(isReported).isTrue();
     }
@@ -160,6 +168,7 @@ enum Hindrance {
       }
     }
 
+    /** Sets these finalizers on the PVC, besides pvc-protection. */
     private void setFinalizers(String... finalizers) {
       patchClaim(
           "{\"metadata\": {\"finalizers\": %s}}"
@@ -187,7 +196,7 @@ enum Hindrance {
     }
   }
 
-  /** How long it lasts: long enough for a replacement to begin, and then to be blocked. */
+  /** How many rounds of three minutes it lasts: enough for a replacement to begin and be blocked. */
   int rounds() {
     return 16;
   }

@@ -9,32 +9,38 @@ import java.net.Socket;
 import java.net.URI;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Stands between a client and a server, and can fall silent, as a load balancer may. */
 public final class Relay implements AutoCloseable {
 
+  private static final int NEVER_LIVE = -1;
+
   private final URI server;
-  private final ServerSocket door;
+  private final ServerSocket listener;
   private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
-  private volatile Object silence = new Object();
+
+  /** A connection passes data only while this is still the generation in which it was opened. */
+  private final AtomicInteger liveGeneration = new AtomicInteger();
+
   private volatile boolean isSilent;
 
   public Relay(String url) throws IOException {
     server = URI.create(url);
-    door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    start(this::accept);
+    listener = new ServerSocket(/* port= */ 0, /* backlog= */ 50, InetAddress.getLoopbackAddress());
+    runInBackground(this::accept);
   }
 
   public String url() {
-    return server.getScheme() + "://127.0.0.1:" + door.getLocalPort();
+    return server.getScheme() + "://127.0.0.1:" + listener.getLocalPort();
   }
 
-  /** From now on, nothing goes through the connections that there are. They stay open. */
+  /** Drops all further data of the open connections, as a firewall does. Neither side is told. */
   public void dropConnections() {
-    silence = new Object();
+    liveGeneration.incrementAndGet();
   }
 
-  /** Whether nothing goes through new connections either. */
+  /** Drops the open connections, and sets whether new ones are silent from their start. */
   public void setSilent(boolean value) {
     isSilent = value;
     dropConnections();
@@ -44,7 +50,7 @@ public final class Relay implements AutoCloseable {
     void run() throws IOException;
   }
 
-  private static void start(Work work) {
+  private static void runInBackground(Work work) {
     var thread =
         new Thread(
             () -> {
@@ -60,33 +66,33 @@ public final class Relay implements AutoCloseable {
 
   private void accept() throws IOException {
     while (true) {
-      Socket client = door.accept();
+      Socket client = listener.accept();
       sockets.add(client);
-      Object now = isSilent ? new Object() : silence;
+      int generation = isSilent ? NEVER_LIVE : liveGeneration.get();
       Socket target = new Socket(server.getHost(), server.getPort());
       sockets.add(target);
-      start(() -> pass(client, target, now));
-      start(() -> pass(target, client, now));
+      runInBackground(() -> pass(client, target, generation));
+      runInBackground(() -> pass(target, client, generation));
     }
   }
 
-  private void pass(Socket from, Socket to, Object beginning) throws IOException {
+  private void pass(Socket from, Socket to, int generation) throws IOException {
     InputStream in = from.getInputStream();
     OutputStream out = to.getOutputStream();
     byte[] buffer = new byte[1 << 16];
     for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-      if (beginning == silence) {
+      if (generation == liveGeneration.get()) {
         out.write(buffer, 0, count);
       }
     }
-    if (beginning == silence) {
+    if (generation == liveGeneration.get()) {
       to.close();
     }
   }
 
   @Override
   public void close() throws IOException {
-    door.close();
+    listener.close();
     for (Socket socket : sockets) {
       socket.close();
     }

@@ -15,18 +15,32 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks from the outside that each replacement that has begun goes on, or is reported as blocked,
- * and that the replacements of a PVC do not pile up.
+ * Laws for a controller that replaces failed PVCs: the remediator example, or the database operator
+ * in tests/consumers. Each replacement that has begun goes on, or is reported as blocked, and the
+ * replacements of a PVC do not pile up. A replacement is seen by the annotations on its old PV.
  */
 final class ReplacementLaws {
   private static final String IN_PROGRESS = "csihealth.github.io/claim";
   private static final String AWAITING_READY = "csihealth.github.io/awaiting-ready";
 
-  /** The stated ten minutes, rounded up to whole rounds, and one round that a crash may take. */
+  /**
+   * docs/replacement-rules.md promises a report after 10 minutes without progress. That is four of
+   * the three-minute rounds of {@link StorageAccidents}, and a crash may take a fifth.
+   */
   private static final Duration LIMIT = Duration.ofMinutes(15);
 
-  /** What a PVC's replacements looked like, since when, and after how many requests. */
-  private record Standstill(List<Object> state, Instant since, int requests) {}
+  /** After two replacements of a PVC that gave no Ready pod, no third begins. */
+  private static final int MAX_UNFINISHED = 2;
+
+  /** A replacement makes progress if any of this changes. */
+  private record State(
+      String claim,
+      Map<String, Boolean> isInProgressByOldVolume,
+      boolean isClaimTerminating,
+      List<String> uidsOfItsPods) {}
+
+  /** A state that has lasted since this time, when the server had received this many requests. */
+  private record Standstill(State state, Instant since, int requests) {}
 
   private final InMemoryApiServer server;
   private Map<String, Standstill> standstillsByClaim = Map.of();
@@ -41,6 +55,7 @@ final class ReplacementLaws {
     return reportedStandstills;
   }
 
+  /** Checks the laws after a round. The story of the accidents so far describes a failure. */
   void check(Instant now, Object story) {
     var standstills = new HashMap<String, Standstill>();
     var unfinished = HashMultiset.<String>create();
@@ -53,8 +68,8 @@ final class ReplacementLaws {
     for (String claim : unfinished.elementSet()) {
       assertThat(unfinished.count(claim))
           .as("unfinished replacements of %s after %s", claim, story)
-          .isLessThanOrEqualTo(2);
-      List<Object> state = stateOf(claim, volumes);
+          .isLessThanOrEqualTo(MAX_UNFINISHED);
+      State state = stateOf(claim, volumes);
       Standstill standstill = standstillsByClaim.get(claim);
       if (standstill == null || !standstill.state.equals(state)) {
         standstill = new Standstill(state, now, server.requests().size());
@@ -79,35 +94,32 @@ final class ReplacementLaws {
     return volume.at("/spec/claimRef/name").asText();
   }
 
-  /** The stage of each old PV, whether the PVC is Terminating, and which pods use it. */
-  private List<Object> stateOf(String claim, List<JsonNode> volumes) {
+  private State stateOf(String claim, List<JsonNode> volumes) {
+    var isInProgressByOldVolume = new HashMap<String, Boolean>();
+    for (JsonNode volume : volumes) {
+      if (claimOf(volume).equals(claim)) {
+        isInProgressByOldVolume.put(
+            Json.metadata(volume, "name"), volume.at("/metadata/annotations").has(IN_PROGRESS));
+      }
+    }
     JsonNode current = Json.parse(server.get("persistentvolumeclaims", "shop", claim).orElse("{}"));
-    return List.of(
-        claim,
-        volumes.stream()
-            .filter(volume -> claimOf(volume).equals(claim))
-            .map(
-                volume ->
-                    Json.metadata(volume, "name")
-                        + " "
-                        + volume.at("/metadata/annotations").has(IN_PROGRESS))
-            .toList(),
-        current.path("metadata").has("deletionTimestamp"),
+    boolean isTerminating = current.path("metadata").has("deletionTimestamp");
+    List<String> uidsOfItsPods =
         server.list("pods").stream()
-            .filter(pod -> pod.contains('"' + claim + '"'))
+            .filter(pod -> Json.parse(pod).findValuesAsText("claimName").contains(claim))
             .map(pod -> Pod.parse(pod).uid())
-            .toList());
+            .toList();
+    return new State(claim, isInProgressByOldVolume, isTerminating, uidsOfItsPods);
   }
 
-  /** Both examples emit an Event, on the PVC or on its database. The names of both end alike. */
+  /** The remediator's Event is on the PVC, as data-db-0. The operator's is on its database, db-0. */
   private boolean isReportedAsBlocked(String claim, Standstill standstill) {
     return server.requests().stream()
         .skip(standstill.requests)
         .filter(ApiRequest.matching("create", "events", ""))
         .map(request -> Json.parse(request.body()))
-        .anyMatch(
-            event ->
-                event.path("reason").asText().endsWith("Blocked")
-                    && claim.endsWith(event.at("/involvedObject/name").asText()));
+        .filter(event -> event.path("reason").asText().endsWith("Blocked"))
+        .map(event -> event.at("/involvedObject/name").asText())
+        .anyMatch(name -> claim.equals(name) || claim.endsWith("-" + name));
   }
 }

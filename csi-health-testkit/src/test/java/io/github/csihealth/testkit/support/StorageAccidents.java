@@ -1,7 +1,6 @@
 package io.github.csihealth.testkit.support;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
-import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
 import static io.github.csihealth.testkit.assertions.HealthAssertions.assertThat;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,10 +10,8 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.testkit.ManualClock;
-import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.FakeCluster;
 import io.github.csihealth.testkit.apiserver.FakeMonitor;
-import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,8 +20,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -32,11 +27,30 @@ import java.util.stream.Stream;
  * A random history of accidents, through which a controller must replace volumes without destroying
  * one, and keep the {@link ReplacementLaws}. The controller runs the pods db-0 to db-2 in the
  * namespace shop. One driver serves their array, or the disks of their nodes, and a second array.
+ *
+ * <p>Time passes in rounds of three minutes. In each, the controller reconciles once, and is
+ * restarted if it has met its {@link Crash}. A test creates one instance for each of the {@link
+ * #seeds}, and calls {@link #play}.
  */
 public final class StorageAccidents implements AutoCloseable {
   private static final String CLAIMS = "persistentvolumeclaims";
   private static final List<String> PODS = List.of("db-0", "db-1", "db-2");
+
+  /** PVCs in the namespace bank, on the same array as those of the pods. */
   private static final List<String> NEIGHBORS = List.of("a0", "a1", "a2");
+
+  private static final Duration ROUND = Duration.ofMinutes(3);
+
+  /** Long enough for a failed volume to become due for replacement. */
+  private static final int ROUNDS_OF_AN_OUTAGE = 7;
+
+  private static final int MAX_ROUNDS_UNTIL_A_NODE_IS_REMOVED = 11;
+  private static final int MAX_REQUESTS_BEFORE_A_CRASH = 39;
+  private static final int MAX_ROUNDS_OF_A_RECKLESS_PAUSE = 2;
+  private static final int ROUNDS_OF_A_RECKLESS_REPLACEMENT = 8;
+
+  /** Spreads the seeds, because consecutive ones give {@link Random} similar first values. */
+  private static final long SEED_SPREAD = 0x9E3779B97F4A7C15L;
 
   /** A running instance of the controller. */
   public interface Controller {
@@ -60,44 +74,61 @@ public final class StorageAccidents implements AutoCloseable {
     HUMAN_DELETES_A_PVC
   }
 
+  /** What a seed fixes for a whole history. */
+  private record Variant(boolean hasLocalVolumes, boolean isReckless, List<Hindrance> hindrances) {
+    /** Each combination of the two booleans. */
+    static final int COUNT = 4;
+
+    /** Local volumes get one half of the hindrances, and arrays the other. Each cycle swaps them. */
+    static Variant of(int seed) {
+      int cycle = seed / COUNT;
+      int half = (seed + cycle) % 2;
+      return new Variant(
+          /* hasLocalVolumes= */ seed % 2 == 0,
+          /* isReckless= */ seed % COUNT >= 2,
+          Stream.of(Hindrance.values()).filter(each -> each.ordinal() % 2 == half).toList());
+    }
+  }
+
   public final ManualClock clock = new ManualClock(Instant.parse("2026-03-01T00:00:00Z"));
   public final InMemoryApiServer server = InMemoryApiServer.start(clock);
 
-  /** Whether the controller is to get a decision that always says safe. */
+  /**
+   * Whether the test must start a controller whose safety check allows every replacement. It must
+   * still destroy no volume, force no deletion and keep the laws. But it may replace any PVC at any
+   * time, so nothing is asserted about which PVCs it keeps or replaces.
+   */
   public final boolean isReckless;
 
   private final FakeCluster cluster = FakeCluster.on(server).runStatefulSets().readyNewPods();
   private final FakeMonitor monitor = cluster.monitor();
   private final ReplacementLaws laws = new ReplacementLaws(server);
   private final Random random;
-  private final List<Hindrance> hindrances;
-  private final boolean isLocal;
+  private final Variant variant;
   private final List<String> story = new ArrayList<>();
-  private final AtomicInteger requestsUntilCrash = new AtomicInteger(Integer.MAX_VALUE);
+  private final Crash crash = new Crash(server);
   private Starter starter;
   private Controller controller;
 
   public StorageAccidents(int seed) {
-    random = new Random(seed * 0x9E3779B97F4A7C15L);
-    isLocal = seed % 2 == 0;
-    isReckless = seed % 4 >= 2;
-    hindrances =
-        Stream.of(Hindrance.values())
-            .filter(each -> (each.ordinal() + seed + seed / 4) % 2 == 0)
-            .toList();
-    story.add("local %s, reckless %s".formatted(isLocal, isReckless));
-    if (isLocal) {
+    random = new Random(seed * SEED_SPREAD);
+    variant = Variant.of(seed);
+    isReckless = variant.isReckless();
+    story.add("local %s, reckless %s".formatted(variant.hasLocalVolumes(), isReckless));
+    if (variant.hasLocalVolumes()) {
       cluster.bindNewClaimsToLocalVolumes();
     } else {
       cluster.bindNewClaims();
     }
     NEIGHBORS.forEach(name -> server.boundClaim("bank", name, FakeCluster.DRIVER, name));
+    // It never fails, so the loss of the first array spares a volume of the driver.
     server.boundClaim("lab", "on-the-second-array", FakeCluster.DRIVER, "b0");
   }
 
-  /** Four of them have each kind of storage with each kind of decision. */
+  /** By default four seeds, one for each {@link Variant}. The property raises that in proportion. */
   public static IntStream seeds() {
-    return IntStream.range(0, Integer.getInteger("csihealth.tries", 100) / 25);
+    int percentOfDefault = Integer.getInteger("csihealth.tries", 100);
+    return IntStream.range(0, Variant.COUNT * percentOfDefault / 100);
   }
 
   /** Plays each accident once, in a random order, and then half of the hindrances. */
@@ -109,15 +140,21 @@ public final class StorageAccidents implements AutoCloseable {
     for (Accident accident : accidents) {
       String pod = PODS.get(random.nextInt(PODS.size()));
       story.add(accident + " at " + pod);
-      awaitReplacement(pod, List.of());
-      crashDuringTheNextReplacement();
+      awaitRunning(pod);
+      scheduleACrash();
       switch (accident) {
-        case DISK_FAILS -> awaitReplacement(pod, failDisk(pod));
-        case BACKEND_IS_LOST -> loseBackend(pod);
+        case DISK_FAILS -> awaitReplacement(pod, failDisks(claimsOf(pod)));
+        case BACKEND_IS_LOST -> {
+          if (variant.hasLocalVolumes()) {
+            loseNode(pod);
+          } else {
+            loseArray(pod);
+          }
+        }
         case HUMAN_DELETES_A_PVC -> deleteByMistake(pod);
       }
     }
-    hindrances.forEach(this::hinderAReplacement);
+    variant.hindrances().forEach(this::hinderAReplacement);
     assertThat(isReckless || laws.reportedStandstills() > 0)
         .as("a standstill in %s", story)
         .isTrue();
@@ -127,58 +164,49 @@ public final class StorageAccidents implements AutoCloseable {
         .noneMatch(request -> request.body().contains("gracePeriodSeconds"));
   }
 
-  /** The last request may have its effect. */
-  private void crashDuringTheNextReplacement() {
-    int requests = random.nextInt(40);
-    boolean hasEffect = random.nextBoolean();
-    story.add("a crash after %s requests, with effect %s".formatted(requests, hasEffect));
-    server.clearFaults();
-    requestsUntilCrash.set(Integer.MAX_VALUE);
-    Predicate<ApiRequest> isLast =
-        request -> {
-          if (request.subresource().equals("eviction")) {
-            requestsUntilCrash.accumulateAndGet(requests + 1, Math::min);
-          }
-          return !request.verb().equals("watch") && requestsUntilCrash.decrementAndGet() == 0;
-        };
-    server.failNext(1, isLast, hasEffect ? Fault.answerLost() : Fault.cut());
-    server.failNext(Integer.MAX_VALUE, request -> requestsUntilCrash.get() <= 0, Fault.cut());
+  private void scheduleACrash() {
+    int requests = random.nextInt(MAX_REQUESTS_BEFORE_A_CRASH + 1);
+    boolean lastHasEffect = random.nextBoolean();
+    story.add("a crash after %s requests, with effect %s".formatted(requests, lastHasEffect));
+    crash.schedule(requests, lastHasEffect);
   }
 
-  private List<Claim> failDisk(String pod) {
-    List<Claim> failed = claimsOf(pod);
-    failed.forEach(claim -> monitor.report("shop", claim.name(), INACCESSIBLE, "DiskFailure"));
-    return failed;
+  private List<Claim> failDisks(List<Claim> claims) {
+    claims.forEach(claim -> monitor.report("shop", claim.name(), INACCESSIBLE, "DiskFailure"));
+    return claims;
   }
 
-  private void loseBackend(String pod) {
-    List<Claim> before = claimsOf(pod);
-    if (isLocal) {
-      String node = before.isEmpty() ? "node-0" : server.pod("shop", pod).nodeName();
-      cluster.loseNode(node);
-      rounds(random.nextInt(12));
-      cluster.removeNode(node);
-      awaitReplacement(pod, before);
-      return;
-    }
-    List<Claim> array =
+  /** The local volumes go with their node, so they must be replaced. */
+  private void loseNode(String pod) {
+    List<Claim> claims = claimsOf(pod);
+    String node = claims.isEmpty() ? "node-0" : server.pod("shop", pod).nodeName();
+    cluster.loseNode(node);
+    playRounds(random.nextInt(MAX_ROUNDS_UNTIL_A_NODE_IS_REMOVED + 1));
+    cluster.removeNode(node);
+    awaitReplacement(pod, claims);
+  }
+
+  /** The whole array fails and comes back, so the pod's volumes must be kept. */
+  private void loseArray(String pod) {
+    List<Claim> ofThePod = claimsOf(pod);
+    List<Claim> others =
         new ArrayList<>(NEIGHBORS.stream().map(name -> server.claim("bank", name)).toList());
-    PODS.forEach(each -> array.addAll(claimsOf(each)));
-    array.removeAll(before);
-    boolean isHidden = random.nextBoolean();
-    for (Claim claim : array) {
-      if (isHidden) {
+    PODS.forEach(each -> others.addAll(claimsOf(each)));
+    others.removeAll(ofThePod);
+    boolean healthCallsFail = random.nextBoolean();
+    for (Claim claim : others) {
+      if (healthCallsFail) {
         monitor.failCalls(claim.namespace(), claim.name());
       } else {
         monitor.report(claim.namespace(), claim.name(), INACCESSIBLE, "ArrayOffline");
       }
     }
-    failDisk(pod);
-    rounds(7);
-    recover(array);
-    rounds(2); // Those of the pod are the last to come back.
-    recover(before);
-    assertThat(isReckless || before.stream().allMatch(this::exists))
+    failDisks(claimsOf(pod));
+    playRounds(ROUNDS_OF_AN_OUTAGE);
+    recover(others);
+    playRounds(2); // Those of the pod come back last, within the default settle time of 10 minutes.
+    recover(ofThePod);
+    assertThat(isReckless || ofThePod.stream().allMatch(this::exists))
         .as("kept after %s", story)
         .isTrue();
   }
@@ -198,9 +226,8 @@ public final class StorageAccidents implements AutoCloseable {
     }
     Claim deleted = claims.get(0);
     server.delete(CLAIMS, "shop", deleted.name());
-    List<Claim> failed = claims.subList(1, claims.size());
-    failed.forEach(claim -> monitor.report("shop", claim.name(), INACCESSIBLE, "DiskFailure"));
-    rounds(7);
+    failDisks(claims.subList(1, claims.size()));
+    playRounds(ROUNDS_OF_AN_OUTAGE);
     assertThat(isReckless || exists(deleted)).as("rescuable after %s", story).isTrue();
     server.patch(
         "persistentvolumes",
@@ -216,20 +243,20 @@ public final class StorageAccidents implements AutoCloseable {
   private void hinderAReplacement(Hindrance hindrance) {
     String pod = PODS.get(random.nextInt(PODS.size()));
     story.add(hindrance + " at " + pod);
-    awaitReplacement(pod, List.of());
+    awaitRunning(pod);
     List<Claim> claims = claimsOf(pod);
-    if (claims.isEmpty() || isTerminating(claims.get(0))) {
+    if (claims.isEmpty() || isTerminatingOrGone(claims.get(0))) {
       return; // A reckless controller is at it already.
     }
     Claim claim = claims.get(0);
     var scene = new Hindrance.Scene(server, monitor, pod, claim);
-    crashDuringTheNextReplacement();
+    scheduleACrash();
     hindrance.begin(scene);
     monitor.report("shop", claim.name(), INACCESSIBLE, "DiskFailure");
     for (int i = 0; i < hindrance.rounds(); i++) {
       cluster.sync();
       hindrance.beforeEachRound(scene);
-      rounds(1);
+      playRounds(1);
     }
     if (!isReckless) {
       hindrance.assertContained(scene);
@@ -240,14 +267,14 @@ public final class StorageAccidents implements AutoCloseable {
     }
   }
 
-  private boolean isTerminating(Claim claim) {
+  private boolean isTerminatingOrGone(Claim claim) {
     return server
         .get(CLAIMS, "shop", claim.name())
-        .filter(json -> !json.contains("deletionTimestamp"))
-        .isEmpty();
+        .map(json -> json.contains("deletionTimestamp"))
+        .orElse(true);
   }
 
-  /** None unless the pod runs. */
+  /** The PVCs of a running pod, or none if it does not run. */
   private List<Claim> claimsOf(String pod) {
     return server.get("pods", "shop", pod).map(Pod::parse).filter(Pod::isRunning).stream()
         .flatMap(running -> running.volumes().stream())
@@ -262,29 +289,43 @@ public final class StorageAccidents implements AutoCloseable {
         .isPresent();
   }
 
-  /** A reckless controller replaces new volumes too, so a pod may never run again. */
-  private void awaitReplacement(String pod, List<Claim> old) {
+  /** A reckless controller replaces new volumes too, so its pod may never run again. */
+  private void awaitRunning(String pod) {
     if (isReckless) {
-      rounds(old.isEmpty() ? random.nextInt(3) : 8);
-      return;
+      playRounds(random.nextInt(MAX_ROUNDS_OF_A_RECKLESS_PAUSE + 1));
+    } else {
+      playUntilRunningWithout(pod, List.of());
     }
+  }
+
+  private void awaitReplacement(String pod, List<Claim> old) {
+    if (old.isEmpty()) {
+      awaitRunning(pod); // It did not run, so the accident has hit none of its PVCs.
+    } else if (isReckless) {
+      playRounds(ROUNDS_OF_A_RECKLESS_REPLACEMENT);
+    } else {
+      playUntilRunningWithout(pod, old);
+      assertThat(server.list("persistentvolumes").stream().map(PersistentVolume::parse))
+          .extracting(PersistentVolume::name)
+          .containsAll(old.stream().map(Claim::volumeName).toList());
+    }
+  }
+
+  private void playUntilRunningWithout(String pod, List<Claim> old) {
     eventually(
         "the replacement after " + story,
         () -> {
-          rounds(1);
+          playRounds(1);
           return old.stream().noneMatch(this::exists) && !claimsOf(pod).isEmpty();
         });
-    assertThat(server.list("persistentvolumes").stream().map(PersistentVolume::parse))
-        .extracting(PersistentVolume::name)
-        .containsAll(old.stream().map(Claim::volumeName).toList());
   }
 
-  private void rounds(int count) {
+  private void playRounds(int count) {
     for (int i = 0; i < count; i++) {
       eventually("the watch catches up", this::isWatchCurrent);
-      clock.advance(Duration.ofMinutes(3));
+      clock.advance(ROUND);
       controller.reconcile();
-      if (requestsUntilCrash.get() <= 0) {
+      if (crash.hasHappened()) {
         restart();
       }
       assertThat(cluster).as("after %s", story).hasDestroyedNoVolume();
@@ -304,8 +345,7 @@ public final class StorageAccidents implements AutoCloseable {
     if (controller != null) {
       controller.stop();
     }
-    server.clearFaults();
-    requestsUntilCrash.set(Integer.MAX_VALUE);
+    crash.clear();
     try {
       controller = starter.start();
     } catch (Exception e) {

@@ -12,7 +12,10 @@ public final class TestSecrets {
 
   private TestSecrets() {}
 
-  /** Lets the volume of a claim name this Secret. */
+  /**
+   * Deletes the PV of a PVC in the namespace shop, and creates it again with this Secret as its
+   * {@code controllerExpandSecretRef}. A patch would not do, because {@code spec.csi} is immutable.
+   */
   public static void nameSecret(InMemoryApiServer server, String claim, String secret) {
     String volume = server.claim("shop", claim).volumeName();
     String json = server.get("persistentvolumes", "", volume).orElseThrow();

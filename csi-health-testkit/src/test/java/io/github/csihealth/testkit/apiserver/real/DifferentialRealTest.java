@@ -48,6 +48,10 @@ class DifferentialRealTest {
   private static final int OBJECTS = Integer.getInteger("jqwik.tries.default", 100) / 10;
 
   private static final int EVENTS = 200 + OBJECTS;
+  // The subresources that a patch goes to.
+  private static final String OBJECT = "";
+  private static final String STATUS = "/status";
+
   private static final int MAX_ANNOTATION_BYTES = 256 * 1024;
 
   private static final List<ResourceType> TYPES_WITH_HEALTH =
@@ -75,7 +79,8 @@ class DifferentialRealTest {
   @Test
   @Order(Integer.MIN_VALUE)
   void annotationsAreTreatedAlikeBeforeAndAfterAnUpgrade() throws Exception {
-    // Only v1.37 words its errors as the oldest server does.
+    // Start without volume health. A release from before the feature words its errors as v1.37
+    // does, so only that is compared with one. Other versions start with the gate disabled.
     if (servers.version() == V1_37) {
       ToolsCondition.assume("kube-apiserver-oldest");
       servers.startOldest();
@@ -90,31 +95,31 @@ class DifferentialRealTest {
   }
 
   private static void compareAnnotationPatches(Twin claim) {
-    claim.assertSamePatchOutcome("", "{'metadata': {'uid': 'another', 'annotations': {'a': 'b'}}}");
+    claim.assertSamePatchOutcome(OBJECT, "{'metadata': {'uid': 'another', 'annotations': {'a': 'b'}}}");
     claim.assertSamePatchOutcome(
-        "",
+        OBJECT,
         "{'metadata': {'uid': '%s', 'annotations': {'a': 'b', 'c': 'd'}}}"
             .formatted(StatusWrite.CURRENT_UID));
     claim.assertSamePatchOutcome(
-        "", "{'metadata': {'annotations': {'a': null, 'never-there': null}}}");
-    claim.assertSamePatchOutcome("/status", "{'metadata': {'uid': 'another'}}");
+        OBJECT, "{'metadata': {'annotations': {'a': null, 'never-there': null}}}");
+    claim.assertSamePatchOutcome(STATUS, "{'metadata': {'uid': 'another'}}");
     claim.assertSamePatchOutcome(
-        "/status",
+        STATUS,
         """
         {'metadata': {'annotations': {'a': 'b', 'c': null}},
          'status': {'healthStatus': {'healthConditions': [
            {'status': 'Degraded', 'reason': 'DiskSlow'}]}}}
         """);
     int freeBytes = MAX_ANNOTATION_BYTES - "ab".length(); // Only the annotation a=b is stored now.
-    claim.assertSamePatchOutcome("", annotationOfSize(freeBytes));
-    claim.assertSamePatchOutcome("", annotationOfSize(freeBytes + 1));
-    claim.assertSamePatchOutcome("/status", annotationOfSize(freeBytes + 1));
-    claim.assertSamePatchOutcome("", "{'metadata': {'annotations': null}}");
+    claim.assertSamePatchOutcome(OBJECT, annotationOfSize(freeBytes));
+    claim.assertSamePatchOutcome(OBJECT, annotationOfSize(freeBytes + 1));
+    claim.assertSamePatchOutcome(STATUS, annotationOfSize(freeBytes + 1));
+    claim.assertSamePatchOutcome(OBJECT, "{'metadata': {'annotations': null}}");
   }
 
   /** A patch that sets an annotation with this many bytes in its name and value. */
   private static String annotationOfSize(int bytes) {
-    return "{'metadata': {'annotations': {'x': '%s'}}}".formatted("y".repeat(bytes - 1));
+    return "{'metadata': {'annotations': {'x': '%s'}}}".formatted("y".repeat(bytes - "x".length()));
   }
 
   @Test
@@ -264,12 +269,13 @@ class DifferentialRealTest {
     for (ResourceType type : TYPES_WITH_HEALTH) {
       IntStream.range(0, OBJECTS).forEach(seed -> writers.add(RandomWriter.ofNewTwin(type, seed)));
     }
-    writers.parallelStream().forEach(writer -> writer.compareWrites(12));
-    writers.parallelStream().forEach(writer -> writer.compareStrategicPatches(6));
+    // The counts are only sample sizes, for each object.
+    writers.parallelStream().forEach(writer -> writer.compareWrites(/* count= */ 12));
+    writers.parallelStream().forEach(writer -> writer.compareStrategicPatches(/* count= */ 6));
 
     servers.runWithVolumeHealth(false);
-    writers.parallelStream().forEach(writer -> writer.compareWrites(12));
-    writers.parallelStream().forEach(writer -> writer.compareStrategicPatches(1));
+    writers.parallelStream().forEach(writer -> writer.compareWrites(/* count= */ 12));
+    writers.parallelStream().forEach(writer -> writer.compareStrategicPatches(/* count= */ 1));
   }
 
   /** Sends random writes of health to one twin. */

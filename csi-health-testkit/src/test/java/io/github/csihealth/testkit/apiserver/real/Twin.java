@@ -97,7 +97,7 @@ final class Twin {
         .isEqualTo(send(servers.real(), write));
   }
 
-  private record Outcome(int code, List<String> causes, boolean isChanged, String health) {}
+  private record Outcome(int code, List<String> causes, boolean isChangedWithHealth, String health) {}
 
   private Outcome send(Rest server, StatusWrite write) {
     JsonNode before = server.get(path).json();
@@ -111,11 +111,13 @@ final class Twin {
     String health = healthInFieldsOfAllVersions(after);
     boolean isChanged =
         !after.at("/metadata/resourceVersion").equals(before.at("/metadata/resourceVersion"));
-    // Health that is dropped may change the managed fields, but not in the same way on both.
-    return new Outcome(
-        answer.code(), answer.distinctCauses(), isChanged && !health.isEmpty(), health);
+    // If the health is dropped, the servers may differ in whether the managed fields change, and
+    // with them the resourceVersion. So a change counts only while health is stored.
+    boolean storesHealth = !health.isEmpty();
+    return new Outcome(answer.code(), answer.distinctCauses(), isChanged && storesHealth, health);
   }
 
+  /** The JSON of the stored health, or an empty string if there is none. */
   private String healthInFieldsOfAllVersions(JsonNode object) {
     return Stream.of(KubernetesVersion.values())
         .map(type::healthField)

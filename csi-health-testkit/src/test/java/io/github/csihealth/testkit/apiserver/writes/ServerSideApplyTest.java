@@ -34,6 +34,7 @@ class ServerSideApplyTest {
     assertThat(reasons(answer)).containsExactly("A", "B");
   }
 
+  /** A real server would answer 409. The fake never conflicts, as if {@code force} were set. */
   @Test
   void theLatestValueOfAFieldWins() {
     apply("one", EARLIER, condition("Degraded", "A"));

@@ -122,6 +122,7 @@ class StrategicMergePatchTest {
         BuiltInTypes.POD, "{'status': {'$setElementOrder/volumeHealth': [{'name': 'data'}]}}");
   }
 
+  /** The server gives a type without health the health field "", which must match no list. */
   @ParameterizedTest
   @ValueSource(strings = {"{'$patch': 'replace'}", "{'': []}"})
   void listsAndDirectivesInAStatusWithoutHealthAreUnsupported(String status) {

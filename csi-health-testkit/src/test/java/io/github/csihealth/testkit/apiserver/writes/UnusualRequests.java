@@ -172,7 +172,7 @@ public final class UnusualRequests {
           {'apiVersion': 'v1', 'kind': 'Pod', 'name': 'a', 'uid': 'a'},
           {'apiVersion': 'v1', 'kind': 'Pod', 'name': 'b', 'uid': 'b'},
           {'apiVersion': 'v1', 'kind': 'Pod', 'name': 'c', 'uid': 'c'}]}}""";
-    // The index in the path counts the items that remain.
+    // A move first removes the owner a, so index 0 in its target is b. The test finds a there.
     String move =
         """
         [{'op': 'move', 'from': '/metadata/ownerReferences/0', 'path': '/metadata/ownerReferences/0/moved'},
@@ -207,6 +207,10 @@ public final class UnusualRequests {
     return exchanges;
   }
 
+  /**
+   * A timeout must be a number that fits in a long. A negative one has already passed, so that watch
+   * ends at once. No ConfigMap has the label "none", so it has no events.
+   */
   private static List<Exchange> timeouts() {
     String watch = CONFIG_MAPS + "?watch=true&labelSelector=none&timeoutSeconds=";
     return List.of(

@@ -33,6 +33,9 @@ import org.junit.jupiter.api.Test;
  * <p>A wrong controller clears a skipped volume when two facts hold, such as "Get returns
  * UNAVAILABLE" and "the previous list skips a volume". There is one for each pair of facts. A gap
  * exposes it if both hold when a list skips a volume.
+ *
+ * <p>A list names each volume 0, 1 or 2 times: it skips, has or repeats it. An absence is a skip by
+ * a complete list. Two in a row prove a recovery, so no gap has them.
  */
 @Tag("slow")
 class PagingGapsTest {
@@ -57,8 +60,9 @@ class PagingGapsTest {
     static Facts of(PagingGap gap, int listIndex, int volume) {
       Listing list = gap.lists().get(listIndex);
       Listing previous = listIndex > 0 ? gap.lists().get(listIndex - 1) : Listing.NORMAL;
+      // Two absences in a row never occur, so a second one needs the first list and the last.
       boolean isSecondAbsence =
-          listIndex == 2 && list.isComplete() && isAbsent(volume, gap.lists().get(0));
+          listIndex == 2 && list.isComplete() && isSkippedByCompleteList(volume, gap.lists().get(0));
       var history =
           new VolumeHistory(
               isSecondAbsence,
@@ -104,7 +108,7 @@ class PagingGapsTest {
   void brokenListsAreCoveredUnlessTwoAbsencesSurroundOne() {
     assertIsMinimalCover(
         IN_BROKEN_LISTS,
-        lists -> lists.get(1).isComplete() || !skipTheSame(lists.get(0), lists.get(2)),
+        lists -> lists.get(1).isComplete() || !areCompleteAndSkipTheSame(lists.get(0), lists.get(2)),
         IN_COMPLETE_LISTS);
   }
 
@@ -117,7 +121,7 @@ class PagingGapsTest {
   /** A table needs to expose only the controllers that the gaps of the earlier tables do not. */
   private static void assertIsMinimalCover(
       List<PagingGap> table, Predicate<List<Listing>> isOfItsKind, List<PagingGap> earlierGaps) {
-    List<List<Listing>> allowedLists = listsWithoutProof().stream().filter(isOfItsKind).toList();
+    List<List<Listing>> allowedLists = listsThatProveNoRecovery().stream().filter(isOfItsKind).toList();
     assertThat(table).allMatch(gap -> allowedLists.contains(gap.lists()), "has allowed lists");
     assertThat(table)
         .extracting(PagingGap::statusOfGet)
@@ -170,17 +174,17 @@ class PagingGapsTest {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  private static boolean skipTheSame(Listing one, Listing other) {
+  private static boolean areCompleteAndSkipTheSame(Listing one, Listing other) {
     return IntStream.range(0, VOLUMES)
-        .anyMatch(volume -> isAbsent(volume, one) && isAbsent(volume, other));
+        .anyMatch(volume -> isSkippedByCompleteList(volume, one) && isSkippedByCompleteList(volume, other));
   }
 
-  private static boolean isAbsent(int volume, Listing list) {
+  private static boolean isSkippedByCompleteList(int volume, Listing list) {
     return list.isComplete() && list.counts().get(volume) == 0;
   }
 
   /** All sequences of three lists in which no two complete ones in a row skip the same volume. */
-  private static List<List<Listing>> listsWithoutProof() {
+  private static List<List<Listing>> listsThatProveNoRecovery() {
     var listings = new ArrayList<Listing>();
     for (List<Integer> counts :
         Lists.cartesianProduct(Collections.nCopies(VOLUMES, List.of(1, 0, 2)))) {
@@ -188,8 +192,8 @@ class PagingGapsTest {
       listings.add(new Listing(List.copyOf(counts), /* isComplete= */ false));
     }
     return Lists.cartesianProduct(Collections.nCopies(LISTS, listings)).stream()
-        .filter(lists -> !skipTheSame(lists.get(0), lists.get(1)))
-        .filter(lists -> !skipTheSame(lists.get(1), lists.get(2)))
+        .filter(lists -> !areCompleteAndSkipTheSame(lists.get(0), lists.get(1)))
+        .filter(lists -> !areCompleteAndSkipTheSame(lists.get(1), lists.get(2)))
         .toList();
   }
 }
