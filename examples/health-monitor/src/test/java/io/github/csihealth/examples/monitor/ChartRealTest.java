@@ -127,7 +127,10 @@ class ChartRealTest {
         .containsExactly(pods, staging, "/run/disk", "/run/file");
     assertThat(pod.findValuesAsText("mountPath"))
         .containsExactly(pods, staging, "/csi/0", "/csi/1");
-    assertThat(pod.findValuesAsText("mountPropagation")).hasSize(4).containsOnly("HostToContainer");
+    assertThat(pod.findValuesAsText("mountPropagation"))
+        .as("of each mount")
+        .hasSize(4)
+        .containsOnly("HostToContainer");
     assertThat(pod.findValuesAsText("image")).containsExactly("example.com/monitor:20260101");
     assertThat(pod.findValuesAsText("priorityClassName")).containsExactly("system-node-critical");
     assertThat(pod.findValue("add")).map(JsonNode::asText).containsExactly("DAC_OVERRIDE");
@@ -202,6 +205,7 @@ class ChartRealTest {
         .doesNotContain("ingress:");
   }
 
+  /** The chart inserts the URL with a regex replacement, which must not expand its "$1". */
   @Test
   void theVolumeAlertsCanBeDisabledAndLinkToOtherRunbooks() throws Exception {
     String values =
@@ -223,10 +227,10 @@ class ChartRealTest {
 
   @ParameterizedTest
   @CsvSource({"alerts.yaml, .*", "volume-alerts.yaml, .*", "volume-alerts.yaml, VolumeHealth.*"})
-  void allAlertsOfAGroupCanBeDisabled(String file, String pattern) throws Exception {
+  void allAlertsOfAGroupCanBeDisabled(String file, String disabledNames) throws Exception {
     List<String> all = rulesIn(file).findValuesAsText("alert");
-    List<String> disabled = all.stream().filter(name -> name.matches(pattern)).toList();
-    List<String> others = all.stream().filter(name -> !name.matches(pattern)).toList();
+    List<String> disabled = all.stream().filter(name -> name.matches(disabledNames)).toList();
+    List<String> others = all.stream().filter(name -> !name.matches(disabledNames)).toList();
     String values =
         "--set 'prometheusRule.enabled=true,prometheusRule.volumeAlerts=%s,prometheusRule.disabledAlerts={%s}'"
             .formatted(file.startsWith("volume"), String.join(",", disabled));
@@ -269,6 +273,7 @@ class ChartRealTest {
   @Test
   void theNotesNameTheGroupForFuseMountsUnlessItIsSet() throws Exception {
     String install = "\"$HELM\" install --dry-run=client agent chart " + IMAGE;
+    // Both phrases are of one note, on FUSE mounts without allow_other.
     assertThat(shell.run(install)).contains("set securityContext.runAsGroup=0");
     assertThat(shell.run(install + "--set securityContext.runAsGroup=0"))
         .doesNotContain("allow_other");
@@ -342,7 +347,9 @@ class ChartRealTest {
 
     assertThat(agent.findValues("privileged")).isEmpty();
     assertThat(agent.findValuesAsText("runAsGroup")).containsExactly(DEFAULT_GROUP);
-    assertThat(agent.findValuesAsText("readOnly")).containsExactly("true", "true", "true");
+    assertThat(agent.findValuesAsText("readOnly"))
+        .as("of the mounts")
+        .containsExactly("true", "true", "true");
     assertThat(render("--set privileged=true")).contains("privileged: true");
   }
 

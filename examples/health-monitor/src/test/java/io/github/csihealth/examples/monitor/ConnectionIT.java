@@ -58,7 +58,7 @@ class ConnectionIT {
   }
 
   private Program shell(Map<String, String> environment, String line) throws Exception {
-    return run(environment, "", "sh", "-c", "exec " + line);
+    return run(environment, /* input= */ "", "sh", "-c", "exec " + line);
   }
 
   private void writeKubeconfig(String url, String user) throws IOException {
@@ -80,6 +80,7 @@ class ConnectionIT {
       var environment =
           Map.of(
               "https_proxy", "me:canary+%2F@" + address,
+              // Neither entry matches, because the server's port is 6443.
               "NO_PROXY", "*.example.com,api.invalid:443",
               "KUBERNETES_SERVICE_HOST", "api.invalid",
               "KUBERNETES_SERVICE_PORT", "6443");
@@ -141,7 +142,8 @@ class ConnectionIT {
         server.url(),
         "{exec: {command: sh, args: ['%s'], interactiveMode: %s}}".formatted(plugin, mode));
     // A redirected standard output must not prevent the prompt.
-    String line = statusCommand("", "> " + folder.resolve("table"));
+    String line =
+        statusCommand(/* jvmOptions= */ "", /* flags= */ "") + " > " + folder.resolve("table");
     Program terminal = run(Map.of(), "typed\n", "script", "-qec", line, "/dev/null");
 
     assertThat(terminal.code()).as(terminal.out()).isZero();
@@ -161,7 +163,8 @@ class ConnectionIT {
                [{"status": "Inaccessible", "reason": "Io", "message": "Größe 容量"}]}}}
             """);
     String flags = "-f " + dump;
-    Program expected = shell(Map.of("LC_ALL", "C.UTF-8"), statusCommand("", flags));
+    Program expected =
+        shell(Map.of("LC_ALL", "C.UTF-8"), statusCommand(/* jvmOptions= */ "", flags));
     assertThat(expected.out()).contains("Größe 容量");
     for (String locale : List.of("-Duser.language=tr", "-Duser.language=ar -Duser.country=EG")) {
       assertThat(shell(Map.of("LC_ALL", "C"), statusCommand(locale, flags))).isEqualTo(expected);

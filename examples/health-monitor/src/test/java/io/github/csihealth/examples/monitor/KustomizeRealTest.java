@@ -25,7 +25,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the real kustomize makes of typical CSI drivers and the components in {@code deploy}. */
+/**
+ * What the real kustomize makes of typical CSI drivers and the components in {@code deploy}. Two of
+ * them add the monitor: "sidecar", and "component", which is that of the first release and keeps
+ * its behavior.
+ */
 @NeedsTools("kubectl")
 class KustomizeRealTest {
 
@@ -57,6 +61,7 @@ class KustomizeRealTest {
     assertThat(after.monitors()).hasSize(1);
     assertThat(after.isMonitorLast()).isTrue();
     assertThat(Sets.difference(after.objects().keySet(), before.objects().keySet()))
+        .as("a Role and a ClusterRole, each with its binding")
         .hasSize(4)
         .allMatch(name -> name.matches("(Cluster)?Role(Binding)? health-monitor:.+:.+-controller"));
     List<String> ports = new ArrayList<>();
@@ -202,6 +207,7 @@ class KustomizeRealTest {
 
   @Test
   void imageSocketAndPortCanBeChosen() throws Exception {
+    // The last line of this example sets the image.
     String images = Iterables.getLast(Shell.exampleInSidecarGuide("components:").lines().toList());
     String patch =
         Shell.exampleInSidecarGuide("patches:")
@@ -210,7 +216,7 @@ class KustomizeRealTest {
     JsonNode monitor =
         buildWith(images + "\n" + patch, driver("deployment"), "sidecar").onlyMonitor();
     assertThat(monitor.path("image").asText()).isEqualTo("<your image>");
-    assertThat(monitor.path("env")).hasSize(5);
+    assertThat(monitor.path("env")).as("the component's variables, and no more").hasSize(5);
     assertThat(monitor.path("env").findValuesAsText("value"))
         .contains("/csi/controller.sock", ":9999");
     assertThat(monitor.findValuesAsText("containerPort")).containsExactly("9999");
@@ -224,19 +230,19 @@ class KustomizeRealTest {
       useHeadersInDisplayName = true,
       textBlock =
           """
-          driver      | component | added       | variable                          | resource               | verb
+          driver      | base      | added       | variable                          | resource               | verb
           statefulset | sidecar   | annotations | HEALTH_MONITOR_ANNOTATE_CLAIMS    | persistentvolumeclaims | patch
           statefulset | sidecar   | secrets     | HEALTH_MONITOR_USE_VOLUME_SECRETS | secrets                | get
           deployment  | component | annotations | HEALTH_MONITOR_ANNOTATE_CLAIMS    | persistentvolumeclaims | patch
           deployment  | component | secrets     | HEALTH_MONITOR_USE_VOLUME_SECRETS | secrets                | get
           """)
   void optionalComponentsSetAVariableAndAddAPermission(
-      String driver, String component, String other, String variable, String resource, String verb)
+      String driver, String base, String added, String variable, String resource, String verb)
       throws Exception {
-    Built before = build(driver(driver), component);
+    Built before = build(driver(driver), base);
     List<JsonNode> expected = Lists.newArrayList(before.onlyMonitor().path("env"));
     expected.add(Yaml.parse("{name: %s, value: 'true'}".formatted(variable)));
-    Built after = build(driver(driver), component, other);
+    Built after = build(driver(driver), base, added);
     assertThat(after.monitors()).hasSize(1);
     assertThat(after.isMonitorLast()).isTrue();
     assertThat(after.onlyMonitor().path("env")).containsExactlyInAnyOrderElementsOf(expected);
@@ -245,9 +251,9 @@ class KustomizeRealTest {
         .singleElement()
         .satisfies(
             role -> {
-              JsonNode added = Iterables.getLast(role.getValue().path("rules"));
+              JsonNode lastRule = Iterables.getLast(role.getValue().path("rules"));
               String rule = "{apiGroups: [''], resources: [%s], verbs: [%s]}";
-              assertThat(added).isEqualTo(Yaml.parse(rule.formatted(resource, verb)));
+              assertThat(lastRule).isEqualTo(Yaml.parse(rule.formatted(resource, verb)));
             });
   }
 
@@ -279,6 +285,7 @@ class KustomizeRealTest {
 
   @ParameterizedTest
   @CsvSource({
+    // driver, component, namespace
     "statefulset, sidecar, storage",
     "scraped, sidecar, file-csi",
     "deployment, component, storage"
@@ -295,9 +302,9 @@ class KustomizeRealTest {
         .isEqualTo(namespace);
   }
 
-  /** The folder {@code component} is that of the first release, and keeps its behavior. */
   @ParameterizedTest
   @CsvSource({
+    // driver, scraped port, default container
     "deployment, 8080, disk-plugin",
     "scraped, 9180, file-csi",
     "helm, 8080, block-driver"

@@ -40,16 +40,17 @@ class MonitorMetadataTest {
             .map(type -> entry(type.getName(), ALL_MEMBERS)));
   }
 
-  /** This file belongs to the library, but only the monitor is built with protobuf 4. */
+  /** The generated file is in csi-health-proto, but only the monitor is built with protobuf 4. */
   @Test
   void theFieldOptionsOfProtobuf4HaveTheirEntries() throws IOException {
-    String options =
+    // Four classes and those nested in them, except the OrBuilders and Verifiers.
+    String optionClasses =
         ".*\\$(FieldOptions|FeatureSet|JavaFeatures|Edition)(\\$[A-Z]\\w*)*(?<!OrBuilder|Verifier)";
 
     new NativeMetadata(Path.of("../../csi-health-proto"))
         .assertGenerated(
             "protobuf-4",
-            classesBeside(DescriptorProtos.class, options)
+            classesBeside(DescriptorProtos.class, optionClasses)
                 .map(type -> entry(type.getName(), List.of("allPublicMethods"))));
   }
 

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the native binary with the jar, where missing metadata would not cause an error. */
+/**
+ * Compares the native binary with the jar. If GraalVM's reachability metadata lacks an entry, the
+ * binary's output can change without any error.
+ */
 @Timeout(600)
 @Tag("nightly")
 @EnabledIfSystemProperty(named = Launcher.NATIVE_PROPERTY, matches = "true")
@@ -156,6 +159,7 @@ class NativeBinaryIT {
         .startsWith(mediaType.split(";")[0]);
     assertThat(response.body())
         .contains("csi_sidecar_operations_seconds")
+        .as("the version in build_info comes from the manifest")
         .doesNotContain("not packaged");
   }
 
@@ -164,6 +168,7 @@ class NativeBinaryIT {
    */
   @Test
   void bothExitWhenMemoryRunsOut() throws Exception {
+    // A name of 15 MiB, which the heap of 32 MiB below has no room to parse.
     server.create(
         """
         {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "huge"},

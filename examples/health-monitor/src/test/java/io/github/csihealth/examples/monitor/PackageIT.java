@@ -98,18 +98,18 @@ class PackageIT {
 
   @Test
   void theNoticesNameEveryBundledLibrary() throws IOException {
-    List<String> bundled;
+    List<String> fragments;
     try (var monitor = new ZipFile(home().resolve("health-monitor.jar").toFile())) {
-      bundled = librariesIn(monitor);
+      fragments = noticeFragmentsOfLibrariesIn(monitor);
       assertThat(monitor.getInputStream(monitor.getEntry("META-INF/THIRD-PARTY.txt")))
           .hasBinaryContent(Files.readAllBytes(home().resolve("THIRD-PARTY.txt")));
       assertThat(monitor.getInputStream(monitor.getEntry("META-INF/LICENSE")))
           .hasBinaryContent(Files.readAllBytes(home().resolve("LICENSE")));
     }
-    assertThat(bundled).hasSizeGreaterThan(50);
+    assertThat(fragments).hasSizeGreaterThan(50);
     assertThat(home().resolve("THIRD-PARTY.txt"))
         .content(UTF_8)
-        .contains(bundled)
+        .contains(fragments)
         .as("no list of licenses is empty")
         .doesNotContain(" ()\n");
   }
@@ -122,7 +122,7 @@ class PackageIT {
             "The gRPC Authors",
             "The Netty Project",
             "The Prometheus Authors",
-            "Raffaello Giulietti");
+            "Raffaello Giulietti"); // An author whom the jar of jackson-core credits.
     try (Stream<Path> files = Files.list(Path.of("src/notices"))) {
       assertThat(files.filter(Files::isRegularFile))
           .isNotEmpty()
@@ -184,7 +184,7 @@ class PackageIT {
   void theSettingsOfTheJvmCanBeChanged() throws Exception {
     var options = Map.of("JAVA_OPTS", "-Xmx20m -XX:+PrintCommandLineFlags");
     assertThat(run(options, "--version").out())
-        .contains("-XX:MaxHeapSize=20971520 ", "-XX:+UseSerialGC ")
+        .contains("-XX:MaxHeapSize=" + 20 * 1024 * 1024 + " ", "-XX:+UseSerialGC ")
         .containsPattern("(?m)^health-monitor \\d+\\.\\d+\\.\\d+");
   }
 
@@ -254,8 +254,11 @@ class PackageIT {
     }
   }
 
-  /** Returns the third-party jars on the class path that have a class in the monitor's jar. */
-  private static List<String> librariesIn(ZipFile monitor) throws IOException {
+  /**
+   * Returns a fragment of a notice, such as ":guava:33 (", for each third-party jar on the class
+   * path that has a class in the monitor's jar.
+   */
+  private static List<String> noticeFragmentsOfLibrariesIn(ZipFile monitor) throws IOException {
     var libraries = new ArrayList<String>();
     for (String entry :
         Splitter.on(File.pathSeparator).split(System.getProperty("java.class.path"))) {
@@ -267,7 +270,7 @@ class PackageIT {
         if (jar.stream()
             .map(ZipEntry::getName)
             .anyMatch(name -> name.endsWith(".class") && monitor.getEntry(name) != null)) {
-          // Maven keeps a jar in <artifact>/<version>/. A notice has ":<artifact>:<version> (".
+          // Maven keeps a jar in <artifact>/<version>/.
           Path version = Path.of(entry).getParent();
           libraries.add(
               ":%s:%s (".formatted(version.getParent().getFileName(), version.getFileName()));

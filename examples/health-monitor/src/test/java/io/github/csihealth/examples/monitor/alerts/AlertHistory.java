@@ -42,15 +42,17 @@ final class AlertHistory {
 
   /** Adds a series that is 1 in the minutes in which the timeline has one of these characters. */
   void addTimeline(String series, String timeline, String marks) {
+    // A last minute without a mark makes the series stale when the timeline ends.
+    String minutes = timeline + ".";
     add(
         series,
-        (timeline + ".")
+        minutes
             .chars()
             .mapToObj(mark -> marks.indexOf(mark) < 0 ? "stale" : "1")
             .collect(joining(" ")));
   }
 
-  /** Adds a series, whose values are in promtool's notation. */
+  /** Adds a series, whose values are in promtool's notation, such as "1 stale" or "1x60". */
   void add(String series, String values) {
     test.withArray("input_series").addObject().put("series", series).put("values", values);
   }
@@ -63,10 +65,12 @@ final class AlertHistory {
   /** Expects that the alert fires in each of these minutes. */
   void expectFiring(String alert, int from, int until) {
     int minutes = until - from;
+    // The query has a result only if the alert fired in fewer minutes.
     expectEmpty(
         "(max(%s) or vector(0)) < %d".formatted(firingMinutes(alert, minutes), minutes), until - 1);
   }
 
+  /** Returns a query for how many of the last minutes each alert has fired in. */
   private static String firingMinutes(String alerts, int minutes) {
     return "count_over_time(ALERTS{alertstate='firing', alertname=~'%s'}[%dm])"
         .formatted(alerts, minutes);

@@ -46,6 +46,7 @@ class DashboardRealTest {
 
   @ParameterizedTest
   @CsvSource({
+    // keys of SERIES_BY_SOURCE, count (none if the query has no result)
     "'', ",
     "idle, 0",
     "agent, 1",
@@ -73,20 +74,21 @@ class DashboardRealTest {
 
   @ParameterizedTest
   @FieldSource("NAMESPACES")
-  void aTableShowsAVolumeWheneverAnAlertOnItFires(String namespace) throws Exception {
+  void aTableShowsAVolumeWheneverAnAlertOnItFires(String namespaceLabels) throws Exception {
     assertShownWhileFiring(
         new AlertHistory(AlertHistory.RULES),
-        namespace,
+        namespaceLabels,
         List.of(
             "CsiVolumeDataLoss", "CsiVolumeInaccessible", "CsiVolumeDegraded", "CsiVolumeUnknown"));
   }
 
   @ParameterizedTest
   @FieldSource("NAMESPACES")
-  void aTableShowsAVolumeWheneverADeprecatedAlertOnItFires(String namespace) throws Exception {
+  void aTableShowsAVolumeWheneverADeprecatedAlertOnItFires(String namespaceLabels)
+      throws Exception {
     assertShownWhileFiring(
         new AlertHistory(Path.of("chart/alerts.yaml"), Path.of("deploy/alerts.yaml")),
-        namespace,
+        namespaceLabels,
         List.of(
             "NodeVolumeDataLoss",
             "NodeVolumeInaccessible",
@@ -102,10 +104,10 @@ class DashboardRealTest {
   }
 
   /** Plays an hour of faults and half an hour without, in which exactly these alerts fire. */
-  private void assertShownWhileFiring(AlertHistory history, String namespace, List<String> alerts)
-      throws Exception {
+  private void assertShownWhileFiring(
+      AlertHistory history, String namespaceLabels, List<String> alerts) throws Exception {
     assertThat(history.alertsAboutPvcs()).as("the list is complete").hasSameElementsAs(alerts);
-    addEveryFaultForAnHour(history, namespace);
+    addEveryFaultForAnHour(history, namespaceLabels);
     String notShown =
         "%s unless on (namespace, persistentvolumeclaim) (%s)"
             .formatted(FIRING, queryOfAllTables());
@@ -119,21 +121,34 @@ class DashboardRealTest {
     history.evaluate(folder);
   }
 
-  private static void addEveryFaultForAnHour(AlertHistory history, String namespace) {
-    String pvc = "{" + namespace + ", persistentvolumeclaim=";
-    history.add("csi_health_monitor_volume_missing" + pvc + "'a'}", "1x60");
-    history.add("kubelet_volume_stats_health_status_abnormal" + pvc + "'b'}", "1x60");
+  private static void addEveryFaultForAnHour(AlertHistory history, String namespaceLabels) {
+    String anHour = "1x60";
+    history.add("csi_health_monitor_volume_missing" + labels(namespaceLabels, "a"), anHour);
+    history.add(
+        "kubelet_volume_stats_health_status_abnormal" + labels(namespaceLabels, "b"), anHour);
     for (String status : List.of("DataLoss", "Inaccessible", "Degraded", "Unknown")) {
-      String labels = pvc + "'%s', pod='%s', status='" + status + "'}";
-      history.add("csi_controller_volume_health_status" + labels.formatted("c", ""), "1x60");
-      history.add("csi_health_node_volume_status" + labels.formatted("d", "db"), "1x60");
-      // A job has the fault for one minute in every ten.
+      history.add(
+          "csi_controller_volume_health_status"
+              + labels(namespaceLabels, "c", /* pod= */ "", status),
+          anHour);
+      history.add(
+          "csi_health_node_volume_status" + labels(namespaceLabels, "d", "db", status), anHour);
+      // A job has the fault for one minute in every ten. "_x10" is ten minutes without a sample.
       for (int run = 1; run <= 6; run++) {
         history.add(
-            "csi_health_node_volume_status" + labels.formatted("e", "job-" + run),
+            "csi_health_node_volume_status" + labels(namespaceLabels, "e", "job-" + run, status),
             "_x%s 1 stale".formatted(run * 10));
       }
     }
+  }
+
+  private static String labels(String namespaceLabels, String pvc) {
+    return "{%s, persistentvolumeclaim='%s'}".formatted(namespaceLabels, pvc);
+  }
+
+  private static String labels(String namespaceLabels, String pvc, String pod, String status) {
+    return "{%s, persistentvolumeclaim='%s', pod='%s', status='%s'}"
+        .formatted(namespaceLabels, pvc, pod, status);
   }
 
   private static String queryOfAllTables() throws IOException {

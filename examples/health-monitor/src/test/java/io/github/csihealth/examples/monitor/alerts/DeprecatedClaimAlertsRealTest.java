@@ -107,6 +107,7 @@ class DeprecatedClaimAlertsRealTest {
         """);
   }
 
+  /** The gap resets the 15 minutes of the pod's alert, but the PVC's alert fires in minute 17. */
   @Test
   void restartsOfTheAgentOrThePodDoNotPutTheAlertOff() throws Exception {
     assertAlerts(
@@ -126,30 +127,30 @@ class DeprecatedClaimAlertsRealTest {
             .withKeyValueSeparator(Splitter.onPattern(" +"))
             .split(timelines);
     Path rules = Path.of("chart/alerts.yaml");
-    play(rules, "namespace", status, rows);
+    play(rules, "namespace='%s'", status, rows);
     play(
         AlertHistory.withEnforcedNamespace(rules, folder),
-        "namespace='own', exported_namespace",
+        "namespace='own', exported_namespace='%s'",
         status,
         rows);
   }
 
-  private void play(Path rules, String namespaceLabel, String status, Map<String, String> rows)
+  private void play(Path rules, String namespaceTemplate, String status, Map<String, String> rows)
       throws Exception {
     var history = new AlertHistory(rules);
     for (String namespace : List.of("shop", "bank")) {
       String labels =
-          "%s='%s', persistentvolumeclaim='data', status='%s'"
-              .formatted(namespaceLabel, namespace, status);
+          "%s, persistentvolumeclaim='data', status='%s'"
+              .formatted(namespaceTemplate.formatted(namespace), status);
       for (String pod : List.of("a", "b", "c", "d")) {
         String series = "csi_health_node_volume_status{%s, pod='%s'}".formatted(labels, pod);
-        history.addTimeline(series, rows.get("fault"), pod + "*");
+        history.addTimeline(series, rows.get("fault"), /* marks= */ pod + "*");
       }
       String firing = "group(ALERTS{alertstate='firing', " + labels + ", alertname='%s'})";
       history.expectTimeline(
-          firing.formatted("NodeVolume" + status), "{}", rows.get("pod"), MINUTES);
+          firing.formatted("NodeVolume" + status), /* labels= */ "{}", rows.get("pod"), MINUTES);
       history.expectTimeline(
-          firing.formatted("NodeClaim" + status), "{}", rows.get("PVC"), MINUTES);
+          firing.formatted("NodeClaim" + status), /* labels= */ "{}", rows.get("PVC"), MINUTES);
     }
     history.evaluate(folder);
   }

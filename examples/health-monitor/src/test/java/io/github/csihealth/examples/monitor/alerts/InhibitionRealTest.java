@@ -37,6 +37,10 @@ class InhibitionRealTest {
   private final ArrayNode alerts = new JsonMapper().createArrayNode();
   private final List<JsonNode> notified = new ArrayList<>();
 
+  /**
+   * For one PVC and status, a NodeVolume alert mutes NodeClaim and VolumeHealth, and a NodeClaim
+   * alert mutes VolumeHealth.
+   */
   @ParameterizedTest
   @CsvSource({
     "HONORED, HONORED",
@@ -51,12 +55,14 @@ class InhibitionRealTest {
       String claim = "of-" + status;
       expectNotified(alert("NodeVolume", status, agent, "shop", claim));
       expectMuted(alert("VolumeHealth", status, sidecar, "shop", claim));
+      // Other PVCs: in another namespace, with another name, and in another cluster.
       expectNotified(alert("VolumeHealth", status, sidecar, "bank", claim));
       expectNotified(alert("VolumeHealth", status, sidecar, "shop", "other"));
       expectNotified(alert("VolumeHealth", status, sidecar, "shop", claim).put("cluster", "other"));
       if (!status.equals("DataLoss")) { // There is no alert NodeClaimDataLoss.
 
         expectMuted(alert("NodeClaim", status, agent, "shop", claim));
+        // In this namespace, no NodeVolume alert fires.
         expectNotified(alert("NodeClaim", status, agent, "jobs", claim));
         expectMuted(alert("VolumeHealth", status, sidecar, "jobs", claim));
       }
@@ -79,6 +85,7 @@ class InhibitionRealTest {
     }
   }
 
+  /** Adds an alert to those that will be sent, and to those that must stay unmuted. */
   private void expectNotified(ObjectNode labels) {
     alerts.addObject().set("labels", labels);
     notified.add(labels);

@@ -29,9 +29,15 @@ import java.util.concurrent.Semaphore;
  * A real monitor that polls only on request, and whose metrics are scraped in simulated minutes.
  */
 final class RecordedMonitor {
+  /** The gate at which the monitor waits before each poll. The test releases it. */
   private final Semaphore mayPoll = new Semaphore(0);
-  private final Semaphore isWaiting = new Semaphore(0);
+
+  /** The monitor releases this when it arrives at the gate, so its previous poll is over. */
+  private final Semaphore reachedGate = new Semaphore(0);
+
+  /** For each minute so far, the value of each series. */
   private final List<Map<String, String>> scrapes = new ArrayList<>();
+
   private final String instance;
   private final int minutesPerPoll;
   private final ApiConnection connection;
@@ -57,28 +63,28 @@ final class RecordedMonitor {
             if (method
                 .getFullMethodName()
                 .equals(CONTROLLER_GET_CAPABILITIES.getFullMethodName())) {
-              awaitTurn(); // Each poll begins with this call.
+              waitAtGate(); // Each poll begins with this call.
             }
             return next.newCall(method, options);
           }
         };
     monitor =
         builder.source(CsiSource.of(ClientInterceptors.intercept(driver.channel(), gate))).start();
-    isWaiting.acquire();
+    reachedGate.acquire();
   }
 
   void start(VolumeSource source) throws InterruptedException {
     VolumeSource gated =
         handles -> {
-          awaitTurn();
+          waitAtGate();
           return source.health(handles);
         };
     monitor = builder.source(gated).start();
-    isWaiting.acquire();
+    reachedGate.acquire();
   }
 
-  private void awaitTurn() {
-    isWaiting.release();
+  private void waitAtGate() {
+    reachedGate.release();
     try {
       mayPoll.acquire();
     } catch (InterruptedException e) {
@@ -91,7 +97,7 @@ final class RecordedMonitor {
     while (scrapes.size() < minute) {
       if (scrapes.size() % minutesPerPoll == 0) {
         mayPoll.release();
-        isWaiting.acquire();
+        reachedGate.acquire(); // The poll is over.
       }
       var scrape = new HashMap<String, String>();
       monitor.metrics().forEach(sample -> scrape.put(seriesOf(sample), "" + sample.value()));

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Every current alert, with a second scrape job and with a lost scrape. */
 @NeedsTools("promtool")
 class ScrapeSetupsRealTest {
+  // Times are in minutes.
   private static final int FAULT_BEGINS = 90;
   private static final int ALERT_IS_DUE = 125;
   private static final int SCRAPE_IS_LOST = 130;
@@ -132,6 +133,7 @@ class ScrapeSetupsRealTest {
   @ParameterizedTest
   @EnumSource
   void oneFailedCallOfAnHourlyPollIsQuiet(Setup setup) throws Exception {
+    // The poll at minute 30 succeeds, and the next, at FAULT_BEGINS, fails.
     set(minute -> minute < 30 ? 1 : 2, PROBES, LEADER, LIST, SUCCESS);
     set(changesAtFault(0, 1), PROBES, LEADER, LIST, ERROR);
     history.expectQuiet(ANY, 0, END);
@@ -156,6 +158,8 @@ class ScrapeSetupsRealTest {
     backOff(LEADER);
     set(minute -> 1, IS_LEADER, LEADER, "cluster='other'");
     set(minute -> 0, UNCHECKED, LEADER, "cluster='other'");
+    // With 5 minutes of slack: one alert needs 20 minutes from the start, and the other 15 from
+    // the first failure, at minute 40.
     history.expectFiring("VolumeHealthUnchecked", /* from= */ 25, END);
     history.expectFiring("VolumeHealthProbesFailing", /* from= */ 60, END);
     evaluate(setup);

@@ -41,9 +41,16 @@ class UncheckedVolumesRealTest {
   private static final String UNCHECKED = "VolumeHealthUnchecked";
   private static final String PROBES_FAILING = "VolumeHealthProbesFailing";
   private static final String ANY = ".+";
+
+  /** Upper bounds, with slack. The alerts wait up to 20 minutes, and look back 30. */
+  private static final int MINUTES_TO_FIRE = 35;
+
+  private static final int MINUTES_TO_RESOLVE = 35;
+
   private static final List<String> VOLUMES =
       IntStream.range(0, 6).mapToObj(i -> "vol-" + i).toList();
 
+  /** How the monitor gets health: CSI's two health calls, VolumeConditions, or a VolumeSource. */
   enum Source {
     LISTS(5),
     PER_VOLUME(1),
@@ -87,13 +94,13 @@ class UncheckedVolumesRealTest {
 
   private final InMemoryApiServer server = InMemoryApiServer.start();
   private final FakeDriver driver = FakeDriver.start();
-  private final Map<String, VolumeHealthReport> vendor = new ConcurrentHashMap<>();
+  private final Map<String, VolumeHealthReport> customReports = new ConcurrentHashMap<>();
   private final List<RecordedMonitor> monitors = new ArrayList<>();
   private final AlertHistory history = new AlertHistory(AlertHistory.RULES);
   @TempDir private Path folder;
 
   @BeforeEach
-  void bind() {
+  void bindHealthyVolumes() {
     VOLUMES.forEach(name -> server.boundClaim("shop", name, driver.name(), name));
     recover();
   }
@@ -132,8 +139,10 @@ class UncheckedVolumesRealTest {
 
     history.expectQuiet(ANY, 0, 10);
     history.expectFiring(
-        OTHER_ALERTS.getOrDefault(new Outage(source, failing, failure), UNCHECKED), 45, 130);
-    history.expectQuiet(ANY, 165, 180);
+        OTHER_ALERTS.getOrDefault(new Outage(source, failing, failure), UNCHECKED),
+        10 + MINUTES_TO_FIRE,
+        130);
+    history.expectQuiet(ANY, 130 + MINUTES_TO_RESOLVE, 180);
     evaluate();
   }
 
@@ -148,9 +157,10 @@ class UncheckedVolumesRealTest {
     recover();
     monitor.runUntil(330);
 
-    history.expectFiring(PROBES_FAILING, 45, 250);
-    history.expectFiring(UNCHECKED, 45, 250);
-    history.expectQuiet(ANY, 310, 330);
+    history.expectFiring(PROBES_FAILING, 10 + MINUTES_TO_FIRE, 250);
+    history.expectFiring(UNCHECKED, 10 + MINUTES_TO_FIRE, 250);
+    // The backoff delays the next check by up to eight polls, which are 40 minutes.
+    history.expectQuiet(ANY, 250 + 60, 330);
     evaluate();
   }
 
@@ -165,6 +175,7 @@ class UncheckedVolumesRealTest {
     monitor.runUntil(70);
 
     history.expectQuiet(UNCHECKED, 0, 70);
+    // Other alerts may fire, but must end within a quarter of an hour after the outage.
     history.expectQuiet(ANY, 35, 70);
     evaluate();
   }
@@ -179,7 +190,7 @@ class UncheckedVolumesRealTest {
     evaluate();
   }
 
-  /** Each poll meets a volume that was deleted after the poll began. */
+  /** Each poll meets a new PVC whose volume the driver does not know, as if just deleted. */
   @Test
   void pvcsThatComeAndGoAreQuiet() throws Exception {
     RecordedMonitor monitor = start(Source.PER_VOLUME);
@@ -202,8 +213,10 @@ class UncheckedVolumesRealTest {
     driver.forget("vol-0");
     monitor.runUntil(150);
 
+    // It needs 7 minutes after the poll that finds the deletion. The rest is slack.
     history.expectFiring("CsiVolumeInaccessible", 30, 150);
     history.expectQuiet(UNCHECKED, 0, 150);
+    // The first failed calls may raise this alert, but it must not last.
     history.expectQuiet(PROBES_FAILING, 60, 150);
     evaluate();
   }
@@ -231,16 +244,16 @@ class UncheckedVolumesRealTest {
       case LISTS -> monitor.start(driver);
       case PER_VOLUME -> monitor.start(driver.controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH));
       case LEGACY -> monitor.start(driver.playVolumeConditions());
-      case CUSTOM -> monitor.start(handles -> readVendor());
+      case CUSTOM -> monitor.start(handles -> readCustomSource());
     }
     return monitor;
   }
 
-  private Map<String, VolumeHealthReport> readVendor() throws IOException {
-    if (vendor.isEmpty()) {
+  private Map<String, VolumeHealthReport> readCustomSource() throws IOException {
+    if (customReports.isEmpty()) {
       throw new IOException("no array responds");
     }
-    return vendor;
+    return customReports;
   }
 
   /** A health list fails as a whole. A legacy list and a custom source omit the volumes. */
@@ -252,7 +265,7 @@ class UncheckedVolumesRealTest {
                   name,
                   FakeDriver.entry(
                       VolumeHealthErrorType.UNKNOWN_VOLUME_HEALTH_TYPE, "HealthUnknown", "")));
-      volumes.forEach(name -> vendor.put(name, VolumeHealthReport.UNKNOWN));
+      volumes.forEach(name -> customReports.put(name, VolumeHealthReport.UNKNOWN));
       return;
     }
     var fault = DriverFault.status(Status.Code.valueOf(failure.name()).toStatus());
@@ -268,7 +281,7 @@ class UncheckedVolumesRealTest {
             fault,
             get -> volumes.contains(get.getVolumeId()));
       }
-      case CUSTOM -> volumes.forEach(vendor::remove);
+      case CUSTOM -> volumes.forEach(customReports::remove);
     }
   }
 
@@ -278,7 +291,7 @@ class UncheckedVolumesRealTest {
         .recover(GET_VOLUME_HEALTH)
         .recover(ControllerGrpc.getControllerGetVolumeMethod());
     VOLUMES.forEach(driver::healthy);
-    vendor.putAll(Maps.toMap(VOLUMES, name -> VolumeHealthReport.HEALTHY));
+    customReports.putAll(Maps.toMap(VOLUMES, name -> VolumeHealthReport.HEALTHY));
   }
 
   private void evaluate() throws Exception {

@@ -72,13 +72,14 @@ class CommandLineTest {
     Files.delete(folder);
   }
 
-  /** The last flag counts, so a test can give another kubeconfig. */
+  /** Runs the sidecar without a cluster. A kubeconfig among the other flags overrides that. */
   private static Program run(String address, String... more) {
     var arguments = new ArrayList<>(List.of("run", NO_CLUSTER, "--csi-address", address));
     arguments.addAll(List.of(more));
     return LoggingProgram.run(arguments.toArray(String[]::new));
   }
 
+  /** Writes a kubeconfig, and returns the flag for it. */
   private String kubeconfigFlag(String content) throws IOException {
     return "--kubeconfig=" + Files.writeString(folder.resolve("config"), content);
   }
@@ -159,7 +160,8 @@ class CommandLineTest {
     "run, --timeout=soon, is not a duration"
   })
   void aUsageErrorUsesTheLogFormat(String command, String flag, String part) throws IOException {
-    Logs.configure(0, Logs.Format.text);
+    // An earlier test may have left the format at JSON.
+    Logs.configure(/* verbosity= */ 0, Logs.Format.text);
     Program program = LoggingProgram.run(command, "--logging-format=json", flag);
     assertThat(program.code()).isEqualTo(Code.USAGE.number);
     String lastLine = Iterables.getLast(program.err().lines().toList());
@@ -279,8 +281,7 @@ class CommandLineTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "current-context: other"})
   void aKubeconfigWithoutAServerIsAUsageError(String replacement) throws IOException {
-    kubeconfigFlag("http://127.0.0.1:1", "{}");
-    String whole = Files.readString(folder.resolve("config"));
+    String whole = KubeconfigFixture.text("{server: 'http://127.0.0.1:1'}", /* user= */ "{}");
     run(socket, kubeconfigFlag(whole.replace("current-context: x", replacement)))
         .assertFailed(Code.USAGE, folder.resolve("config").toString());
   }

@@ -53,10 +53,13 @@ class DeployFilesTest {
           "alertstate",
           "severity");
 
-  /** Those that only queries about nodes need. */
+  /** Labels of Prometheus that appear only in queries about nodes. */
   private static final Set<String> OF_PROMETHEUS_FOR_NODES = Set.of("__name__", "container");
 
-  /** From the source of Kubernetes v1.37.2, and the last one from v1.33.13. */
+  /**
+   * The kubelet's metrics and labels, from the source of Kubernetes v1.37.2, and the last one from
+   * v1.33.13.
+   */
   private static final Set<String> OF_KUBELET =
       Set.of(
           "csi_node_storage_health_status",
@@ -64,6 +67,8 @@ class DeployFilesTest {
           "method_name",
           "grpc_status_code",
           "kubelet_volume_stats_health_status_abnormal");
+
+  private static final String RECORDED_BY_A_RULE = "csi_volume_health_status";
 
   static Stream<Arguments> filesAndTheirMetrics() throws IOException {
     Set<String> controller =
@@ -80,7 +85,7 @@ class DeployFilesTest {
         Arguments.of("chart/alerts.yaml", node),
         Arguments.of(
             "chart/volume-alerts.yaml",
-            Sets.union(Sets.union(controller, node), Set.of("csi_volume_health_status"))),
+            Sets.union(Sets.union(controller, node), Set.of(RECORDED_BY_A_RULE))),
         Arguments.of("src/test/resources/alerts/node-metrics.txt", node),
         Arguments.of("deploy/dashboard.json", Sets.union(controller, node)));
   }
@@ -99,7 +104,7 @@ class DeployFilesTest {
   void alertsAndDashboardUseOnlyExistingMetricsAndLabels(String file, Set<String> known)
       throws IOException {
     List<String> used = namesIn(Files.readString(Path.of(file)));
-    assertThat(used).hasSizeGreaterThan(20);
+    assertThat(used).as("the patterns find names").hasSizeGreaterThan(20);
     assertThat(Sets.union(known, OF_PROMETHEUS)).containsAll(used);
   }
 
@@ -161,7 +166,7 @@ class DeployFilesTest {
                 Collectors.toMap(
                     match -> match.group(1),
                     match -> match.group(2).replace("/csi/csi.sock", socket)));
-    assertThat(variables).hasSize(4);
+    assertThat(variables).as("the pattern finds all of the manifest's").hasSize(4);
     LoggingProgram.run(variables, "run", NO_CLUSTER, "--timeout=1ms")
         .assertFailed(Code.NO_DRIVER, socket);
   }

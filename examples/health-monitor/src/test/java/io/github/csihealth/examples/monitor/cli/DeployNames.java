@@ -18,7 +18,7 @@ final class DeployNames {
 
   private DeployNames() {}
 
-  /** Returns the lines of the released list by their heading. */
+  /** Returns the lines that {@link ReleasedNamesTest} compares, by their heading. */
   static Multimap<String, String> collect() throws IOException {
     var names = new DeployNames();
     names.addDeployFiles();
@@ -42,7 +42,7 @@ final class DeployNames {
     }
   }
 
-  /** Adds what others may refer to in an object, in alerts or in a dashboard. */
+  /** Adds what others may refer to in an object, a JSON patch, alerts or a dashboard. */
   private void addParts(String file, JsonNode document) {
     if (document.has("kind")) {
       add(file, "%s %s", document.path("kind"), document.at("/metadata/name"));
@@ -50,6 +50,7 @@ final class DeployNames {
     if (document.has("runtimeConfig")) {
       add(file, "Helm plugin %s", document.path("name"));
     }
+    // A document that is a JSON patch is a list of operations.
     for (JsonNode operation : document) {
       if (operation.has("op") && operation.path("value").isValueNode()) {
         add(file, "sets %s to %s", operation.path("path"), operation.path("value"));

@@ -37,7 +37,7 @@ final class MetricNames {
 
   private MetricNames() {}
 
-  /** Returns the lines of the released list by their heading. */
+  /** Returns the lines that {@link ReleasedNamesTest} compares, by their heading. */
   static Multimap<String, String> collect() throws IOException {
     var names = new MetricNames();
     names.addMetricsAndPages();
@@ -50,6 +50,8 @@ final class MetricNames {
         var driver = FakeDriver.start();
         var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()))) {
       server.boundClaim("shop", "data", driver.name(), "vol-1");
+      // The driver does not know vol-2. A central controller takes that for a deletion, which
+      // gives csi_health_monitor_volume_missing a series.
       server.boundClaim("shop", "deleted", driver.name(), "vol-2");
       driver.setHealth("vol-1", FakeDriver.entry(VolumeHealthErrorType.DEGRADED, "Slow", ""));
       try (var monitor =
@@ -106,7 +108,12 @@ final class MetricNames {
           StorageHealthReport.of(
               new StorageHealthCondition(StorageHealthStatusType.STORAGE_DEGRADED, "Slow", "")),
           Instant.EPOCH);
-      var metrics = new NodeMetrics("node", controller, () -> Map.of("driver", true), () -> true);
+      var metrics =
+          new NodeMetrics(
+              "node",
+              controller,
+              /* reachabilityByDriver= */ () -> Map.of("driver", true),
+              /* isReady= */ () -> true);
       metrics.recordRound(
           List.of(
               new NodeMetrics.Volume(

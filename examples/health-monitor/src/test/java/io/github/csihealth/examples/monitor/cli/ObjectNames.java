@@ -29,7 +29,7 @@ final class ObjectNames {
 
   private ObjectNames() {}
 
-  /** Returns the lines of the released list by their heading. */
+  /** Returns the lines that {@link ReleasedNamesTest} compares, by their heading. */
   static Multimap<String, String> collect() {
     var names = new ObjectNames();
     names.addEvents();
@@ -46,6 +46,7 @@ final class ObjectNames {
       controller.observe(server.claim("shop", "data"));
       controller.observe(PersistentVolume.parse(server.list("persistentvolumes").get(0)));
     }
+    // Each of these reports causes an Event with another reason.
     for (Runnable report :
         List.<Runnable>of(
             () ->
@@ -70,6 +71,7 @@ final class ObjectNames {
     }
   }
 
+  /** Plays the API server, and records the Event if the request creates one. */
   private ApiAnswer addEvent(ControllerRequest request, String sender) throws IOException {
     if (request.method().equals("POST")) {
       JsonNode event = new JsonMapper().readTree(request.body());
@@ -87,7 +89,8 @@ final class ObjectNames {
       sections.put(
           "Leases", LeaderElection.defaultLeaseName(driver) + " (for driver " + driver + ")");
       sections.put(
-          "Leases", Heartbeat.leaseName(driver, "") + " (heartbeat of driver " + driver + ")");
+          "Leases",
+          Heartbeat.leaseName(driver, /* shard= */ "") + " (heartbeat of driver " + driver + ")");
     }
     sections.put("Leases", NodeReport.LEASE_PREFIX + "node-1 (for the agent on node-1)");
   }

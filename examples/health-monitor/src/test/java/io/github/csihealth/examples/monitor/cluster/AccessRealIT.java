@@ -44,6 +44,7 @@ class AccessRealIT {
     try (var monitor = new ReplicaFixture(cluster)) {
       monitor.bind("data");
       monitor.startAs("audited", "--leader-election", "--leader-election-namespace=" + DEPLOYED);
+      // The second time patches the Events, which uses that permission too.
       for (int i = 0; i < 2; i++) {
         monitor.driver.setHealth("data", entry(DEGRADED, "DiskSlow", "5 s"));
         monitor.untilStored("data", "Degraded/DiskSlow: 5 s");
@@ -74,17 +75,17 @@ class AccessRealIT {
 
   /** Other test classes use the deployed account, so its audit log has their requests too. */
   private void createAccountWithTheDeployedRoles(String account) {
-    var name = new ObjectMetaBuilder().withNamespace(DEPLOYED).withName(account).build();
+    var metadata = new ObjectMetaBuilder().withNamespace(DEPLOYED).withName(account).build();
     ClusterRoleBinding clusterBinding = deployed(ClusterRoleBinding.class);
-    clusterBinding.setMetadata(name);
+    clusterBinding.setMetadata(metadata);
     clusterBinding.getSubjects().get(0).setName(account);
     RoleBinding binding = deployed(RoleBinding.class);
-    binding.setMetadata(name);
+    binding.setMetadata(metadata);
     binding.getSubjects().get(0).setName(account);
     cluster
         .admin
         .resourceList(
-            new ServiceAccountBuilder().withMetadata(name).build(), clusterBinding, binding)
+            new ServiceAccountBuilder().withMetadata(metadata).build(), clusterBinding, binding)
         .create();
     awaitRoles(account);
   }
@@ -156,17 +157,17 @@ class AccessRealIT {
 
   @Test
   void exitsAndNamesTheMissingWritePermission() throws Exception {
-    var name = new ObjectMetaBuilder().withNamespace(DEPLOYED).withName("reader").build();
+    var metadata = new ObjectMetaBuilder().withNamespace(DEPLOYED).withName("reader").build();
     ClusterRole role = deployed(ClusterRole.class);
     role.getRules().removeIf(rule -> rule.getVerbs().equals(List.of("patch")));
-    role.setMetadata(name);
+    role.setMetadata(metadata);
     ClusterRoleBinding binding = deployed(ClusterRoleBinding.class);
-    binding.setMetadata(name);
+    binding.setMetadata(metadata);
     binding.getRoleRef().setName("reader");
     binding.getSubjects().get(0).setName("reader");
     cluster
         .admin
-        .resourceList(new ServiceAccountBuilder().withMetadata(name).build(), role, binding)
+        .resourceList(new ServiceAccountBuilder().withMetadata(metadata).build(), role, binding)
         .create();
     assertExitsForLackOfPermission(
         cluster.token("reader"), "no permission to patch persistentvolumeclaims");
@@ -232,15 +233,15 @@ class AccessRealIT {
   @Test
   void theWritePermissionMayBeLimitedToOneNamespace() throws Exception {
     try (var monitor = new ReplicaFixture(cluster)) {
-      var name =
+      var inTenantNamespace =
           new ObjectMetaBuilder().withNamespace(monitor.namespace).withName("writer").build();
-      ClusterRole all = deployed(ClusterRole.class);
-      var rules =
-          all.getRules().stream().filter(rule -> rule.getVerbs().contains("patch")).toList();
-      all.getRules().removeAll(rules);
-      all.setMetadata(new ObjectMetaBuilder().withName("lister").build());
+      ClusterRole readRole = deployed(ClusterRole.class);
+      var writeRules =
+          readRole.getRules().stream().filter(rule -> rule.getVerbs().contains("patch")).toList();
+      readRole.getRules().removeAll(writeRules);
+      readRole.setMetadata(new ObjectMetaBuilder().withName("lister").build());
       ClusterRoleBinding binding = deployed(ClusterRoleBinding.class);
-      binding.setMetadata(all.getMetadata());
+      binding.setMetadata(readRole.getMetadata());
       binding.getRoleRef().setName("lister");
       binding.getSubjects().get(0).setName("writer");
       var account = new ObjectMetaBuilder().withNamespace(DEPLOYED).withName("writer").build();
@@ -248,11 +249,11 @@ class AccessRealIT {
           .admin
           .resourceList(
               new ServiceAccountBuilder().withMetadata(account).build(),
-              all,
+              readRole,
               binding,
-              new RoleBuilder().withMetadata(name).withRules(rules).build(),
+              new RoleBuilder().withMetadata(inTenantNamespace).withRules(writeRules).build(),
               new RoleBindingBuilder()
-                  .withMetadata(name)
+                  .withMetadata(inTenantNamespace)
                   .withNewRoleRef("rbac.authorization.k8s.io", "Role", "writer")
                   .withSubjects(binding.getSubjects())
                   .build())

@@ -59,15 +59,15 @@ final class ApiProxy implements AutoCloseable {
     }
   }
 
-  private record Fault(Predicate<Request> requests, HttpHandler handler) {}
+  private record Diversion(Predicate<Request> requests, HttpHandler handler) {}
 
   private final String target;
   private final HttpClient client;
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
-  private final List<Fault> faults = new CopyOnWriteArrayList<>();
-  private final Set<InputStream> watches = ConcurrentHashMap.newKeySet();
+  private final List<Diversion> diversions = new CopyOnWriteArrayList<>();
+  private final Set<InputStream> openResponses = ConcurrentHashMap.newKeySet();
 
   ApiProxy(KubeApiServer api) throws IOException {
     target = api.url();
@@ -88,7 +88,7 @@ final class ApiProxy implements AutoCloseable {
 
   /** From now on, these requests go to the handler. It may {@link #pass} them on. */
   void divert(Predicate<Request> requests, HttpHandler handler) {
-    faults.add(new Fault(requests, handler));
+    diversions.add(new Diversion(requests, handler));
   }
 
   private void handle(HttpExchange exchange) throws IOException {
@@ -103,9 +103,9 @@ final class ApiProxy implements AutoCloseable {
               new String(body, UTF_8));
       requests.add(request);
       HttpHandler handler =
-          faults.stream()
-              .filter(fault -> fault.requests.test(request))
-              .map(Fault::handler)
+          diversions.stream()
+              .filter(diversion -> diversion.requests.test(request))
+              .map(Diversion::handler)
               .findFirst()
               .orElse(this::pass);
       handler.handle(exchange);
@@ -116,20 +116,21 @@ final class ApiProxy implements AutoCloseable {
   void pass(HttpExchange exchange) throws IOException {
     HttpResponse<InputStream> answer = send(exchange);
     try (InputStream in = answer.body()) {
-      watches.add(in);
+      openResponses.add(in);
       answer
           .headers()
           .firstValue("Content-Type")
           .ifPresent(type -> exchange.getResponseHeaders().set("Content-Type", type));
-      exchange.sendResponseHeaders(answer.statusCode(), 0);
+      exchange.sendResponseHeaders(answer.statusCode(), /* responseLength= */ 0);
       OutputStream out = exchange.getResponseBody();
+      // Unlike transferTo, this flushes, so that each event of a watch arrives at once.
       byte[] buffer = new byte[1 << 16];
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
         out.write(buffer, 0, count);
         out.flush();
       }
     } finally {
-      watches.remove(answer.body());
+      openResponses.remove(answer.body());
     }
   }
 
@@ -157,8 +158,8 @@ final class ApiProxy implements AutoCloseable {
   public void close() throws IOException {
     server.stop(0);
     threads.shutdownNow();
-    for (InputStream watch : watches) {
-      watch.close();
+    for (InputStream response : openResponses) {
+      response.close();
     }
   }
 }

@@ -58,6 +58,7 @@ class ClaimsRealIT {
     monitor.untilStored("data", "DataLoss/BlocksLost: 17 blocks", "Degraded/DiskSlow: 5 s");
     assertThat(transitionTime("data")).isBetween(firstWrite, Instant.now());
 
+    // Too many conditions, each with an invalid reason and too long a message.
     monitor.driver.setHealth(
         "data",
         IntStream.range(0, 20)
@@ -145,6 +146,7 @@ class ClaimsRealIT {
     monitor.until("a write is on its way", () -> !monitor.patches("anew").isEmpty());
     String volume = monitor.claim("anew").get().getSpec().getVolumeName();
     monitor.claim("anew").delete();
+    // The PV's claimRef keeps the old UID, so the monitor has no health for the new claim.
     String uid = monitor.create("anew", volume);
     isRecreated.countDown();
     monitor.awaitPolls(5);

@@ -32,9 +32,10 @@ class DeadConnectionRealIT {
                   .start()) {
         KubernetesApi api = connection.api();
         eventually("it leads", () -> monitor.isLeader() && monitor.readiness().isOk());
-        var list = api.stream("/api/v1/namespaces");
-        list.body().close();
-        assertThat(list.isPinged()).as("so watches last 5 to 10 minutes").isTrue();
+        // Only the HTTP/2 pings of a connection reveal that it is dead while a watch is silent.
+        var response = api.stream("/api/v1/namespaces");
+        response.body().close();
+        assertThat(response.isPinged()).isTrue();
 
         relay.dropConnections();
         assertThat(responds(api)).isFalse();
@@ -45,6 +46,7 @@ class DeadConnectionRealIT {
     }
   }
 
+  /** Any status counts. It sends a POST, because the client may retry a GET. */
   private static boolean responds(KubernetesApi api) {
     try {
       return api.send("POST", "/version", "application/json", "{}").status() > 0;

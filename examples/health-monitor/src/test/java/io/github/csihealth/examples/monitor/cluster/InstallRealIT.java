@@ -35,6 +35,13 @@ class InstallRealIT {
 
   private static final String DRIVERS = "src/test/resources/drivers/";
 
+  // The service accounts of the drivers in that folder, as namespace:name.
+  private static final String OF_DEPLOYMENT = "storage:disk-csi-controller-sa";
+  private static final String OF_SCRAPED = "file-csi:file-csi";
+  private static final String OF_STATEFULSET = "storage:nas-csi";
+  private static final String OF_MANY_PORTS = "storage:pool-csi";
+  private static final String OF_HELM = "block-csi:block-csi-driver-controller";
+
   private static final List<String> BOTH_GRANTED = List.of("yes", "yes");
   private static final List<String> BOTH_REVOKED = List.of("no", "no");
 
@@ -57,18 +64,20 @@ class InstallRealIT {
     String getPodTemplate =
         "kubectl get -n storage deployment/disk-csi-controller -o jsonpath={.spec.template}";
     String before = shell.run(getPodTemplate);
-    shell.run(Shell.exampleInSidecarGuide("--type=json"));
+    // The guide's commands add the monitor to the driver "deployment", and remove it again.
+    String addMonitor = Shell.exampleInSidecarGuide("--type=json");
+    String removeMonitor = Shell.exampleInSidecarGuide("kubectl delete");
+    shell.run(addMonitor);
     assertThat(shell.run(getPodTemplate)).contains("\"image\":\"health-monitor:latest\"");
-    awaitPermissions("storage:disk-csi-controller-sa", BOTH_GRANTED);
-    awaitPermissions("file-csi:file-csi", BOTH_GRANTED);
+    awaitPermissions(OF_DEPLOYMENT, BOTH_GRANTED);
+    awaitPermissions(OF_SCRAPED, BOTH_GRANTED);
 
-    shell.run(Shell.exampleInSidecarGuide("kubectl delete"));
+    shell.run(removeMonitor);
     shell.run("kubectl delete -k " + folder.resolve("scraped"));
     assertThat(shell.run(getPodTemplate)).isEqualTo(before);
-    awaitPermissions("storage:disk-csi-controller-sa", BOTH_REVOKED);
-    awaitPermissions("file-csi:file-csi", BOTH_REVOKED);
-    assertThat(
-            List.of("storage:nas-csi", "storage:pool-csi", "block-csi:block-csi-driver-controller"))
+    awaitPermissions(OF_DEPLOYMENT, BOTH_REVOKED);
+    awaitPermissions(OF_SCRAPED, BOTH_REVOKED);
+    assertThat(List.of(OF_STATEFULSET, OF_MANY_PORTS, OF_HELM))
         .allSatisfy(account -> assertThat(permissions(account)).isEqualTo(BOTH_GRANTED));
   }
 
@@ -80,9 +89,9 @@ class InstallRealIT {
     String patch =
         "kubectl patch --local -f %s%s.yaml -o yaml --type=json -p \"$(cat %s)\""
             .formatted(DRIVERS, driver, "deploy/sidecar/container.yaml deploy/non-root/user.yaml");
-    for (String manifest : List.of("kubectl kustomize " + kustomization(driver), patch)) {
+    for (String command : List.of("kubectl kustomize " + kustomization(driver), patch)) {
       var objects =
-          cluster.admin.load(new ByteArrayInputStream(shell.run(manifest).getBytes(UTF_8)));
+          cluster.admin.load(new ByteArrayInputStream(shell.run(command).getBytes(UTF_8)));
       Deployment controller = getOnlyElement(filter(objects.items(), Deployment.class));
       Pod pod =
           new PodBuilder()
@@ -169,6 +178,7 @@ class InstallRealIT {
     }
   }
 
+  /** Writes a kustomization that adds the monitor to this driver, and returns its folder. */
   private Path kustomization(String driver) throws IOException {
     Path kustomization = Files.createDirectory(folder.resolve(driver)).toRealPath();
     Files.copy(Path.of(DRIVERS, driver + ".yaml"), kustomization.resolve("driver.yaml"));

@@ -95,7 +95,7 @@ class IsolationRealIT {
   }
 
   private void addOddClaimAndPod(ReplicaFixture monitor, String name) throws Exception {
-    // On a busy machine, the API server needs longer for such an object than the runtime waits.
+    // Not with KubernetesApi, whose timeout these writes can outlast on a busy machine.
     Rest admin = cluster.server.admin();
     String path = "/api/v1/namespaces/" + monitor.namespace;
     monitor.bind(name);
@@ -123,12 +123,14 @@ class IsolationRealIT {
   @Test
   void connectionsFollowARotatedCaOnceTheirFileHasIt(@TempDir Path folder) throws Exception {
     Path authority = Files.write(folder.resolve("ca.crt"), cluster.server.authority());
-    Path embedding = Files.writeString(folder.resolve("config"), withEmbeddedAuthority());
+    Path configWithEmbeddedCa =
+        Files.writeString(folder.resolve("config"), withEmbeddedAuthority());
     try (var replica = new ReplicaFixture(cluster);
-        var connection = ApiConnection.open(embedding)) {
+        var connection = ApiConnection.open(configWithEmbeddedCa)) {
       replica.bind("data", LOST);
-      String config = kubeconfig("certificate-authority: " + authority);
-      var sidecar = MonitorProcess.start(config, replica.driver.endpoint(), Duration.ofMillis(100));
+      String configWithCaFile = kubeconfig("certificate-authority: " + authority);
+      var sidecar =
+          MonitorProcess.start(configWithCaFile, replica.driver.endpoint(), Duration.ofMillis(100));
       try {
         sidecar.until("the fault is stored", () -> replica.conditions("data").contains(STORED));
 
@@ -137,7 +139,7 @@ class IsolationRealIT {
         assertThatThrownBy(() -> connection.api().send("GET", "/version", "", ""))
             .hasStackTraceContaining("SSLHandshakeException");
         Files.write(authority, cluster.server.authority());
-        Files.writeString(embedding, withEmbeddedAuthority());
+        Files.writeString(configWithEmbeddedCa, withEmbeddedAuthority());
 
         assertThat(connection.api().send("GET", "/version", "", "").status()).isEqualTo(200);
         sidecar.until("the recovery is stored", () -> replica.conditions("data").isEmpty());

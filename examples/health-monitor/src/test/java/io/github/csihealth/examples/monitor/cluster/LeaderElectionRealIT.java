@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * requests, by {@link System#nanoTime}.
  */
 @OnRealCluster
-@Order(1)
+@Order(1) // It waits long, so it begins first.
 class LeaderElectionRealIT {
 
   private static final Duration SHORT_LEASE = Duration.ofSeconds(6);
@@ -43,7 +43,7 @@ class LeaderElectionRealIT {
 
   /**
    * How often a standby may read a Lease before it takes it. Reads are at least a second apart, so
-   * seven outlast the Lease, and a busy machine makes fewer. The rest allow for a slow last
+   * seven outlast SHORT_LEASE, and a busy machine makes fewer. The rest allow for a slow last
    * renewal.
    */
   private static final int MAX_READS_OF_A_LEASE = 12;
@@ -75,7 +75,7 @@ class LeaderElectionRealIT {
     assertOnlyOneHasWrittenAtATime();
   }
 
-  /** The Lease outlasts any pause of the machine, but not the leader's stall timeout. */
+  /** A Lease of a minute outlasts any pause of the machine, but expires if the leader hangs. */
   @Test
   void aLeaderThatCannotRenewWritesNoMoreAndEndsBeforeTheLeaseDoes() throws Exception {
     startBoth(Duration.ofMinutes(1), SHORT_DEADLINE);
@@ -242,7 +242,10 @@ class LeaderElectionRealIT {
             "{\"spec\": {\"holderIdentity\": \"%s\"}}".formatted(identity));
   }
 
-  /** As the upstream sidecar names it, so that both exclude each other. */
+  /**
+   * The Lease has the name that the upstream sidecar gives it for the driver of the replicas,
+   * {@code <namespace>.csihealth.example}.
+   */
   private Resource<Lease> lease() {
     return cluster
         .admin

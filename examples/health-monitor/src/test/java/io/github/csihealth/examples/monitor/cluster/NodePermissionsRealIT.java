@@ -179,7 +179,7 @@ class NodePermissionsRealIT {
   private void assertWritesNeedANode(KubernetesClient agent, Pod pod) throws Exception {
     Pod unscheduled = createRunningPod(other -> other.getSpec().setNodeName(null));
     assertThat(tryPatch(agent, unscheduled, ANNOTATE)).contains("same node");
-    for (KubernetesClient withoutNode : List.of(withUnboundToken(), agentOn(""))) {
+    for (KubernetesClient withoutNode : List.of(withUnboundToken(), agentOn(/* node= */ ""))) {
       assertThat(tryPatch(withoutNode, pod, annotate("null"))).contains("same node");
       assertThat(tryPatch(withoutNode, unscheduled, ANNOTATE)).contains("same node");
     }
@@ -216,8 +216,10 @@ class NodePermissionsRealIT {
   }
 
   private void assertHasNoOtherPermission(KubernetesClient agent) throws Exception {
+    // An account without roles, such as "other", has the permissions that everyone has.
     assertThat(Sets.difference(permissions(AGENT), permissions("other")))
         .containsExactlyInAnyOrder(
+            // resource [non-resource URLs] [resource names] [verbs]
             "pods [] [] [list watch]",
             "pods/status [] [] [patch]",
             "persistentvolumeclaims [] [] [get]",

@@ -75,7 +75,7 @@ class ReleasedChartRealIT {
         }) {
       String released = shell.run(template.formatted(baseline.resolve("chart"), baseline, values));
       String current = shell.run(template.formatted("chart", baseline, values));
-      assertThat(missing("", objects(released), objects(current))).as(values).isEmpty();
+      assertThat(missing(/* path= */ "", objects(released), objects(current))).as(values).isEmpty();
     }
   }
 
@@ -124,7 +124,8 @@ class ReleasedChartRealIT {
 
   /**
    * Whether this is the chart's version, prose that may be reworded, a rule's expression or a PVC
-   * alert's {@code keep_firing_for}. The tests of the alerts check the behavior of the last two.
+   * alert's {@code keep_firing_for}. The tests of the alerts check the behavior of the last two. A
+   * PVC alert is recognized by its released value of 15m.
    */
   private static boolean mayChange(String path, JsonNode released) {
     return path.matches(".*/(helm.sh/chart|summary|description|message|expr)")
@@ -146,7 +147,7 @@ class ReleasedChartRealIT {
 
     var thread = Executors.newSingleThreadExecutor();
     try (var connection = ApiConnection.open(Config.fromKubeconfig(kubeconfigOfAgentOn(node)));
-        var agent = new NodeAgent(connection, settingsFor(node), Optional.empty())) {
+        var agent = new NodeAgent(connection, settingsFor(node), /* lease= */ Optional.empty())) {
       Future<Boolean> result =
           thread.submit(
               () -> {
@@ -154,6 +155,7 @@ class ReleasedChartRealIT {
                 return true;
               });
       try {
+        // The second fault patches the Events, which needs another permission.
         for (int count = 1; count <= 2; count++) {
           awaitEvent(namespace, "VolumeHealthAbnormal", count);
           eventually("the pod is annotated", () -> isAnnotated(pod));
@@ -176,12 +178,12 @@ class ReleasedChartRealIT {
     return new NodeAgent.Settings(
         node,
         folder,
-        Duration.ofMillis(100),
+        /* interval= */ Duration.ofMillis(100),
         MountHealth.defaults().withTimeout(Duration.ofMinutes(1)),
         /* annotates= */ true,
         new Exclusions(Set.of(), Set.of("health=off")),
-        Map.of(),
-        Duration.ofMinutes(1));
+        /* sockets= */ Map.of(),
+        /* timeout= */ Duration.ofMinutes(1));
   }
 
   /** The admission policy reads the node from a token that is bound to the agent's pod. */

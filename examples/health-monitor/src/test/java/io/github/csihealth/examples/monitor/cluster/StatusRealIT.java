@@ -49,8 +49,8 @@ class StatusRealIT {
     storeInPod(volume);
     var storage =
         new StorageHealthCondition(StorageHealthStatusType.STORAGE_UNREACHABLE, "PathLost", "");
-    // A CSINode has no namespace, so it takes that unique name as its own.
     var health = new StorageHealthStatus(List.of(storage.since(LONG_AGO)));
+    // A CSINode has no namespace, so it is named after the test's namespace, which is unique.
     store(
         """
         {"apiVersion": "storage.k8s.io/v1", "kind": "CSINode", "metadata": {"name": "%s"},
@@ -65,7 +65,7 @@ class StatusRealIT {
             status
                 .out()
                 .lines()
-                .takeWhile(line -> !line.isEmpty())
+                .takeWhile(line -> !line.isEmpty()) // The first table.
                 .filter(line -> line.contains(namespace)))
         .satisfiesExactlyInAnyOrder(
             line ->
@@ -89,6 +89,7 @@ class StatusRealIT {
 
   @Test
   void statusReadsKubectlOutput(@TempDir Path folder) throws Exception {
+    // Fragments that could be taken for YAML syntax or for the logs in a cluster-info dump.
     String message =
         "${HOME}: 1e3 #\t\"\uD83D\uDCBE\"\n---\n==== START logs for \n" + "long ".repeat(50);
     storeInPod(new VolumeHealthCondition(VolumeHealthStatusType.DATA_LOSS, "No", message));

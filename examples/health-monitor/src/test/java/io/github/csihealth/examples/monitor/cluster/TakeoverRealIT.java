@@ -72,7 +72,7 @@ class TakeoverRealIT {
   @MethodSource("baselines")
   void healthInTheStatusIsContinued(Path baseline) throws Exception {
     try (var cluster = new RealCluster()) {
-      deploy(cluster, baseline, "resources: [%s]");
+      deploy(cluster, baseline, "resources: [DEPLOY]");
       takeOver(cluster, baseline, HealthPlace.STATUS);
     }
   }
@@ -81,7 +81,7 @@ class TakeoverRealIT {
   @MethodSource("baselinesWithAnnotations")
   void healthInAnnotationsIsContinued(Path baseline) throws Exception {
     try (var cluster = RealCluster.withFeatureGateDisabled()) {
-      deploy(cluster, baseline, "resources: [%1$s]\ncomponents: [%1$s/annotations]");
+      deploy(cluster, baseline, "resources: [DEPLOY]\ncomponents: [DEPLOY/annotations]");
       takeOver(cluster, baseline, HealthPlace.ANNOTATION, "--annotate-claims");
     }
   }
@@ -117,8 +117,7 @@ class TakeoverRealIT {
       released.startReleased(from, flags);
       Claim stored = awaitStoredFaults(released, place);
       LeaseSpec held = lease(cluster);
-      String commit = from.file().getParent().getFileName().toString();
-      if (!WITHOUT_HEARTBEAT.contains(commit)) {
+      if (writesHeartbeat(from)) {
         released.until("the released heartbeat is read", () -> isFresh(released, "orders"));
       }
 
@@ -143,6 +142,11 @@ class TakeoverRealIT {
     }
   }
 
+  /** A baseline's folder is named after its commit. The current build is in "target". */
+  private static boolean writesHeartbeat(Launcher launcher) {
+    return !WITHOUT_HEARTBEAT.contains(launcher.file().getParent().getFileName().toString());
+  }
+
   /** Waits until both PVCs have their health and an Event, and returns the PVC "orders". */
   private static Claim awaitStoredFaults(ReplicaFixture monitor, HealthPlace place) {
     for (String name : List.of("orders", "media")) {
@@ -159,7 +163,9 @@ class TakeoverRealIT {
   }
 
   private static void assertStandsBy(ReplicaFixture monitor, LeaseSpec held) {
-    monitor.until("it waits", () -> monitor.api.requests(Request::isOfLeaderLease).size() > 3);
+    monitor.until(
+        "it has tried for the Lease several times",
+        () -> monitor.api.requests(Request::isOfLeaderLease).size() > 3);
     assertThat(lease(monitor.cluster).getHolderIdentity()).isEqualTo(held.getHolderIdentity());
     assertThat(monitor.api.requests(request -> request.method().equals("PATCH"))).isEmpty();
   }
@@ -187,13 +193,16 @@ class TakeoverRealIT {
                 .anyMatch(event -> event.getReason().equals("VolumeHealthRecovered")));
   }
 
-  /** Applies a kustomization of the baseline's deploy folder, which replaces the current roles. */
+  /**
+   * Applies a kustomization in which DEPLOY stands for the baseline's deploy folder. That replaces
+   * the current roles.
+   */
   private static void deploy(RealCluster cluster, Path baseline, String kustomization)
       throws Exception {
     Path folder = Files.createTempDirectory(Path.of("target"), "deploy").toRealPath();
     Files.writeString(
         folder.resolve("kustomization.yaml"),
-        kustomization.formatted(folder.relativize(baseline.resolve("deploy"))));
+        kustomization.replace("DEPLOY", folder.relativize(baseline.resolve("deploy")).toString()));
     new Shell(folder, cluster.server.kubeconfig()).run("kubectl apply -k '" + folder + "'");
   }
 

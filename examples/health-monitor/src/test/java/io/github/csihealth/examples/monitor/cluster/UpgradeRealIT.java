@@ -57,6 +57,7 @@ class UpgradeRealIT {
       monitor.bind("orders", LOST);
       monitor.bind("media", LOST);
       monitor.start(flags);
+      // A VolumeCondition is only normal or abnormal, so LOST arrives as Degraded.
       String alert = "PVC " + monitor.namespace + "/%s is degraded";
       monitor.until(
           "there are alerts",
@@ -89,7 +90,8 @@ class UpgradeRealIT {
       List<Event> events = monitor.events("orders");
       cluster.server.kill();
       cluster.server.start(/* volumeHealth= */ true);
-      monitor.process().stop(); // Otherwise it would find out within five minutes.
+      // A restart saves waiting up to five minutes for the monitor to notice the upgrade.
+      monitor.process().stop();
       monitor.start(flags);
       monitor.until(
           "the health has moved", () -> monitor.readClaim("orders").place() == HealthPlace.STATUS);

@@ -39,7 +39,8 @@ class DriverCallsIT {
     sidecar.bind("called", degraded("DiskSlow"));
     sidecar.start();
     sidecar.untilStored("called", "Degraded/DiskSlow");
-    sidecar.setHealth("called");
+    // The volume leaves the list, so the sidecar confirms its recovery with a Get call.
+    sidecar.makeHealthy("called");
     sidecar.untilCleared("called");
     assertThat(sidecar.driver.calls(LIST_VOLUME_HEALTH)).isPositive();
     assertThat(sidecar.getCallsFor("called")).isPositive();
@@ -62,7 +63,9 @@ class DriverCallsIT {
         GET_VOLUME_HEALTH,
         (ControllerGetVolumeHealthRequest request) -> {
           if (request.getVolumeId().equals("slow")) {
-            overlap.compareAndSet(false, !free.tryAcquire());
+            if (!free.tryAcquire()) {
+              overlap.set(true);
+            }
             checkedCalls.incrementAndGet();
             // Many poll intervals, but less than the timeout of a call.
             Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(4));

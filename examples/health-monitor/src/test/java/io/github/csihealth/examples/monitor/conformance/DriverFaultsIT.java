@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** No fault of the driver clears stored health, and the next good response counts. */
 @TestInstance(Lifecycle.PER_CLASS)
-@Order(1)
+@Order(1) // It waits long, so it begins first.
 @Tag("slow")
 class DriverFaultsIT {
 
@@ -74,7 +74,7 @@ class DriverFaultsIT {
   @BeforeEach
   void makeOneVolumeUnhealthy() throws Exception {
     sidecar.setHealth("unhealthy", degraded("DiskSlow"));
-    sidecar.setHealth("healthy");
+    sidecar.makeHealthy("healthy");
     sidecar.untilStored("unhealthy", "Degraded/DiskSlow");
     sidecar.untilCleared("healthy");
   }
@@ -146,9 +146,9 @@ class DriverFaultsIT {
    * @param fault injects the fault, and waits until the monitor has met it
    */
   private void assertClearsNothing(Runnable fault, Runnable end) throws Exception {
-    int writes = writes();
+    int writes = writesOfBothPvcs();
     fault.run();
-    assertThat(writes()).isEqualTo(writes);
+    assertThat(writesOfBothPvcs()).isEqualTo(writes);
     sidecar.assertStored("unhealthy", "Degraded/DiskSlow");
 
     sidecar.setHealth("unhealthy", degraded("PathLost"));
@@ -156,10 +156,10 @@ class DriverFaultsIT {
     end.run();
     sidecar.untilStoredSoon("unhealthy", "Degraded/PathLost");
     sidecar.untilStoredSoon("healthy", "Degraded/DiskSlow");
-    assertThat(writes()).isEqualTo(writes + 2);
+    assertThat(writesOfBothPvcs()).isEqualTo(writes + 2);
   }
 
-  private int writes() {
+  private int writesOfBothPvcs() {
     return sidecar.writes("unhealthy").size() + sidecar.writes("healthy").size();
   }
 
@@ -173,7 +173,7 @@ class DriverFaultsIT {
     sidecar.setHealth("unhealthy", degraded("PathLost"));
     sidecar.setHealth("healthy", degraded("DiskSlow"));
     sidecar.untilStored("healthy", "Degraded/DiskSlow");
-    sidecar.setHealth("healthy");
+    sidecar.makeHealthy("healthy");
     sidecar.untilCleared("healthy");
     sidecar.assertStored("unhealthy", "Degraded/DiskSlow");
     sidecar.driver.recover(GET_VOLUME_HEALTH);
@@ -187,7 +187,7 @@ class DriverFaultsIT {
     sidecar.awaitPolls(3);
     sidecar.assertStored("unhealthy", "Degraded/DiskSlow");
     sidecar.driver.recover(GET_VOLUME_HEALTH);
-    sidecar.setHealth("unhealthy");
+    sidecar.makeHealthy("unhealthy");
     sidecar.untilCleared("unhealthy");
   }
 
@@ -207,6 +207,7 @@ class DriverFaultsIT {
             });
       }
     }
+    // Responses without an error, which still do not say that this volume is healthy.
     answers.put("nothing", request -> ControllerGetVolumeHealthResponse.getDefaultInstance());
     answers.put("another-volume", request -> responseWith(health("data-2")));
     answers.put(

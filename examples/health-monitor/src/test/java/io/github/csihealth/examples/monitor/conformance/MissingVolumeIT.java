@@ -19,7 +19,7 @@ class MissingVolumeIT {
     sidecar.untilStored("deleted", "Degraded/DiskSlow");
     sidecar.driver.forget("deleted");
     sidecar.untilStored("deleted", "Degraded/DiskSlow", "Inaccessible/VolumeNotFound");
-    sidecar.setHealth("deleted");
+    sidecar.makeHealthy("deleted");
     sidecar.untilCleared("deleted");
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 
 /** The packaged monitor's HTTP client neither resends a write nor waits for one for ever. */
 @TestInstance(Lifecycle.PER_CLASS)
-@Order(1)
+@Order(1) // It waits long, so it begins first.
 @Tag("slow")
 class ServerFaultsIT {
 
@@ -26,7 +26,7 @@ class ServerFaultsIT {
     sidecar.bind("unanswered", degraded("DiskSlow"));
     sidecar.start();
     sidecar.untilStored("unanswered", "Degraded/DiskSlow");
-    sidecar.awaitPolls(15); // The next attempt would follow after a second.
+    sidecar.awaitPolls(15); // Polls are 100 ms apart, and a retry would come after a second.
     assertThat(sidecar.writes("unanswered")).hasSize(1);
   }
 

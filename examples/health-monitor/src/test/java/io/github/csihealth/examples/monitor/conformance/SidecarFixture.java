@@ -75,9 +75,13 @@ final class SidecarFixture {
 
   // ---- The driver
 
-  /** Sets what the driver reports for a volume. Without entries, it is healthy. */
+  /** Sets what the driver reports for a volume. */
   void setHealth(String volume, VolumeHealthEntry... entries) {
     driver.setHealth(volume, entries);
+  }
+
+  void makeHealthy(String volume) {
+    setHealth(volume);
   }
 
   static VolumeHealthEntry degraded(String reason) {

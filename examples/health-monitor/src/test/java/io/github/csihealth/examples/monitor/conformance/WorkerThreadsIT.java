@@ -40,8 +40,8 @@ class WorkerThreadsIT {
   }
 
   /**
-   * No flag puts the request timeout of ten seconds out of reach. But sent one at a time, this many
-   * writes would outlast the wait.
+   * A hung write times out after ten seconds, which no flag changes. So the test hangs 50: sent one
+   * at a time, they would not all arrive before {@code until} gives up.
    */
   @Test
   void writesThatHangHoldUpNoOtherWrite() throws Exception {
@@ -66,7 +66,9 @@ class WorkerThreadsIT {
     sidecar.bind("other", degraded("DiskSlow"));
     sidecar.untilStored("other", "Degraded/DiskSlow");
 
-    assertThat(waited.elapsed()).isGreaterThanOrEqualTo(Duration.ofSeconds(10));
+    assertThat(waited.elapsed())
+        .as("the timeout of a write")
+        .isGreaterThanOrEqualTo(Duration.ofSeconds(10));
   }
 
   /** The first write tests the feature gate, and other writes wait for it. */

@@ -27,10 +27,11 @@ class WritesIT {
 
   private final SidecarFixture sidecar = SidecarFixture.shared();
 
-  /** A strategic merge patch would leave old conditions behind, whose status is the merge key. */
+  /** A strategic merge patch would merge healthConditions by their status, and keep old ones. */
   @Test
   void aWriteIsAMergePatchWithTheUidAndTheHealthAlone() throws Exception {
     sidecar.bind("patched");
+    // Another part of the status, which the writes must leave alone.
     sidecar.api.patchStatus(
         CLAIMS,
         NAMESPACE,
@@ -40,7 +41,7 @@ class WritesIT {
     sidecar.setHealth("patched", degraded("DiskSlow"));
     sidecar.start();
     sidecar.untilStored("patched", "Degraded/DiskSlow");
-    sidecar.setHealth("patched");
+    sidecar.makeHealthy("patched");
     sidecar.untilCleared("patched");
 
     assertThat(withoutHealth("patched")).isEqualTo(before);
@@ -101,6 +102,7 @@ class WritesIT {
     sidecar.start();
     sidecar.untilStored("later", "Degraded/DiskSlow");
     assertThat(Duration.ofNanos(System.nanoTime() - rejectedAt.get()))
+        .as("the two seconds of Retry-After, less a tolerance")
         .isGreaterThan(Duration.ofMillis(1900));
     assertThat(sidecar.writes("later")).extracting(ApiRequest::code).startsWith(429, 200);
   }

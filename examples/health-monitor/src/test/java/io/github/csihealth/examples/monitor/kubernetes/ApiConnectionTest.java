@@ -72,7 +72,7 @@ class ApiConnectionTest {
         serve(
             exchange -> {
               if (hasHeaders) {
-                exchange.sendResponseHeaders(200, 10);
+                exchange.sendResponseHeaders(200, 10); // The ten bytes never come.
                 exchange.getResponseBody().flush();
               }
             });
@@ -98,7 +98,8 @@ class ApiConnectionTest {
   }
 
   /**
-   * One thread fires all of OkHttp's timeouts in order, so this one follows that of the request.
+   * Blocks until the request's timeout has fired. One thread fires all of OkHttp's timeouts in
+   * order, so it is enough to wait for a slightly later one.
    */
   private static void outlastRequestTimeout(long timeoutMillis) {
     var fired = new CountDownLatch(1);
@@ -132,6 +133,7 @@ class ApiConnectionTest {
             headers -> {
               assertThat(headers.get("Authorization")).containsExactly("Bearer t");
               assertThat(headers.get("Impersonate-Group")).containsExactly("a", "b");
+              // It is sent as UTF-8, and the JDK's server decodes it as ISO-8859-1.
               assertThat(headers.get("Impersonate-User"))
                   .containsExactly(new String("Zoë".getBytes(UTF_8), ISO_8859_1));
             });

@@ -100,6 +100,7 @@ class ClientCertificateTest {
   /** This runs the whole command, so that it also covers the native binary. */
   @ParameterizedTest
   @CsvSource({
+    // algorithm, credentials in the kubeconfig, Authorization header
     "EC, 'token: abc', Bearer abc",
     "RSA, 'tokenFile: token', Bearer def",
     "EC, 'username: u, password: p, extensions: [{name: e, extension: {a: 1}}]', Basic dTpw"
@@ -116,6 +117,7 @@ class ClientCertificateTest {
             "{server: '%s', certificate-authority: crt}".formatted(fixture.serve(tlsServer(store))),
             "{client-certificate: crt, client-key: key, %s}".formatted(login));
 
+    // The fixture is no API server, so this error shows that the request got through.
     assertThat(Program.run("status", "--kubeconfig=" + file).err()).contains("not a list");
     assertThat(fixture.lastHeader("Authorization")).containsExactly(header);
   }

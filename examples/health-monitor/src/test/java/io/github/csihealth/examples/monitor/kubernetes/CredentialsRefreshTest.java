@@ -49,7 +49,7 @@ class CredentialsRefreshTest {
     clock.advance(Duration.ofSeconds(61));
     assertThat(credentials.getToken()).as("the last one that there was").isEqualTo("two");
 
-    fixture.write("{}", "{token: three}");
+    fixture.write(/* cluster= */ "{}", "{token: three}");
     clock.advance(Duration.ofSeconds(61));
     assertThat(credentials.getToken()).isEqualTo("three");
   }
@@ -61,7 +61,7 @@ class CredentialsRefreshTest {
     fixture.setPluginStatus(Map.of("token", "one", "expirationTimestamp", inAnHour));
     Credentials credentials = credentialsOf(fixture.pluginUser());
     fixture.setPluginStatus(Map.of("token", "two", "expirationTimestamp", inAnHour));
-    clock.advance(Duration.ofSeconds(3599));
+    clock.advance(Duration.ofHours(1).minusSeconds(1));
     assertThat(credentials.getToken()).isEqualTo("one");
     clock.advance(Duration.ofSeconds(2));
     assertThat(credentials.getToken()).isEqualTo("two");
@@ -121,10 +121,14 @@ class CredentialsRefreshTest {
     }
   }
 
-  /** Writes a kubeconfig with this user, and reads its credentials. */
+  /** Writes a kubeconfig with this user, whom the fixture names "u", and reads its credentials. */
   private Credentials credentialsOf(String user) throws Exception {
-    var kubeconfig = new Kubeconfig(List.of(fixture.write("{}", user)), new ConnectionFlags());
+    var kubeconfig =
+        new Kubeconfig(List.of(fixture.write(/* cluster= */ "{}", user)), new ConnectionFlags());
     return new Credentials(
-        () -> kubeconfig.readCredentials("u", JsonNodeFactory.instance.objectNode()), clock);
+        () ->
+            kubeconfig.readCredentials(
+                /* userName= */ "u", /* cluster= */ JsonNodeFactory.instance.objectNode()),
+        clock);
   }
 }

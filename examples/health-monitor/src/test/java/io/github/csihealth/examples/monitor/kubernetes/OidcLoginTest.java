@@ -35,6 +35,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The refresh of OIDC tokens, with an issuer that accepts each refresh token once. */
 @Timeout(600)
 class OidcLoginTest {
+  /**
+   * URL and ID are placeholders. Tests rely on details of the text: only the server's URL has
+   * double quotes, only the ID token has single quotes, and only "refresh-0" is followed by a
+   * space.
+   */
   private static final String YAML =
       """
       # My clusters
@@ -78,6 +83,7 @@ class OidcLoginTest {
     server.stop(0);
   }
 
+  /** Returns a JWT with an empty header ("e30") and a made-up signature. */
   private static String idToken(Instant expiry) {
     byte[] claims = ("{\"exp\": " + expiry.getEpochSecond() + "}").getBytes(UTF_8);
     return "e30." + Base64.getUrlEncoder().withoutPadding().encodeToString(claims) + ".x";

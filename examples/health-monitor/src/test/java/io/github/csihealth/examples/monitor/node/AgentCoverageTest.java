@@ -103,6 +103,7 @@ class AgentCoverageTest {
     assertThat(table("--accept-gap=not-mounted"))
         .contains("All verified volumes are healthy. Not counted: not-mounted (2).")
         .doesNotContain("incomplete");
+    // The flag rejects an unknown cause, and "error", which cannot be accepted. It lists the rest.
     assertThat(statusFailingOnGaps("--accept-gap=unmounted").code()).isEqualTo(Code.USAGE.number);
     assertThat(statusFailingOnGaps("--accept-gap=error").err())
         .contains("has no cause", "not-mounted");
@@ -182,7 +183,9 @@ class AgentCoverageTest {
     assertThat(statusFailingOnGaps("-n", "shop").rowOfDriver("polled"))
         .contains("PVCS=1 SIDECAR=not-found FRESH=0 NODE-AGENT=0");
     assertThat(agent.readiness()).isEqualTo(new ProbeResult(/* isOk= */ true, "ok"));
-    assertThat(server.requestCount("patch", "leases", "")).isOne();
+    assertThat(server.requestCount("patch", "leases", ""))
+        .as("a forbidden write is not retried in each round")
+        .isOne();
   }
 
   /** Returns the distinct reports that the agent has written to its Lease. */

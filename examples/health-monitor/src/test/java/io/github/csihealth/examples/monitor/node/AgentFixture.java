@@ -121,7 +121,10 @@ final class AgentFixture implements AutoCloseable {
 
   /** Starts an agent that annotates pods, and has no Lease. */
   void startAnnotating() {
-    start(Duration.ofMillis(50), /* annotates= */ true, Optional.empty());
+    start(
+        /* interval= */ Duration.ofMillis(50),
+        /* annotates= */ true,
+        /* lease= */ Optional.empty());
   }
 
   /** Starts an agent that runs in this pod, and publishes its results in a Lease. */
@@ -131,7 +134,7 @@ final class AgentFixture implements AutoCloseable {
   }
 
   void startWithLease() {
-    startWithLease("agent", "1", Duration.ofMillis(100));
+    startWithLease("agent", /* podUid= */ "1", Duration.ofMillis(100));
   }
 
   /** Returns once the first round is published. */
@@ -140,7 +143,7 @@ final class AgentFixture implements AutoCloseable {
   }
 
   void startAndAwaitLease(Duration interval) {
-    startWithLease("agent", "1", interval);
+    startWithLease("agent", /* podUid= */ "1", interval);
     eventually("it is published", () -> !server.list("leases").isEmpty());
   }
 
@@ -154,7 +157,7 @@ final class AgentFixture implements AutoCloseable {
             annotates,
             new Exclusions(Set.of("excluded"), Set.of("health=off")),
             sockets,
-            Duration.ofMinutes(5));
+            /* timeout= */ Duration.ofMinutes(5));
     agent = new NodeAgent(connection, settings, lease);
     result =
         thread.submit(

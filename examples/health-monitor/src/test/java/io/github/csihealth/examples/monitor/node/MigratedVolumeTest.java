@@ -19,6 +19,10 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledOnOs(OS.LINUX)
 class MigratedVolumeTest {
 
+  private static final String PV = "gp2";
+  private static final String DRIVER = "ebs";
+  private static final String VOLUME_ID = "1";
+
   @AutoClose private final AgentFixture agent = new AgentFixture();
   private final WaitingPodFixture pods = new WaitingPodFixture(agent);
   private final InMemoryApiServer server = agent.server();
@@ -28,14 +32,15 @@ class MigratedVolumeTest {
     server.create(
         """
         {"kind": "PersistentVolumeClaim", "metadata": {"namespace": "shop", "name": "orders"},
-         "spec": {"volumeName": "gp2"}, "status": {"phase": "Bound"}}
-        """);
+         "spec": {"volumeName": "%s"}, "status": {"phase": "Bound"}}
+        """
+            .formatted(PV));
     server.create(
         """
-        {"kind": "PersistentVolume", "metadata": {"name": "gp2", "annotations": {"pv.kubernetes.io/migrated-to": "ebs"}},
-         "spec": {"awsElasticBlockStore": {"volumeID": "1"}, "claimRef": {"uid": "%s"}}, "status": {"phase": "Bound"}}
+        {"kind": "PersistentVolume", "metadata": {"name": "%s", "annotations": {"pv.kubernetes.io/migrated-to": "%s"}},
+         "spec": {"awsElasticBlockStore": {"volumeID": "%s"}, "claimRef": {"uid": "%s"}}, "status": {"phase": "Bound"}}
         """
-            .formatted(server.claim("shop", "orders").uid()));
+            .formatted(PV, DRIVER, VOLUME_ID, server.claim("shop", "orders").uid()));
   }
 
   @Test
@@ -47,23 +52,24 @@ class MigratedVolumeTest {
 
   @Test
   void onlyAnAgentVerifiesIt() throws Exception {
-    server.boundClaim("shop", "native", "ebs", "native");
+    server.boundClaim("shop", "native", DRIVER, "native");
     agent.startAndAwaitLease();
     try (var cluster = FakeCluster.on(server)) {
-      cluster.monitor().restart();
+      cluster.monitor().restart(); // Starts a sidecar, which verifies only the PVC "native".
       eventually(
-          "the CSI volume is fresh",
-          () -> agent.status().rowOfDriver("ebs").contains("PVCS=2 SIDECAR=running"));
-      assertThat(agent.status().rowOfDriver("ebs"))
+          "the sidecar runs",
+          () -> agent.status().rowOfDriver(DRIVER).contains("PVCS=2 SIDECAR=running"));
+      assertThat(agent.status().rowOfDriver(DRIVER))
           .contains("PVCS=2 SIDECAR=running", "FRESH=1 NODE-AGENT=0");
       assertThat(agent.status().out()).contains("[in-tree]").doesNotContain("not-csi");
       assertThat(agent.status("--fail-on-gaps").code()).isEqualTo(Code.HEALTH_UNKNOWN.number);
       // Earlier releases called this gap not-csi, so that name still accepts it.
       assertThat(agent.status("--fail-on-gaps", "--accept-gap=not-csi").code()).isZero();
 
+      // Once a pod mounts the migrated volume, the agent checks it.
       String uid = pods.createRunning("db", Duration.ofHours(1));
       FakeMounts.makeHealthy(
-          FakeMounts.createLost(agent.kubeletDirectory(), uid, "gp2", "ebs", "1"));
+          FakeMounts.createLost(agent.kubeletDirectory(), uid, PV, DRIVER, VOLUME_ID));
       eventually("it is checked", () -> agent.status("--fail-on-gaps").code() == 0);
     }
   }

@@ -72,13 +72,14 @@ class NativeAgentIT {
           () -> lease().contains(reason) && lease().contains("MountMissing"));
       process.until(
           "the pod is annotated", () -> server.list("pods").toString().contains("MountMissing"));
+      // "nodeAgent" counts the PVCs that the agent has checked.
       assertThat(status(Launcher.BINARY)).contains(reason, "MountMissing", "\"nodeAgent\":2");
       assertThat(status(Launcher.JAR)).contains(reason, "MountMissing", "\"nodeAgent\":2");
       return new JsonMapper().readTree(lease());
     } finally {
-      // Unlike stop, this accepts an exit at the end of the agent's short grace period.
+      // stop() would fail if the shutdown took longer than the agent's grace period of 5 seconds.
       process.signal("TERM");
-      process.exitCode();
+      process.exitCode(); // Waits for the exit.
     }
   }
 

@@ -93,6 +93,7 @@ class NodeAgentTest {
     eventually(
         "it clears",
         () -> annotatedReasons("web").isEmpty() && !agent.metrics().contains("MountMissing"));
+    // The kubelet goes on to remove what it knows about the volume.
     Files.delete(mount.resolveSibling("vol_data.json"));
     agent.awaitRounds();
     assertThat(agent.metrics()).doesNotContain("csi_health_node_volume_status{");
@@ -102,9 +103,7 @@ class NodeAgentTest {
   void aTerminatingPodKeepsItsStoredFaultWhileItsPvcCannotBeRead() throws IOException {
     agent.runPodWithLostMount("web", "plain");
     var stored = new VolumeHealthStatus(MountFault.HUNG.report("").conditions(), Instant.EPOCH);
-    String patch =
-        PodHealthAnnotation.patch(server.pod("shop", "web"), Map.of("web", stored)).body();
-    server.patchStatus("pods", "shop", "web", patch);
+    annotateWeb(stored);
     addFinalizer("web");
     server.delete("pods", "shop", "web");
     server.failNext(
@@ -210,11 +209,7 @@ class NodeAgentTest {
     var stored =
         new VolumeHealthStatus(MountFault.FULL.report("").conditions(), Instant.EPOCH)
             .with(VolumeHealthCondition.abnormal(""));
-    server.patchStatus(
-        "pods",
-        "shop",
-        "web",
-        PodHealthAnnotation.patch(server.pod("shop", "web"), Map.of("web", stored)).body());
+    annotateWeb(stored);
     agent.startAnnotating();
     eventually(
         "only the driver's condition stays",
@@ -231,7 +226,8 @@ class NodeAgentTest {
     Path mount = agent.runPodWithHealthyMount("web", "plain");
     agent.startAnnotating();
     agent.awaitRounds();
-    Files.move(mount.getParent().getParent(), agent.kubeletDirectory().resolve("gone"));
+    Path csiVolumesOfPod = mount.getParent().getParent(); // It holds <PV>/mount.
+    Files.move(csiVolumesOfPod, agent.kubeletDirectory().resolve("gone"));
     agent.awaitRounds();
     assertThat(agent.metrics()).contains("MountCheckFailed");
   }
@@ -244,8 +240,8 @@ class NodeAgentTest {
     agent.runPodWithLostMount("starting", "plain");
     FakeMounts.makeInvisible(agent.runPodWithLostMount("linked", "plain"));
     String label = "{\"metadata\": {\"labels\": {\"health\": \"off\"}}}";
-    server.patchStatus("pods", "shop", "by-pod", label);
-    server.patchStatus("persistentvolumeclaims", "shop", "by-claim", label);
+    server.patch("pods", "shop", "by-pod", label);
+    server.patch("persistentvolumeclaims", "shop", "by-claim", label);
     server.patchStatus("pods", "shop", "starting", "{\"status\": {\"phase\": \"Pending\"}}");
     agent.startAnnotating();
     agent.awaitRounds();
@@ -273,7 +269,9 @@ class NodeAgentTest {
   @Test
   void aWrongNodeOrDirectoryIsNoAllClear() {
     agent.startAnnotating();
+    // No pod is on this node, as if its name were wrong.
     eventually("it is not ready", () -> isNotReadyBecause("--node-name"));
+    // This pod has no folder in the kubelet's directory, as if that directory were wrong.
     server.runPod("shop", "web", "node", "data");
     assertThat(agent.awaitExit()).hasMessageContaining("has none of the pods of node");
   }
@@ -283,6 +281,13 @@ class NodeAgentTest {
         .flatMap(health -> health.conditions().stream())
         .map(VolumeHealthCondition::reason)
         .toList();
+  }
+
+  /** Stores health in the annotation of the pod "web", through its status, as the agent does. */
+  private void annotateWeb(VolumeHealthStatus health) {
+    String patch =
+        PodHealthAnnotation.patch(server.pod("shop", "web"), Map.of("web", health)).body();
+    server.patchStatus("pods", "shop", "web", patch);
   }
 
   /** With a finalizer, a deleted pod stays Terminating. */

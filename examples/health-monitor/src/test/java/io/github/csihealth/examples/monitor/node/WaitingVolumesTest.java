@@ -36,7 +36,10 @@ class WaitingVolumesTest {
   private final WaitingPodFixture pods = new WaitingPodFixture(agent);
   private final InMemoryApiServer server = agent.server();
 
-  /** A mount is also MountMissing if it binds the empty staging directory. */
+  /**
+   * A check can report MountMissing for a mount that binds the empty staging directory, which is a
+   * fault, or for one that was unmounted since the round began, which is none.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void mountMissingCountsUnlessTheVolumeWasUnmountedMeanwhile(boolean staysMounted)
@@ -57,6 +60,7 @@ class WaitingVolumesTest {
     var host = new HeldMounts(Path.of("/proc"), agent.kubeletDirectory()).readHostMounts();
     var waiting = WaitingVolumes.find(discovery.findAwaited(), host, discovery, results);
 
+    // The fake mount is a symbolic link, which is looked up on the disk, and not in "host".
     if (!staysMounted) {
       Files.delete(mount);
     }
@@ -69,7 +73,7 @@ class WaitingVolumesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void volumesOfOnePvcDoNotHideEachOthersFaults(int broken) throws Exception {
+  void volumesOfOnePvcDoNotHideEachOthersFaults(int brokenIndex) throws Exception {
     String json =
         """
         {"metadata": {"uid": "1"}, "spec": {"volumes": [
@@ -80,9 +84,13 @@ class WaitingVolumesTest {
         NodeVolumes.of(json, "disk", Path.of("/mount"), Path.of("/subpaths"));
     VolumeHealthReport fault = MountFault.SOURCE_DELETED.report("deleted");
     var reports =
-        Map.of(volumes.get(broken), fault, volumes.get(1 - broken), VolumeHealthReport.HEALTHY);
+        Map.of(
+            volumes.get(brokenIndex),
+            fault,
+            volumes.get(1 - brokenIndex),
+            VolumeHealthReport.HEALTHY);
 
-    assertThat(new WaitingVolumes(volumes, List.of()).combineByPath(reports))
+    assertThat(new WaitingVolumes(volumes, /* unmounted= */ List.of()).combineByPath(reports))
         .isEqualTo(Map.of(Path.of("/mount"), fault));
   }
 }

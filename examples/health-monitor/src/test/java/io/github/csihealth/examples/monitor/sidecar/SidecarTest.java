@@ -124,7 +124,11 @@ class SidecarTest {
     assertThat(monitor.stop().code()).isZero();
   }
 
-  /** The warning gives the flag with which this sidecar and the upstream one share a Lease. */
+  /**
+   * The default names differ if the driver's name has a hyphen, so a warning gives the flag with
+   * which both sidecars share a Lease. With an upper-case letter, upstream's name is invalid, so
+   * there is nothing to share.
+   */
   @ParameterizedTest
   @CsvSource({
     // driver,             name in the flag, warns
@@ -172,6 +176,7 @@ class SidecarTest {
 
   @Test
   void aRejectedAccessReviewDoesNotStopTheSidecar() throws Exception {
+    // The first object that the sidecar creates is its access review.
     server.failNext(
         1, ApiRequest.matching("create", ApiRequest.ANY, ""), Fault.status(403, "Forbidden"));
     start();
@@ -181,7 +186,7 @@ class SidecarTest {
 
   @Test
   void aDriverThatDoesNotReportHealthIsWaitedFor() throws Exception {
-    driver.controllerCapabilities();
+    driver.controllerCapabilities(); // None.
     start();
     eventually(
         "the probe says why",
@@ -200,7 +205,7 @@ class SidecarTest {
     assertThat(server.list("leases").toString())
         .contains('"' + LeaderElection.defaultLeaseName(driver.name()) + '"')
         .contains(Heartbeat.leaseName(driver.name(), selector))
-        .doesNotContain(Heartbeat.leaseName(driver.name(), ""));
+        .doesNotContain(Heartbeat.leaseName(driver.name(), /* shard= */ ""));
   }
 
   @Test
@@ -215,6 +220,7 @@ class SidecarTest {
     awaitRenewals();
     int calls = driver.calls(CsiMethods.GET_PLUGIN_INFO);
     driver.restart();
+    // The sidecar keeps checking the driver. A second call shows that it went on after the first.
     eventually("it reconnects", () -> driver.calls(CsiMethods.GET_PLUGIN_INFO) > calls + 1);
     assertThat(leaderLease()).contains("holderIdentity", "\"leaseTransitions\":0");
     assertThat(monitor.stop().code()).isZero();
@@ -280,6 +286,7 @@ class SidecarTest {
   })
   void onlyACentralControllerFindsAVolumeDeletedBeforeStartup(String flags, boolean isFound)
       throws Exception {
+    // The driver does not know this volume.
     server.boundClaim("shop", "data", driver.name(), "deleted");
     start((flags + " --missing-volume-condition --list-volumes-interval=20ms").split(" "));
     try {
@@ -324,6 +331,7 @@ class SidecarTest {
     throw new AssertionError("the sidecar halts whenever its driver stops");
   }
 
+  /** Waits for three more renewals of the leader's Lease. */
   private void awaitRenewals() {
     long renewals = leaseUpdates();
     eventually("it keeps renewing", () -> leaseUpdates() > renewals + 2);

@@ -61,6 +61,7 @@ class StatusCommandTest {
     createUnhealthyPvc("old", "Degraded", "2020-01-01T00:00:00Z");
     server.boundClaim("other", "quiet", "disk.example.com", "vol-quiet");
     createDegradedPod("web", "Running");
+    // A pod that has completed is counted, but its health is not shown.
     createDegradedPod("job", "Succeeded");
     server.create(
         """
@@ -108,6 +109,7 @@ class StatusCommandTest {
     return Program.status(server.kubeconfig(), flags);
   }
 
+  /** Returns the lines of the first table, and the last line. */
   private static Stream<String> conditionsAndSummary(Program status) {
     return Stream.concat(
         status.out().lines().takeWhile(line -> !line.isEmpty()),
@@ -275,13 +277,14 @@ class StatusCommandTest {
         "{\"status\": {\"healthStatus\": {\"healthConditions\": [{\"status\": \"DataLoss\","
             + " \"reason\": \"Long\", \"message\": \"%s\"}]}}}".formatted(message));
     assertThat(status("-n", "other").out().lines())
-        .anyMatch(line -> line.endsWith("   " + "m".repeat(77) + "..."));
+        .anyMatch(line -> line.endsWith("   " + "m".repeat(80 - "...".length()) + "..."));
     assertThat(status("-n", "other", "-o", "json").out()).contains(message);
   }
 
   /** As kubectl prints it, and as Linux and Windows save it. */
   @ParameterizedTest
   @CsvSource({
+    // charset, byte order mark, line ending
     "UTF-8, '', '\n'",
     "UTF-8, \uFEFF, '\r\n'",
     "UTF-16LE, \uFEFF, '\r\n'",

@@ -64,16 +64,21 @@ class StatusReportTest {
   @TempDir private Path folder;
 
   @BeforeEach
-  void bind() {
+  void bindOrders() {
     server.boundClaim("shop", "orders", DRIVER, "vol");
   }
 
-  /** Plays a sidecar whose driver reports these statuses for the PVC "orders"; none is healthy. */
+  /**
+   * Plays a sidecar whose driver reports these statuses for the PVC "orders". Without statuses, the
+   * volume is healthy.
+   */
   private void runSidecar(VolumeHealthStatusType... statuses) throws Exception {
     runSidecar("storage", Instant.now(), statuses);
   }
 
-  /** Plays three polls of a sidecar, of which the last is at this time. */
+  /**
+   * Plays three polls, the last at this time, of a sidecar with its heartbeat in this namespace.
+   */
   private void runSidecar(String namespace, Instant end, VolumeHealthStatusType... statuses)
       throws Exception {
     var controller =
@@ -97,6 +102,7 @@ class StatusReportTest {
     }
   }
 
+  /** Creates a pod of the Deployment "web" on node-1, which uses the PVC "orders". */
   private void createPod(String name, String phase) {
     server.create(
         """
@@ -169,6 +175,7 @@ class StatusReportTest {
   void aTrustedNamespaceWithoutAHeartbeatIsAGap() throws Exception {
     runSidecar();
     assertThat(table("--heartbeat-namespace=storage")).doesNotContain("gap");
+    // The second namespace is misspelled on purpose.
     assertThat(table("--heartbeat-namespace=storage,storgae"))
         .contains("No heartbeat was found in namespace storgae.");
   }
@@ -304,7 +311,7 @@ class StatusReportTest {
   void withoutTheAnnotationTheAgeOfAFaultThatReturnedCountsFromItsLastTimestamp() {
     createRecoverySixHoursAgo();
     createWarningOfThreeDays(/* annotations= */ "");
-    assertAgeOfEventMatches(">1\\dm");
+    assertAgeOfEventMatches(">1\\dm"); // Ten minutes, or a few more on a slow machine.
   }
 
   /** Creates a Warning that was first seen three days ago, and last seen ten minutes ago. */
@@ -471,8 +478,10 @@ class StatusReportTest {
     var tables = new ArrayList<String>();
     try (var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()))) {
       var api = connection.api();
+      Duration later = Duration.ZERO;
       for (VolumeHealthReport report : List.of(full, VolumeHealthReport.HEALTHY)) {
-        Instant now = Instant.now().plusSeconds(60L * tables.size());
+        Instant now = Instant.now().plus(later);
+        later = later.plusMinutes(1);
         agent.report(pod.at("/metadata/uid").asText(), "data", Map.of("mount", report), now);
         agent.sendDue(r -> api.send(r.method(), r.path(), r.contentType(), r.body()), () -> now);
         tables.add(table());
@@ -613,6 +622,7 @@ class StatusReportTest {
     String healthy = dumpFlag(CLAIMS);
     runSidecar(DATA_LOSS);
     String failed = dumpFlag(CLAIMS);
+    // An old client dumps the same resourceVersion without the health. That copy must not win.
     Path stripped =
         Files.writeString(
             folder.resolve("old-client.json"),
@@ -638,6 +648,7 @@ class StatusReportTest {
   @Test
   void malformedHealthIsAGap() throws Exception {
     runSidecar(DEGRADED);
+    // The conditions become a number, and their list moves to an unknown field.
     Path file =
         Files.writeString(
             folder.resolve("pvc.json"),
@@ -660,7 +671,11 @@ class StatusReportTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, VolumeNotFound", "false, VolumeHealthNotFound"})
+  @CsvSource({
+    // is stored as a condition, reason in the table
+    "true, VolumeNotFound",
+    "false, VolumeHealthNotFound"
+  })
   void anInferredDeletionIsListedOnce(boolean isStored, String reason) throws Exception {
     var controller = ClaimHealthController.builder(DRIVER).missingVolumeCondition(isStored).build();
     controller.observe(server.claim("shop", "orders"));

@@ -90,6 +90,7 @@ final class HeldMountsFixture {
   /** Runs a round, stores its result, and returns the conditions of the first volume. */
   String runRound() throws IOException {
     VolumeHealthReport report = checkVolumes().get(0);
+    // Containers start ten seconds apart, so this is after the last start and before the next.
     stored = new VolumeHealthStatus(report.conditions(), containerStart.plusSeconds(5));
     return Stream.concat(report.conditions().stream(), report.unknownConditions().stream())
         .map(condition -> condition.statusText() + "/" + condition.reason())
@@ -109,16 +110,15 @@ final class HeldMountsFixture {
     if (!hostMounts.containsKey(volumePath)) {
       results.put(volumePath, MountFault.MISSING.report(""));
     }
-    return volumes.stream()
-        .map(held.checkContainers(volumes, results, unused -> stored)::get)
-        .toList();
+    var reports = held.checkContainers(volumes, results, unused -> stored);
+    return volumes.stream().map(reports::get).toList();
   }
 
   String storedHealth() {
     return stored.toString();
   }
 
-  /** Dates the stored health to a second after the container's start. */
+  /** Makes the health that an earlier round stored look newer than the latest container. */
   void dateStoredHealthAfterContainerStart() {
     stored = stored.since(containerStart.plusSeconds(1));
   }
@@ -157,10 +157,9 @@ final class HeldMountsFixture {
     return subPaths.resolve("app/" + index);
   }
 
-  /** Sets a field of the object at a JSON pointer in the pod, to a value in YAML. */
   // ---- The pod
 
-  /** Replaces a field of the pod, which is named by a JSON pointer, with a value in YAML. */
+  /** Sets a field of the object at a JSON pointer in the pod, to a value in YAML. */
   void setInPod(String parent, String field, String value) {
     pod.withObject(parent).set(field, Yaml.parse(value));
   }
@@ -207,7 +206,7 @@ final class HeldMountsFixture {
     var lines = new ArrayList<String>();
     for (String mount : mounts) {
       String id = process + lines.size();
-      lines.add(id + " 1 " + mount);
+      lines.add(id + " 1 " + mount); // 1 is the ID of the parent mount.
     }
     Files.write(Files.createDirectories(proc.resolve(process)).resolve("mountinfo"), lines);
   }

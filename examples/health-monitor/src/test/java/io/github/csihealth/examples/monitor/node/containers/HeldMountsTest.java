@@ -138,6 +138,7 @@ class HeldMountsTest {
     node.startContainer(onDisk("/volume"));
     runRoundWithHostMount(onDisk("/volume"));
     assertThat(runRoundWithHostMount(onDisk("/renamed"))).isEmpty();
+    // This is how the kernel shows a mount whose source directory was deleted.
     runRoundWithHostMount(onDisk("/renamed//deleted"));
     assertThat(runRoundWithHostMount(onDisk("/renamed"))).isEqualTo(RESTART);
   }
@@ -173,13 +174,17 @@ class HeldMountsTest {
   @Test
   void aFuseMountThatNeverRespondedIsUnknownWhileAnotherContainerStarts() throws IOException {
     String hung = "Inaccessible/MountHung";
+    Instant longAgo = Instant.EPOCH.plusSeconds(1);
+    // A start counts as recent for a minute. This one is in the future, so a slow test stays in it.
+    Instant justNow = Instant.now().plusSeconds(600);
     node.showProcesses(false);
     node.setCheckOfVolume(MountFault.HUNG.report(""));
+    // In the fixture's pod, the container "sidecar" has a restartCount of 1.
     assertThat(runRoundWithHostMount(FUSE)).as("the sidecar has run before").isEqualTo(hung);
 
-    setStateOfSidecar(runningSince(Instant.EPOCH.plusSeconds(1)));
+    setStateOfSidecar(runningSince(longAgo));
     assertThat(runRoundWithHostMount(FUSE)).isEqualTo(hung);
-    setStateOfSidecar(runningSince(Instant.now().plusSeconds(600)));
+    setStateOfSidecar(runningSince(justNow));
     assertThat(runRoundWithHostMount(FUSE)).isEqualTo("Unknown/MountStarting");
     setStateOfSidecar("{waiting: {}}");
     assertThat(runRoundWithHostMount(FUSE)).isEqualTo("Unknown/MountStarting");
@@ -194,6 +199,7 @@ class HeldMountsTest {
 
   @Test
   void anotherPodCannotPassForTheContainer() throws IOException {
+    // The fixture's pod has the UID 1. Pod 2 mounts a path that ends like its termination log.
     node.startOtherProcess("pods/2/volumes/x/pods/1/containers/app/log");
     node.startContainer(DISK);
     assertThat(runRoundWithHostMount(DISK)).isEmpty();
@@ -221,6 +227,7 @@ class HeldMountsTest {
     assertThat(reports.get(healthy)).isEqualTo(VolumeHealthReport.HEALTHY);
   }
 
+  /** Returns the conditions of the volume as status/reason, or nothing if it is healthy. */
   private String runRoundWithHostMount(Mount... stack) throws IOException {
     node.mountOnHost(stack);
     return node.runRound();

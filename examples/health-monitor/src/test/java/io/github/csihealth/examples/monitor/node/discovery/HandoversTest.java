@@ -24,6 +24,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Whether a pod's wait is excused because another pod, the holder, has yet to release the volume.
  */
 class HandoversTest {
+  /** How long after its deletionTimestamp a holder still excuses the wait. */
+  private static final Duration MOUNT_TIMEOUT = Duration.ofMinutes(3);
+
   private static final Instant START = Instant.parse("2026-01-01T12:00:00Z");
 
   @Test
@@ -35,7 +38,7 @@ class HandoversTest {
   void anOutageDoesNotExtendTheExcuseOfATerminatingHolder() throws Exception {
     String terminating =
         "\"deletionTimestamp\": \"%s\", \"deletionGracePeriodSeconds\": 30,"
-            .formatted(START.minusSeconds(175)); // Five seconds of the three minutes are left.
+            .formatted(START.minus(MOUNT_TIMEOUT).plusSeconds(5)); // Five seconds are left.
 
     assertThat(isExcusedAfterAnOutage(terminating, Duration.ofSeconds(4))).isTrue();
     assertThat(isExcusedAfterAnOutage(terminating, Duration.ofSeconds(5))).isFalse();
@@ -75,7 +78,7 @@ class HandoversTest {
       server.runPod("shop", "old", "other", "orders");
       AwaitedVolume volume = awaitedVolume();
       var gateway = new Gateway(connection.api());
-      var handovers = new Handovers(gateway, Duration.ofMinutes(3));
+      var handovers = new Handovers(gateway, MOUNT_TIMEOUT);
       handovers.startRound(List.of(volume));
       assertThat(handovers.checkInProgress(volume, START)).isTrue();
 
@@ -103,11 +106,12 @@ class HandoversTest {
       server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(503, "ServiceUnavailable"));
       handovers.startRound(List.of(volume));
       boolean isExcused = handovers.checkInProgress(volume, START.plus(outage));
-      assertThat(server.unusedFaults()).isEmpty();
+      assertThat(server.unusedFaults()).as("a request has met the outage").isEmpty();
       return isExcused;
     }
   }
 
+  /** The PVC "orders", for which the pod "db" waits. */
   private static AwaitedVolume awaitedVolume() throws Exception {
     JsonNode json =
         new JsonMapper()
@@ -130,6 +134,6 @@ class HandoversTest {
   private static Handovers handoversOn(InMemoryApiServer server) {
     Duration timeout = Duration.ofMinutes(1);
     return new Handovers(
-        OkHttp.api(new OkHttpClient(), server.url(), timeout, timeout), Duration.ofMinutes(3));
+        OkHttp.api(new OkHttpClient(), server.url(), timeout, timeout), MOUNT_TIMEOUT);
   }
 }

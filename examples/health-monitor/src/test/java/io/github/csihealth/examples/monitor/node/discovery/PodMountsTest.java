@@ -32,7 +32,7 @@ class PodMountsTest {
     "nvidia,         false,                false",
     "'',             true,                 false"
   })
-  void containersThatTheHostDoesNotShowAreInAGuestWhateverTheirClass(
+  void hiddenProcessesMeanAGuestOnlyIfThePodHasARuntimeClass(
       String runtimeClass, boolean hasHiddenProcesses, boolean mayRunInAGuest) throws IOException {
     String pod = "{\"spec\": {\"runtimeClassName\": \"" + runtimeClass + "\"}}";
     assertThat(PodMounts.of(new JsonMapper().readTree(pod)).mayRunInAGuest(hasHiddenProcesses))

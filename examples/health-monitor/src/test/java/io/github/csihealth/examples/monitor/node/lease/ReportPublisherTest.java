@@ -62,7 +62,10 @@ class ReportPublisherTest {
     ticker.advanceSeconds(54); // A renewal is due after 55 seconds.
 
     publisher.publish(report("first of agent"));
-    assertThat(server.requests()).map(ApiRequest::verb).containsExactly("patch", "create");
+    assertThat(server.requests())
+        .map(ApiRequest::verb)
+        .as("the first publication")
+        .containsExactly("patch", "create");
 
     ticker.advanceSeconds(1);
     publisher.publish(report("first of agent"));
@@ -151,9 +154,11 @@ class ReportPublisherTest {
     assertThat(lease()).contains("third of old");
   }
 
+  /** An agent of an older version keeps writing the Lease, which may be deleted with its pod. */
   @Test
-  void theWritesOfAnEarlierReleaseDoNotStopItsSuccessor() throws Exception {
+  void theWritesOfAnOlderVersionDoNotStopItsSuccessor() throws Exception {
     ReportPublisher successor = startAndPublish("new");
+    // Any change will do that gives the Lease a new resourceVersion.
     server.patch("leases", "storage", LEASE, "{\"spec\": {\"leaseDurationSeconds\": 181}}");
     successor.publish(report("second of new"));
     assertThat(lease()).contains("second of new");
@@ -181,12 +186,13 @@ class ReportPublisherTest {
   void aReportThatAGatewayRespondedToIsSentAgainInTheNextRound(ApiAnswer response)
       throws Exception {
     ReportPublisher publisher = startAndPublish("agent");
-    for (String intercepted : List.of("PATCH", "PATCH|POST")) {
-      gateway.intercept(request -> request.matches("(" + intercepted + ") .*"), response);
-      publisher.publish(report("after " + intercepted));
+    // After a 404, the publisher tries to create the Lease, so the gateway may get a POST too.
+    for (String methodPattern : List.of("PATCH", "PATCH|POST")) {
+      gateway.intercept(request -> request.matches("(" + methodPattern + ") .*"), response);
+      publisher.publish(report("after " + methodPattern));
       gateway.recover();
-      publisher.publish(report("after " + intercepted));
-      assertThat(lease()).contains("after " + intercepted);
+      publisher.publish(report("after " + methodPattern));
+      assertThat(lease()).contains("after " + methodPattern);
     }
   }
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NeedsTools("kubectl")
 class DumpsOfKubectlRealTest {
 
+  /** What the texts are made of. A part that is repeated is drawn more often. */
   private static final List<String> PARTS =
       new ArrayList<>(
           List.of(
@@ -36,7 +37,7 @@ class DumpsOfKubectlRealTest {
               "\n",
               "\n",
               "  ",
-              "L",
+              "L", // After a backslash, L and P are YAML's escapes for U+2028 and U+2029.
               "P",
               "<<",
               "Error from server",
@@ -46,6 +47,7 @@ class DumpsOfKubectlRealTest {
 
   static {
     " \t\r\\\\\"'|>&*!%@`?{}[],=".chars().forEach(part -> PARTS.add(Character.toString(part)));
+    // Control, space, separator and direction characters, and others outside of ASCII.
     List.of(0, 0x1b, 0xa0, 0xe4, 0x2028, 0x2029, 0x202e, 0xfeff, 0xfffd, 0x1f680)
         .forEach(part -> PARTS.add(Character.toString(part)));
   }
@@ -95,11 +97,13 @@ class DumpsOfKubectlRealTest {
     assertThat(problems.lines(DumpProblems.Level.UNREADABLE)).isEmpty();
     assertThat(read).hasSameSizeAs(written);
     for (int i = 0; i < read.size(); i++) {
-      // Raw line separators are read as line breaks.
-      // Kubectl's KYAML garbles an escape that follows a line break.
       String json = written.get(i).toString();
-      if (json.chars().noneMatch(each -> each == 0x2028 || each == 0x2029)
-          && !(format.equals("kyaml") && json.contains("\\n"))) {
+      // Raw line separators are read as line breaks.
+      boolean hasLineSeparator = json.chars().anyMatch(each -> each == 0x2028 || each == 0x2029);
+      // Kubectl's KYAML garbles an escape that follows a line break.
+      boolean mayBeGarbled = format.equals("kyaml") && json.contains("\\n");
+      boolean canBeCompared = !hasLineSeparator && !mayBeGarbled;
+      if (canBeCompared) {
         assertThat(read.get(i)).isEqualTo(written.get(i));
       }
     }

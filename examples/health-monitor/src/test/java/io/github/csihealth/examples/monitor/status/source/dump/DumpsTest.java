@@ -77,6 +77,7 @@ class DumpsTest {
       """
           .formatted(LOST.replace("orders", "logged"));
   private static final String TRUNCATED_LOGS = LOGS.substring(0, 80);
+  private static final char LINE_SEPARATOR = 0x2028;
   private static final String TABLE = "NAME     STATUS   VOLUME\norders   Bound    pv-1\n";
 
   private static final ObjectSink DISCARD =
@@ -147,8 +148,13 @@ class DumpsTest {
         argumentSet("YAML, then JSON", HEALTHY_YAML + LOST + HEALTHY_YAML),
         argumentSet(
             "KYAML",
-            "---\n{\n  "
-                + LOST.substring(1).replaceAll("\"(\\w+)\":", "$1:").replace("}}}\n", "},},\n}\n")),
+            """
+            ---
+            {
+              kind: "PersistentVolumeClaim", metadata: {namespace: "shop", name: "orders"}, \
+            status: {healthStatus: {healthConditions: [{status: "DataLoss", reason: "DisksLost"}]},},
+            }
+            """),
         argumentSet(
             "aliases",
             "x: &lost {reason: DisksLost}\n" + LOST_YAML.replace("reason: DisksLost", "<<: *lost")),
@@ -161,9 +167,22 @@ class DumpsTest {
         argumentSet("the escapes of YAML 1.1", LOST_YAML + "spec:\n  a: \"one\\Ltwo\\P\"\n"),
         argumentSet(
             "a block that ends with a line separator",
-            LOST_YAML.replace(
-                "status:\n  h",
-                "spec:\n  a: |\n    one\n    two" + (char) 0x2028 + "status:\n  h")),
+            """
+            apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata:
+              name: orders
+              namespace: shop
+            spec:
+              a: |
+                one
+                two%cstatus:
+              healthStatus:
+                healthConditions:
+                - reason: DisksLost
+                  status: DataLoss
+            """
+                .formatted(LINE_SEPARATOR)),
         argumentSet(
             "warnings and prompts",
             "$ kubectl get pvc\nWarning: v1 is deprecated\n"
@@ -301,6 +320,7 @@ class DumpsTest {
             "deeper than 200"));
   }
 
+  /** One such value is within the limit of 200 levels, but one inside another is not. */
   private static String nested(String value) {
     return "[".repeat(150) + value + "]".repeat(150);
   }
@@ -360,6 +380,7 @@ class DumpsTest {
     assertThat(status.err()).contains("bundle.tgz: truncated");
   }
 
+  /** Flag 1 means encrypted. With flag 8, the sizes follow the data, and the header has 0. */
   @ParameterizedTest
   @CsvSource({
     // entry,                       method, flags, compressed size
@@ -420,7 +441,13 @@ class DumpsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'[ ', ' '", "'{\"a\": \"', x", "'a: ', ' '", "'# ', ' '"})
+  @CsvSource({
+    // start, filler that is repeated for 4 GiB
+    "'[ ', ' '",
+    "'{\"a\": \"', x",
+    "'a: ', ' '",
+    "'# ', ' '"
+  })
   @Tag("slow")
   void anEndlessValueIsRejected(String start, String filler) throws Exception {
     byte[] mebibyte = gzip(filler.repeat(1 << 20).getBytes(UTF_8));
@@ -494,6 +521,7 @@ class DumpsTest {
 
   @Test
   void eachAliasCountsTowardsTheValuesOfItsObject() throws IOException {
+    // 200 aliases of 1,000 values each exceed the limit of 200,000.
     String anchor = "x: &ones [" + "1, ".repeat(999) + "1]\n";
     String aliases = "spec: [" + "*ones, ".repeat(200) + "1]\n";
     Path dump = write("dump.yaml", HEALTHY_YAML + anchor + aliases + "---\n" + LOST_YAML);
@@ -518,6 +546,7 @@ class DumpsTest {
     return "{\"padding\": \"" + "x".repeat(length) + "\", " + LOST.substring(1);
   }
 
+  /** Asserts success, and that the PVC "orders" is the only finding. */
   private static void assertFound(Program status) throws IOException {
     assertThat(status.code()).as(status.err()).isZero();
     JsonNode items = new JsonMapper().readTree(status.out()).path("items");
