@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * invoker.properties} runs each test with the oldest version of gRPC that its classes support.
  */
 class LinkageTest {
+  private static final String ANY_TARGET = ".*";
   private static final JavaClasses PUBLISHED =
       new ClassFileImporter()
           .withImportOption(
@@ -26,7 +27,7 @@ class LinkageTest {
 
   @Test
   void theLibraryLinks() {
-    assertLinks(type -> !type.getName().matches(".*([eE]mbedded|BlockingV2Stub).*"), ".*");
+    assertLinks(type -> !isEmbeddedTransport(type) && !isBlockingV2Stub(type), ANY_TARGET);
   }
 
   /**
@@ -44,24 +45,34 @@ class LinkageTest {
 
   @Test
   void theHealthServiceLinks() {
-    assertLinks(
-        type ->
-            type.getPackageName().matches(".*\\.csi\\.(driver|mount|v1|internal\\.(?!poll)).*")
-                && !type.getName().contains("BlockingV2Stub"),
-        ".*");
+    assertLinks(type -> isOfHealthService(type) && !isBlockingV2Stub(type), ANY_TARGET);
   }
 
-  /** Its other references are optional, such as those for TLS. */
+  /** Checks only references to gRPC's API and Guava. The others are optional, as for TLS. */
   @Test
   void theEmbeddedTransportLinks() {
     assertLinks(
-        type -> type.getName().matches(".*[eE]mbedded.*"),
+        LinkageTest::isEmbeddedTransport,
         "io\\.grpc\\.[A-Z].*|com\\.google\\.common\\..*");
+  }
+
+  private static boolean isEmbeddedTransport(JavaClass type) {
+    return type.getName().matches(".*[eE]mbedded.*");
+  }
+
+  /** These generated stubs need gRPC 1.75, and only their users load them. */
+  private static boolean isBlockingV2Stub(JavaClass type) {
+    return type.getName().contains("BlockingV2Stub");
+  }
+
+  /** Without {@code internal.poll}, which belongs to the pollers. They need a newer gRPC. */
+  private static boolean isOfHealthService(JavaClass type) {
+    return type.getPackageName().matches(".*\\.csi\\.(driver|mount|v1|internal\\.(?!poll)).*");
   }
 
   private static void assertLinks(Predicate<JavaClass> origins, String targetPattern) {
     List<JavaClass> classes = PUBLISHED.stream().filter(origins).toList();
-    assertThat(classes).hasSizeGreaterThan(100);
+    assertThat(classes).as("the filter leaves enough to check").hasSizeGreaterThan(100);
     var broken = new ArrayList<String>();
     for (JavaClass type : classes) {
       for (JavaAccess<?> access : type.getAccessesFromSelf()) {

@@ -52,7 +52,7 @@ class NativeImageTest {
     }
   }
 
-  /** Runs the program on a JVM and as a binary, and returns the output of both. */
+  /** Runs the program on a JVM and as a binary, and returns their common output. */
   private String assertSameOutputOf(String arguments) throws Exception {
     String expected = run(JVM + arguments);
     assertThat(run(BINARY + arguments)).isEqualTo(expected).doesNotContain("FAILED");
@@ -148,12 +148,15 @@ class NativeImageTest {
                 .withWaitForReady()
                 .withDeadlineAfter(4, MINUTES)
                 .controllerListVolumeHealth(ControllerListVolumeHealthRequest.getDefaultInstance());
-        assertThat(response.getSerializedSize()).isGreaterThan(400_000);
+        assertThat(response.getSerializedSize())
+            .as("10,000 IDs of 40 bytes each")
+            .isGreaterThan(400_000);
       }
     } finally {
       driver.destroy();
       driver.waitFor();
     }
+    // A binary that cannot free a buffer logs "Support for Arena.ofShared is not active".
     assertThat(folder.resolve("log")).content().doesNotContain("Arena.ofShared");
   }
 }

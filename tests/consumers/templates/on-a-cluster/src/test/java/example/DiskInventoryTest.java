@@ -42,6 +42,8 @@ class DiskInventoryTest {
   private final Set<String> created = new HashSet<>(disks.keySet());
 
   private final DiskDriver driver = new DiskDriver(new FakeBackend(), created);
+
+  /** By default it omits every disk, so that the driver must look up each. */
   private Supplier<Map<String, VolumeHealthReport>> inventory = Map::of;
 
   /** What happens concurrently, while the backend looks up one disk. */
@@ -83,11 +85,12 @@ class DiskInventoryTest {
 
   @Test
   void aListThatHasTimedOutStopsItsLookups() {
+    // HealthService interrupts a call that has timed out.
     duringLookup = Thread.currentThread()::interrupt;
     try {
       assertThatThrownBy(driver::healthOfAll).hasMessageContaining("timed out");
     } finally {
-      Thread.interrupted();
+      Thread.interrupted(); // Clears the interrupt.
     }
   }
 

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs the operator, as packaged and with its RBAC, beside a real controller manager and monitor.
  */
-@Timeout(300) // Any longer, and the default of replaceAfterSeconds could hide a bug.
+@Timeout(300) // The default of replaceAfterSeconds, so that ignoring the tests' 5 s is a failure.
 class OperatorOnAClusterTest {
   private static final Path OPERATOR = Path.of("templates/operator");
 
@@ -123,16 +123,22 @@ class OperatorOnAClusterTest {
     String kubeconfig =
         KubeApiServer.kubeconfig(
             admin.getMasterUrl().toString(), account.tokenRequest().getStatus().getToken());
-    startOperator(kubeconfig, Map.of("WATCH_NAMESPACE", "", "TRUSTED_DRIVER", ""), "kube-system");
+    String heartbeatNamespace = "kube-system";
+    // An empty variable counts as unset: it watches all namespaces, and trusts only heartbeats.
+    startOperator(
+        kubeconfig, Map.of("WATCH_NAMESPACE", "", "TRUSTED_DRIVER", ""), heartbeatNamespace);
 
     try (var monitor =
         HealthMonitor.builder(Fabric8.api(admin), DRIVER)
             .source(handles -> handles.stream().collect(toMap(handle -> handle, this::health)))
             .interval(Duration.ofSeconds(1))
-            .heartbeat("kube-system")
+            .heartbeat(heartbeatNamespace)
             .start()) {
       createDatabase("db");
-      assertThat(folder.resolve("log")).content().doesNotContain("There is no PVC");
+      assertThat(folder.resolve("log"))
+          .content()
+          .as("the PVC of a new database is not logged as missing")
+          .doesNotContain("There is no PVC");
       Claim failed = claim();
 
       failedVolumes.add(failed.uid()); // It is also the handle of the volume.
@@ -151,11 +157,12 @@ class OperatorOnAClusterTest {
     grantTheClusterRoleOnlyInShop();
     createVolumeInAnotherNamespace();
     startOperator(kubeconfig, Map.of("WATCH_NAMESPACE", "shop", "TRUSTED_DRIVER", DRIVER));
-    createDatabase("witness"); // It stays healthy.
+    // The driver has other volumes, so the operator must see a healthy one to rule out an outage.
+    createDatabase("witness");
     createDatabase("db");
     Claim failed = claim();
 
-    // The stored time stays younger than replaceAfterSeconds until the replacement begins.
+    // A write every 3 s renews the stored time, which must not restart the wait of 5 s.
     var polls = Executors.newSingleThreadScheduledExecutor();
     try {
       var writer =
@@ -221,7 +228,10 @@ class OperatorOnAClusterTest {
     }
   }
 
-  /** No heartbeat, and a new time with each new message. Once the PVC is gone, it fails. */
+  /**
+   * Stores a fault as upstream's sidecar does: without a heartbeat, and with a new transition time for
+   * each new message. Throws once the PVC is gone.
+   */
   private void writeAsUpstream(Claim claim) {
     var options =
         new PatchContext.Builder()

@@ -56,10 +56,11 @@ class OperatorPropertyTest {
       public void reconcile() {
         try {
           for (String name : List.of("db-0", "db-1", "db-2")) {
-            reconciler.reconcile(database(name), null);
+            reconciler.reconcile(database(name), /* context= */ null);
           }
         } catch (KubernetesClientException e) {
-          assertThat(e.getStatus()).as("only the crash fails a request").isNull();
+          // The accidents simulate a crash by cutting connections, which gives no HTTP status.
+          assertThat(e.getStatus()).as("the server rejects no request").isNull();
         }
       }
 
@@ -93,7 +94,7 @@ class OperatorPropertyTest {
     database.getMetadata().setName(name);
     database.getMetadata().setUid("uid-of-" + name);
     database.getMetadata().setGeneration(1L);
-    database.setSpec(new Database.Spec("db", null));
+    database.setSpec(new Database.Spec(/* image= */ "db", /* replaceAfterSeconds= */ null));
     return database;
   }
 }

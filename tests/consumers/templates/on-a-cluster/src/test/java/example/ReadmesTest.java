@@ -88,7 +88,7 @@ class ReadmesTest {
 
   @Test
   void theDriverConformsAndServesTheSidecar() throws Exception {
-    assertThat(copyAndBuild("driver")).doesNotContain("\tat ");
+    assertThat(copyAndBuild("driver")).as("no stack trace").doesNotContain("\tat ");
     String command = template.takeCommand("example.DiskDriver");
     Program driver = startUntilItPrints(command, "listening on");
     assertThat(template.start(command, /* kubeconfig= */ "").exitsWith(1))
@@ -120,7 +120,7 @@ class ReadmesTest {
     run(template.takeCommand("offline"));
     assertMonitorsSafely("controller", template.takeCommand("MyController"));
 
-    // The end-to-end tests build the image.
+    // These commands are not run here, because the end-to-end tests build the image.
     String imageCommands = template.takeCommand("docker build");
     run("kubectl label namespace storage pod-security.kubernetes.io/enforce=restricted");
     assertThat(run(template.takeCommand("kubectl apply"))).doesNotContain("Warning");
@@ -139,6 +139,7 @@ class ReadmesTest {
     Container container = spec.getContainers().get(0);
     assertThat(deployment.getReplicas()).isEqualTo(2);
     assertThat(imageCommands).contains(container.getImage());
+    // The SDK's PodMonitor must scrape this Deployment too: any pod, by the name of its port.
     assertThat(run("cat \"$SDK/examples/health-monitor/deploy/pod-monitor/pod-monitor.yaml\""))
         .contains("selector: {}", "port: " + container.getPorts().get(0).getName() + "\n");
   }
@@ -151,16 +152,16 @@ class ReadmesTest {
     assertMonitorsSafely("spring", command);
 
     Program ready = startUntilItPrints(command, "Started Application");
-    cluster.await(() -> ready.statusOf("/actuator/health/readiness") == 200);
-    assertThat(ready.statusOf("/actuator/prometheus")).isEqualTo(200);
+    cluster.await(() -> ready.springStatusOf("/actuator/health/readiness") == 200);
+    assertThat(ready.springStatusOf("/actuator/prometheus")).isEqualTo(200);
     ready.terminate();
     try (var closedPort = new Socket()) {
       closedPort.bind(new InetSocketAddress("127.0.0.1", 0));
       String url = "https://127.0.0.1:" + closedPort.getLocalPort();
       Program waiting = template.start(command, KubeApiServer.kubeconfig(url, "none"));
       awaitOutput(waiting, "waiting for the API server");
-      cluster.await(() -> waiting.statusOf("/actuator/health/liveness") == 200);
-      assertThat(waiting.statusOf("/actuator/health/readiness")).isEqualTo(503);
+      cluster.await(() -> waiting.springStatusOf("/actuator/health/liveness") == 200);
+      assertThat(waiting.springStatusOf("/actuator/health/readiness")).isEqualTo(503);
     }
   }
 
@@ -230,7 +231,9 @@ class ReadmesTest {
           .map(volume -> volume.getMetadata().getName())
           .containsExactly(failed.volumeName());
     }
-    assertThat(admin.raw("/api/v1/events")).doesNotContain("already exists");
+    assertThat(admin.raw("/api/v1/events"))
+        .as("no replica has failed to create what the other had created")
+        .doesNotContain("already exists");
     for (Program replica : replicas) {
       replica.terminate();
     }

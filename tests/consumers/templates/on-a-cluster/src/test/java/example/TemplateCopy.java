@@ -16,15 +16,16 @@ import java.util.regex.Pattern;
 
 /** A template in a folder outside of the repository, and the commands of its README. */
 final class TemplateCopy {
-  record Program(Process process, Path log, int port) {
+  /** A running script. Only the Spring template listens on {@code springPort}. */
+  record Program(Process process, Path log, int springPort) {
     String output() {
       return contentOf(log.toFile());
     }
 
     /** Returns the HTTP status of a page, or 0 if the program does not respond. */
-    int statusOf(String path) {
+    int springStatusOf(String path) {
       try {
-        var url = URI.create("http://127.0.0.1:" + port + path).toURL();
+        var url = URI.create("http://127.0.0.1:" + springPort + path).toURL();
         return ((HttpURLConnection) url.openConnection()).getResponseCode();
       } catch (IOException e) {
         return 0;
@@ -43,6 +44,9 @@ final class TemplateCopy {
     }
   }
 
+  /** Where {@code setup.groovy} has copied the templates of {@code examples/standalone}. */
+  private static final Path ORIGINALS = Path.of("unchanged");
+
   final Path folder;
 
   /** The README's blocks of shell commands that no test has taken yet. */
@@ -52,7 +56,7 @@ final class TemplateCopy {
 
   TemplateCopy(String name, Path parent) throws IOException {
     folder = parent.resolve(name);
-    Path template = Path.of("unchanged", name);
+    Path template = ORIGINALS.resolve(name);
     try (var files = Files.walk(template)) {
       for (Path file : files.toList()) {
         Files.copy(file, folder.resolve(template.relativize(file)));
@@ -86,7 +90,7 @@ final class TemplateCopy {
 
   /** Starts a script. The shell replaces itself with java, so that signals reach the program. */
   Program start(String script, String kubeconfig) throws IOException {
-    int port = Ports.free();
+    int springPort = Ports.free();
     Path log = folder.resolveSibling("log-" + programs.size());
     Path config = Files.writeString(folder.resolveSibling("config-" + programs.size()), kubeconfig);
     var shell = new ProcessBuilder("sh", "-ec", script.replaceAll("(?m)^java ", "exec java "));
@@ -100,8 +104,8 @@ final class TemplateCopy {
     environment.put(
         "JAVA_TOOL_OPTIONS",
         "-XX:TieredStopAtLevel=1 -Dhost=127.0.0.1 -Dport=0 -Dserver.address=127.0.0.1 -Dserver.port="
-            + port);
-    var program = new Program(shell.start(), log, port);
+            + springPort);
+    var program = new Program(shell.start(), log, springPort);
     programs.add(program);
     return program;
   }

@@ -60,7 +60,10 @@ public abstract class UnixInterop extends AbstractInteropTest {
     transport.stop();
   }
 
-  /** With Linux's usual buffers, the suite would miss a bug in partial writes. */
+  /**
+   * The POM preloads {@code src/test/c/small-buffers.c}, which shrinks the send buffer of Unix sockets.
+   * With Linux's usual buffers, the suite would miss a bug in partial writes.
+   */
   @Test
   public void socketsHaveSmallBuffers() throws IOException {
     try (var listener = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(address("own"));

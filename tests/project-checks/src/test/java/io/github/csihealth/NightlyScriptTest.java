@@ -35,6 +35,7 @@ class NightlyScriptTest {
     Path ci = Files.createDirectories(copy.resolve(".ci/released")).getParent();
     Files.copy(ROOT.resolve(".ci/nightly"), ci.resolve("nightly"));
     Files.copy(ROOT.resolve(".ci/steps"), ci.resolve("steps"));
+    // Two releases. Each has steps named after it, such as examples-old.
     Files.writeString(ci.resolve("released/commits"), "old\nnew\n");
     // Steps that run .ci/test pass, as poller-1 does. Those that run mvn fail, as controllers does.
     Files.createSymbolicLink(ci.resolve("test"), Path.of("/bin/true"));
@@ -72,9 +73,12 @@ class NightlyScriptTest {
   @Test
   void itListsTheNewestReleaseFirst() throws Exception {
     assertThat(run("--list --percent 5", SUCCESS))
+        // Each line begins with a part and a step. Older releases are in the part "baselines".
         .startsWith("checks standalone-new")
-        .contains("baselines examples-old", " 5000 simulated")
-        .containsOnlyOnce("examples-new");
+        .contains("baselines examples-old")
+        .containsOnlyOnce("examples-new")
+        .as("5 percent of the script's 100,000 histories")
+        .contains(" 5000 simulated");
   }
 
   @Test
@@ -99,7 +103,13 @@ class NightlyScriptTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"poller", "--from", "--from nothing", "--from two-cpus checks", "--percent 0"})
+      strings = {
+        "poller", // Only the beginning of a step's name.
+        "--from", // It needs a step.
+        "--from nothing", // There is no such step.
+        "--from two-cpus checks", // That step comes after the part "checks".
+        "--percent 0" // The minimum is 1.
+      })
   void aWrongChoiceRunsNothing(String arguments) throws Exception {
     assertThat(run(arguments, USAGE_ERROR))
         .contains("Usage: nightly", "--list")

@@ -136,7 +136,7 @@ class BrokenMountsTestPlan {
     assertThat(disks.run("stat -c '%x %y %z' v/")).isEqualTo(times);
     assertThat(reasons(probing)).isEmpty();
     assertThat(disks.run("ls -A v/")).isEqualTo(files);
-    disks.run("[ -L v ] || umount v"); // Fails if a file is open.
+    disks.run("[ -L v ] || umount v"); // Fails if a check has left a file open.
   }
 
   @Test

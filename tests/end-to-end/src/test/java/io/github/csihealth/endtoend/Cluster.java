@@ -151,6 +151,7 @@ final class Cluster implements AutoCloseable {
     return Set.copyOf(Claim.parse(client.raw(CLAIMS + name)).health().conditions());
   }
 
+  /** The conditions of the pod's only volume. */
   List<VolumeHealthCondition> podHealth(String name) {
     return podStatus(name).conditions();
   }
@@ -169,6 +170,10 @@ final class Cluster implements AutoCloseable {
     return csiNode().storageHealth().getOrDefault(driverName, StorageHealthStatus.ABSENT);
   }
 
+  /**
+   * The adverse conditions as they are stored, with the duplicates that {@link #storageStatus} omits,
+   * and without their times.
+   */
   List<StorageHealthCondition> storageHealth(String driverName) {
     return OddAnswers.storedIn(client.raw(CSI_NODE), driverName, version);
   }

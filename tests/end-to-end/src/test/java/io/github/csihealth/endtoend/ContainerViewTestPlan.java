@@ -34,7 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ContainerViewTestPlan {
 
   private static final String WRITE = "echo hello > /data/file-$$";
-  private static final String HEALTHY = "";
+  private static final String NO_CONDITION = "";
+  private static final Consumer<PodSpec> DEFAULT_SPEC = spec -> {};
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private static Path folder;
@@ -69,17 +70,17 @@ class ContainerViewTestPlan {
   void aDeadFuseMountStaysAFaultUntilTheContainerRestarts(boolean hostPid) throws Exception {
     useHostPid(hostPid);
     runOnHost("fuse $disk");
-    startHealthyPod(spec -> {});
+    startHealthyPod(DEFAULT_SPEC);
     runOnHost("kill_daemon $disk");
-    assertCannotWriteAndIs("Inaccessible/MountDisconnected");
+    assertCannotWriteAndAgentReports("Inaccessible/MountDisconnected");
     runOnHost("unpublish $target; umount $disk; fuse $disk; publish $disk $target");
-    assertCannotWriteAndIs("Inaccessible/PodRestartRequired");
+    assertCannotWriteAndAgentReports("Inaccessible/PodRestartRequired");
     stopAgent();
     startAgent();
-    assertCannotWriteAndIs("Inaccessible/PodRestartRequired");
+    assertCannotWriteAndAgentReports("Inaccessible/PodRestartRequired");
     assertThat(recoveries()).isEmpty();
     cluster.restartContainerOf(pod);
-    assertWritesAndIs(HEALTHY);
+    assertWritesAndAgentReports(NO_CONDITION);
     assertThat(recoveries()).hasSize(1);
   }
 
@@ -87,16 +88,16 @@ class ContainerViewTestPlan {
   void aMountThatIsReplacedWhileTheAgentIsDownIsFound() throws Exception {
     useHostPid(/* hostPid= */ true);
     runOnHost("fuse $disk");
-    startHealthyPod(spec -> {});
+    startHealthyPod(DEFAULT_SPEC);
     stopAgent();
     assertThat(cluster.status()).contains("default/" + pod, "no longer renews", STATUS_UNKNOWN);
     runOnHost(
         "kill_daemon $disk; unpublish $target; umount $disk; fuse $disk; publish $disk $target");
     startAgent();
-    assertCannotWriteAndIs("Inaccessible/PodRestartRequired");
+    assertCannotWriteAndAgentReports("Inaccessible/PodRestartRequired");
     assertThat(cluster.status()).contains("next step for PodRestartRequired", STATUS_UNHEALTHY);
     cluster.restartContainerOf(pod);
-    assertWritesAndIs(HEALTHY);
+    assertWritesAndAgentReports(NO_CONDITION);
   }
 
   @ParameterizedTest(name = "hostPID: {0}")
@@ -106,9 +107,9 @@ class ContainerViewTestPlan {
     runOnHost("fuse $disk");
     startHealthyPod(spec -> mountOf(spec).setMountPropagation("HostToContainer"));
     runOnHost("kill_daemon $disk");
-    assertCannotWriteAndIs("Inaccessible/MountDisconnected");
+    assertCannotWriteAndAgentReports("Inaccessible/MountDisconnected");
     runOnHost("fuse $disk.next; mount -c --bind $disk.next $target");
-    assertWritesAndIs(HEALTHY);
+    assertWritesAndAgentReports(NO_CONDITION);
     runOnHost("umount -ci $target");
   }
 
@@ -117,23 +118,23 @@ class ContainerViewTestPlan {
   void aMountThatOnlyTheHostHasLostPutsTheNextStartAtRisk(boolean hostPid) throws Exception {
     useHostPid(hostPid);
     runOnHost("memory $disk");
-    startHealthyPod(spec -> {});
+    startHealthyPod(DEFAULT_SPEC);
     runOnHost("umount $target");
-    assertWritesAndIs("Degraded/HostMountMissing");
+    assertWritesAndAgentReports("Degraded/HostMountMissing");
     runOnHost("mount --bind $disk $target");
-    assertWritesAndIs(HEALTHY);
+    assertWritesAndAgentReports(NO_CONDITION);
 
     runOnHost("umount $target; rm $disk/*");
     cluster.restartContainerOf(pod);
-    assertWritesAndIs("Inaccessible/MountMissing");
+    assertWritesAndAgentReports("Inaccessible/MountMissing");
     assertThat(cluster.disks().path(pod))
         .as("the write went to the node's disk")
         .isEmptyDirectory();
     runOnHost("rm $target/*; mount --bind $disk $target");
-    assertWritesAndIs("Inaccessible/PodRestartRequired");
+    assertWritesAndAgentReports("Inaccessible/PodRestartRequired");
     assertThat(cluster.disks().path(pod)).isEmptyDirectory();
     cluster.restartContainerOf(pod);
-    assertWritesAndIs(HEALTHY);
+    assertWritesAndAgentReports(NO_CONDITION);
     assertThat(cluster.disks().path(pod)).isNotEmptyDirectory();
   }
 
@@ -143,21 +144,21 @@ class ContainerViewTestPlan {
     runOnHost("memory $disk");
     startHealthyPod(spec -> mountOf(spec).setSubPath("tables"));
     runOnHost("rm -r $disk/tables; mkdir $disk/tables");
-    assertCannotWriteAndIs("Inaccessible/MountSourceDeleted");
+    assertCannotWriteAndAgentReports("Inaccessible/MountSourceDeleted");
     cluster.restartContainerOf(pod);
-    assertWritesAndIs(HEALTHY);
+    assertWritesAndAgentReports(NO_CONDITION);
   }
 
   @Test
   void aWritableVolumeThatIsReadOnlyFromTheStartIsAFault() throws Exception {
     useHostPid(/* hostPid= */ true);
     runOnHost("memory $disk; mount -o remount,ro $disk");
-    cluster.pods().createWithShell(pod, spec -> {});
+    cluster.pods().createWithShell(pod, DEFAULT_SPEC);
     cluster.pods().awaitPhase(pod, "Running");
-    assertCannotWriteAndIs("Degraded/FilesystemReadOnly");
+    assertCannotWriteAndAgentReports("Degraded/FilesystemReadOnly");
     runOnHost("mount -o remount,rw $disk; mount -o remount,bind,rw $target");
     cluster.restartContainerOf(pod);
-    assertWritesAndIs(HEALTHY);
+    assertWritesAndAgentReports(NO_CONDITION);
   }
 
   @Test
@@ -182,40 +183,40 @@ class ContainerViewTestPlan {
             now ->
                 now.getStatus().getInitContainerStatuses().stream()
                     .anyMatch(init -> init.getRestartCount() > 0));
-    assertVerdict("Degraded/VolumeFull");
+    assertAgentReports("Degraded/VolumeFull");
     assertThat(cluster.pods().get(pod).getStatus().getPhase()).isEqualTo("Pending");
     runOnHost("rm $disk/filler");
     cluster.pods().awaitPhase(pod, "Running");
-    assertWritesAndIs(HEALTHY);
+    assertWritesAndAgentReports(NO_CONDITION);
   }
 
   @Test
   void aRepairWhileTheAgentIsDownIsAnnounced() throws Exception {
     useHostPid(/* hostPid= */ true);
     runOnHost("memory $disk size=1m");
-    startHealthyPod(spec -> {});
+    startHealthyPod(DEFAULT_SPEC);
     runOnHost("fill $disk");
-    assertCannotWriteAndIs("Degraded/VolumeFull");
+    assertCannotWriteAndAgentReports("Degraded/VolumeFull");
     stopAgent();
     runOnHost("rm $disk/filler");
     startAgent();
-    assertWritesAndIs(HEALTHY);
+    assertWritesAndAgentReports(NO_CONDITION);
     assertThat(recoveries()).hasSize(1);
   }
 
   @Test
   void aPodThatCannotMountIsNamedByStatus() throws Exception {
     useHostPid(/* hostPid= */ true);
-    cluster.pods().createWithShell(pod, spec -> {}); // The driver finds no disk.
+    cluster.pods().createWithShell(pod, DEFAULT_SPEC); // The driver finds no disk.
     eventually(
         "the kubelet gives up",
         () -> cluster.pods().events("FailedMount").toString().contains("pv-" + pod));
     assertThat(cluster.status())
         .contains("Pod default/" + pod + " waits", "MountVolume.SetUp failed", STATUS_UNKNOWN);
-    assertVerdict(HEALTHY);
+    assertAgentReports(NO_CONDITION); // It reports MountFailed only after three minutes.
     runOnHost("memory $disk");
     cluster.pods().awaitPhase(pod, "Running");
-    assertWritesAndIs(HEALTHY);
+    assertWritesAndAgentReports(NO_CONDITION);
     assertThat(cluster.status()).doesNotContain("default/" + pod + " ");
   }
 
@@ -242,7 +243,7 @@ class ContainerViewTestPlan {
   private void startHealthyPod(Consumer<PodSpec> change) {
     cluster.pods().createWithShell(pod, change);
     cluster.pods().awaitPhase(pod, "Running");
-    assertWritesAndIs(HEALTHY);
+    assertWritesAndAgentReports(NO_CONDITION);
   }
 
   private static VolumeMount mountOf(PodSpec spec) {
@@ -255,21 +256,22 @@ class ContainerViewTestPlan {
     cluster.disks().run("disk=$1 target=$2; " + commands, pod, target);
   }
 
-  private void assertWritesAndIs(String verdict) {
+  private void assertWritesAndAgentReports(String verdict) {
     assertThat(writeInContainer()).as("a write in the container").isTrue();
-    assertVerdict(verdict);
+    assertAgentReports(verdict);
   }
 
-  private void assertCannotWriteAndIs(String verdict) {
+  private void assertCannotWriteAndAgentReports(String verdict) {
     assertThat(writeInContainer()).as("a write in the container").isFalse();
-    assertVerdict(verdict);
+    assertAgentReports(verdict);
   }
 
   private boolean writeInContainer() {
     return cluster.node().exec(cluster.pods().containerId(pod), WRITE);
   }
 
-  private void assertVerdict(String verdict) {
+  /** The verdict is each condition of the pod, as "status/reason". */
+  private void assertAgentReports(String verdict) {
     agent.awaitThreeRounds();
     assertThat(
             agent.conditions().stream()

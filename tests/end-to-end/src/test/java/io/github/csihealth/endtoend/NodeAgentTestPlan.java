@@ -55,6 +55,7 @@ class NodeAgentTestPlan {
     }
   }
 
+  private static final String DEFAULT_VALUES = "";
   private static final String AGENT_PROGRAM = "java";
   private static final String ABNORMAL = "VolumeHealthAbnormal";
   private static final int EXIT_KUBELET_DIRECTORY = 15;
@@ -112,7 +113,7 @@ class NodeAgentTestPlan {
     AgentPod misdirected = chart.start("--set kubeletDir=" + wrong);
     AgentPod isolated =
         chart.start(
-            "",
+            DEFAULT_VALUES,
             spec ->
                 spec.getContainers()
                     .get(0)
@@ -132,7 +133,7 @@ class NodeAgentTestPlan {
   @Test
   @Order(2)
   void everyKindOfVolumeIsFoundAndHealthy() throws Exception {
-    agent = chart.start("");
+    agent = chart.start(DEFAULT_VALUES);
     agent.awaitReady();
     assertThat(agent.value("volumes"))
         .as("those of app, and one of hung")
@@ -192,7 +193,8 @@ class NodeAgentTestPlan {
             new Fault("app", "data", "orders", "Inaccessible", "PodRestartRequired"),
             new Fault("app", "inline", "", "Inaccessible", "PodRestartRequired")));
     cluster.restartContainerOf("app");
-    disks.run("signal STOP hung"); // No earlier: after a minute, its reason changes.
+    // The mount hangs only from here, because MountUnresponsive becomes MountHung after a minute.
+    disks.run("signal STOP hung");
     assertWithinTwoRounds(List.of(HUNG));
     String description = shell.run("kubectl describe pod app");
     assertThat(description).doesNotContain("csihealth.github.io/volume-health");
@@ -216,7 +218,8 @@ class NodeAgentTestPlan {
   @Test
   @Order(7)
   void aRestartReleasesTheHungMountOfADeletedPod() throws Exception {
-    // The next agent continues what the last one would have stored after a minute.
+    // Instead of waiting a minute for MountHung, write it into the pod's health annotation.
+    // The next agent starts from that annotation.
     shell.run(
         "kubectl get pod hung -o json | sed 's/Degraded/Inaccessible/; s/MountUnresponsive/MountHung/' | kubectl replace -f -");
     agent = chart.start("--set checkInterval=1s");
@@ -249,7 +252,8 @@ class NodeAgentTestPlan {
     assertThat(node.mountsOf(AGENT_PROGRAM)).contains(names.stream().map(driver::target).toList());
 
     List<String> completing = names.subList(0, 25);
-    names.subList(25, 50).forEach(pods::delete);
+    List<String> deletedWhileRunning = names.subList(25, 50);
+    deletedWhileRunning.forEach(pods::delete);
     for (String name : completing) {
       String container = pods.containerId(name);
       assertThat(node.terminate(container)).isTrue();

@@ -29,11 +29,16 @@ import org.junit.jupiter.api.io.TempDir;
  * An ordinary cluster raises no alarm, and a fault does not vanish when its pod is replaced. The
  * shell commands are functions of {@code src/test/resources/disks.sh}; {@code fuse NAME 0} mounts
  * without an attribute cache.
+ *
+ * <p>The tests are ordered because their PVCs stay, and the first counts the unmounted ones. Each
+ * test has PVCs of its own, so a new one may go anywhere after the first.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(900)
 class QuietClusterTestPlan {
+
+  private static final Consumer<PodSpec> DEFAULT_SPEC = spec -> {};
 
   /** As in docs/status.md. */
   private static final String DOCUMENTED_FLAGS =
@@ -103,7 +108,7 @@ class QuietClusterTestPlan {
   @SuppressWarnings("try") // The open file keeps the driver from unmounting.
   void aFaultStaysReportedUntilItsVolumeIsUnmounted() throws Exception {
     cluster.disks().run("memory busy size=1m");
-    cluster.pods().createWithShell("busy", spec -> {});
+    cluster.pods().createWithShell("busy", DEFAULT_SPEC);
     cluster.pods().awaitPhase("busy", "Running");
     cluster.disks().run("fill busy");
     assertThat(awaitReasons()).containsExactly("VolumeFull");
@@ -130,7 +135,7 @@ class QuietClusterTestPlan {
     cluster.pods().createBoundClaim("reports", BindDriver.NAME);
     var history = new MetricHistory(cluster.shell(), this::scrapeAfterAWholeRound);
     for (String pod : List.of("report-1", "report-2", "report-3")) {
-      cluster.pods().createWithShell(pod, "reports", spec -> {});
+      cluster.pods().createWithShell(pod, "reports", DEFAULT_SPEC);
       assertThat(cluster.status(DOCUMENTED_FLAGS)).endsWith(STATUS_OK);
       history.recordMinutes(10);
       cluster.pods().awaitPhase(pod, "Running");
@@ -150,7 +155,7 @@ class QuietClusterTestPlan {
     var history = new MetricHistory(cluster.shell(), this::scrapeAfterAWholeRound);
     for (int run = 0; run < 5; run++) { // Every ten minutes, a pod runs for one.
       String pod = "backup-" + run;
-      cluster.pods().createWithShell(pod, "backups", spec -> {});
+      cluster.pods().createWithShell(pod, "backups", DEFAULT_SPEC);
       cluster.pods().awaitPhase(pod, "Running");
       assertThat(awaitReasons()).containsExactly("VolumeFull");
       history.recordMinutes(1);
@@ -166,7 +171,7 @@ class QuietClusterTestPlan {
   @Order(5)
   void aPodThatIsRecreatedDuringAnOutageKeepsOneAlertFiring() throws Exception {
     cluster.disks().run("fuse ledger 0");
-    cluster.pods().createWithShell("ledger", spec -> {});
+    cluster.pods().createWithShell("ledger", DEFAULT_SPEC);
     cluster.pods().awaitPhase("ledger", "Running");
     cluster.disks().run("kill_daemon ledger; umount -cil ledger; rmdir ledger");
     assertThat(awaitReasons()).containsExactly("MountDisconnected");
@@ -176,7 +181,7 @@ class QuietClusterTestPlan {
     cluster.pods().delete("ledger");
     cluster.pods().awaitRemoval("ledger");
     history.recordMinutes(1);
-    cluster.pods().createWithShell("ledger-next", "ledger", spec -> {});
+    cluster.pods().createWithShell("ledger-next", "ledger", DEFAULT_SPEC);
     awaitFailedMount("ledger-next", "pv-ledger");
     assertThat(awaitReasons()).containsExactly("MountFailed");
     history.recordMinutes(60);
@@ -220,7 +225,7 @@ class QuietClusterTestPlan {
   @Order(7)
   void statusNamesTheSettingForAFuseMountThatDeniesTheAgent() {
     cluster.disks().run("fuse private 0 --no-allow-other");
-    cluster.pods().createWithShell("private", spec -> {});
+    cluster.pods().createWithShell("private", DEFAULT_SPEC);
     cluster.pods().awaitPhase("private", "Running");
     assertThat(awaitReasons()).containsExactly("MountCheckFailed");
     assertThat(cluster.status()).contains("securityContext.runAsGroup=0");
@@ -234,6 +239,7 @@ class QuietClusterTestPlan {
     cluster.pods().await(pod, now -> now.getStatus().getStartTime() != null);
   }
 
+  /** Waits for two rounds to end, because the first may have begun already. */
   private Stream<String> scrapeAfterAWholeRound() {
     agent.awaitRound();
     agent.awaitRound();

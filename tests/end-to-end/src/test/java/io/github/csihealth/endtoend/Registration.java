@@ -13,7 +13,7 @@ final class Registration implements AutoCloseable {
   private final Path registry;
   private Program registrar;
 
-  /** Starts a registrar, which waits up to 30 seconds for the driver and then registers it. */
+  /** Starts a registrar, which exits unless the driver listens within 30 seconds. */
   Registration(Path folder, Path kubelet, String driver) throws IOException {
     socket = socketOf(kubelet, driver);
     log = folder.resolve("registrar-of-" + driver + ".log");
@@ -30,7 +30,7 @@ final class Registration implements AutoCloseable {
         new Program(
             log,
             "csi-node-driver-registrar",
-            "--timeout=1m",
+            "--timeout=1m", // For the driver's response, once the registrar has connected.
             "--csi-address=" + socket,
             "--kubelet-registration-path=" + socket,
             "--plugin-registration-path=" + registry);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaFieldAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.time.Clock;
@@ -170,21 +171,26 @@ class ArchitectureTest {
   /** The proxy of a bean, as in Quarkus or Spring, forwards calls, but its own fields are null. */
   @Test
   void noClassReadsTheFieldsOfAPossibleBean() {
-    // The three classes have no public constructor: the library creates each instance.
-    String neverBeans =
-        ".*(\\.(internal|contract|conformance)\\..*|ClaimWrite|ControllerRequest|Heartbeat)";
+    // Neither can be a bean of an application.
+    String internalOrForTests = ".*\\.(internal|contract|conformance)\\..*";
+    String withoutPublicConstructor = ".*(ClaimWrite|ControllerRequest|Heartbeat)";
     assertThat(
             CLASSES.stream()
                 .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
                 .filter(type -> type.isTopLevelClass() && !type.isEnum() && !type.isRecord())
-                .filter(type -> !type.getName().matches(neverBeans))
+                .filter(type -> !type.getName().matches(internalOrForTests))
+                .filter(type -> !type.getName().matches(withoutPublicConstructor))
                 .flatMap(type -> type.getFields().stream())
                 .filter(field -> !field.getModifiers().contains(JavaModifier.STATIC))
                 .flatMap(field -> field.getAccessesToSelf().stream()))
         .isNotEmpty()
-        .filteredOn(
-            read -> !read.getOriginOwner().getName().startsWith(read.getTargetOwner().getName()))
+        .filteredOn(ArchitectureTest::isFromAnotherClass)
         .isEmpty();
+  }
+
+  /** A nested class counts as its outer class, with whose name its own begins. */
+  private static boolean isFromAnotherClass(JavaFieldAccess access) {
+    return !access.getOriginOwner().getName().startsWith(access.getTargetOwner().getName());
   }
 
   /** So that the testkit works with any version of JUnit, and without jqwik. */

@@ -60,13 +60,16 @@ class PackageOrderTest {
       List<String> below = packages.subList(packages.indexOf(row.name()) + 1, packages.size());
       assertThat(usedBy(row.name(), classes).stream().map(JavaClass::getPackageName).distinct())
           .as("what %s uses", row.name())
-          // The next test checks these.
+          // Skips an internal package's uses of public ones, which the next test checks.
           .filteredOn(used -> !isInternal(row.name()) || isInternal(used))
           .isSubsetOf(below);
     }
   }
 
-  /** Released values cannot move below the internal packages, so the rule applies to each class. */
+  /**
+   * Internal packages use public value types, which are released and so cannot move to a lower
+   * package. For them, cycles are checked by class instead of by package.
+   */
   @ParameterizedTest
   @MethodSource("tables")
   void anInternalPackageUsesNoTypeThatDependsOnIt(PackageTable table) {

@@ -16,6 +16,9 @@ final class ApiList {
   private static final Pattern HEADER =
       Pattern.compile("(?<type>.+?)(?:\\((?<components>.*)\\))?(?: : (?<supertypes>.+))?");
 
+  private static final String COMPONENT = "component ";
+  private static final String ENUM_CONSTANT = "[A-Z][A-Z0-9_]*";
+
   /** The enums that may gain constants, as docs/compatibility.md promises. */
   static final Set<String> OPEN_ENUMS =
       Set.of(
@@ -33,7 +36,10 @@ final class ApiList {
           "MonitorException.Reason",
           "ContractRule");
 
-  /** What callers rely on, by type. */
+  /**
+   * What callers rely on, by type. Besides fields, constructors and methods, a type has the entries
+   * "its declaration", "supertype Closeable" and, for a record, "component 1, String name".
+   */
   private final SetMultimap<String, String> members = LinkedHashMultimap.create();
 
   /** What users must implement, by type. */
@@ -70,8 +76,8 @@ final class ApiList {
 
   /** A new component breaks record patterns, and a new constant breaks switch expressions. */
   private static boolean isClosedTo(String type, String member) {
-    return member.startsWith("component ")
-        || (isClosedEnum(type) && member.matches("[A-Z][A-Z0-9_]*"));
+    return member.startsWith(COMPONENT)
+        || (isClosedEnum(type) && member.matches(ENUM_CONSTANT));
   }
 
   private static boolean isClosedEnum(String type) {
@@ -79,6 +85,7 @@ final class ApiList {
     return type.contains("enum ") && !OPEN_ENUMS.contains(name);
   }
 
+  /** Returns the type's key in the maps, such as {@code record a.Disk}. */
   private String addType(String line) {
     Matcher header = HEADER.matcher(line);
     if (!header.matches()) {
@@ -93,7 +100,7 @@ final class ApiList {
       addMember(type, "new (" + header.group("components") + ")");
       int position = 0;
       for (String component : split(header.group("components"))) {
-        members.put(type, "component " + ++position + ", " + component);
+        members.put(type, COMPONENT + ++position + ", " + component);
       }
     }
     return type;
@@ -106,9 +113,14 @@ final class ApiList {
             .replaceFirst("\\bnew [\\w.]*", "constructor")
             .replaceAll(" [a-z]\\w*(?=[,)])", "");
     members.put(type, member);
-    if (line.contains("abstract ") && type.matches("(class|interface) .*")) {
+    if (line.contains("abstract ") && usersCanImplement(type)) {
       abstractMethods.put(type, member);
     }
+  }
+
+  /** False for sealed types, records, enums and annotations, whose headers begin otherwise. */
+  private static boolean usersCanImplement(String type) {
+    return type.matches("(class|interface) .*");
   }
 
   /** Splits at the commas outside of type arguments. */

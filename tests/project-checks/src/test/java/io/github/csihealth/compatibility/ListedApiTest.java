@@ -59,7 +59,7 @@ class ListedApiTest {
   /** The public types in the same folder or jar. */
   private static Stream<Class<?>> types(Class<?> one) throws IOException {
     URL[] module = {one.getProtectionDomain().getCodeSource().getLocation()};
-    try (var moduleAlone = new URLClassLoader(module, null)) {
+    try (var moduleAlone = new URLClassLoader(module, /* parent= */ null)) {
       return ClassPath.from(moduleAlone).getAllClasses().stream()
           .filter(type -> !type.getName().equals("module-info"))
           .filter(type -> !type.getPackageName().equals("io.github.csihealth.csi.v1"))
@@ -73,7 +73,7 @@ class ListedApiTest {
   /** With the test's class loader, which also has the module's dependencies. */
   private static Class<?> load(ClassPath.ClassInfo type) {
     try {
-      return Class.forName(type.getName(), false, ListedApiTest.class.getClassLoader());
+      return Class.forName(type.getName(), /* initialize= */ false, ListedApiTest.class.getClassLoader());
     } catch (ClassNotFoundException e) {
       throw new AssertionError(e);
     }
@@ -84,7 +84,7 @@ class ListedApiTest {
         && (type.getEnclosingClass() == null || isPublic(type.getEnclosingClass()));
   }
 
-  /** A type, and below it the members that its header does not tell. */
+  /** The header of a type, and below it each member that the header does not show. */
   private static String described(Class<?> type) {
     String header = header(type);
     Stream<String> fields =
@@ -143,7 +143,7 @@ class ListedApiTest {
         .collect(joining(", ", "(", ")"));
   }
 
-  /** What a superclass that is not public has belongs to the type. */
+  /** The type's visible members, including those that it inherits from non-public classes. */
   private static <M extends Member> Stream<M> members(Class<?> type, Function<Class<?>, M[]> own) {
     return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
         .takeWhile(declaring -> declaring == type || !isPublic(declaring))
@@ -156,7 +156,7 @@ class ListedApiTest {
         && !member.isSynthetic();
   }
 
-  /** Whether each type, each enum or the record itself has it anyway. */
+  /** Whether it is a method of Object, a method of every enum, or an accessor of a record. */
   private static boolean isImplied(Method method) {
     Class<?> type = method.getDeclaringClass();
     return method.getName().matches("equals|hashCode|toString|values|valueOf")

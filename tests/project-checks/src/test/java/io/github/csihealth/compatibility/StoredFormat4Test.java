@@ -38,8 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The controllers continue what commit e6417b22 stored. Clusters hold these fixtures, so never
- * change one: add another for a new format.
+ * The controllers continue what release 4 (commit e6417b22) stored. Clusters hold these fixtures, so
+ * never change one: add another for a new format.
  */
 class StoredFormat4Test {
 
@@ -122,7 +122,7 @@ class StoredFormat4Test {
   /** The upgrade begins at 03:04:35, and the new controller polls when it ends. */
   @ParameterizedTest
   @CsvSource({
-    // upgrade, last contact, restored
+    // duration of the upgrade, expected last-contact, expected contact-restored
     "PT1M, 2026-01-02T03:05:35Z, 2026-01-02T03:04:05Z",
     "PT1H, 2026-01-02T04:04:35Z, 2026-01-02T04:04:35Z"
   })
@@ -149,7 +149,13 @@ class StoredFormat4Test {
     assertThat(announced.subject())
         .isEqualTo(
             new AnnouncedHealth.Subject(
-                "Node", "default", "node-1", "node-1", DRIVER, "health-monitor-node"));
+                "Node",
+                /* namespace= */ "default",
+                /* name= */ "node-1",
+                /* uid= */ "node-1",
+                /* volume= */ DRIVER,
+                /* source= */ "health-monitor-node"));
+    // AnnouncedHealth gives StorageUnreachable as INACCESSIBLE, and StorageDegraded as DEGRADED.
     assertThat(announced.conditions())
         .containsExactly(
             new VolumeHealthCondition(INACCESSIBLE, "ArrayDown", "no path"),
@@ -183,8 +189,8 @@ class StoredFormat4Test {
     var controller = NodeHealthController.builder("node-1").storageEvents(true).build();
     controller.loadEventHistory();
     controller.reportStorage(DRIVER, report, fixture.now());
-    fixture.sendAfter(Duration.ZERO, controller);
-    fixture.sendAfter(Duration.ofMinutes(1), controller);
+    fixture.sendAfter(Duration.ZERO, controller); // Begins with the request for the Event history.
+    fixture.sendAfter(Duration.ofMinutes(1), controller); // Sends any write that is due later.
     return controller;
   }
 }

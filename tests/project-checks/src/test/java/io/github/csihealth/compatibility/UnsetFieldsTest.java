@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Released programs pass on the null that a client has for an unset field, or a map for a key. */
+/**
+ * Released programs pass null for a field that their client left unset, or for a key that a map
+ * lacks. That must keep working.
+ */
 class UnsetFieldsTest {
 
   @Test
@@ -71,6 +74,7 @@ class UnsetFieldsTest {
 
   @Test
   void aNullShardKeepsItsLease() {
-    assertThat(Heartbeat.leaseName("a", null)).isEqualTo(Heartbeat.leaseName("a", "null"));
+    // As leaseName documents. Another name would move such a controller to a new Lease.
+    assertThat(Heartbeat.leaseName("a", /* shard= */ null)).isEqualTo(Heartbeat.leaseName("a", "null"));
   }
 }

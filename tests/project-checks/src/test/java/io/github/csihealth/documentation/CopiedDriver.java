@@ -1,44 +1,37 @@
 package io.github.csihealth.documentation;
 
-import static io.github.csihealth.ProjectFiles.ROOT;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.platform.commons.support.ReflectionSupport.newInstance;
 
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.csi.unix.UnixServer;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * A driver that users copy from us, running on a backend with two volumes that a test can break.
  */
 abstract class CopiedDriver implements AutoCloseable {
 
-  private static final Pattern EXAMPLE =
-      Pattern.compile("(?s)(?:<pre>\\{@code|```java)\n(.*?)(?:}</pre>|```)");
-
-  static final Path GUIDE = ROOT.resolve("docs/drivers.md");
-
   final Path folder;
   final UnixEndpoint endpoint;
   private final URLClassLoader loader;
   private UnixServer server;
 
-  /** The volume that {@link #deleteVolume} deletes. */
-  String volumeId = "vol-1";
-
-  /** A volume that stays healthy. */
-  String otherVolumeId = "vol-2";
-
   CopiedDriver(Path folder, Path classes) throws IOException {
     this.folder = folder;
     endpoint = UnixEndpoint.parse(folder.resolve("csi.sock").toString());
     loader = new URLClassLoader(new URL[] {classes.toUri().toURL()}, getClass().getClassLoader());
+  }
+
+  /** The volume that {@link #deleteVolume} deletes. */
+  String volumeId() {
+    return "vol-1";
+  }
+
+  /** A volume that stays healthy. */
+  String otherVolumeId() {
+    return "vol-2";
   }
 
   /** Deletes a volume on the backend, without the driver's knowledge. */
@@ -68,45 +61,5 @@ abstract class CopiedDriver implements AutoCloseable {
   public final void close() throws IOException {
     server.close();
     loader.close();
-  }
-
-  /** Returns the only example of the page that contains this text. */
-  static String example(Path page, String text) throws IOException {
-    List<String> examples =
-        EXAMPLE
-            .matcher(Files.readString(page))
-            .results()
-            .map(example -> example.group(1).replaceAll("(?m)^ *\\* ?", ""))
-            .filter(code -> code.contains(text))
-            .toList();
-    assertThat(examples).as("the examples in %s with %s", page, text).hasSize(1);
-    return examples.get(0);
-  }
-
-  /** Compiles statements that start a driver, and the members that they use, into a context. */
-  final DriverContext compile(String startup, String members) throws Exception {
-    String source =
-        """
-        import io.github.csihealth.csi.driver.*;
-        import io.github.csihealth.csi.mount.*;
-        import io.github.csihealth.csi.unix.*;
-        import io.github.csihealth.model.*;
-        import io.grpc.*;
-        import java.io.IOException;
-        import java.nio.file.*;
-        import java.time.Duration;
-        import java.util.*;
-        import java.util.concurrent.*;
-
-        class Example extends io.github.csihealth.documentation.DriverContext {
-          protected UnixServer start(UnixEndpoint endpoint) throws Exception {
-            %s
-          }
-          %s
-        }
-        """
-            .formatted(startup, members);
-    Javac.compile(List.of(Files.writeString(folder.resolve("Example.java"), source)), folder);
-    return (DriverContext) newInstance(load("Example"));
   }
 }

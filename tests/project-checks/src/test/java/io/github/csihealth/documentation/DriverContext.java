@@ -43,6 +43,10 @@ public abstract class DriverContext {
   protected final BindableService node = new Node();
   protected final Services server = new Services();
 
+  final Backend backend() {
+    return backend;
+  }
+
   /** Runs the example. */
   protected abstract UnixServer start(UnixEndpoint endpoint) throws Exception;
 
@@ -64,18 +68,32 @@ public abstract class DriverContext {
     }
   }
 
-  /** The client of a storage system. */
+  /** The client of a storage system. Examples call its public methods, and tests the others. */
   public static final class Backend {
+    private static final Duration HEALTH_SERVICE_TIMEOUT = Duration.ofSeconds(10);
+
     enum State {
       WORKING,
       UNREACHABLE,
       CLIENT_BROKEN
     }
 
-    final Map<String, VolumeHealthReport> disks =
+    private final Map<String, VolumeHealthReport> disks =
         new ConcurrentHashMap<>(
             Map.of("vol-1", VolumeHealthReport.HEALTHY, "vol-2", VolumeHealthReport.HEALTHY));
-    volatile State state = State.WORKING;
+    private volatile State state = State.WORKING;
+
+    void setState(State state) {
+      this.state = state;
+    }
+
+    void delete(String id) {
+      disks.remove(id);
+    }
+
+    void restore(String id) {
+      disks.put(id, VolumeHealthReport.HEALTHY);
+    }
 
     /** Returns an inventory that lags, and so omits a disk that exists. */
     public Map<String, VolumeHealthReport> disks() throws IOException {
@@ -91,7 +109,7 @@ public abstract class DriverContext {
     }
 
     public void ping(Duration timeout) throws IOException {
-      if (timeout.compareTo(Duration.ofSeconds(10)) >= 0) {
+      if (timeout.compareTo(HEALTH_SERVICE_TIMEOUT) >= 0) {
         throw new IllegalArgumentException("HealthService would time out before the ping");
       }
       connect();

@@ -8,6 +8,7 @@ import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.csi.unix.UnixServer;
 import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.CreateVolumeRequest;
+import io.github.csihealth.csi.v1.VolumeCapability.MountVolume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,12 +28,12 @@ abstract class DriverOnFolders extends CopiedDriver {
 
   @Override
   void deleteVolume() throws IOException {
-    Files.move(volumes.resolve(volumeId), folder.resolve("deleted"));
+    Files.move(volumes.resolve(volumeId()), folder.resolve("deleted"));
   }
 
   @Override
   void restoreVolume() throws IOException {
-    Files.move(folder.resolve("deleted"), volumes.resolve(volumeId));
+    Files.move(folder.resolve("deleted"), volumes.resolve(volumeId()));
   }
 
   @Override
@@ -49,21 +50,24 @@ abstract class DriverOnFolders extends CopiedDriver {
   static final class FolderHealth extends DriverOnFolders {
     FolderHealth(Path folder) throws Exception {
       super(folder, folder);
-      Files.createDirectory(volumes.resolve(volumeId));
-      Files.createDirectory(volumes.resolve(otherVolumeId));
+      Files.createDirectory(volumes.resolve(volumeId()));
+      Files.createDirectory(volumes.resolve(otherVolumeId()));
       String code =
-          example(GUIDE, "class FolderHealth")
+          SnippetDriver.example(SnippetDriver.GUIDE, "class FolderHealth")
               .replaceAll("(?m)^import .*", "")
               .replace("\"/volumes\"", '"' + volumes.toString().replace('\\', '/') + '"');
       String startup =
           "server.addService(FolderHealth.addTo(controller, threads)); return serve(endpoint);";
-      started(compile(startup, "static " + code).start(endpoint));
+      started(SnippetDriver.compile(this, startup, "static " + code).start(endpoint));
     }
   }
 
   /** The driver in {@code examples/driver}. */
   static final class ExampleDriver extends DriverOnFolders {
     private static final String PACKAGE = "io.github.csihealth.examples.driver.";
+
+    private final String volumeId;
+    private final String otherVolumeId;
 
     ExampleDriver(Path folder) throws Exception {
       super(folder, ProjectFiles.classesOf("examples/driver"));
@@ -74,6 +78,16 @@ abstract class DriverOnFolders extends CopiedDriver {
         otherVolumeId = create(socket, "second");
       }
       started(start());
+    }
+
+    @Override
+    String volumeId() {
+      return volumeId;
+    }
+
+    @Override
+    String otherVolumeId() {
+      return otherVolumeId;
     }
 
     private UnixServer start() throws ReflectiveOperationException {
@@ -89,11 +103,12 @@ abstract class DriverOnFolders extends CopiedDriver {
 
     private static String create(UnixChannel socket, String name) {
       var request = CreateVolumeRequest.newBuilder().setName(name);
-      request.addVolumeCapabilitiesBuilder().getMountBuilder();
+      request.addVolumeCapabilitiesBuilder().setMount(MountVolume.getDefaultInstance());
       var controller = ControllerGrpc.newBlockingStub(socket.channel());
       return controller.createVolume(request.build()).getVolume().getVolumeId();
     }
 
+    /** Brings the folder back, but with a health file that cannot be parsed. */
     @Override
     void breakStorageCheck() throws IOException {
       Files.writeString(away.resolve("health"), "malformed");
@@ -102,7 +117,7 @@ abstract class DriverOnFolders extends CopiedDriver {
 
     @Override
     void reconnectBackend() throws IOException {
-      if (Files.exists(away)) {
+      if (Files.exists(away)) { // Otherwise breakStorageCheck has brought it back.
         super.reconnectBackend();
       }
       Files.deleteIfExists(volumes.resolve("health"));

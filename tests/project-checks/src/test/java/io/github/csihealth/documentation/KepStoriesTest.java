@@ -76,8 +76,8 @@ class KepStoriesTest {
                 .withConfig(Config.fromKubeconfig(server.kubeconfig()))
                 .build()) {
       String name = driverName(socket.channel());
-      server.boundClaim("shop", "data", name, driver.volumeId);
-      server.boundClaim("shop", "other", name, driver.otherVolumeId);
+      server.boundClaim("shop", "data", name, driver.volumeId());
+      server.boundClaim("shop", "other", name, driver.otherVolumeId());
       HealthMonitor monitor =
           HealthMonitor.builder(Fabric8.api(client), name)
               .source(CsiSource.of(ClientInterceptors.intercept(socket.channel(), calls)))
@@ -110,7 +110,7 @@ class KepStoriesTest {
         var driver = example.start(folder);
         var socket = UnixChannel.dial(driver.endpoint)) {
       String name = driverName(socket.channel());
-      server.boundClaim("shop", "data", name, driver.volumeId);
+      server.boundClaim("shop", "data", name, driver.volumeId());
       server.runPod("shop", "web", "node-a", "data");
       FakeKubelet kubelet = FakeKubelet.of("node-a", socket.channel(), server);
       kubelet.poll();

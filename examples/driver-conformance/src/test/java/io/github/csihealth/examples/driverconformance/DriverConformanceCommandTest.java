@@ -37,8 +37,9 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The command appends its own arguments to that of {@code --inject}, so a final {@code :} in these
- * tests discards them. Without {@code --inject}, the check of a driver with health is incomplete.
+ * {@code --inject} takes a shell command, to which arguments such as {@code degrade} are appended.
+ * In these tests, a final {@code :} discards them, and {@code true} is the shell's command that
+ * does nothing. Without {@code --inject}, the check of a driver with health is incomplete.
  */
 @Timeout(600)
 class DriverConformanceCommandTest {
@@ -107,7 +108,7 @@ class DriverConformanceCommandTest {
     Path log = Files.writeString(temp.resolve("log"), "recover-storage\n");
     String inject = "--inject=echo >> " + log;
     driver
-        .controllerCapabilities()
+        .controllerCapabilities(/* none */ )
         .nodeCapabilities(NodeServiceCapability.RPC.Type.GET_STORAGE_HEALTH)
         .answer(CsiMethods.NODE_GET_STORAGE_HEALTH, request -> storageAfter(log));
 
@@ -197,7 +198,7 @@ class DriverConformanceCommandTest {
 
   @Test
   void aDriverWithoutHealthCallsPassesWithANote() {
-    driver.controllerCapabilities().nodeCapabilities();
+    offerNoCapabilities();
     assertThat(console.run(endpoint)).isZero();
     assertThat(console.err()).contains("offers no health calls").hasLineCount(1);
     assertThat(console.out()).doesNotContain("INCONCLUSIVE", "FAIL", "WARN");
@@ -205,7 +206,7 @@ class DriverConformanceCommandTest {
 
   @Test
   void aLegacyDriverPassesWithANoteOnWhatIsNotChecked() {
-    driver.playVolumeConditions().nodeCapabilities();
+    playLegacyDriver();
     assertThat(console.run(endpoint)).isZero();
     assertThat(console.err()).contains("VolumeCondition. It is not checked").hasLineCount(1);
     assertThat(console.out()).doesNotContain("INCONCLUSIVE", "FAIL", "WARN");
@@ -213,14 +214,14 @@ class DriverConformanceCommandTest {
 
   @Test
   void theSummarySaysThatLegacyHealthWasNotChecked() {
-    driver.playVolumeConditions().nodeCapabilities();
+    playLegacyDriver();
     assertThat(console.run(endpoint)).isZero();
     assertThat(console.out()).endsWith(". Its health was not checked: add --volume-conditions.\n");
   }
 
   @Test
   void theSummarySaysThatADriverHasNoHealthToCheck() {
-    driver.controllerCapabilities().nodeCapabilities();
+    offerNoCapabilities();
     assertThat(console.run(endpoint, "--volume-conditions")).isZero();
     assertThat(console.out()).endsWith(". Its health was not checked.\n");
   }
@@ -230,7 +231,7 @@ class DriverConformanceCommandTest {
     console.run(endpoint, "--volume-id=a");
     assertThat(console.out()).doesNotContain("Its health was not checked");
 
-    driver.playVolumeConditions().nodeCapabilities();
+    playLegacyDriver();
     console.run(endpoint, "--volume-id=a", "--volume-conditions");
     assertThat(console.out()).doesNotContain("Its health was not checked");
   }
@@ -315,6 +316,7 @@ class DriverConformanceCommandTest {
               .build();
         });
     var arguments = new ArrayList<>(List.of(endpoint, "--volume-id=a", "--secrets=" + secrets));
+    // With any --inject, the rules that need a fault run too, and their output is checked.
     if (!OS.WINDOWS.isCurrentOs()) {
       arguments.add("--inject=true");
     }
@@ -342,7 +344,8 @@ class DriverConformanceCommandTest {
 
   @Test
   void volumeConditionsAreCheckedOnRequest() {
-    driver.playVolumeConditions().nodeCapabilities().fail(CsiMethods.LIST_VOLUMES, Status.INTERNAL);
+    playLegacyDriver();
+    driver.fail(CsiMethods.LIST_VOLUMES, Status.INTERNAL);
     assertThat(console.run(endpoint, "--volume-conditions", "--volume-id=a", "--volume-path=a=/a"))
         .isEqualTo(EXIT_VIOLATION);
     assertThat(console.err()).contains("checked against CSI v1.12");
@@ -352,5 +355,14 @@ class DriverConformanceCommandTest {
     assertThat(console.run(endpoint, "--volume-conditions", "--volume-path=a=b"))
         .as("a relative path")
         .isEqualTo(EXIT_USAGE);
+  }
+
+  private void offerNoCapabilities() {
+    driver.controllerCapabilities(/* none */ ).nodeCapabilities(/* none */ );
+  }
+
+  /** Reports health only as the VolumeCondition of the Controller service. */
+  private void playLegacyDriver() {
+    driver.playVolumeConditions().nodeCapabilities(/* none */ );
   }
 }

@@ -30,6 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 class PreviewCommandTest {
   private static final int EXIT_NO_PREVIEW = 3;
 
+  /** Begins a command to the terminal. The output shows it as "?". */
+  private static final String ESCAPE = "\u001b";
+
   /** A status that CSI does not define. */
   private static final int FUTURE_STATUS = 9;
 
@@ -60,7 +63,7 @@ class PreviewCommandTest {
 
   @Test
   void aDriverWithoutHealthCallsHasNoPreview() {
-    driver.controllerCapabilities().nodeCapabilities();
+    driver.controllerCapabilities(/* none */ ).nodeCapabilities(/* none */ );
     assertThat(console.run("preview", endpoint, "vol-1")).isEqualTo(EXIT_NO_PREVIEW);
     assertThat(console.err())
         .isEqualTo(
@@ -70,7 +73,7 @@ class PreviewCommandTest {
 
   @Test
   void aLegacyDriverShowsInPvcsOnly() {
-    driver.playVolumeConditions().nodeCapabilities();
+    driver.playVolumeConditions().nodeCapabilities(/* none */ );
     driver.setHealth("vol-1", FakeDriver.entry(DEGRADED, "Slow", "2 s for a write"));
     assertThat(console.run("preview", endpoint, "vol-1")).isZero();
     assertThat(console.err()).contains("VolumeCondition. The kubelet does not read it.");
@@ -112,8 +115,9 @@ class PreviewCommandTest {
 
   @Test
   void failedRpcsAreExplained() {
+    // The driver has no vol-1, so NodeGetVolumeHealth fails too.
     driver
-        .fail(CsiMethods.NODE_GET_STORAGE_HEALTH, Status.INTERNAL.withDescription("no\u001b[31m"))
+        .fail(CsiMethods.NODE_GET_STORAGE_HEALTH, Status.INTERNAL.withDescription("no" + ESCAPE + "[31m"))
         .fail(CsiMethods.GET_VOLUME_HEALTH, Status.UNAVAILABLE);
     assertThat(console.run("preview", endpoint, "vol-1")).isZero();
     assertThat(console.out())
@@ -197,7 +201,7 @@ class PreviewCommandTest {
     } finally {
       command.interrupt();
     }
-    command.join(); // Only a pause notices the interrupt, so this would hang after a failure.
+    command.join(); // Not in finally: a command that never pauses would ignore the interrupt.
   }
 
   private void awaitPolls(int count) throws InterruptedException {
@@ -241,9 +245,9 @@ class PreviewCommandTest {
     Path secrets = Files.writeString(temp.resolve("secrets.yaml"), "userKey: Zq8xT4mw9\n");
     driver.fail(
         CsiMethods.NODE_GET_STORAGE_HEALTH,
-        Status.INTERNAL.withDescription("wrong Zq8xT4mw9\u001b[2J\nforged"));
+        Status.INTERNAL.withDescription("wrong Zq8xT4mw9" + ESCAPE + "[2J\nforged"));
 
     assertThat(console.run("preview", endpoint, "--secrets=" + secrets)).isZero();
-    assertThat(console.out()).contains("wrong ***").doesNotContain("Zq8x", "\u001b", "\nforged");
+    assertThat(console.out()).contains("wrong ***").doesNotContain("Zq8x", ESCAPE, "\nforged");
   }
 }

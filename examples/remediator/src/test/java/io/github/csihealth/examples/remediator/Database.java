@@ -191,7 +191,7 @@ final class Database {
 
   /** The reasons of the Events so far, in the order of their creation. */
   List<String> eventReasons() {
-    return eventReasons("");
+    return eventReasons(/* claimPrefix= */ "");
   }
 
   List<String> eventReasons(String claimPrefix) {
@@ -210,9 +210,10 @@ final class Database {
   }
 
   /**
-   * Plays the kubelet, the controllers and the provisioner until the condition holds. It gives up
-   * before five minutes, after which a fault would be old enough even if the remediator ignored its
-   * stored age.
+   * Plays the kubelet, the controllers and the provisioner until the condition holds.
+   *
+   * <p>The time limit of {@code eventually} must stay below the tests' {@code replace-after} of five
+   * minutes. Otherwise a remediator that ignores a fault's stored age would pass.
    */
   void runClusterUntil(BooleanSupplier condition) {
     eventually(
@@ -242,9 +243,8 @@ final class Database {
       boolean isUsed =
           client.pods().inNamespace(NAMESPACE).list().getItems().stream()
               .anyMatch(pod -> uses(pod, claim.getMetadata().getName()));
-      if (claim.isMarkedForDeletion()
-          && !isUsed
-          && claim.getMetadata().getFinalizers().remove(PROTECTION)) {
+      if (claim.isMarkedForDeletion() && !isUsed && claim.hasFinalizer(PROTECTION)) {
+        claim.getMetadata().getFinalizers().remove(PROTECTION);
         client.resource(claim).update();
       }
     }

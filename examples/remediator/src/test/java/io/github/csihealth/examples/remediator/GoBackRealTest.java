@@ -2,7 +2,7 @@ package io.github.csihealth.examples.remediator;
 
 import static io.github.csihealth.examples.remediator.Replica.NO_METADATA;
 import static io.github.csihealth.examples.remediator.Replica.ONE_GI;
-import static io.github.csihealth.examples.remediator.Replica.request;
+import static io.github.csihealth.examples.remediator.Replica.claimSpec;
 import static io.github.csihealth.examples.remediator.Shell.ANY_WRITE;
 import static io.github.csihealth.examples.remediator.Shell.NO_INTERRUPT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -61,6 +61,10 @@ class GoBackRealTest {
   private static final int EXIT_FAILURE = 1;
   private static final int EXIT_USAGE = 2;
   private static final int EXIT_SIGKILL = 137;
+
+  /** The script makes at least this many writes in each scenario that kills it after each one. */
+  private static final int MIN_WRITES = 9;
+  
   private static final Decision SAFE = new Decision(Reason.SAFE, "", Optional.empty());
   private static final Decision NOT_FAILED = new Decision(Reason.NOT_FAILED, "", Optional.empty());
 
@@ -125,7 +129,8 @@ class GoBackRealTest {
   @Tag("nightly")
   void goesBackFromEveryStageWhileTheReplacerRuns(Kind step, String phase) throws Exception {
     Replica db = startReplica("data");
-    String old = db.volumeNames("data").get(0);
+    String old = db.pvNames("data").get(0);
+    // Without a provisioner, a new PVC stays Pending.
     cluster.setProvisioning("Bound".equals(phase));
     cluster.await(() -> takeReplacerStep(db, SAFE) == step);
     cluster.await(() -> phase == null || db.hasClaimInPhase("data", phase));
@@ -145,13 +150,13 @@ class GoBackRealTest {
 
     awaitRunningOn(db, List.of(old), "data");
     cluster.await(() -> takeReplacerStep(db, NOT_FAILED) == Kind.WAITING);
-    assertThat(db.volumeNames("data")).containsExactly(old);
+    assertThat(db.pvNames("data")).containsExactly(old);
   }
 
   @Test
   void printsItsPlanThenActsThenHasNothingToDo() throws Exception {
     Replica db = startReplica("data");
-    String present = db.volumeNames("data").get(0);
+    String present = db.pvNames("data").get(0);
     String old = db.createOldVolume("data");
 
     Result plan = assertSucceeds(old);
@@ -161,7 +166,7 @@ class GoBackRealTest {
 
     assertSucceeds("--act", old);
     awaitRunningOn(db, List.of(old), "data");
-    assertIsKept(db.volume(present));
+    assertIsKept(db.pv(present));
 
     assertThat(assertSucceeds("--act", old).writes()).isEmpty();
     assertThat(assertSucceeds(old).output()).contains("nothing to change", "is bound to PV " + old);
@@ -172,7 +177,8 @@ class GoBackRealTest {
   void aPodDoesNotRestartBetweenTheDeletionsOfItsPvcs() throws Exception {
     Replica db = startReplica("data", "wal");
     List<String> old = List.of(db.createOldVolume("data"), db.createOldVolume("wal"));
-    assertThat(goBack(cluster.kubeconfig(), "delete --raw", withAct(old)).exitCode())
+    String firstDeletion = "delete --raw";
+    assertThat(goBack(cluster.kubeconfig(), firstDeletion, withAct(old)).exitCode())
         .isEqualTo(EXIT_SIGKILL);
     assertThat(db.claim("data").get().getFinalizers()).contains("csihealth.github.io/going-back");
 
@@ -188,13 +194,13 @@ class GoBackRealTest {
   @Test
   void aVolumeInUseOnlyLosesItsLabel() throws Exception {
     Replica db = startReplica("data");
-    String volume = db.volumeNames("data").get(0);
+    String volume = db.pvNames("data").get(0);
     patchVolume(
         volume, "{\"metadata\": {\"labels\": {\"%s\": \"true\"}}}".formatted(REPLACED_LABEL));
     assertThat(assertSucceeds("--act", volume).writes())
         .hasLineCount(1)
         .contains("patch pv " + volume);
-    assertThat(db.volume(volume).getMetadata().getLabels()).doesNotContainKey(REPLACED_LABEL);
+    assertThat(db.pv(volume).getMetadata().getLabels()).doesNotContainKey(REPLACED_LABEL);
   }
 
   @Test
@@ -215,7 +221,7 @@ class GoBackRealTest {
   @Tag("nightly")
   void anInterruptionNeverMixesVolumes() throws Exception {
     Replica db = startReplica("data", "wal");
-    List<String> present = db.volumeNames("data", "wal");
+    List<String> present = db.pvNames("data", "wal");
     List<String> old = List.of(db.createOldVolume("data"), db.createOldVolume("wal"));
 
     int interruptions = 0;
@@ -229,16 +235,16 @@ class GoBackRealTest {
                   || isHeldByScript(db, "data")
                   || isHeldByScript(db, "wal"));
       if (db.isRunning("data", "wal")) {
-        List<String> volumes = db.volumeNames("data", "wal");
+        List<String> volumes = db.pvNames("data", "wal");
         assertThat(volumes).isIn(present, old);
         restartedOn.add(volumes);
       }
     }
 
     assertThat(restartedOn).containsExactlyInAnyOrder(present, old);
-    assertThat(interruptions).as("one for each write of the script").isGreaterThan(8);
+    assertThat(interruptions).isGreaterThanOrEqualTo(MIN_WRITES);
     awaitRunningOn(db, old, "data", "wal");
-    present.forEach(name -> assertIsKept(db.volume(name)));
+    present.forEach(name -> assertIsKept(db.pv(name)));
     assertThat(admin.persistentVolumes().list().getItems())
         .as("no third volume had to be kept")
         .filteredOn(volume -> volume.getSpec().getClaimRef().getNamespace().equals(db.name()))
@@ -268,7 +274,7 @@ class GoBackRealTest {
           while (runUntilKilledAfterOneWrite(List.of(old))) {
             interruptions++;
           }
-          assertThat(interruptions).as("one for each write of the script").isGreaterThan(8);
+          assertThat(interruptions).isGreaterThanOrEqualTo(MIN_WRITES);
         });
   }
 
@@ -276,9 +282,9 @@ class GoBackRealTest {
   private void assertGoesBackWithoutAnOwner(ThrowingConsumer<String> goBack) throws Exception {
     Replica db = newReplica();
     db.createClaim(db.claimName("data"), "labels: {a: b}, annotations: {c: 'd \"$e\"'}", ONE_GI);
-    db.startWith(
+    db.createStatefulSetWith(
         "%s, {name: tmp, ephemeral: {volumeClaimTemplate: {spec: {%s}}}}"
-            .formatted(db.mount("data"), ONE_GI));
+            .formatted(db.podVolume("data"), ONE_GI));
     cluster.await(() -> db.isRunning("data"));
     db.createEphemeralClaim(db.name() + "-0-tmp");
     var ephemeral =
@@ -293,7 +299,7 @@ class GoBackRealTest {
     assertThat(db.claim("data").get().getMetadata().getLabels()).containsEntry("a", "b");
     assertThat(db.claim("data").get().getMetadata().getAnnotations())
         .containsEntry("c", "d \"$e\"");
-    assertIsKept(db.volume(scratch));
+    assertIsKept(db.pv(scratch));
   }
 
   @Test
@@ -302,16 +308,19 @@ class GoBackRealTest {
     Replica db = newReplica();
     db.createClaim(db.claimName("data"), "labels: {a: b}", ONE_GI);
     cluster.await(() -> db.hasClaimInPhase("data", "Bound"));
-    String old = db.volumeNames("data").get(0);
+    String old = db.pvNames("data").get(0);
     cluster.await(() -> takeReplacerStep(db, SAFE) == Kind.DELETING_CLAIM);
     cluster.await(() -> db.claim("data").get() == null);
 
     assertSucceeds("--act", old);
-    assertThat(db.volumeNames("data")).containsExactly(old);
+    assertThat(db.pvNames("data")).containsExactly(old);
     assertThat(db.claim("data").get().getMetadata().getLabels()).containsEntry("a", "b");
   }
 
-  /** Before 1.34, kubectl drops the path of the server's URL. Anything may respond at the root. */
+  /**
+   * Before 1.34, {@code kubectl --raw} drops the path of the server's URL, so its request may reach
+   * another server at the root. Each parameter imitates a response of that server.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"echo '(NotFound)'; exit 1", "echo '<html>'; exit 0"})
   void changesNothingIfRawRequestsMissTheCluster(String response) throws Exception {
@@ -323,7 +332,7 @@ class GoBackRealTest {
     Replica withoutPvc = newReplica();
     withoutPvc.createClaim(withoutPvc.claimName("data"), NO_METADATA, ONE_GI);
     cluster.await(() -> withoutPvc.hasClaimInPhase("data", "Bound"));
-    old = withoutPvc.volumeNames("data").get(0);
+    old = withoutPvc.pvNames("data").get(0);
     cluster.await(() -> takeReplacerStep(withoutPvc, SAFE) == Kind.DELETING_CLAIM);
     assertRefuses("use kubectl 1.34 or later", old);
 
@@ -368,7 +377,7 @@ class GoBackRealTest {
     cluster.await(() -> db.hasClaimInPhase("data", "Bound"));
     String old = db.createOldVolume("data");
     assertSucceeds("--act", old);
-    assertThat(db.volumeNames("data")).containsExactly(old);
+    assertThat(db.pvNames("data")).containsExactly(old);
   }
 
   @Test
@@ -388,10 +397,11 @@ class GoBackRealTest {
   @Tag("nightly")
   void stopsDeletingPodsThatKeepReturning() throws Exception {
     Replica db = newReplica();
-    // Without this finalizer, the PVC could go between two pods. A ReplicaSet leaves no such gap.
+    // This finalizer keeps the PVC in the gap between one pod and the next.
     db.createClaim(db.claimName("data"), "finalizers: [example.com/hold]", ONE_GI);
-    db.startWith(db.mount("data"));
+    db.createStatefulSetWith(db.podVolume("data"));
     var workload = admin.apps().statefulSets().inNamespace(db.name()).withName(db.name());
+    // A pod with a nodeName bypasses the scheduler, and so holds even a Terminating PVC.
     workload.patch("{\"spec\": {\"template\": {\"spec\": {\"nodeName\": \"node-1\"}}}}");
     cluster.await(() -> db.isRunning("data"));
     String old = db.createOldVolume("data");
@@ -408,16 +418,19 @@ class GoBackRealTest {
     db.claim("data")
         .patch("{\"metadata\": {\"$deleteFromPrimitiveList/finalizers\": [\"example.com/hold\"]}}");
     assertSucceeds("--act", old);
-    assertThat(db.volumeNames("data")).containsExactly(old);
+    assertThat(db.pvNames("data")).containsExactly(old);
   }
 
-  /** Format 8: what the script of 37fee776 leaves if it is killed after it has deleted the PVC. */
+  /**
+   * Starts from what the script of release 8 (see CHANGELOG.md) leaves if it is killed after it has
+   * deleted the PVC.
+   */
   @Test
   void finishesAStoredRunAndKeepsTheLastAppliedConfiguration() throws Exception {
     var db = new Replica(admin, "stored");
     db.createClaim(db.claimName("data"), "finalizers: [csihealth.github.io/going-back]", ONE_GI);
     cluster.await(() -> db.hasClaimInPhase("data", "Bound"));
-    String present = db.volumeNames("data").get(0);
+    String present = db.pvNames("data").get(0);
     String old = db.createOldVolume("data");
     String copy = Files.readString(Path.of("src/test/resources/format-8-next-claim.json"));
     String kept =
@@ -433,13 +446,13 @@ class GoBackRealTest {
 
     assertSucceeds("--act", old);
 
-    assertThat(db.volumeNames("data")).containsExactly(old);
+    assertThat(db.pvNames("data")).containsExactly(old);
     assertThat(db.claim("data").get().getMetadata().getAnnotations())
         .containsKey("kubectl.kubernetes.io/last-applied-configuration")
         .containsAllEntriesOf(admin.resource(copy).item().getMetadata().getAnnotations());
-    assertThat(db.volume(old).getMetadata().getAnnotations())
+    assertThat(db.pv(old).getMetadata().getAnnotations())
         .doesNotContainKey("csihealth.github.io/next-claim");
-    assertIsKept(db.volume(present));
+    assertIsKept(db.pv(present));
   }
 
   @Test
@@ -459,7 +472,7 @@ class GoBackRealTest {
     Replica db = startReplica("data", "wal");
     String data = db.createOldVolume("data");
     assertRefuses("PV pvc-1234 does not exist", data, "pvc-1234");
-    assertRefuses("is not the old volume of a replacement", db.volumeNames("data").get(0));
+    assertRefuses("is not the old volume of a replacement", db.pvNames("data").get(0));
     assertRefuses("Two of the PVs", data, db.createOldVolume("data", "older", "1Gi"));
     assertRefuses("different namespaces", data, newReplica().createOldVolume("data"));
     assertRefuses("Go back for one pod at a time", data, db.createOldVolume("other"));
@@ -480,6 +493,7 @@ class GoBackRealTest {
   void refusesHalfOfAStoppedReplica() throws Exception {
     Replica db = newReplica().withStoppedStatefulSet(ONE_GI, "data", "wal");
     String omitted = db.createOldVolume("wal");
+    // The message names the PV that is missing from the arguments.
     assertRefuses(/* message= */ omitted, db.createOldVolume("data"));
   }
 
@@ -488,9 +502,9 @@ class GoBackRealTest {
     Replica db = newReplica();
     String data = db.createOldVolume("data");
     assertRefuses("Create it first", data);
-    db.createClaim(db.claimName("data"), NO_METADATA, request("2Gi"));
+    db.createClaim(db.claimName("data"), NO_METADATA, claimSpec("2Gi"));
     assertRefuses("the next PVC needs 2Gi", data);
-    db.createBarePod(db.mount("data"));
+    db.createBarePod(db.podVolume("data"));
     assertRefuses("no controller would create it again", data);
     db.createEphemeralClaim(db.claimName("tmp"));
     assertRefuses("is a generic ephemeral volume", db.createOldVolume("tmp"));
@@ -508,7 +522,7 @@ class GoBackRealTest {
   })
   @Tag("nightly")
   void comparesSizes(String request, String capacity, boolean fits) throws Exception {
-    Replica db = newReplica().withStoppedStatefulSet(request(request), "data");
+    Replica db = newReplica().withStoppedStatefulSet(claimSpec(request), "data");
     String old = db.createOldVolume("data", "old", capacity);
     if (fits) {
       assertSucceeds(old);
@@ -632,10 +646,10 @@ class GoBackRealTest {
   /** Waits until the pod runs on the old PVs, and asserts that the script has cleaned them up. */
   private void awaitRunningOn(Replica db, List<String> old, String... volumes) throws Exception {
     cluster.await(() -> db.isRunning(volumes));
-    assertThat(db.volumeNames(volumes)).isEqualTo(old);
+    assertThat(db.pvNames(volumes)).isEqualTo(old);
     for (String name : old) {
-      assertThat(db.volume(name).getMetadata().getLabels()).doesNotContainKey(REPLACED_LABEL);
-      assertThat(db.volume(name).getMetadata().getAnnotations().keySet())
+      assertThat(db.pv(name).getMetadata().getLabels()).doesNotContainKey(REPLACED_LABEL);
+      assertThat(db.pv(name).getMetadata().getAnnotations().keySet())
           .filteredOn(key -> key.startsWith("csihealth"))
           .containsExactly("csihealth.github.io/replaced-since");
     }
@@ -679,10 +693,11 @@ class GoBackRealTest {
     return arguments;
   }
 
-  private Result goBack(String kubeconfig, String interrupt, List<String> arguments)
+  /** Runs the script, and kills it after the first write that matches {@code killAfter}. */
+  private Result goBack(String kubeconfig, String killAfter, List<String> arguments)
       throws Exception {
     var command = new ArrayList<>(List.of("go-back"));
     command.addAll(arguments);
-    return shell.run(cluster, kubeconfig, folder, interrupt, command);
+    return shell.run(cluster, kubeconfig, folder, killAfter, command);
   }
 }

@@ -25,8 +25,8 @@ class OtherOperatorsTest {
   private final Database database = remediator.database();
 
   /**
-   * The PVC that the PV records has opted in only if {@code replace-after} is one of its
-   * annotations.
+   * During a replacement, the PV holds a copy of its PVC. The replacement is the remediator's only if
+   * {@code replace-after} is an annotation of that copy, which it is in none of these.
    */
   @ParameterizedTest
   @ValueSource(
@@ -50,17 +50,19 @@ class OtherOperatorsTest {
   void aRepeatedReplacementOfAnotherOperatorIsLeftToIt() {
     database.start("db-0", Map.of());
     remediator.retainAndAnnotateVolume(database.claim("db-0"), Map.of(Remediator.CLAIM, "{}"));
+    // An earlier replacement of the same PVC has left this PV, and still waits for a Ready pod.
     server.create(
         """
         {"kind": "PersistentVolume", "metadata": {"name": "earlier", "annotations": {"csihealth.github.io/awaiting-ready": "true"}},
          "spec": {"accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}, "csi": {"driver": "disk", "volumeHandle": "earlier"},
            "claimRef": {"namespace": "shop", "name": "data-db-0", "uid": "earlier"}}}
         """);
+    // The other operator has deleted the PVC again.
     server.delete("persistentvolumeclaims", "shop", "data-db-0");
     remediator.addPvcThatKeepsCausingEvents("db-1");
     remediator.startActing();
     remediator.awaitEventAttempts(5);
-    assertThat(database.eventReasons()).containsExactly("InvalidAnnotation");
+    assertThat(database.eventReasons()).as("only that of db-1").containsExactly("InvalidAnnotation");
     assertThat(database.hasPod("db-0")).isTrue();
   }
 
@@ -88,15 +90,19 @@ class OtherOperatorsTest {
                   .build());
       remediator.markPodReady("db-" + i);
     }
-    // The ClusterRole of commit 0b0a909 lacks this permission, and must keep working.
-    server.failNext(
-        Integer.MAX_VALUE,
-        ApiRequest.matching("list", "csinodes", ""),
-        Fault.status(403, "Forbidden"));
+    forbidListingCsiNodes();
     database.failDisk("db-0", HOUR);
     remediator.startActing();
     database.runClusterUntil(() -> !database.eventReasons().isEmpty());
     assertThat(database.eventReasons()).first().isEqualTo(event);
-    server.clearFaults();
+    server.clearFaults(); // An unused fault would cause a warning when the server closes.
+  }
+
+  /** As the ClusterRole of release 3 does, with which the remediator must keep working. */
+  private void forbidListingCsiNodes() {
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("list", "csinodes", ""),
+        Fault.status(403, "Forbidden"));
   }
 }

@@ -110,12 +110,14 @@ class RemediatorRealTest {
     database.failDisk("db-2", Duration.ZERO);
     startRemediator("--settle-time=0s");
     cluster.await(() -> database.hasEventSaying("PodDisruptionBudget db"));
+    // The budget blocks the replacement before its first step, which would set Retain.
     assertThat(database.reclaimPolicy(failed)).isEqualTo("Delete");
 
-    // No disruption is allowed now either, but evicting a pod that is not Ready is none.
+    // With two Ready pods and minAvailable 2, the budget lets the unready db-2 be evicted.
+    // So only the stale health blocks, until the heartbeat is deleted.
     cluster.setReady("db-2", false);
     awaitReadyPods(2);
-    publishExpiredHeartbeat("db-2"); // From now on, only the stale health blocks.
+    publishExpiredHeartbeat("db-2");
     setMinAvailable(2);
     cluster.await(() -> database.hasEventSaying("health is stale"));
     admin.leases().inNamespace("default").withLabel(Heartbeat.LABEL).delete();
@@ -158,8 +160,10 @@ class RemediatorRealTest {
     assertThatThrownBy(() -> runGuide("### Go back", old))
         .hasMessageContaining("the next PVC needs 1Gi");
     assertThat(isRunningOn("db-1", abandoned)).isTrue();
-    assertThat(oldVolume.get().getSpec().getClaimRef().getUid()).isNotNull();
-    oldVolume.patch(capacity.formatted("2G"));
+    assertThat(oldVolume.get().getSpec().getClaimRef().getUid())
+        .as("the UID that reserving the old PV would have removed")
+        .isNotNull();
+    oldVolume.patch(capacity.formatted("2G")); // It fits, in another unit than the PVC's 1Gi.
 
     runGuide("### Go back", old);
     cluster.await(

@@ -47,7 +47,10 @@ class RemediatorTest {
         .allMatch(request -> request.body().contains("\"preconditions\":{\"resourceVersion\""));
   }
 
-  /** Clusters hold these annotations of commit 0b0a909, so never change them. */
+  /**
+   * Format 3 is what release 3 (see CHANGELOG.md) stores. Clusters hold the annotations of this test
+   * and the next, so never change them.
+   */
   @Test
   void aReplacementInFormat3IsFinished() {
     database.start("db-0", Map.of("csihealth.github.io/replace-after", "5m"));
@@ -80,6 +83,7 @@ class RemediatorTest {
     database.start("db-0", CONSENT);
     remediator.retainAndAnnotateVolume(
         database.claim("db-0"), Map.of("csihealth.github.io/awaiting-ready", "true"));
+    // Both annotations of format 3 must be accepted. With replace-on, Inaccessible still counts.
     database.start(
         "db-1",
         Map.of(
@@ -131,7 +135,7 @@ class RemediatorTest {
     remediator.addPvcThatKeepsCausingEvents("db-1");
     remediator.startActing();
     remediator.awaitEventAttempts(5);
-    assertThat(database.eventReasons()).containsExactly("InvalidAnnotation");
+    assertThat(database.eventReasons()).as("only that of db-1").containsExactly("InvalidAnnotation");
   }
 
   @Test
@@ -178,8 +182,8 @@ class RemediatorTest {
     database.start("db-0", CONSENT);
     database.failDisk("db-0", Duration.ZERO);
     remediator.addPvcThatKeepsCausingEvents("db-1");
-    var clock =
-        new ManualClock(database.failureTime("db-0").plus(Duration.ofMinutes(5).minusSeconds(1)));
+    Instant limit = database.failureTime("db-0").plus(Duration.ofMinutes(5)); // As in CONSENT.
+    var clock = new ManualClock(limit.minusSeconds(1));
     remediator.startActing(clock);
     remediator.awaitEventAttempts(5);
     assertThat(database.eventReasons("data-db-0")).isEmpty();
@@ -240,7 +244,9 @@ class RemediatorTest {
     remediator.addPvcThatKeepsCausingEvents("db-2");
     database.runClusterUntil(() -> database.eventReasons().size() > 1);
     remediator.awaitEventAttempts(3);
-    assertThat(database.eventReasons()).containsExactly("InvalidAnnotation", "InvalidAnnotation");
+    assertThat(database.eventReasons())
+        .as("only those of db-1 and db-2")
+        .containsExactly("InvalidAnnotation", "InvalidAnnotation");
   }
 
   @Test

@@ -12,10 +12,11 @@ import java.util.stream.Stream;
 
 /**
  * A pod {@code <name>-0} with the PVCs {@code <volume>-<name>-0}, in a namespace of its name. Its
- * methods create the parts that a test needs, and take parts of manifests as YAML in flow style.
+ * methods create the parts that a test needs, and take parts of manifests as YAML in flow style. A
+ * parameter {@code volume} is the name of a volume in the pod, such as {@code data}.
  */
 record Replica(KubernetesClient client, String name) {
-  static final String ONE_GI = request("1Gi");
+  static final String ONE_GI = claimSpec("1Gi");
   static final String NO_METADATA = "labels: {}";
 
   /** Creates the namespace. */
@@ -30,7 +31,7 @@ record Replica(KubernetesClient client, String name) {
   }
 
   /** The spec of a PVC of this size, without its braces. */
-  static String request(String size) {
+  static String claimSpec(String size) {
     return "accessModes: [ReadWriteOnce], resources: {requests: {storage: '%s'}}".formatted(size);
   }
 
@@ -39,12 +40,12 @@ record Replica(KubernetesClient client, String name) {
     client.resource(yaml(String.format(manifest, arguments))).inNamespace(name).create();
   }
 
-  Replica withStoppedStatefulSet(String request, String... volumes) {
-    return withStatefulSet(0, request, volumes);
+  Replica withStoppedStatefulSet(String claimSpec, String... volumes) {
+    return withStatefulSet(/* replicas= */ 0, claimSpec, volumes);
   }
 
   /** Creates a StatefulSet with a claim template for each volume. */
-  Replica withStatefulSet(int replicas, String request, String... volumes) {
+  Replica withStatefulSet(int replicas, String claimSpec, String... volumes) {
     create(
         """
         {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: %s},
@@ -54,13 +55,13 @@ record Replica(KubernetesClient client, String name) {
         name,
         replicas,
         Stream.of(volumes)
-            .map(volume -> "{metadata: {name: %s}, spec: {%s}}".formatted(volume, request))
+            .map(volume -> "{metadata: {name: %s}, spec: {%s}}".formatted(volume, claimSpec))
             .collect(Collectors.joining(", ")));
     return this;
   }
 
   /** Creates a StatefulSet without claim templates, whose pod has these volumes. */
-  void startWith(String podVolumes) {
+  void createStatefulSetWith(String podVolumes) {
     create(
         """
         {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: %s},
@@ -80,15 +81,15 @@ record Replica(KubernetesClient client, String name) {
   }
 
   /** The entry for this PVC among a pod's volumes. */
-  String mount(String volume) {
+  String podVolume(String volume) {
     return "{name: %s, persistentVolumeClaim: {claimName: %s}}"
         .formatted(volume, claimName(volume));
   }
 
-  void createClaim(String claimName, String metadata, String request) {
+  void createClaim(String claimName, String metadata, String claimSpec) {
     create(
         "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: %s, %s}, spec: {%s}}",
-        claimName, metadata, request);
+        claimName, metadata, claimSpec);
   }
 
   /** Creates the PVC of a generic ephemeral volume, as its controller would. */
@@ -101,7 +102,7 @@ record Replica(KubernetesClient client, String name) {
 
   /** Creates a PV as a finished replacement leaves it, and returns its name. */
   String createOldVolume(String volume, String suffix, String size) {
-    String volumeName = String.join("-", name, volume, suffix);
+    String pvName = String.join("-", name, volume, suffix);
     String manifest =
         """
         {apiVersion: v1, kind: PersistentVolume,
@@ -110,8 +111,8 @@ record Replica(KubernetesClient client, String name) {
            persistentVolumeReclaimPolicy: Retain, csi: {driver: disk.example.com, volumeHandle: %1$s},
            claimRef: {namespace: %3$s, name: %4$s, uid: gone}}}
         """;
-    client.resource(yaml(manifest.formatted(volumeName, size, name, claimName(volume)))).create();
-    return volumeName;
+    client.resource(yaml(manifest.formatted(pvName, size, name, claimName(volume)))).create();
+    return pvName;
   }
 
   String createOldVolume(String volume) {
@@ -130,8 +131,8 @@ record Replica(KubernetesClient client, String name) {
     return client.pods().inNamespace(name).withName(name + "-0");
   }
 
-  PersistentVolume volume(String volumeName) {
-    return client.persistentVolumes().withName(volumeName).get();
+  PersistentVolume pv(String pvName) {
+    return client.persistentVolumes().withName(pvName).get();
   }
 
   boolean hasClaimInPhase(String volume, String phase) {
@@ -142,7 +143,7 @@ record Replica(KubernetesClient client, String name) {
   }
 
   /** The PVs that these PVCs name. */
-  List<String> volumeNames(String... volumes) {
+  List<String> pvNames(String... volumes) {
     return Stream.of(volumes).map(volume -> claim(volume).get().getSpec().getVolumeName()).toList();
   }
 

@@ -39,7 +39,10 @@ class StaleHealthTest {
   private static final String REQUIRING_HEARTBEAT = TRUSTING_STORAGE + " --require-heartbeat";
   private static final Predicate<ApiRequest> LIST_LEASES =
       ApiRequest.matching("list", "leases", "");
+
+  // Texts in the Events of a blocked replacement.
   private static final String STALE = "health is stale";
+  private static final String AWAITS_HEARTBEAT = "next heartbeat";
 
   @AutoClose private final RemediatorFixture remediator = new RemediatorFixture();
   private final InMemoryApiServer server = remediator.server();
@@ -69,7 +72,7 @@ class StaleHealthTest {
   void aMonitorThatJustDiedBlocksBeforeItsLeaseExpires(boolean isRequired) throws Exception {
     monitor.poll(Monitor.FAILED, handle);
     startWith(isRequired ? REQUIRING_HEARTBEAT : DEFAULT_FLAGS);
-    assertIsBlocked("next heartbeat");
+    assertIsBlocked(AWAITS_HEARTBEAT);
     monitor.poll(Monitor.FAILED, handle);
     remediator.awaitEvent("VolumeReplaced");
   }
@@ -171,14 +174,16 @@ class StaleHealthTest {
     remediator.start(SHORT_RESYNC, flags.split(" "));
   }
 
+  /** Waits for an Event with this text, and asserts that no replacement begins or continues. */
   private void assertIsBlocked(String message) {
     database.runClusterUntil(
         () ->
             database.hasEventSaying(message) || database.eventReasons().contains("DeletingClaim"));
     assertThat(database.hasEventSaying(message)).as(message).isTrue();
-    if (!message.equals("next heartbeat")) {
-      // Any heartbeat expires while the test waits, so "stale" must not follow another reason.
-      assertThat(database.hasEventSaying("next heartbeat")).isFalse();
+    // A heartbeat that expires during the wait above would also end in STALE. So check that the
+    // remediator did not first take the heartbeat for live, unless the test expects just that.
+    if (!message.equals(AWAITS_HEARTBEAT)) {
+      assertThat(database.hasEventSaying(AWAITS_HEARTBEAT)).isFalse();
     }
     remediator.awaitEventAttempts(1);
     assertThat(database.eventReasons())

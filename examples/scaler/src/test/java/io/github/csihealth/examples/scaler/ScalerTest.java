@@ -132,15 +132,17 @@ class ScalerTest {
   }
 
   /**
-   * Clusters hold these annotations of commit 0b0a909, so never change them. The patch takes the
-   * StatefulSet to generation 2, so a stored 0 means two changes since the stop, as if a user had
-   * scaled it. Both PVCs are unbound, so one that is not stored as unbound has lost its volume.
+   * Format 3 is what release 3 (see CHANGELOG.md) stores. Clusters hold the annotations of this test
+   * and the next, so never change them.
    */
   @ParameterizedTest
   @CsvSource({
     // stored generation, stored unbound PVCs, expected replicas, expected Event
+    // As stored: after the patch, the generation is 2, and both PVCs are unbound.
     "2, 'data-db-0,data-db-1', 2, ScaledUp",
+    // The spec has changed twice since the stop, as if a user had scaled it up and down.
     "0, 'data-db-0,data-db-1', 0, ScalingOverridden",
+    // data-db-1 was bound at the stop, so it has lost its volume.
     "2, data-db-0, 0, NotScalingUp"
   })
   void aStopInFormat3IsContinued(int generation, String unbound, int replicas, String event) {
@@ -269,6 +271,7 @@ class ScalerTest {
     database.scale(3); // The third replica has no PVC yet.
     makeInaccessibleForElevenMinutes("data-db-1");
     if (losesOne) {
+      // There are still two PVCs afterwards, so the scaler must compare their names.
       createClaim("data-db-2");
       database.claim("data-db-0").delete();
       database.removeDeletedClaims();
@@ -379,6 +382,7 @@ class ScalerTest {
     assertReplicasAndEvents(2, "DryRun");
   }
 
+  /** Stores these statuses as the PVC's health, from now on. */
   private void report(String claim, VolumeHealthStatusType... statuses) {
     database.report(claim, clock.instant(), statuses);
   }
