@@ -23,9 +23,12 @@ import net.jqwik.api.statistics.Statistics;
 /** Faults that can be told apart, and assertions on what became of them. */
 final class Faults {
 
+  /** How many conditions fit into a report. */
+  private static final int LIMIT = 16;
+
   private Faults() {}
 
-  /** The faults that two checks find. Those of each fit into a report, but not always all. */
+  /** The faults that two checks find. Each list fits into a report; both together may not. */
   record Two<C>(List<C> first, List<C> second) {
     List<C> all() {
       return ImmutableList.copyOf(Iterables.concat(first, second));
@@ -57,7 +60,7 @@ final class Faults {
         .filter(C::isKnown)
         .list()
         .ofMinSize(2)
-        .ofMaxSize(32)
+        .ofMaxSize(2 * LIMIT)
         .withSizeDistribution(RandomDistribution.uniform())
         .map(Faults::labeled)
         .map(
@@ -98,13 +101,13 @@ final class Faults {
         .toList();
   }
 
-  /** Asserts that faults are lost only if 16 others stay, of which none is milder. */
+  /** Asserts that faults are lost only from a full report, in which none is milder. */
   static <C extends HealthCondition<C>> void assertWorstStay(List<C> faults, List<C> out) {
     List<C> lost = lost(faults, out);
     for (C fault : lost) {
       assertThat(out)
           .as("what stays instead of %s", label(fault))
-          .hasSize(16)
+          .hasSize(LIMIT)
           .allMatch(kept -> rank(kept) <= rank(fault));
     }
     // The property fails unless at least five of its tries reach the limit.

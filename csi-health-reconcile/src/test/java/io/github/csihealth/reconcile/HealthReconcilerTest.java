@@ -183,6 +183,7 @@ class HealthReconcilerTest {
         .isEqualTo(T0);
   }
 
+  /** Clocks may be skewed by up to 300 seconds. */
   @Test
   void theTransitionTimeGoesBackOnlyIfItIsFarInTheFuture() {
     Instant skewed = T0.plusSeconds(300);

@@ -64,6 +64,7 @@ class SendTest {
 
   @Test
   void anErrorResponseIsReportedWithItsStatusCode() {
+    // HttpURLConnection lists the status line among the headers, under the name null.
     var headers = Collections.<String, List<String>>singletonMap(null, List.of("HTTP/1.1 429"));
 
     Plan next =

@@ -24,6 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * How {@link ClaimHealthWriter} reads the response to a write, and when it retries. The backoff
  * doubles from 1 to 256 seconds, so attempts come at seconds 0, 1, 3, 7, 15 and 31.
+ *
+ * <p>The body <code>{}</code> counts as the API server's own Status, because users' tests pass it
+ * as a stub. Any other body needs a field of a Status, or it may be from a gateway.
  */
 class WriteRetryTest {
 
@@ -159,6 +162,7 @@ class WriteRetryTest {
       delimiter = '|',
       textBlock =
           """
+          # body                | delay in seconds
           {"kind": "Status"}    | 3600
           {"message": "no"}     | 3600
           {"reason": "Invalid"} | 3600
@@ -248,7 +252,7 @@ class WriteRetryTest {
       respond(fixture.planAt(second, degraded("Down")), status, body);
     }
     respond(fixture.planAt(17, HEALTHY), status, body);
-    assertThat(fixture.planAt(19, HEALTHY).lookAgain()).hasValue(ofSeconds(12));
+    assertThat(fixture.planAt(19, HEALTHY).lookAgain()).as("until second 31").hasValue(ofSeconds(12));
     assertThat(fixture.planAt(19, degraded("Down")).write()).isPresent();
   }
 
@@ -289,7 +293,9 @@ class WriteRetryTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"403, 1", "401, 8", "404, 8", "409, 8", "429, 8", "500, 8"})
+  @CsvSource({
+    // status, delay in seconds
+    "403, 1", "401, 8", "404, 8", "409, 8", "429, 8", "500, 8"})
   void aChangeOfThePvcShortensTheBackoffOfA403Only(int status, long delay) {
     for (long second : new long[] {0, 1, 3, 7}) {
       respond(fixture.planAt(second, degraded("Slow")), status, "{\"message\": \"no\"}");
@@ -305,7 +311,9 @@ class WriteRetryTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"30, 30", "0, 1", "-5, 1", "86400, 3600", "soon, 1"})
+  @CsvSource({
+    // Retry-After, delay in seconds
+    "30, 30", "0, 1", "-5, 1", "86400, 3600", "soon, 1"})
   void retryAfterDelaysTheRetryByUpToAnHour(String retryAfter, long delay) {
     var headers = Map.of("date", List.of("60"), "retry-after", List.of(retryAfter));
     Plan next = respond(fixture.planAt(0, degraded("Slow")), 429, headers, "{}");
@@ -387,7 +395,7 @@ class WriteRetryTest {
   @Test
   void aLongResponseIsTruncatedInTheProblem() {
     Plan next = respond(fixture.planAt(0, degraded("Slow")), 500, "x".repeat(9999));
-    assertThat(next.problem().orElseThrow()).hasSizeLessThan(600).endsWith("x...");
+    assertThat(next.problem().orElseThrow()).as("500 characters of the body, and a prefix").hasSizeLessThan(600).endsWith("x...");
   }
 
   @Test

@@ -86,6 +86,7 @@ class ActionGuardHistoryTest {
       return now >= watchResumesAt;
     }
 
+    /** The first letter of a UID is the driver. */
     private String newUid() {
       return "a" + uids++;
     }
@@ -100,7 +101,7 @@ class ActionGuardHistoryTest {
         case OUTAGE -> outage(some);
         case BLIP -> {
           store(failedSince(one, now));
-          passMinutes(random.nextInt(5));
+          passMinutes(random.nextInt(MIN_AGE));
           store(healthy(one));
         }
         case RESTORE -> replace(one, restoredCopy());
@@ -137,13 +138,13 @@ class ActionGuardHistoryTest {
     private void outage(List<String> volumes) {
       for (String uid : volumes) {
         store(failedSince(uid, now));
-        passMinutes(random.nextInt(5));
+        passMinutes(random.nextInt(MIN_AGE));
       }
       passMinutes(random.nextInt(120));
       Collections.shuffle(volumes, random);
       for (String uid : volumes.stream().filter(uid -> !dead.contains(uid)).toList()) {
         store(healthy(uid));
-        passMinutes(random.nextInt(10));
+        passMinutes(random.nextInt(SETTLE_TIME));
       }
     }
 
@@ -183,8 +184,11 @@ class ActionGuardHistoryTest {
     }
 
     private void relist() {
-      cache.keySet().removeAll(claims.keySet());
-      cache.values().forEach(gone -> guard.forget(gone, at(now)));
+      for (Claim cached : cache.values()) {
+        if (!claims.containsKey(cached.uid())) {
+          guard.forget(cached, at(now));
+        }
+      }
       cache.clear();
       cache.putAll(claims);
       // Like an informer, deliver only what changed.

@@ -50,6 +50,9 @@ class ActionGuardTest {
   private static final int SETTLE_TIME = 10;
   private static final int REMEMBERED_DELETIONS = 1000;
 
+  /** Room for the few strings of a guard that are not the UIDs of deleted PVCs. */
+  private static final int OTHER_STRINGS = 10;
+
   private final ActionGuard guard = new ActionGuard();
 
   private Claim watchAt(int minute, Claim claim) {
@@ -91,6 +94,7 @@ class ActionGuardTest {
     return boundClaim(uid, health);
   }
 
+  /** The PVCs are of the driver "a". */
   private void addHealthyPvcs(int count) {
     IntStream.range(0, count).forEach(i -> watchAt(0, healthy("a-healthy" + i)));
   }
@@ -449,6 +453,7 @@ class ActionGuardTest {
     assertReasonAt(1, watchAt(0, healthy("a0")), Reason.NOT_FAILED);
   }
 
+  /** The fault of a1 was last checked in minute 1, so it counts until minute 6. */
   @Test
   void aHealthyNodeDoesNotRenewTheFaultOfAnother() {
     addHealthyPvcs(5);
@@ -477,10 +482,12 @@ class ActionGuardTest {
     IntStream.range(2, 5).forEach(i -> watchAt(0, failedSince("a" + i, 0)));
     Claim claim = watchAt(5, failedSince("a0", 5));
     watchAt(5, failedSince("a1", 5));
+    // A list does not say when they recovered, so that may have been before minute 5.
     IntStream.range(2, 5).forEach(i -> guard.observeListed(healthy("a" + i), at(60)));
     assertReasonAt(90, claim, Reason.OUTAGE);
   }
 
+  /** Only a4 works, so most volumes have failed. If a2 or a3 still counted, a0 would be safe. */
   @Test
   void aPvcThatWasRecreatedTwiceLeavesNoWorkingVolumeBehind() {
     for (String uid : List.of("a2", "a3", "a4")) {
@@ -757,7 +764,7 @@ class ActionGuardTest {
           new PersistentVolume(
               "pv", "a", "", claim.uid(), !isReleased, Set.of(), VolumeMode.FILESYSTEM));
     }
-    assertThat(Reachable.strings(guard)).hasSizeLessThan(REMEMBERED_DELETIONS + 10);
+    assertThat(Reachable.strings(guard)).hasSizeLessThan(REMEMBERED_DELETIONS + OTHER_STRINGS);
   }
 
   @Test
@@ -769,8 +776,8 @@ class ActionGuardTest {
     guard.forget(healthy("b0"), at(0));
     guard.observe(volume);
     assertThat(Reachable.strings(guard))
-        .hasSizeLessThan(REMEMBERED_DELETIONS + 10)
-        .doesNotContain("b");
+        .hasSizeLessThan(REMEMBERED_DELETIONS + OTHER_STRINGS)
+        .doesNotContain(volume.driver());
   }
 
   @Test

@@ -171,15 +171,16 @@ class ConditionAgesTest {
 
   @Test
   void healthKeepsItsAgeWhenItMovesBetweenStatusAndAnnotation() {
-    Claim stored = watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
+    Claim first = watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
     watchAt(2, claim(since(2), "Inaccessible/DiskFailure", "Degraded/Slow"));
-    Claim both = watchAt(3, claim(since(3), "Inaccessible/DiskFailure"));
-    Claim moved = annotated(HealthAnnotation.of(both.health(), "u1"));
+    Claim latestInStatus = watchAt(3, claim(since(3), "Inaccessible/DiskFailure"));
+    Claim moved = annotated(HealthAnnotation.of(latestInStatus.health(), "u1"));
     assertThat(moved.place()).isEqualTo(HealthPlace.ANNOTATION);
     watchAt(10, moved);
     assertThat(ages.since(moved, INACCESSIBLE)).contains(at(0));
-    listAt(20, both);
-    assertThat(ages.since(stored, INACCESSIBLE)).contains(at(0));
+    listAt(20, latestInStatus);
+    // Any version of the PVC that has the condition will do for the question.
+    assertThat(ages.since(first, INACCESSIBLE)).contains(at(0));
   }
 
   @Test

@@ -45,6 +45,7 @@ final class FakeShopApiServer implements RequestSender {
   /** The last PVC that was created, before it was bound. */
   JsonNode created;
 
+  /** The status code of each eviction; only 201 evicts the pod. */
   int evictionStatus = 201;
 
   /** Whether {@link #settle} removes Terminating pods. */
@@ -53,6 +54,7 @@ final class FakeShopApiServer implements RequestSender {
   /** Whether {@link #settle} removes Terminating PVCs that no pod uses. */
   boolean claimsEnd = true;
 
+  /** Changes each update of a PV before it is stored. */
   Consumer<ObjectNode> volumeWebhook = volume -> {};
 
   FakeShopApiServer(Shop shop) {
@@ -62,21 +64,24 @@ final class FakeShopApiServer implements RequestSender {
   @Override
   public ApiAnswer send(ControllerRequest request) {
     List<String> url = Splitter.on('?').splitToList(request.path());
-    if (url.get(0).matches("/apis/.*|.*/replicationcontrollers/.*")) {
-      return readOther(url);
+    String path = url.get(0);
+    String query = url.size() > 1 ? url.get(1) : "";
+    boolean isOtherKind = path.matches("/apis/.*|.*/replicationcontrollers/.*");
+    if (isOtherKind) {
+      return readOther(path.replaceFirst(".*/v1/(namespaces/shop/)?", ""), query);
     }
-    List<String> path =
-        Splitter.on('/').splitToList(url.get(0).replaceFirst("/api/v1/(namespaces/shop/)?", ""));
+    List<String> segments =
+        Splitter.on('/').splitToList(path.replaceFirst("/api/v1/(namespaces/shop/)?", ""));
     Resource resource =
         Map.of("pods", PODS, "persistentvolumes", VOLUMES, "persistentvolumeclaims", CLAIMS)
-            .get(path.get(0));
+            .get(segments.get(0));
     JsonNode body = Response.parse(request.body());
-    if (path.size() == 1) {
+    if (segments.size() == 1) {
       return request.method().equals("GET")
-          ? list(resource, url.get(1))
+          ? list(resource, query)
           : create((ObjectNode) body);
     }
-    String name = path.get(1);
+    String name = segments.get(1);
     ObjectNode stored = shop.get(resource, name);
     if (stored == null) {
       return status(404);
@@ -109,9 +114,9 @@ final class FakeShopApiServer implements RequestSender {
           writes.add("DELETE " + name);
         }
       }
-      case "POST" -> {
+      case "POST" -> { // A POST to a pod is an eviction.
         boolean isRunning = !stored.path("metadata").has("deletionTimestamp");
-        // An admission webhook may restart the pod unless the URL has the dry run.
+        // Only a dry run in the URL counts, because a webhook does not see the one in the body.
         if (evictionStatus == 201 && isRunning && !request.path().endsWith("?dryRun=All")) {
           shop.terminate(resource, name);
           writes.add("EVICT " + name);
@@ -123,13 +128,12 @@ final class FakeShopApiServer implements RequestSender {
     return new ApiAnswer(200, Map.of(), stored.toString());
   }
 
-  private ApiAnswer readOther(List<String> url) {
-    String path = url.get(0).replaceFirst(".*/v1/(namespaces/shop/)?", "");
+  private ApiAnswer readOther(String path, String query) {
     if (forbidden.stream().anyMatch(path::startsWith)) {
       return status(403);
     }
     if (path.equals("statefulsets")) {
-      return list(Resource.STATEFUL_SETS, url.get(1));
+      return list(Resource.STATEFUL_SETS, query);
     }
     if (path.equals("storageclasses")) {
       return new ApiAnswer(

@@ -37,6 +37,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FreshnessTest {
+  /** The Bloom filter of a heartbeat takes 11,000 characters, however many PVCs there are. */
+  private static final int MAX_LEASE_LENGTH = 12_000;
+
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data", "other");
 
   @BeforeEach
@@ -155,9 +158,9 @@ class FreshnessTest {
     assertThat(fixture.sent)
         .as("one renewal in 20 seconds")
         .hasSize(3)
-        .allMatch(sent -> sent.request().body().length() < 12_000);
+        .allMatch(sent -> sent.request().body().length() < MAX_LEASE_LENGTH);
     assertThat(fixture.freshness("data")).isEqualTo(FRESH);
-    assertThat(fixture.freshness("many-7")).isEqualTo(STALE);
+    assertThat(fixture.freshness("many-7")).as("no poll has confirmed it").isEqualTo(STALE);
   }
 
   @Test
@@ -169,6 +172,7 @@ class FreshnessTest {
     assertThat(fixture.onlyWarning()).contains("get, create and update on leases");
   }
 
+  /** The annotation is a Bloom filter in Base64, and none of these is canonical Base64. */
   @ParameterizedTest
   @ValueSource(strings = {"?", "A", "=", "====", "AA==AA", "AAAA===", "AA A", "AAA\u20ac", "AA-_"})
   void aDamagedHeartbeatMakesHealthStale(String filter) {

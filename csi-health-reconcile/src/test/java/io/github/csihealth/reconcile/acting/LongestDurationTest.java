@@ -74,7 +74,7 @@ class LongestDurationTest {
     var shop = new Shop().withDatabase(Shop.STATEFUL_SET, /* replicas= */ 2, "data");
     shop.monitor.setPollInterval(FOREVER);
     shop.monitor.poll();
-    assertThat(shop.heartbeat().toString()).containsPattern("claims-up-to\":\"\\d");
+    assertThat(shop.heartbeat().toString()).as("the heartbeat still covers PVCs up to some resourceVersion").containsPattern("claims-up-to\":\"\\d");
   }
 
   @Test
@@ -110,6 +110,7 @@ class LongestDurationTest {
     replacement.setDecision(Reason.SAFE);
     replacement.step(Kind.RETAINING_VOLUME);
     replacement.setDecision(never);
+    // Once a replacement has begun, its deadline of ten minutes caps the wait.
     assertThat(replacement.step(DATA, Kind.WAITING).checkAgain()).contains(Duration.ofMinutes(10));
   }
 

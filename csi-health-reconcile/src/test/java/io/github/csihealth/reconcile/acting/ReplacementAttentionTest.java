@@ -79,7 +79,7 @@ class ReplacementAttentionTest {
   @Test
   void aForbiddenListNeedsAttention() {
     decider.failVolumeForTenMinutes();
-    shop.forbidden.add(Resource.STATEFUL_SETS);
+    shop.forbid(Resource.STATEFUL_SETS);
     useDecision(decider.pollAndDecide(DATA, decider.policy), Reason.INCOMPLETE_VIEW);
     assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isTrue();
   }
@@ -135,7 +135,7 @@ class ReplacementAttentionTest {
   void anotherReplacementNeedsAttentionOnceItMakesNoProgress() {
     fixture.runUntilReplaced();
     shop.putPod("db-0", Shop.STATEFUL_SET, DATA, "log-db-0");
-    shop.setPodStatus("db-0", "Running");
+    shop.makeUnready("db-0");
     assertThat(fixture.step("data-db-1", Kind.WAITING).needsAttention()).isFalse();
 
     shop.passSeconds(599);

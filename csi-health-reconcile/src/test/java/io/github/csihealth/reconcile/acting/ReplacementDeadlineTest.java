@@ -32,7 +32,7 @@ class ReplacementDeadlineTest {
 
   /** Expects the same wait for ten minutes from now, and then that the replacement is blocked. */
   private void assertStallsAfterTenMinutes(RequestSender sender, Kind wait, String... parts) {
-    Instant since = shop.now;
+    Instant since = shop.now();
     for (int seconds : List.of(0, 599)) {
       shop.passSeconds(seconds);
       ReplacementStep step = fixture.reconcile(sender);
@@ -83,7 +83,7 @@ class ReplacementDeadlineTest {
 
   @Test
   void aReplacementStallsEvenIfTheWatchHasNotShownIt() {
-    shop.isWatching = false;
+    shop.pauseWatch();
     fixture.step(Kind.RETAINING_VOLUME);
     fixture.setReclaimPolicy("Delete");
     assertStallsAfterTenMinutes(api, Kind.WAITING, "changed back");
@@ -157,7 +157,7 @@ class ReplacementDeadlineTest {
   @ValueSource(strings = {"", "2099-01-01T00:00:00Z"})
   void aRecordWithoutAUsableTimeCountsFromWhenItWasFirstSeen(String time) {
     fixture.setDecision(Reason.NOT_FAILED);
-    shop.setPodStatus("db-0", "Running");
+    shop.makeUnready("db-0");
     fixture.recordOnVolumeOf(DATA, "awaiting-ready", "true");
     fixture.recordOnVolumeOf(DATA, "waiting-since", time);
     assertStallsAfterTenMinutes(api, Kind.IN_PROGRESS, "Ready pod");
@@ -166,7 +166,7 @@ class ReplacementDeadlineTest {
   @Test
   void aChangeOfThePvIsNoProgressForARecordWithoutATime() {
     fixture.setDecision(Reason.NOT_FAILED);
-    shop.setPodStatus("db-0", "Running");
+    shop.makeUnready("db-0");
     fixture.recordOnVolumeOf(DATA, "awaiting-ready", "true");
     shop.passSeconds(600);
     shop.set(VOLUMES, fixture.volume, "/metadata/labels", "{'team': 'db'}");
@@ -254,13 +254,14 @@ class ReplacementDeadlineTest {
     for (int i = 0; i < 2; i++) {
       fixture.runUntilReplaced();
       shop.putPod("db-0", STATEFUL_SET, DATA);
-      shop.setPodStatus("db-0", "Running");
+      shop.makeUnready("db-0");
       fixture.failNewClaim();
     }
     api.writes.clear();
     fixture.step(DATA, Kind.BLOCKED, Reason.STALLED, "replaced 2 times without a Ready pod");
     assertThat(api.writes).isEmpty();
 
+    // A user removes the record of the first replacement.
     shop.set(VOLUMES, fixture.volume, "/metadata", "{'annotations': {}}");
     fixture.step(Kind.RETAINING_VOLUME);
   }
@@ -270,7 +271,7 @@ class ReplacementDeadlineTest {
     for (int i = 0; i < 2; i++) {
       fixture.runUntilReplaced();
       shop.putPod("db-0", STATEFUL_SET, DATA, LOG);
-      shop.setPodStatus("db-0", "Running");
+      shop.makeUnready("db-0");
       fixture.failNewClaim();
     }
     fixture.step(LOG, Kind.RETAINING_VOLUME);
@@ -289,7 +290,7 @@ class ReplacementDeadlineTest {
               """,
               name, namespace));
     }
-    shop.setPodStatus("db-0", "Running");
+    shop.makeUnready("db-0");
     fixture.step(kind);
   }
 
@@ -309,7 +310,7 @@ class ReplacementDeadlineTest {
       shop.makeEphemeral(DATA);
       fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.REPLACED);
       shop.addReplica("db-0", STATEFUL_SET, "data");
-      shop.setPodStatus("db-0", "Running");
+      shop.makeUnready("db-0");
       fixture.failNewClaim();
     }
   }
@@ -319,7 +320,7 @@ class ReplacementDeadlineTest {
     fixture.step(Kind.RETAINING_VOLUME);
     shop.passSeconds(300);
     fixture.step(Kind.DELETING_CLAIM);
-    Instant deletion = shop.now;
+    Instant deletion = shop.now();
     shop.passSeconds(3600);
     ReplacementStep step =
         fixture.reconcile(fixture.rejectingPostTo("eviction", FakeShopApiServer.status(429)));
@@ -333,11 +334,12 @@ class ReplacementDeadlineTest {
     fixture.runUntilReplaced();
     shop.passSeconds(3600);
     shop.putPod("db-0", STATEFUL_SET, DATA);
-    shop.setPodStatus("db-0", "Running");
+    shop.makeUnready("db-0");
     fixture.failNewClaim();
     fixture.runUntilReplaced();
     fixture.step(Kind.IN_PROGRESS);
     shop.putPod("db-0", STATEFUL_SET, DATA);
+    // Each of the two old PVs has a replacement to finish.
     fixture.step(Kind.FINISHED, Kind.FINISHED, Kind.WAITING);
   }
 

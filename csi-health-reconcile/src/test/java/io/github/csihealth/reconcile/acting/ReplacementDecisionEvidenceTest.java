@@ -59,9 +59,17 @@ class ReplacementDecisionEvidenceTest {
         lease -> lease.withObject("/metadata/annotations").remove(List.of(annotations)));
   }
 
+  /** Stores a copy of the heartbeat whose poll begins now, and which differs in one annotation. */
+  private void putLeaseWithCurrentPoll(String name, String annotation, String value) {
+    ObjectNode copy = shop.heartbeat().deepCopy();
+    copy.withObject("/metadata").put("name", name);
+    copy.withObject("/metadata/annotations").put(POLL_START, shop.now().toString()).put(annotation, value);
+    shop.put(HEARTBEATS, copy);
+  }
+
   private Decision renewWithoutPollAndCheck() {
     shop.passSeconds(20);
-    shop.heartbeat().withObject("/spec").put("renewTime", shop.now.toString());
+    shop.heartbeat().withObject("/spec").put("renewTime", shop.now().toString());
     return fixture.check();
   }
 
@@ -71,7 +79,7 @@ class ReplacementDecisionEvidenceTest {
     while (true) {
       Optional<Resource> next =
           shop.view.neededList(
-              "shop", DATA, fixture.policy, shop.snapshot(Set.copyOf(lists)), shop.now);
+              "shop", DATA, fixture.policy, shop.snapshot(Set.copyOf(lists)), shop.now());
       if (next.isEmpty()) {
         return lists;
       }
@@ -85,7 +93,7 @@ class ReplacementDecisionEvidenceTest {
     shop.addTenants(2);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
-    shop.view.forget(CLAIMS, "bank", claim, shop.now);
+    shop.view.forget(CLAIMS, "bank", claim, shop.now());
   }
 
   // The failure
@@ -118,7 +126,7 @@ class ReplacementDecisionEvidenceTest {
         "db-0",
         "/status",
         "{'volumeHealth': [{'name': 'data', 'lastTransitionTime': '%s', 'healthConditions': [{'status': 'Inaccessible', 'reason': 'X'}]}]}",
-        shop.now);
+        shop.now());
     shop.failNode("node-of-db-0", Shop.DRIVER);
     shop.pollAndPassMinutes(10);
     fixture.pollAndExpect(Reason.NOT_FAILED);
@@ -146,7 +154,7 @@ class ReplacementDecisionEvidenceTest {
         DATA,
         "csiaddons.openshift.io/volumehealth.n",
         "{'state': 'unhealthy', 'since': '%s', 'lastChecked': '%s'}"
-            .formatted(shop.now.minusSeconds(300), shop.now));
+            .formatted(shop.now().minusSeconds(300), shop.now()));
     fixture.pollAndExpect(reason);
   }
 
@@ -155,8 +163,8 @@ class ReplacementDecisionEvidenceTest {
   @Test
   void aPollMustHaveBegunWhenThePvcWasDue() {
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
-    Instant due = shop.now.plusSeconds(300);
-    shop.now = due;
+    Instant due = shop.now().plusSeconds(300);
+    shop.advanceTo(due);
     for (int i = 0; i < 10; i++) {
       assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
     }
@@ -239,7 +247,7 @@ class ReplacementDecisionEvidenceTest {
     fixture.policy = POLICY.allowingOnlyCopy().allowingForbiddenCsiNodes();
     fixture.pollAndExpect(
         Reason.NO_HEARTBEAT, "none for it in storage", "allowingMissingHeartbeat");
-    shop.forbidden.add(HEARTBEATS);
+    shop.forbid(HEARTBEATS);
     fixture.pollAndExpect(Reason.NO_HEARTBEAT, "RBAC");
   }
 
@@ -251,6 +259,7 @@ class ReplacementDecisionEvidenceTest {
     fixture.policy = POLICY.allowingMissingHeartbeat();
     fixture.pollAndExpect(Reason.SAFE);
 
+    // A copy of the Lease has a current poll start, but the old one of the original blocks.
     ObjectNode forged = shop.heartbeat().deepCopy();
     forged.withObject("/metadata").put("namespace", "shop").put("name", "forged");
     shop.put(HEARTBEATS, forged);
@@ -263,15 +272,8 @@ class ReplacementDecisionEvidenceTest {
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.passSeconds(300);
     renewWithoutPollAndCheck();
-    for (String field : List.of("driver", "claims-up-to")) {
-      ObjectNode other = shop.heartbeat().deepCopy();
-      other.withObject("/metadata").put("name", field);
-      other
-          .withObject("/metadata/annotations")
-          .put(POLL_START, shop.now.toString())
-          .put("csihealth.github.io/" + field, "1");
-      shop.put(HEARTBEATS, other);
-    }
+    putLeaseWithCurrentPoll("of-another-driver", "csihealth.github.io/driver", "another");
+    putLeaseWithCurrentPoll("of-older-pvcs", "csihealth.github.io/claims-up-to", "1");
     assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
   }
 
@@ -313,7 +315,7 @@ class ReplacementDecisionEvidenceTest {
   void aWaiverDoesNotSkipThePollOfTheOnlyVolume() {
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
     shop.remove(CLAIMS, "data-db-1");
-    shop.forbidden.add(CSI_NODES); // Only the check of a replica needs the CSINodes.
+    shop.forbid(CSI_NODES); // Only the check of a replica needs the CSINodes.
     fixture.policy = POLICY.allowingOnlyCopy().allowingMissingHeartbeat();
     shop.monitor.setPollInterval(Duration.ofMinutes(5));
     fixture.failVolumeForTenMinutes();
@@ -342,10 +344,10 @@ class ReplacementDecisionEvidenceTest {
     fixture.failVolumeForTenMinutes();
     shop.monitor.poll();
     ObjectNode other = shop.heartbeat().deepCopy();
-    other.withObject("/metadata").put("name", "zzz");
+    other.withObject("/metadata").put("name", "zzz"); // Listed after the driver's own Lease.
     other.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
     for (int i = 0; i < 4; i++) {
-      other.withObject("/metadata/annotations").put(LAST_CONTACT, shop.now.toString());
+      other.withObject("/metadata/annotations").put(LAST_CONTACT, shop.now().toString());
       shop.put(HEARTBEATS, other.deepCopy());
       assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
     }
@@ -377,7 +379,7 @@ class ReplacementDecisionEvidenceTest {
     ObjectNode other = shop.heartbeat().deepCopy();
     other.withObject("/metadata").put("name", "other");
     other.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
-    other.withObject("/spec").put("renewTime", shop.now.toString());
+    other.withObject("/spec").put("renewTime", shop.now().toString());
     shop.put(HEARTBEATS, other);
     assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
   }
@@ -414,11 +416,11 @@ class ReplacementDecisionEvidenceTest {
     ClusterSnapshot without = shop.snapshot(EnumSet.complementOf(EnumSet.of(resource)));
     fixture.policy = POLICY.allowingMissingHeartbeat().allowingForbiddenCsiNodes();
     assertDecision(
-        shop.view.checkReplacement("shop", DATA, fixture.policy, without, shop.now),
+        shop.view.checkReplacement("shop", DATA, fixture.policy, without, shop.now()),
         Reason.INCOMPLETE_VIEW,
         "list of " + resource);
 
-    shop.forbidden.add(resource);
+    shop.forbid(resource);
     boolean isWaived = resource == HEARTBEATS || resource == CSI_NODES;
     fixture.pollAndExpect(isWaived ? Reason.SAFE : Reason.INCOMPLETE_VIEW);
     fixture.policy = POLICY;
@@ -436,7 +438,7 @@ class ReplacementDecisionEvidenceTest {
         .containsExactly(
             HEARTBEATS, PODS, STATEFUL_SETS, Resource.DISRUPTION_BUDGETS, CSI_NODES, CLAIMS);
 
-    shop.forbidden.add(CSI_NODES);
+    shop.forbid(CSI_NODES);
     assertThat(neededLists()).endsWith(CSI_NODES);
 
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
@@ -453,7 +455,7 @@ class ReplacementDecisionEvidenceTest {
     shop.addTenants(2);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
-    shop.isWatching = false;
+    shop.pauseWatch();
     switch (missed) {
       case "change" -> shop.storeHealthAndPoll("t0", INACCESSIBLE);
       case "creation" -> shop.addClaim("bank", "new");
@@ -485,7 +487,7 @@ class ReplacementDecisionEvidenceTest {
   @ValueSource(strings = {"change", "creation", "deletion", "recreation", "no UID"})
   void aDeliveredDeletionExcusesNothingElse(String missed) {
     deleteDuringTheList("t0");
-    shop.isWatching = false;
+    shop.pauseWatch();
     switch (missed) {
       case "change" -> shop.storeHealthAndPoll("t1", INACCESSIBLE);
       case "creation" -> shop.addClaim("bank", "new");
@@ -497,8 +499,8 @@ class ReplacementDecisionEvidenceTest {
       default -> { // No UID.
         ObjectNode withoutUid = shop.get(CLAIMS, "t0");
         withoutUid.withObject("/metadata").remove("uid");
-        shop.view.observe(CLAIMS, withoutUid, shop.now);
-        shop.view.forget(CLAIMS, "bank", "t0", shop.now);
+        shop.view.observe(CLAIMS, withoutUid, shop.now());
+        shop.view.forget(CLAIMS, "bank", "t0", shop.now());
       }
     }
     assertDecision(fixture.check(), Reason.INCOMPLETE_VIEW, "catch up");
@@ -510,7 +512,7 @@ class ReplacementDecisionEvidenceTest {
     fixture.pollAndExpect(Reason.SAFE);
     shop.view.listStarted(CLAIMS);
     fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "being listed");
-    shop.view.listEnded(CLAIMS, shop.now);
+    shop.view.listEnded(CLAIMS, shop.now());
     fixture.pollAndExpect(Reason.SETTLING, "not watched");
     shop.pollAndPassMinutes(10);
     shop.remove(VOLUMES, shop.volumeOf(DATA));
@@ -532,9 +534,11 @@ class ReplacementDecisionEvidenceTest {
     shop.addClaim("bank", "a");
     fixture.failVolumeForTenMinutes();
     shop.addClaim("bank", "m");
+    // Only a listed PVC with a higher resourceVersion shows that "m" was deleted, and is not just
+    // newer than the list. That PVC is "a", which is the first in the list instead of the last.
     shop.set(CLAIMS, "a", "/metadata", "{'labels': {}}");
     fixture.pollAndExpect(Reason.SAFE);
-    shop.isWatching = false;
+    shop.pauseWatch();
     shop.remove(CLAIMS, "m");
     fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "catch up");
   }
@@ -543,7 +547,7 @@ class ReplacementDecisionEvidenceTest {
   @CsvSource({"CSI_NODES, true", "PODS, false"})
   void onlyTheListOfCsiNodesCanBeWaived(Resource resource, boolean namesTheOption) {
     fixture.failVolumeForTenMinutes();
-    shop.forbidden.add(resource);
+    shop.forbid(resource);
     assertThat(
             fixture
                 .pollAndDecide(DATA, fixture.policy)
@@ -568,7 +572,7 @@ class ReplacementDecisionEvidenceTest {
     shop.view.setVolumesForbidden();
     assertDecision(shop.check("new", fixture.policy), Reason.INCOMPLETE_VIEW);
 
-    shop.view.listEnded(CLAIMS, shop.now);
+    shop.view.listEnded(CLAIMS, shop.now());
     assertDecision(shop.check("new", fixture.policy), Reason.NO_CLAIM);
     fixture.failVolumeForTenMinutes();
     assertDecision(fixture.check(), Reason.INCOMPLETE_VIEW, "RBAC");

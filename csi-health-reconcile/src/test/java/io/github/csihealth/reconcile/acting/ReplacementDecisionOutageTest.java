@@ -44,6 +44,9 @@ class ReplacementDecisionOutageTest {
   /** How many unchecked volumes a heartbeat can list. */
   private static final int HEARTBEAT_LIMIT = 32;
 
+  /** The Bloom filter takes 11,000 characters, which leaves 2,000 for the rest of the Lease. */
+  private static final int MAX_LEASE_LENGTH = 13_000;
+
   private final Shop shop = new Shop();
   private final ReplacementDecisionFixture fixture = new ReplacementDecisionFixture(shop);
 
@@ -78,7 +81,7 @@ class ReplacementDecisionOutageTest {
         .put("name", "copy")
         .withObject("/annotations")
         .put("csihealth.github.io/driver", driver)
-        .put("csihealth.github.io/" + annotation, shop.now.toString());
+        .put("csihealth.github.io/" + annotation, shop.now().toString());
     return shop.put(HEARTBEATS, copy);
   }
 
@@ -137,13 +140,6 @@ class ReplacementDecisionOutageTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        // key | operator | own | other | reason
-        // key | operator | own | other | reason
-        // key | operator | own | other | reason
-        // key | operator | own | other | reason
-        // key | operator | own | other | reason
-        // key | operator | own | other | reason
-        // key | operator | own | other | reason
         // key | operator | own | other | reason
         "kubernetes.io/hostname | In | 'a' | 'a' | SAFE",
         "topology.topolvm.io/node | In | 'a' | 'a' | SAFE",
@@ -344,7 +340,7 @@ class ReplacementDecisionOutageTest {
   @ParameterizedTest
   @CsvSource({"64, INCOMPLETE_VIEW", "65, OUTAGE"})
   void moreFailuresInANamespaceThanAPodHasVolumesCostNoRequest(int failures, Reason reason) {
-    String health = new VolumeHealthStatus(OFFLINE.conditions(), shop.now).toJson();
+    String health = new VolumeHealthStatus(OFFLINE.conditions(), shop.now()).toJson();
     for (int i = 1; i < failures; i++) {
       shop.put(
           CLAIMS,
@@ -429,6 +425,7 @@ class ReplacementDecisionOutageTest {
     fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
   }
 
+  /** The first column is the annotation that is damaged, if any. */
   @ParameterizedTest
   @CsvSource({
     "'', SAFE",
@@ -456,7 +453,7 @@ class ReplacementDecisionOutageTest {
     shop.pollAndPassMinutes(120);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(reason);
-    assertThat(shop.heartbeat().toString()).hasSizeLessThan(13_000);
+    assertThat(shop.heartbeat().toString()).hasSizeLessThan(MAX_LEASE_LENGTH);
   }
 
   @Test
@@ -567,10 +564,10 @@ class ReplacementDecisionOutageTest {
 
   @Test
   void theVolumesOfARunningMonitorThatCoversNoPvcAreStale() {
-    ObjectNode shard = moveTenantToAnotherShard("");
+    ObjectNode shard = moveTenantToAnotherShard(/* claimsUpTo= */ "");
     shop.monitor.poll();
     fixture.failVolumeForTenMinutes();
-    shard.withObject("/spec").put("renewTime", shop.now.toString());
+    shard.withObject("/spec").put("renewTime", shop.now().toString());
     shop.put(HEARTBEATS, shard);
     fixture.pollAndExpect(Reason.OUTAGE);
   }
@@ -615,7 +612,7 @@ class ReplacementDecisionOutageTest {
         "t0",
         "/metadata",
         "{'labels': {'velero.io/restore-name': 'r'}, 'creationTimestamp': '%s'}",
-        shop.now.plusSeconds(60));
+        shop.now().plusSeconds(60));
     shop.storeHealthAndPoll("t0", INACCESSIBLE);
     shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
     fixture.failVolumeForTenMinutes();
@@ -755,7 +752,7 @@ class ReplacementDecisionOutageTest {
       shop.restart();
     } else {
       shop.view.listStarted(CLAIMS);
-      shop.view.listEnded(CLAIMS, shop.now);
+      shop.view.listEnded(CLAIMS, shop.now());
     }
     shop.pollAndPassMinutes(9);
     fixture.pollAndExpect(reason);
@@ -798,6 +795,7 @@ class ReplacementDecisionOutageTest {
     fixture.pollAndExpect(Reason.SAFE);
   }
 
+  /** A PV has "claim" while its PVC is being replaced, and "awaiting-ready" only afterwards. */
   @ParameterizedTest
   @CsvSource({"claim, true, SAFE", "claim, false, SAFE", "awaiting-ready, true, SETTLING"})
   void aDeletionByAReplacementDoesNotStartTheSettleTime(
@@ -857,6 +855,7 @@ class ReplacementDecisionOutageTest {
     fixture.pollAndExpect(Reason.SAFE);
   }
 
+  /** The empty namespace stands for a list of the whole cluster. */
   @ParameterizedTest
   @ValueSource(strings = {"", "shop"})
   void eachRelistStartsTheSettleTimeEvenIfTheOtherVolumesShareTheNode(String namespace) {
@@ -864,13 +863,13 @@ class ReplacementDecisionOutageTest {
     shop.restartWithoutListing(/* settleTime= */ Duration.ofMinutes(10));
     shop.view.setNamespaces(Set.of("shop"));
     for (var resource : List.of(CLAIMS, VOLUMES)) {
-      shop.all(resource).forEach(object -> shop.view.observe(resource, object, shop.now));
-      shop.view.listEnded(resource, resource == CLAIMS ? namespace : "", shop.now);
+      shop.all(resource).forEach(object -> shop.view.observe(resource, object, shop.now()));
+      shop.view.listEnded(resource, resource == CLAIMS ? namespace : "", shop.now());
     }
     fixture.failVolumeForTenMinutes();
     for (int relist = 0; relist < 2; relist++) {
       shop.view.listStarted(CLAIMS, namespace);
-      shop.view.listEnded(CLAIMS, namespace, shop.now);
+      shop.view.listEnded(CLAIMS, namespace, shop.now());
       shop.pollAndPassMinutes(9);
       fixture.pollAndExpect(Reason.SETTLING, "not watched");
       shop.pollAndPassMinutes(1);
@@ -882,7 +881,7 @@ class ReplacementDecisionOutageTest {
   void aRelistOfPvsDoesNotStartTheSettleTime() {
     fixture.failVolumeForTenMinutes();
     shop.view.listStarted(VOLUMES);
-    shop.view.listEnded(VOLUMES, shop.now);
+    shop.view.listEnded(VOLUMES, shop.now());
     fixture.pollAndExpect(Reason.SAFE);
   }
 
@@ -902,7 +901,7 @@ class ReplacementDecisionOutageTest {
     shop.monitor.poll();
     copyHeartbeat("storage", Shop.DRIVER, "contact-restored")
         .withObject("/spec")
-        .put("renewTime", shop.now.minusSeconds(600).toString());
+        .put("renewTime", shop.now().minusSeconds(600).toString());
     fixture.pollAndExpect(Reason.SAFE);
   }
 }

@@ -47,6 +47,7 @@ class ReplacementDecisionWorkloadTest {
     fixture.addWorkingMajority();
   }
 
+  /** The empty kind is no owner, and "kruise/" marks a custom kind with a built-in name. */
   private static String owner(String kind) {
     return switch (kind) {
       case "" -> "";
@@ -71,7 +72,7 @@ class ReplacementDecisionWorkloadTest {
     ObjectNode health =
         Shop.json(
             "{'podUid': '%s', 'volumeHealth': [{'name': 'data', 'lastTransitionTime': '%s', 'healthConditions': [{'status': 'Degraded', 'reason': 'X'}]}]}",
-            pod.at("/metadata/uid").asText(), shop.now);
+            pod.at("/metadata/uid").asText(), shop.now());
     pod.withObject("/metadata/annotations")
         .put("csihealth.github.io/volume-health", health.toString());
     shop.put(PODS, pod);
@@ -301,7 +302,7 @@ class ReplacementDecisionWorkloadTest {
         "backup",
         "/status",
         "{'phase': 'Failed', 'conditions': [{'type': 'Ready', 'status': 'False', 'lastTransitionTime': '%s'}]}",
-        shop.now.minusSeconds(60));
+        shop.now().minusSeconds(60));
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
   }
@@ -309,7 +310,7 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void backdatedHealthDoesNotMakeEveryPodARescuer() {
     shop.withDatabase(Shop.NO_OWNER, /* replicas= */ 1, "data");
-    shop.now = shop.now.minusSeconds(3600);
+    shop.passSeconds(-3600); // So that the transition time is older than the pod.
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(80);
     fixture.policy = POLICY.allowingOnlyCopy();
@@ -319,7 +320,7 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void theControllerOfAPodIsItsOwnerWhereverItIsListed() {
     String other = owner("Job").replace("'controller': true", "'controller': false");
-    shop.withDatabase(other + ", " + DATABASE, 2, "data");
+    shop.withDatabase(other + ", " + DATABASE, /* replicas= */ 2, "data");
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "Database");
     fixture.policy = OF_DATABASE;
@@ -341,7 +342,7 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void aReplicaHasTheSameOwnerAndItsOwnPvcInTheSameVolume() {
     failDatabase("Database", /* replicas= */ 1);
-    shop.now = shop.now.minusSeconds(3600);
+    shop.passSeconds(-3600); // So that the next pods are older than the failure.
     shop.addReplica("foreign", Shop.owner("example.com/v1", "Other"), "data");
     shop.addReplica("namesake", DATABASE.replace("'uid': '", "'uid': 'another-"), "data");
     shop.addReplica("cache", DATABASE, "scratch");
@@ -355,7 +356,7 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void newReplicasThatWaitForTheFailedPodAreNotWaitedFor() {
     failDatabase("StatefulSet", /* replicas= */ 2);
-    shop.setPodStatus("db-0", "Running");
+    shop.makeUnready("db-0");
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 4}");
     shop.addClaim("shop", "data-db-4"); // Left over from more replicas.
     fixture.policy = fixture.policy.withCopies(pod -> true);
@@ -380,7 +381,7 @@ class ReplacementDecisionWorkloadTest {
     String failed = "data-db-" + (start + 1);
     shop.pollAndPassMinutes(1);
     shop.storeHealthAndPoll(failed, INACCESSIBLE);
-    shop.setPodStatus("db-" + (start + 1), "Running");
+    shop.makeUnready("db-" + (start + 1));
     shop.pollAndPassMinutes(10);
     assertDecision(fixture.pollAndDecide(failed, fixture.policy), Reason.SAFE);
 
@@ -402,7 +403,7 @@ class ReplacementDecisionWorkloadTest {
   void aPvcOfAnyTemplateShowsThatAMissingReplicaHasRun(
       String namespace, String claim, Reason reason) {
     failDatabase("StatefulSet", /* replicas= */ 2);
-    shop.setPodStatus("db-0", "Running");
+    shop.makeUnready("db-0");
     shop.set(
         STATEFUL_SETS,
         "db",
@@ -415,7 +416,7 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void aMissingReplicaThatHasAPvcBlocksAnOrderedSet() {
     failDatabase("StatefulSet", /* replicas= */ 4);
-    shop.setPodStatus("db-0", "Running");
+    shop.makeUnready("db-0");
     shop.remove(PODS, "db-3");
     fixture.pollAndExpect(
         Reason.REPLICA_UNAVAILABLE, "OrderedReady", "scale it down", "keep 3 replicas");
@@ -424,7 +425,7 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void aMissingReplicaBeforeARunningOneBlocksAnOrderedSet() {
     failDatabase("StatefulSet", /* replicas= */ 4);
-    shop.setPodStatus("db-0", "Running");
+    shop.makeUnready("db-0");
     shop.remove(PODS, "db-2");
     shop.remove(CLAIMS, "data-db-2");
     shop.remove(CLAIMS, "data-db-3");
@@ -436,7 +437,7 @@ class ReplacementDecisionWorkloadTest {
   @ValueSource(ints = {2, 3})
   void scalingDownIsNotAdvisedIfNoReadyReplicaWouldRemain(int replicas) {
     failDatabase("StatefulSet", replicas);
-    shop.setPodStatus("db-0", "Running");
+    shop.makeUnready("db-0");
     shop.remove(PODS, "db-1");
     fixture.pollAndExpect(
         Reason.REPLICA_UNAVAILABLE, "OrderedReady", "podManagementPolicy: Parallel");
@@ -567,9 +568,9 @@ class ReplacementDecisionWorkloadTest {
             .allowingForbiddenCsiNodes()
             .withCopies(pod -> pod.name().equals("db-1"));
     fixture.pollAndExpect(Reason.SAFE);
-    shop.setPodStatus("db-2", "Running");
+    shop.makeUnready("db-2");
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "db-2 is not Ready");
-    shop.setPodStatus("db-2", "Running", "Ready");
+    shop.makeReady("db-2");
     putBudget("db", "'selector': {}", "'observedGeneration': 2");
     fixture.pollAndExpect(Reason.DISRUPTION_BUDGET);
   }
@@ -581,7 +582,7 @@ class ReplacementDecisionWorkloadTest {
         POLICY.allowingMissingHeartbeat().allowingForbiddenCsiNodes().withCopies(pod -> false);
     fixture.pollAndExpect(Reason.ONLY_COPY);
     fixture.policy = POLICY.allowingMissingHeartbeat().allowingOnlyCopy().withCopies(pod -> true);
-    shop.forbidden.add(CSI_NODES);
+    shop.forbid(CSI_NODES);
     fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "allowingForbiddenCsiNodes");
   }
 
@@ -600,8 +601,6 @@ class ReplacementDecisionWorkloadTest {
     "nothing, SAFE",
     "degraded, ONLY_COPY",
     "dataLoss, ONLY_COPY",
-    "briefRecovery, ONLY_COPY",
-    "longRecovery, SAFE",
     "unready, ONLY_COPY",
     "podHealth, ONLY_COPY",
     "podAnnotation, ONLY_COPY"
@@ -612,31 +611,43 @@ class ReplacementDecisionWorkloadTest {
     switch (sign) {
       case "degraded" -> shop.storeHealthAndPoll(DATA, DEGRADED);
       case "dataLoss" -> shop.storeHealthAndPoll(DATA, DATA_LOSS);
-      case "briefRecovery", "longRecovery" -> shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+      case "nothing" -> {}
       case "unready" ->
           shop.set(
               PODS,
               "db-0",
               "/status",
               "{'conditions': [{'type': 'Ready', 'status': 'False', 'lastTransitionTime': '%s'}]}",
-              shop.now);
+              shop.now());
       case "podHealth" ->
           shop.set(
               PODS,
               "db-0",
               "/status",
               "{'volumeHealth': [{'name': 'data', 'lastTransitionTime': '%s', 'healthConditions': [{'status': 'Degraded', 'reason': 'X'}]}]}",
-              shop.now);
+              shop.now());
       case "podAnnotation" -> annotatePodAsDegraded("db-0");
-      default -> {}
+      default -> throw new AssertionError(sign);
     }
     shop.pollAndPassMinutes(1);
     shop.addReplica("db-1", DATABASE, "data");
-    if (sign.endsWith("Recovery")) {
-      shop.recoverAndPoll(DATA);
-      // The next failure begins a minute later. A recovery counts if it lasts ten minutes.
-      shop.pollAndPassMinutes(sign.equals("briefRecovery") ? 8 : 9);
+    failVolumeAndExpectUnlessCopiesAreDeclared(reason);
     }
+
+    @ParameterizedTest
+    @CsvSource({"9, ONLY_COPY", "10, SAFE"})
+    void anEarlierFailureIsASignOfTroubleUnlessTheRecoveryLastedTenMinutes(int minutes, Reason reason) {
+    shop.withDatabase(DATABASE, /* replicas= */ 1, "data");
+    fixture.policy = OF_DATABASE.allowingOnlyCopy();
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.pollAndPassMinutes(1);
+    shop.addReplica("db-1", DATABASE, "data");
+    shop.recoverAndPoll(DATA);
+    shop.pollAndPassMinutes(minutes - 1); // The next failure begins a minute later.
+    failVolumeAndExpectUnlessCopiesAreDeclared(reason);
+    }
+
+    private void failVolumeAndExpectUnlessCopiesAreDeclared(Reason reason) {
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(reason);
     fixture.policy = fixture.policy.withCopies(pod -> true);
@@ -646,7 +657,7 @@ class ReplacementDecisionWorkloadTest {
   @ParameterizedTest
   @CsvSource({"0, SAFE", "1, ONLY_COPY"})
   void aReplicaIsTooNewOneSecondAfterAnyPodOfThePvcTurnedUnready(int seconds, Reason reason) {
-    Instant unreadySince = shop.now.minusSeconds(seconds);
+    Instant unreadySince = shop.now().minusSeconds(seconds);
     failDatabase("Database", /* replicas= */ 2);
     shop.putPod("twin", DATABASE, DATA);
     shop.set(
@@ -747,7 +758,7 @@ class ReplacementDecisionWorkloadTest {
       })
   void aRecoveryOrAFaultWithoutATimeIsNoEarlierSignOfTrouble(String status) {
     failDatabase("Database", /* replicas= */ 2);
-    shop.set(PODS, "db-0", "/status", status, shop.now.minusSeconds(3600));
+    shop.set(PODS, "db-0", "/status", status, shop.now().minusSeconds(3600));
     fixture.pollAndExpect(Reason.SAFE);
   }
 
@@ -812,6 +823,7 @@ class ReplacementDecisionWorkloadTest {
       delimiter = '|',
       quoteCharacter = '"',
       value = {
+        // selector | applies to a pod with the label app=db
         "null | false",
         "{'matchLabels': {'app': 'db'}} | true",
         "{'matchLabels': {'app': 'web'}} | false",

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  *
  * <p>{@code reconcile} lets Kubernetes finish its deletions, and then takes one step. {@code step}
  * does the same, and asserts the kind of the step. Both act on data-db-0 unless they get another
- * PVC. The clock stands still unless a test moves it, and then no step waits for Retain to last. As
- * an extension, the fixture asserts after each test that no volume was destroyed.
+ * PVC. The clock stands still unless a test moves it. While it does stand still, the engine skips
+ * its wait of up to 30 seconds after it sets Retain. As an extension, the fixture asserts after each test that no volume was destroyed.
  *
  * <p>{@code runUntilReplaced} ends with a new PVC that no pod uses yet. {@code responding} and
  * {@code runningBefore} return senders that intercept the requests with an HTTP method. {@code
@@ -60,6 +60,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
 
   ReplacementEngine engine = ReplacementEngine.on(shop.view).recreatingClaims();
 
+  /** The PVCs that get {@link #decision}, whatever their stored health. Others have not failed. */
   private final List<JsonNode> failedClaims = shop.all(CLAIMS);
   private Decision decision = SAFE;
 
@@ -76,6 +77,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
     this.decision = decision;
   }
 
+  /** Lets the decision apply to the new data-db-0 too. This stores no health. */
   void failNewClaim() {
     failedClaims.add(shop.get(CLAIMS, DATA));
   }
@@ -96,8 +98,8 @@ final class ReplacementEngineFixture implements AfterEachCallback {
 
   /** Removes the annotations that show who has created the volume, and who has chosen it. */
   void forgetOriginOfVolume() {
-    shop.set(CLAIMS, DATA, "/metadata", "{'annotations': {'c': 'd'}}");
-    shop.set(VOLUMES, volume, "/metadata", "{'annotations': {'c': 'd'}}");
+    shop.set(CLAIMS, DATA, "/metadata", "{'annotations': {'unrelated': 'x'}}");
+    shop.set(VOLUMES, volume, "/metadata", "{'annotations': {'unrelated': 'x'}}");
   }
 
   void markVolumeAsProvisioned() {
@@ -131,7 +133,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
 
   ReplacementStep reconcile(String claim, RequestSender sender) {
     api.settle();
-    return engine.reconcile("shop", claim, () -> decide(claim), sender, shop.now);
+    return engine.reconcile("shop", claim, () -> decide(claim), sender, shop.now());
   }
 
   void reconcileTimes(int times, String claim, RequestSender sender) {

@@ -43,6 +43,9 @@ class ReplacementEngineTest {
   /** More requests than a replacement sends. */
   private static final int REQUESTS = 55;
 
+  /** The five steps up to REPLACED, and the one that finishes once a pod is Ready. */
+  private static final int STEPS_OF_A_REPLACEMENT = 6;
+
   @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
   private final Shop shop = fixture.shop;
   private final FakeShopApiServer api = fixture.api;
@@ -139,7 +142,7 @@ class ReplacementEngineTest {
   @ParameterizedTest
   @CsvSource({"'', data-db-0", "shop, ''"})
   void aPvcNeedsANamespaceAndAName(String namespace, String name) {
-    assertThatThrownBy(() -> fixture.engine.reconcile(namespace, name, () -> SAFE, api, shop.now))
+    assertThatThrownBy(() -> fixture.engine.reconcile(namespace, name, () -> SAFE, api, shop.now()))
         .hasMessageContaining("the namespace and the name");
   }
 
@@ -161,7 +164,7 @@ class ReplacementEngineTest {
     shop.set(CLAIMS, DATA, "/metadata", "{'finalizers': ['example.com/backup']}");
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     shop.remove(PODS, "db-0");
-    assertThat(fixture.engine.reconcile("shop", DATA, () -> SAFE, api, shop.now).message())
+    assertThat(fixture.engine.reconcile("shop", DATA, () -> SAFE, api, shop.now()).message())
         .contains("finalizers", "example.com/backup");
   }
 
@@ -341,9 +344,9 @@ class ReplacementEngineTest {
 
   @Test
   void aStalledWatchDoesNotRepeatAStep() {
-    shop.isWatching = false;
+    shop.pauseWatch();
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    shop.view.observe(CLAIMS, shop.get(CLAIMS, DATA), shop.now);
+    shop.view.observe(CLAIMS, shop.get(CLAIMS, DATA), shop.now());
     fixture.step(Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
   }
 
@@ -400,17 +403,18 @@ class ReplacementEngineTest {
   @MethodSource("requests")
   @Tag("exhaustive")
   void aSecondInstanceMayOvertakeAtAnyRequest(int requestNumber) {
-    for (int steps = 1; steps <= 6; steps++) {
+    for (int steps = 1; steps <= STEPS_OF_A_REPLACEMENT; steps++) {
       var cluster = new ReplacementEngineFixture();
-      int overtaking = steps;
-      Runnable second =
+      int stepsOfSecondInstance = steps;
+      Runnable secondInstance =
           () -> {
-            cluster.reconcileTimes(overtaking, DATA, cluster.api);
+            cluster.reconcileTimes(stepsOfSecondInstance, DATA, cluster.api);
             if (cluster.api.writes.contains("POST " + DATA)) {
               cluster.shop.putPod("db-0", STATEFUL_SET, DATA);
             }
           };
-      cluster.reconcileTimes(12, DATA, cluster.runningBeforeRequest(requestNumber, second));
+      RequestSender overtaken = cluster.runningBeforeRequest(requestNumber, secondInstance);
+      cluster.reconcileTimes(2 * STEPS_OF_A_REPLACEMENT, DATA, overtaken);
       cluster.assertReplacedOnce();
       cluster.assertNothingIsDestroyed();
     }
@@ -453,13 +457,14 @@ class ReplacementEngineTest {
   @Test
   void theDeletionOfAnotherInstanceIsNotAbandoned() {
     fixture.step(Kind.RETAINING_VOLUME);
+    // The deletion gets no response, so it may still take effect.
     fixture.reconcile(request -> request.method().equals("DELETE") ? null : api.send(request));
     Supplier<Decision> lateDeletion =
         () -> {
           shop.terminate(CLAIMS, DATA);
           return decision(Reason.WORKLOAD_STOPPED);
         };
-    assertThat(fixture.engine.reconcile("shop", DATA, lateDeletion, api, shop.now).kind())
+    assertThat(fixture.engine.reconcile("shop", DATA, lateDeletion, api, shop.now()).kind())
         .isEqualTo(Kind.WAITING);
     fixture.step(Kind.EVICTING_POD);
   }

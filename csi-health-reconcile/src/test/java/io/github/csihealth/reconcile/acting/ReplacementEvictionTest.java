@@ -76,8 +76,7 @@ class ReplacementEvictionTest {
     shop.putPod("reader", STATEFUL_SET, DATA);
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     shop.terminate(PODS, lost);
-    shop.passSeconds(
-        30 + 120 + 1); // The grace period, and the kubelet's time to clean up, are over.
+    shop.passSeconds(30 + 120 + 1); // Past the grace period and the kubelet's cleanup.
     fixture.step(Kind.EVICTING_POD);
     fixture.step(DATA, Kind.BLOCKED, Reason.REPLICA_UNAVAILABLE, "node-of-" + lost);
   }
@@ -234,6 +233,7 @@ class ReplacementEvictionTest {
   @CsvSource({"NOT_BEGUN, WAITING", "VOLUME_RETAINED, ABANDONED", "CLAIM_DELETED, BLOCKED"})
   void aRejectedEvictionStopsTheReplacement(Stage stage, Kind kind) {
     fixture.runUntil(stage);
+    // Neither a conflict nor a missing response is a rejection, but a 429 is.
     api.evictionStatus = 409;
     fixture.step(Kind.FAILED);
     api.evictionStatus = 0; // No response.
@@ -310,6 +310,7 @@ class ReplacementEvictionTest {
         "/spec",
         "{'nodeName': 'n', 'volumes': [{'name': 'data', 'persistentVolumeClaim': {'claimName': '%s'}}, {'name': 'keys', 'csi': {'driver': 'vault'}}]}",
         DATA);
+    // The read of a PVC with an empty name would end in a slash.
     RequestSender strict =
         request -> request.path().endsWith("/") ? FakeShopApiServer.status(400) : api.send(request);
     fixture.stepThrough(strict, Kind.RETAINING_VOLUME);
@@ -318,6 +319,6 @@ class ReplacementEvictionTest {
   @Test
   void aPodThatIsAlreadyGoneDoesNotCountAsARejectedEviction() {
     api.evictionStatus = 404;
-    fixture.step(Kind.FAILED);
+    fixture.step(Kind.FAILED); // The step is retried. A rejection would be WAITING.
   }
 }

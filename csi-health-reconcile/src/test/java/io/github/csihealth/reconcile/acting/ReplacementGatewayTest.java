@@ -27,7 +27,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replacement acts only on responses that are the API server's own. */
+/**
+ * A replacement acts only on responses that are the API server's own. A <em>bare</em> response has
+ * no Status in its body. Users' tests run on a <em>mock</em> API server that may send such a 403,
+ * 404 or 429, so the engine believes one if it comes again.
+ */
 class ReplacementGatewayTest {
 
   @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
@@ -55,7 +59,7 @@ class ReplacementGatewayTest {
     return request -> request.path().matches(path) ? response : api.send(request);
   }
 
-  private void beginWithASnapshot() {
+  private void runUntilEvictionWithASnapshotAsSource() {
     api.others.put("volumesnapshots/nightly", Shop.json("{'metadata': {'name': 'nightly'}}"));
     shop.set(
         CLAIMS, DATA, "/spec", "{'dataSource': {'kind': 'VolumeSnapshot', 'name': 'nightly'}}");
@@ -115,7 +119,7 @@ class ReplacementGatewayTest {
   @ParameterizedTest
   @MethodSource("outages")
   void theNewPvcKeepsItsSnapshot(ApiAnswer response, int count) {
-    beginWithASnapshot();
+    runUntilEvictionWithASnapshotAsSource();
 
     fixture.stepThrough(outageFrom(".*/nightly", response, count), Kind.FAILED);
     fixture.step(Kind.CREATING_CLAIM);
@@ -124,7 +128,7 @@ class ReplacementGatewayTest {
 
   @Test
   void aWebPageNeverShowsThatASnapshotIsGone() {
-    beginWithASnapshot();
+    runUntilEvictionWithASnapshotAsSource();
 
     ReplacementStep step =
         fixture.reconcile(respondingAlways(".*/volumesnapshots.*", Gateways.page(404)));
@@ -135,7 +139,7 @@ class ReplacementGatewayTest {
 
   @Test
   void aSecond404ThatIsAWebPageDoesNotShowThatASnapshotIsGone() {
-    beginWithASnapshot();
+    runUntilEvictionWithASnapshotAsSource();
     var reads = new AtomicInteger();
     RequestSender gateway =
         request -> {
@@ -173,7 +177,7 @@ class ReplacementGatewayTest {
 
   @Test
   void aClusterWithoutTheCrdHasNoSnapshot() {
-    beginWithASnapshot();
+    runUntilEvictionWithASnapshotAsSource();
 
     fixture.reconcile(
         respondingAlways(".*/volumesnapshots.*", Gateways.of(404, "404 page not found")));
@@ -266,6 +270,7 @@ class ReplacementGatewayTest {
     assertThat(step.kind()).isEqualTo(Kind.RETAINING_VOLUME);
   }
 
+  /** The template has another volume mode than the PVC, which only this check finds. */
   @Test
   void aSingleBare403SkipsNoCheck() {
     shop.set(

@@ -27,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is checked before a PVC is deleted: whether it can go, and a usable one can come. */
 class ReplacementObstaclesTest {
+  private static final String OTHER_VOLUME_MODE = "{'volumeMode': 'Other'}";
+
   private static final String ON_ONE_NODE =
       "{'key': 'kubernetes.io/hostname', 'operator': 'In', 'values': ['a']}";
 
@@ -46,18 +48,22 @@ class ReplacementObstaclesTest {
     assertThat(api.writes).isEmpty();
   }
 
-  /** Also gives the PVC log-db-0 an obstacle: a template with another volume mode. */
-  private void setTemplateOfData(String spec) {
+  private void setTemplates(String logSpec, String dataSpec) {
     shop.set(
         STATEFUL_SETS,
         "db",
         "/spec",
-        "{'volumeClaimTemplates': [{'metadata': {'name': 'log'}, 'spec': {'volumeMode': 'Other'}}, {'metadata': {'name': 'data'}, 'spec': %s}]}",
-        spec);
+        "{'volumeClaimTemplates': [{'metadata': {'name': 'log'}, 'spec': %s}, {'metadata': {'name': 'data'}, 'spec': %s}]}",
+        logSpec, dataSpec);
+  }
+
+  /** The template of log comes first and fits no PVC, so a check of the wrong one would show. */
+  private void setTemplateOfData(String spec) {
+    setTemplates(/* logSpec= */ OTHER_VOLUME_MODE, /* dataSpec= */ spec);
   }
 
   private void giveLogAnObstacle() {
-    setTemplateOfData("{}");
+    setTemplates(/* logSpec= */ OTHER_VOLUME_MODE, /* dataSpec= */ "{}");
   }
 
   private static String size(String size) {
@@ -76,7 +82,7 @@ class ReplacementObstaclesTest {
     runInDeployment("ReplicaSet", "{}");
     shop.set(CLAIMS, DATA, "/spec", "{'storageClassName': '%s'}", storageClass);
     markPvcAsHavingNamedItsVolume();
-    shop.annotate(VOLUMES, fixture.volume, "pv.kubernetes.io/bound-by-controller", "yes");
+    markPvAsBoundByKubernetes();
   }
 
   /** The PVC is bound without bound-by-controller, so a user has set its volumeName. */
@@ -86,6 +92,22 @@ class ReplacementObstaclesTest {
 
   private void markPvcAsBoundByKubernetes() {
     shop.annotate(CLAIMS, DATA, "pv.kubernetes.io/bound-by-controller", "yes");
+  }
+
+  private void markPvAsBoundByKubernetes() {
+    shop.annotate(VOLUMES, fixture.volume, "pv.kubernetes.io/bound-by-controller", "yes");
+  }
+
+  /** The PV has no bound-by-controller, so a user has set its claimRef. */
+  private void markPvAsReservedByHand() {
+    shop.set(VOLUMES, fixture.volume, "/metadata", "{'annotations': {}}");
+  }
+
+  private void bindToCopyOfVolumeNamed(String name) {
+    ObjectNode copy = shop.get(VOLUMES, fixture.volume).deepCopy();
+    copy.withObject("/metadata").put("name", name);
+    shop.put(VOLUMES, copy);
+    shop.set(CLAIMS, DATA, "/spec", "{'volumeName': '%s'}", name);
   }
 
   private void addStorageClass(String name, String provisioner) {
@@ -108,7 +130,7 @@ class ReplacementObstaclesTest {
         "storageclasses/" + name,
         Shop.json(
             "{'metadata': {'name': '%s', 'creationTimestamp': '%s', 'annotations': {'%s/is-default-class': 'true'}}, 'provisioner': '%s'}",
-            name, shop.now, annotationPrefix, provisioner));
+            name, shop.now(), annotationPrefix, provisioner));
   }
 
   private void useNamedVolumeInStatefulSet(String spec) {
@@ -275,7 +297,8 @@ class ReplacementObstaclesTest {
       case "healthy" -> shop.recoverAndPoll(LOG);
       case "degraded" -> shop.storeHealthAndPoll(LOG, DEGRADED);
       case "not local" -> shop.unpin(LOG);
-      default -> {}
+      case "failed" -> {}
+      default -> throw new AssertionError(stateOfLog);
     }
     assertThat(fixture.step(DATA, kind).message().contains(LOG)).isEqualTo(kind == Kind.WAITING);
   }
@@ -573,7 +596,7 @@ class ReplacementObstaclesTest {
   void aPvcWithoutAClassWhoseVolumeNamedItIsNotCopied() {
     useStaticVolumeInDeployment("");
     markPvcAsBoundByKubernetes();
-    shop.set(VOLUMES, fixture.volume, "/metadata", "{'annotations': {}}");
+    markPvAsReservedByHand();
     assertCannotFinish("chosen by hand");
   }
 
@@ -777,10 +800,7 @@ class ReplacementObstaclesTest {
   @Test
   void aPvThatIsNamedAfterAnEarlierPvcCountsAsProvisioned() {
     String name = "pvc-0f8fad5b-d9cb-469f-a165-70867728950e";
-    ObjectNode provisioned = shop.get(VOLUMES, fixture.volume).deepCopy();
-    provisioned.withObject("/metadata").put("name", name);
-    shop.put(VOLUMES, provisioned);
-    shop.set(CLAIMS, DATA, "/spec", "{'volumeName': '%s'}", name);
+    bindToCopyOfVolumeNamed(name);
     useNamedVolumeInStatefulSet("{'storageClassName': ''}");
     fixture.step(Kind.RETAINING_VOLUME);
   }
@@ -789,6 +809,7 @@ class ReplacementObstaclesTest {
   void aReservedPvIsFollowedByAFreeOneOnlyIfItIsLocal() {
     useNamedVolumeInStatefulSet("{'storageClassName': 'local'}");
     markPvcAsBoundByKubernetes();
+    markPvAsReservedByHand();
     addFreeVolume("local");
     assertCannotFinish("chosen by hand");
     shop.pin(
@@ -819,13 +840,10 @@ class ReplacementObstaclesTest {
   void aMissingStorageClassIsNoObstacleWhereNothingShowsThatClassesAreUsed() {
     fixture.declineEachStep();
     String name = "pvc-" + shop.get(CLAIMS, DATA).at("/metadata/uid").asText();
-    ObjectNode provisioned = shop.get(VOLUMES, fixture.volume).deepCopy();
-    provisioned.withObject("/metadata").put("name", name);
-    shop.put(VOLUMES, provisioned);
-    shop.set(CLAIMS, DATA, "/spec", "{'volumeName': '%s'}", name);
+    bindToCopyOfVolumeNamed(name); // As a provisioner names it, but without its annotation.
     useNamedVolumeInStatefulSet("{'storageClassName': 'gp2'}");
     fixture.step(Kind.DECLINED);
-    addStorageClass("gp3", "disk");
+    addStorageClass("gp3", "disk"); // Any class shows that the cluster uses them.
     assertCannotFinish("does not exist");
   }
 }

@@ -163,7 +163,7 @@ class ReplacementOldVolumeTest {
   @Test
   void theRecordOnAPvThatWasReboundToAnotherPvcIsIgnored() {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    shop.isWatching = false;
+    shop.pauseWatch();
     fixture.setDecision(Reason.NO_CLAIM);
     for (String change :
         List.of("{'name': 'other'}", "{'name': 'data-db-0', 'namespace': 'bank'}")) {

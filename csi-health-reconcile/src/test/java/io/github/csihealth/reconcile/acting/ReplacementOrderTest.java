@@ -29,6 +29,14 @@ class ReplacementOrderTest {
   private final Shop shop = fixture.shop;
   private final FakeShopApiServer api = fixture.api;
 
+  private void recordBegun(String claim) {
+    fixture.recordOnVolumeOf(claim, "claim", "{}");
+  }
+
+  private void recordDeletionRequested(String claim) {
+    fixture.recordOnVolumeOf(claim, "deletion", "requested-1");
+  }
+
   /** Records replacements of data-db-0 and data-db-1, so that neither sees the other first. */
   private void beginBothReplacements() {
     fixture.reconcile(
@@ -39,26 +47,28 @@ class ReplacementOrderTest {
   @MethodSource("io.github.csihealth.reconcile.acting.ReplacementEngineTest#requests")
   @Tag("exhaustive")
   void onlyOneOfTwoReplicasIsReplacedHoweverTheirRequestsInterleave(int requestNumber) {
-    for (List<String> claims : List.of(List.of(DATA, "data-db-1"), List.of("data-db-1", DATA))) {
-      for (int steps = 1; steps <= 3; steps++) {
-        var cluster = new ReplacementEngineFixture();
-        int overtaking = steps;
-        RequestSender first =
-            cluster.runningBeforeRequest(
-                requestNumber,
-                () -> cluster.reconcileTimes(overtaking, claims.get(1), cluster.api));
-        for (int i = 0; i < 10; i++) {
-          cluster.reconcile(claims.get(0), first);
-          if (i >= 5) { // The second replica goes on only after the first has had five steps.
-            cluster.reconcile(claims.get(1), cluster.api);
-          }
-        }
-        assertThat(cluster.api.writes).filteredOn(write -> write.startsWith("DELETE")).hasSize(1);
-        assertThat(cluster.api.writes).anyMatch(write -> write.startsWith("POST"));
-        cluster.assertNothingIsDestroyed();
-      }
+    for (int steps = 1; steps <= 3; steps++) {
+      assertOnlyOneIsReplaced(DATA, "data-db-1", requestNumber, steps);
+      assertOnlyOneIsReplaced("data-db-1", DATA, requestNumber, steps);
     }
-  }
+    }
+
+    /** The overtaker takes so many steps just before this request of the overtaken replacement. */
+    private static void assertOnlyOneIsReplaced(
+        String overtaken, String overtaker, int requestNumber, int stepsOfOvertaker) {
+      var cluster = new ReplacementEngineFixture();
+      RequestSender interrupted =
+          cluster.runningBeforeRequest(
+              requestNumber, () -> cluster.reconcileTimes(stepsOfOvertaker, overtaker, cluster.api));
+      cluster.reconcileTimes(5, overtaken, interrupted);
+      for (int i = 0; i < 5; i++) { // Then the two take turns.
+        cluster.reconcile(overtaken, interrupted);
+        cluster.reconcile(overtaker, cluster.api);
+      }
+      assertThat(cluster.api.writes).filteredOn(write -> write.startsWith("DELETE")).hasSize(1);
+      assertThat(cluster.api.writes).anyMatch(write -> write.startsWith("POST"));
+      cluster.assertNothingIsDestroyed();
+    }
 
   @Test
   void theLaterOfTwoConcurrentReplacementsIsAbandoned() {
@@ -86,7 +96,7 @@ class ReplacementOrderTest {
   @Test
   void aReplacementGivesWayToALaterOneThatAwaitsAReadyPod() {
     fixture.step(Kind.RETAINING_VOLUME);
-    shop.setPodStatus("db-1", "Running");
+    shop.makeUnready("db-1");
     fixture.recordOnVolumeOf("data-db-1", "awaiting-ready", "true");
     fixture.step(DATA, Kind.ABANDONED, Reason.OTHER_REPLACEMENT, "no Ready pod yet");
   }
@@ -95,11 +105,11 @@ class ReplacementOrderTest {
   void theNextReplicaWaitsForAReadyPodButTheSamePodDoesNot() {
     fixture.runUntilReplaced();
     shop.putPod("db-0", STATEFUL_SET, DATA, "log-db-0");
-    shop.setPodStatus("db-0", "Running");
+    shop.makeUnready("db-0");
     fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, "no Ready pod yet");
     fixture.declineEachStep();
     fixture.step("log-db-0", Kind.DECLINED);
-    shop.setPodStatus("db-0", "Running", "Ready");
+    shop.makeReady("db-0");
     fixture.step("data-db-1", Kind.DECLINED);
   }
 
@@ -120,7 +130,8 @@ class ReplacementOrderTest {
       case "one more" -> shop.putPod("reader", STATEFUL_SET, "log-db-0");
       case "one less" -> shop.putPod("reader", STATEFUL_SET, DATA);
       case "none" -> shop.remove(PODS, "db-0");
-      default -> {}
+      case "same" -> {}
+      default -> throw new AssertionError(pods);
     }
     fixture.step(Kind.RETAINING_VOLUME);
     fixture.step("log-db-0", kind);
@@ -128,6 +139,7 @@ class ReplacementOrderTest {
 
   @Test
   void otherWorkloadsDoNotWaitUnlessTheirOwnerIsUnknown() {
+    // The new pod lacks log-db-1, so no pod tells the owner of that PVC.
     shop.putPod("db-1", DATABASE, "data-db-1");
     fixture.step(Kind.RETAINING_VOLUME);
     fixture.step("log-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, fixture.volume);
@@ -165,8 +177,8 @@ class ReplacementOrderTest {
   @Test
   void oneAtATimeWaitsTenMinutesForAnotherNamespace() {
     shop.addTenants(1);
-    fixture.recordOnVolumeOf("t0", "claim", "{}");
-    fixture.recordOnVolumeOf("t0", "replaced-since", shop.now);
+    recordBegun("t0");
+    fixture.recordOnVolumeOf("t0", "replaced-since", shop.now());
     fixture.declineEachStep();
     fixture.step(Kind.DECLINED);
     fixture.engine = fixture.engine.oneAtATime();
@@ -180,7 +192,7 @@ class ReplacementOrderTest {
   @Test
   void aDeletionThatMayHaveBeenSentTakesPrecedenceOverAnEarlierRecord() {
     beginBothReplacements();
-    fixture.recordOnVolumeOf("data-db-1", "deletion", "requested-1");
+    recordDeletionRequested("data-db-1");
     fixture.step("data-db-1", Kind.DELETING_CLAIM);
   }
 
@@ -194,7 +206,7 @@ class ReplacementOrderTest {
   @Test
   void anEarlierReplacementIsAbandonedForADeletionThatMayHaveBeenSent() {
     beginBothReplacements();
-    fixture.recordOnVolumeOf("data-db-1", "deletion", "requested-1");
+    recordDeletionRequested("data-db-1");
     fixture.step(DATA, Kind.ABANDONED, Reason.OTHER_REPLACEMENT, "is being replaced");
   }
 
@@ -202,7 +214,7 @@ class ReplacementOrderTest {
   void oneAtATimeDoesNotWaitForAReadyPodInAnotherNamespace() {
     shop.addTenants(1);
     fixture.recordOnVolumeOf("t0", "awaiting-ready", "true");
-    fixture.recordOnVolumeOf("t0", "replaced-since", shop.now);
+    fixture.recordOnVolumeOf("t0", "replaced-since", shop.now());
     fixture.engine = fixture.engine.oneAtATime();
     fixture.step(Kind.RETAINING_VOLUME);
   }

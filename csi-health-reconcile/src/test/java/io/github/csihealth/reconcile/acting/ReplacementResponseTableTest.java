@@ -81,9 +81,10 @@ class ReplacementResponseTableTest {
     }
   }
 
-  /** The API server also rejects an eviction with a 429, a 500, and whatever a webhook chooses. */
+  /** The API server also rejects a dry run with a 429, a 500, or whatever a webhook chooses. */
   private static boolean isVerdictOn(String request, FailedResponse response) {
-    return response.isVerdict() || (response.isStatus() && request.contains("/eviction?"));
+    boolean isDryRunOfEviction = request.contains("/eviction?");
+    return response.isVerdict() || (response.isStatus() && isDryRunOfEviction);
   }
 
   @ParameterizedTest
@@ -102,7 +103,8 @@ class ReplacementResponseTableTest {
           assertThat(last.message())
               .containsPattern(response.inMessage() + "|not a Kubernetes object")
               .doesNotContainPattern(response.uncheckedCauses());
-          // Mocks reject an eviction with these two codes, and no Status.
+          // A 403 or 429 rejects an eviction even without a Status, for the sake of the mock
+          // API servers in users' tests.
           if (!response.isStatus() && response.status() != 403 && response.status() != 429) {
             assertThat(last.reason()).isNotEqualTo(Reason.DISRUPTION_BUDGET);
           }
@@ -136,7 +138,12 @@ class ReplacementResponseTableTest {
     final Set<String> requests = new LinkedHashSet<>();
     ReplacementStep lastStep;
 
+    /** As in {@link ReplacementResponseTableTest#requests}; null in a run that only records the requests. */
     private String failingRequest;
+
+    /** The method and the path of that request, once it has failed. */
+    private String failedCall;
+    
     private FailedResponse response;
     private Recurrence recurrence;
     private int failures;
@@ -182,7 +189,7 @@ class ReplacementResponseTableTest {
         if (lastStep.kind() == Kind.REPLACED || lastStep.checkAgain().isEmpty()) {
           break;
         }
-        shop.now = shop.now.plus(lastStep.checkAgain().get());
+        shop.advanceTo(shop.now().plus(lastStep.checkAgain().get()));
       }
       assertThat(failures > 0).as("a request has failed").isEqualTo(failingRequest != null);
     }
@@ -193,11 +200,12 @@ class ReplacementResponseTableTest {
       requests.add(numbered);
       boolean isFirstFailure = failures == 0 && numbered.equals(failingRequest);
       boolean failsAgain =
-          failures > 0 && recurrence == LASTING && failingRequest.endsWith(" " + call);
+          recurrence == LASTING && call.equals(failedCall);
       if (!isFirstFailure && !failsAgain) {
         return api.send(request);
       }
       failures++;
+      failedCall = call;
       if (recurrence == ONCE_ALTHOUGH_APPLIED) {
         api.send(request);
       }

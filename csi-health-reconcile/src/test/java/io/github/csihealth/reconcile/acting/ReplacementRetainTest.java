@@ -60,10 +60,12 @@ class ReplacementRetainTest {
     fixture.setReclaimPolicy("Delete");
     fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
     shop.passSeconds(60);
-    shop.isWatching = isWatchCurrent;
+    if (!isWatchCurrent) {
+      shop.pauseWatch();
+    }
     fixture.setReclaimPolicy("Retain");
     fixture.step(DATA, Kind.IN_PROGRESS, Reason.SAFE, "stays Retain");
-    shop.view.observe(VOLUMES, shop.get(VOLUMES, fixture.volume), shop.now);
+    shop.view.observe(VOLUMES, shop.get(VOLUMES, fixture.volume), shop.now());
     shop.passSeconds(29);
     fixture.step(Kind.IN_PROGRESS);
     shop.passSeconds(1);
@@ -86,7 +88,7 @@ class ReplacementRetainTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void retainMustLastEvenIfTheViewHasNotSeenItSet(boolean restarts) {
-    shop.isWatching = false;
+    shop.pauseWatch();
     fixture.step(Kind.RETAINING_VOLUME);
     shop.passSeconds(29);
     if (restarts) {
@@ -173,11 +175,14 @@ class ReplacementRetainTest {
   void retainMustBeSeenStoredBeforeEachFinalStep() {
     Consumer<ObjectNode> undo =
         json -> json.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
+    
+    // A webhook undoes Retain in the first write.
     api.volumeWebhook = undo;
     fixture.step(Kind.RETAINING_VOLUME);
     api.volumeWebhook = json -> {};
     fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
     assertThat(fixture.volumeMetadata().path("labels")).isEmpty();
+    // It undoes Retain in the write that precedes the deletion.
     api.volumeWebhook = undo;
     fixture.setReclaimPolicy("Retain");
     fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
@@ -185,6 +190,7 @@ class ReplacementRetainTest {
     api.volumeWebhook = json -> {};
     fixture.setReclaimPolicy("Retain");
     fixture.step(Kind.DELETING_CLAIM);
+    // It undoes each write that restores Retain before the eviction.
     fixture.setReclaimPolicy("Delete");
     api.volumeWebhook = undo;
     fixture.step(Kind.RETAINING_VOLUME, Kind.RETAINING_VOLUME);

@@ -45,16 +45,16 @@ class WorkloadHealthViewTest {
   @BeforeEach
   void pollAndTakeTheInitialChanges() {
     shop.monitor.poll();
-    shop.view.refresh(shop.now);
+    shop.view.refresh(shop.now());
     assertThat(takeChangedPods()).containsExactly("db-0", "db-1");
   }
 
   private WorkloadHealth ofPods(String selector) {
-    return shop.view.ofPods("shop", LabelSelector.parse(selector), shop.now);
+    return shop.view.ofPods("shop", LabelSelector.parse(selector), shop.now());
   }
 
   private WorkloadHealth ofClaims(String selector) {
-    return shop.view.ofClaims("shop", LabelSelector.parse(selector), shop.now);
+    return shop.view.ofClaims("shop", LabelSelector.parse(selector), shop.now());
   }
 
   private static String reason(WorkloadHealth health) {
@@ -99,7 +99,7 @@ class WorkloadHealthViewTest {
     shop.passSeconds(29);
     assertThat(reasonOfDatabase()).isEqualTo("Healthy");
     shop.passSeconds(1);
-    shop.view.refresh(shop.now);
+    shop.view.refresh(shop.now());
     assertThat(takeChangedPods()).containsExactly("db-0");
     assertThat(reasonOfDatabase()).isEqualTo("HealthStale");
   }
@@ -108,7 +108,7 @@ class WorkloadHealthViewTest {
   void theGracePeriodOfAnUnusedPvcBeginsWithTheLastRefresh() {
     shop.remove(PODS, "db-0");
     shop.passSeconds(25);
-    shop.view.refresh(shop.now);
+    shop.view.refresh(shop.now());
     setAppLabel(DATA, "db");
     shop.passSeconds(25);
     assertThat(reason(ofClaims("app=db"))).isEqualTo("Healthy");
@@ -145,7 +145,7 @@ class WorkloadHealthViewTest {
   @Test
   void aViewThatTrustsNoNamespaceSaysSo() {
     shop.restartTrustingNoHeartbeat();
-    var health = shop.view.ofClaims("shop", LabelSelector.parse(""), shop.now);
+    var health = shop.view.ofClaims("shop", LabelSelector.parse(""), shop.now());
     assertThat(reason(health)).isEqualTo("NoHeartbeat");
     assertThat(
             health
@@ -180,12 +180,13 @@ class WorkloadHealthViewTest {
     assertThat(reasonOfDatabase()).isEqualTo("Fault");
   }
 
+  /** A provisioner with a slash is in-tree, so its volume has no CSI driver. */
   @ParameterizedTest
   @CsvSource({
     "disk, Healthy",
     "other, NoHeartbeat",
     "example.com/nfs, NoVolumes",
-    ", DriverUnknown"
+    ", DriverUnknown" // The PVC names no provisioner.
   })
   void withoutAccessToPvsTheProvisionerNamesTheDriver(String provisioner, String reason) {
     setAppLabel(DATA, "db");
@@ -196,7 +197,7 @@ class WorkloadHealthViewTest {
     shop.pollAndPassMinutes(1);
     shop.monitor.poll();
     shop.view.setVolumesForbidden();
-    shop.view.setUnmonitoredDrivers(Set.of(""));
+    shop.view.setUnmonitoredDrivers(Set.of("")); // Volumes without a CSI driver.
     assertThat(reason(ofClaims("app=db"))).isEqualTo(reason);
   }
 
@@ -236,16 +237,16 @@ class WorkloadHealthViewTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void anAgeSurvivesAnotherConditionUnlessAListShowsIt(boolean isListed) {
-    Instant start = shop.now;
+    Instant start = shop.now();
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(5);
     if (isListed) {
       shop.view.listStarted(CLAIMS);
     }
     shop.storeHealthAndPoll(DATA, INACCESSIBLE, DEGRADED);
-    assertThat(ofPods("app=db").since()).hasValue(isListed ? shop.now : start);
+    assertThat(ofPods("app=db").since()).hasValue(isListed ? shop.now() : start);
     shop.remove(PODS, "db-0");
-    assertThat(ofPods("app=db").since()).hasValue(isListed ? shop.now : start);
+    assertThat(ofPods("app=db").since()).hasValue(isListed ? shop.now() : start);
   }
 
   @ParameterizedTest
@@ -271,10 +272,10 @@ class WorkloadHealthViewTest {
 
   @Test
   void thePvcOfAPodThatWasFirstSeenEvictedCountsForItsWorkload() {
-    shop.isWatching = false;
+    shop.pauseWatch();
     shop.putPod("old", STATEFUL_SET, DATA);
     shop.set(PODS, "old", "/metadata", "{'labels': {'app': 'old'}}");
-    shop.isWatching = true;
+    shop.resumeWatch();
     shop.setPodStatus("old", "Failed");
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     assertThat(ofPods("app=old").pods()).containsOnlyKeys("pvc/" + DATA);
@@ -343,7 +344,7 @@ class WorkloadHealthViewTest {
   void aChangedPodComesWithItsOwnerIfItHasOne() {
     shop.set(PODS, "db-0", "/metadata", "{'ownerReferences': [%s]}", DATABASE);
     shop.putPod("bare", Shop.NO_OWNER, DATA);
-    shop.putPod("stateless", "");
+    shop.putPod("stateless", Shop.NO_OWNER);
     assertThat(shop.view.takeChangedPodsWithOwners().values())
         .containsExactly(
             Optional.of(new PodOwner("Database", "shop", "db", "Database")), Optional.empty());
@@ -351,7 +352,7 @@ class WorkloadHealthViewTest {
 
   @Test
   void anUpdateThatChangesNoHealthIsNoChange() {
-    shop.setPodStatus("db-0", "Running");
+    shop.makeUnready("db-0");
     assertThat(takeChangedPods()).isEmpty();
   }
 
@@ -375,19 +376,19 @@ class WorkloadHealthViewTest {
     assertThatThrownBy(
             () ->
                 ReplacementEngine.on(shop.view)
-                    .reconcile("shop", DATA, () -> null, request -> null, shop.now))
+                    .reconcile("shop", DATA, () -> null, request -> null, shop.now()))
         .hasMessageContaining("is not watched");
   }
 
   @Test
   void aViewIsSyncedOnceThePvsAndThePvcsOfEachNamespaceAreListed() {
     var partial = new ClusterView(Set.of(), Duration.ZERO);
-    partial.listEnded(VOLUMES, shop.now);
+    partial.listEnded(VOLUMES, shop.now());
     assertThat(partial.isSynced()).isFalse();
     partial.setNamespaces(Set.of("shop", "bank"));
-    partial.listEnded(CLAIMS, "shop", shop.now);
+    partial.listEnded(CLAIMS, "shop", shop.now());
     assertThat(partial.isSynced()).isFalse();
-    partial.listEnded(CLAIMS, "bank", shop.now);
+    partial.listEnded(CLAIMS, "bank", shop.now());
     partial.listStarted(PODS, "shop");
     assertThat(partial.isSynced()).isTrue();
     partial.listStarted(CLAIMS, "bank");

@@ -20,6 +20,9 @@ class ApiOutageTest {
   /** In place of a status code, this stands for a request that gets no response. */
   private static final int SILENT = -1;
 
+  /** With a backoff of up to 256 seconds, an hour has room for 22 attempts. */
+  private static final int MAX_ATTEMPTS_IN_AN_HOUR = 25;
+
   private final ClaimControllerFixture fixture = new ClaimControllerFixture();
 
   /** Fails the requests whose path contains this text, each with another message. */
@@ -49,13 +52,13 @@ class ApiOutageTest {
     fixture.restart();
     names.forEach(name -> fixture.report(name, LOST));
     fixture.runSeconds(3600);
-    assertThat(fixture.sent(PATCHES)).hasSizeLessThanOrEqualTo(25 * names.size());
-    assertThat(fixture.sent("/events")).hasSizeLessThanOrEqualTo(25 * names.size());
-    assertThat(fixture.warnings).hasSizeBetween(2, 25);
+    assertThat(fixture.sent(PATCHES)).hasSizeLessThanOrEqualTo(MAX_ATTEMPTS_IN_AN_HOUR * names.size());
+    assertThat(fixture.sent("/events")).hasSizeLessThanOrEqualTo(MAX_ATTEMPTS_IN_AN_HOUR * names.size());
+    assertThat(fixture.warnings).as("far fewer lines than PVCs").hasSizeBetween(2, 25);
 
     fixture.healNetwork();
-    // An invalid patch is retried after an hour plus a jitter of up to 720 seconds.
-    // Other retries are due within the longest backoff.
+    // An invalid patch is retried after an hour, which has passed, plus up to 720 seconds of
+    // jitter. Other retries are due within the longest backoff, which is 310 seconds.
     fixture.runSeconds(status == 422 ? 1000 : 360);
     for (String name : names) {
       assertThat(fixture.stored(name).conditions()).isEqualTo(LOST.conditions());
@@ -82,6 +85,7 @@ class ApiOutageTest {
       assertThat(fixture.stored(name).conditions()).isEqualTo(SLOW.conditions());
       assertThat(fixture.events(name)).isNotEmpty();
     }
+    // The retries go on too: they get about every other one of the 220 turns.
     assertThat(fixture.sent("/down/persistentvolumeclaims/").size()).isGreaterThan(90);
   }
 
@@ -92,7 +96,7 @@ class ApiOutageTest {
     fixture.restart();
     failRequests("/down/", SILENT);
     down.forEach(name -> fixture.report(name, LOST));
-    fixture.runSeconds(1210);
+    fixture.runSeconds(1210); // Each has had its first attempt, so only retries are left.
     up.forEach(name -> fixture.report(name, SLOW));
     fixture.sent.clear();
     fixture.runSeconds(3);

@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.controller;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.LOST;
 import static io.github.csihealth.reconcile.fixtures.Conditions.OFFLINE;
@@ -49,11 +50,14 @@ class BlockedEventTest {
     assertThat(fixture.eventMessages("data")).containsExactly("The driver reports Degraded/Slow");
     assertThat(fixture.sent(EVENTS))
         .filteredOn(sent -> sent.request().body().contains("Lost"))
-        .hasSize(4);
+        .hasSize(1 + 3);
     assertThat(fixture.controller.snapshot().pendingEvents()).isZero();
   }
 
-  /** The blocked Event fails three times, is overtaken, and then gets three more attempts. */
+  /**
+   * The first attempts of the Event Lost fail. After three failures the Event Slow overtakes it, and
+   * then it gets three more attempts.
+   */
   @ParameterizedTest
   @CsvSource({
     // failures, stored, attempts
@@ -64,11 +68,12 @@ class BlockedEventTest {
   })
   void theCurrentStateIsRepeatedIfTheOvertakenEventSucceedsInTime(
       int failures, int storedEvents, String attempts) {
+    var attemptsOfLost = new AtomicInteger();
     fixture.respondIf(
         request ->
             request.path().contains(EVENTS)
                 && request.body().contains("Lost")
-                && attemptedReasons().stream().filter("Lost"::equals).count() <= failures,
+                && attemptsOfLost.incrementAndGet() <= failures,
         Gateways.page(503));
     fixture.report("data", LOST);
     reportAndRunSeconds(SLOW, 600);
@@ -125,6 +130,7 @@ class BlockedEventTest {
       reportAndRunSeconds(degraded("Reason" + i), 10);
     }
 
+    // Of equally bad states that were missed, only the first is kept for its Event.
     assertThat(Reachable.strings(fixture.controller)).doesNotContain("Degraded/Reason3");
   }
 

@@ -8,6 +8,7 @@ import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
 import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENTS;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENT_UPDATES;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.PATCHES;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.T0;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,9 +36,19 @@ import org.junit.jupiter.params.provider.ValueSource;
  * minutes.
  */
 class ControllerEventsTest {
+  private static final int NO_RESPONSE = 0;
+
   private static final int RENEWAL_SECONDS = 25 * 60;
 
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
+
+  private void applyRequestsButLoseResponses() {
+    fixture.network =
+        request -> {
+          fixture.api.handle(request);
+          return new ApiAnswer(NO_RESPONSE, Map.of(), "lost");
+        };
+  }
 
   @Test
   @Tag("exhaustive")
@@ -53,6 +64,7 @@ class ControllerEventsTest {
         .hasSize(1 + 2 * 10);
   }
 
+  /** The 200 is a failure too, because its body is not the Event. */
   @ParameterizedTest
   @ValueSource(ints = {200, 403, 409, 429, 500})
   void anEventCountsOnlyOnceItIsAccepted(int code) {
@@ -67,8 +79,7 @@ class ControllerEventsTest {
 
   @Test
   void aLostResponseDuplicatesNothing() {
-    fixture.network =
-        request -> new ApiAnswer(0, Map.of(), "lost " + fixture.api.handle(request).status());
+    applyRequestsButLoseResponses();
     fixture.reportAndSettle("data", SLOW);
     fixture.healNetwork();
     fixture.runSeconds(60);
@@ -139,7 +150,7 @@ class ControllerEventsTest {
       fixture.report("data", UNRECOGNIZED);
     }
 
-    fixture.runSeconds(1499);
+    fixture.runSeconds(RENEWAL_SECONDS - 1);
     assertThat(fixture.events("data")).containsExactly(reason + " 1");
 
     fixture.runSeconds(1);
@@ -165,6 +176,7 @@ class ControllerEventsTest {
         .doesNotContain("not written");
   }
 
+  /** An Event's name keeps 200 characters of the PVC's, less the hyphen in which they end. */
   @Test
   void longNamesAndMessagesStayValid() {
     String name = "a".repeat(199) + "-" + "b".repeat(53);
@@ -179,8 +191,7 @@ class ControllerEventsTest {
 
   @Test
   void aWarningThatMayHaveArrivedIsFollowedByItsRecovery() {
-    fixture.network =
-        request -> new ApiAnswer(0, Map.of(), "lost " + fixture.api.handle(request).status());
+    applyRequestsButLoseResponses();
     fixture.reportAndSettle("data", SLOW);
     fixture.respondTo(EVENTS, FakeApiServer.status(403));
     fixture.reportAndSettle("data", HEALTHY);
@@ -332,7 +343,7 @@ class ControllerEventsTest {
     fixture.sent.clear();
     fixture.report("data", LOST);
     fixture.controller.forgetClaim(fixture.api.claim("data").uid());
-    fixture.runSeconds(3000);
+    fixture.runSeconds(2 * RENEWAL_SECONDS);
     assertThat(fixture.sent).isEmpty();
   }
 
@@ -392,7 +403,7 @@ class ControllerEventsTest {
   @Test
   void aRepetitionThatFailsIsRetriedInsteadOfRecreated() {
     fixture.reportAndSettle("data", SLOW, HEALTHY);
-    fixture.respondTo(EVENTS + "/", FakeApiServer.status(500));
+    fixture.respondTo(EVENT_UPDATES, FakeApiServer.status(500));
     fixture.reportAndSettle("data", SLOW);
     fixture.healNetwork();
     fixture.runSeconds(20);
@@ -410,6 +421,7 @@ class ControllerEventsTest {
   @Test
   void everChangingReasonsDoNotFillTheMemory() {
     IntStream.range(0, 8).forEach(i -> fixture.reportAndSettle("data", degraded("Reason" + i)));
+    // Only the last four Events are remembered.
     assertThat(Reachable.strings(fixture.controller)).doesNotContain("Degraded/Reason0");
   }
 }

@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile.controller;
 
 import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENTS;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENT_UPDATES;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.LEASES;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.PATCHES;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -137,7 +138,7 @@ class ControllerGatewayTest {
       fixture.report("data", report);
       fixture.runSeconds(10);
     }
-    fixture.respondTo(EVENTS + "/", responseToUpdate);
+    fixture.respondTo(EVENT_UPDATES, responseToUpdate);
     fixture.report("data", SLOW);
     fixture.runNow();
   }

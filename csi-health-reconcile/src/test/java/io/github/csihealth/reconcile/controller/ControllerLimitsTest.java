@@ -172,7 +172,7 @@ class ControllerLimitsTest {
     fixture.createAndReportMany(25, LOST);
     fixture.runSeconds(60);
     assertThat(patchedPvcs().indexOf("a")).isEqualTo(10);
-    assertThat(patchedPvcs().indexOf("b")).isEqualTo(21);
+    assertThat(patchedPvcs().indexOf("b")).isEqualTo(10 + 1 + 10);
   }
 
   @Test

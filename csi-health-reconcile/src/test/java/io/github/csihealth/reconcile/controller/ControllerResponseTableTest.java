@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.controller;
 
+import static io.github.csihealth.reconcile.controller.ControllerRequestKind.REASON_OF_LATER_FAULT;
 import static io.github.csihealth.reconcile.controller.ControllerRequestKind.CSI_NODE_READ;
 import static io.github.csihealth.reconcile.controller.ControllerRequestKind.POD_READ;
 import static io.github.csihealth.reconcile.controller.ControllerRequestKind.PVC_EVENT_UPDATE;
@@ -65,6 +66,7 @@ class ControllerResponseTableTest {
         response -> {
           var controller = new FaultyController(kind, response, LASTING);
           controller.runSecondsExpectingFailure(2 * LONGEST_BACKOFF_SECONDS);
+          // The backoff doubles from 1 second, so ten minutes have room for about ten attempts.
           assertThat(controller.failures).as("attempts").isLessThanOrEqualTo(12);
           controller.checkLog();
           controller.checkLaterFault(/* mayHoldUpPatch= */ READS.contains(kind));
@@ -115,7 +117,8 @@ class ControllerResponseTableTest {
     void runSecondsExpectingFailure(int seconds) {
       fixture.runSeconds(seconds);
       if (failures == 0) {
-        fixture.runSeconds(1); // A read follows the conflict after a second.
+        // Some reads are due only a second after the conflict that their situation sets up.
+        fixture.runSeconds(1);
       }
       assertThat(failures).as("failed requests").isPositive();
     }
@@ -144,10 +147,10 @@ class ControllerResponseTableTest {
     void checkLaterFault(boolean mayHoldUpPatch) {
       situation.reportLaterFault().run();
       fixture.runSeconds(SOON_SECONDS);
-      assertThat(fixture.api.events.toString()).as("Events").contains("/Lost");
+      assertThat(fixture.api.events.toString()).as("Events").contains("/" + REASON_OF_LATER_FAULT);
       if (!mayHoldUpPatch) {
         String objects = fixture.api.claims.toString() + fixture.api.nodeObjects;
-        assertThat(objects.contains("Lost")).as("the later fault is stored").isTrue();
+        assertThat(objects.contains(REASON_OF_LATER_FAULT)).as("the later fault is stored").isTrue();
       }
     }
   }

@@ -71,6 +71,7 @@ class EventHistoryTest {
     assertThat(fixture.sent).isEmpty();
   }
 
+  /** The 200 is a failure too, because its body is no list. */
   @ParameterizedTest
   @CsvSource({"200, Recovered 1", "500, Recovered 1", "403, Abnormal 1"})
   void aFailedListOfEventsIsRetriedUnlessItIsRejected(int code, String lastEvent) {
@@ -128,7 +129,7 @@ class EventHistoryTest {
   }
 
   @Test
-  void aListWhoseTokenHasExpiredStartsAgain() {
+  void aListWhoseLaterPageFailsStartsAgain() {
     fixture.api.gateEnabled = false;
     fixture.createAndReportMany(4, SLOW);
     fixture.runSeconds(1);
@@ -150,6 +151,7 @@ class EventHistoryTest {
     assertThat(fixture.events("data")).containsExactly("Recovered 1", "Abnormal 3");
   }
 
+  /** A time in the future counts as now, and an unreadable one makes the renewal due at once. */
   @ParameterizedTest
   @CsvSource({"2036-01-01T00:00:00Z, 1500", "never, 0"})
   void aForgedTimeDoesNotPutOffTheRenewal(String lastTimestamp, int seconds) {
@@ -192,7 +194,7 @@ class EventHistoryTest {
     assertThat(fixture.events("data")).containsExactly("Recovered 1", "Abnormal 1");
   }
 
-  /** The restart comes ten seconds after the Warning, and the ten minutes count from it. */
+  /** The ten minutes count from the restart, which is ten seconds after the Warning: hence 610. */
   @ParameterizedTest
   @CsvSource({"true, 1500, Abnormal 2", "false, 610, Abnormal 1"})
   void afterARestartAWarningIsRenewedOnTimeOrIfItIsNotListedAfterTenMinutes(

@@ -72,11 +72,14 @@ class HeartbeatLeaseTest {
     assertThat(heartbeat.toString()).contains(FakeApiServer.DRIVER, "storage");
   }
 
-  /** The names must never change, because RBAC rules list them. */
+  /**
+   * The names must never change, because RBAC rules list them. The empty shard means none, and null
+   * is hashed as the text "null".
+   */
   @ParameterizedTest
-  @CsvSource({
+  @CsvSource(nullValues = "null", value = {
     "'',          volume-health-disk-example-com-ad03bab0",
-    ",            volume-health-disk-example-com-82de0885",
+    "null,        volume-health-disk-example-com-82de0885",
     "tier=gold,   volume-health-disk-example-com-b785c5b5",
     "tier=silver, volume-health-disk-example-com-d4aa83a9"
   })
@@ -309,7 +312,7 @@ class HeartbeatLeaseTest {
     fixture.runSeconds(30);
     fixture.controller.confirm(volume -> true, T0.plusSeconds(5), fixture.now);
     fixture.runSeconds(20);
-    assertThat(annotation("poll-start")).isEqualTo("2026-01-01T00:00:05Z");
+    assertThat(annotation("poll-start")).isEqualTo(T0.plusSeconds(5).toString());
   }
 
   @Test
@@ -338,11 +341,12 @@ class HeartbeatLeaseTest {
 
   @Test
   void theLatestPeriodWithoutAWorkingVolumeIsRecordedAndKept() {
+    // Only the first two gaps exceed two poll intervals and a minute, which is 180 seconds.
     for (int seconds : List.of(0, 200, 400, 420)) {
       fixture.now = T0.plusSeconds(seconds);
       pollAndRun20Seconds("data");
     }
-    assertThat(annotation("contact-restored")).isEqualTo("2026-01-01T00:06:40Z");
+    assertThat(annotation("contact-restored")).isEqualTo(T0.plusSeconds(400).toString());
   }
 
   @Test
@@ -351,10 +355,10 @@ class HeartbeatLeaseTest {
         .api
         .lease
         .withObject("/metadata/annotations")
-        .put("csihealth.github.io/last-contact", "2026-01-01T01:00:00Z");
+        .put("csihealth.github.io/last-contact", T0.plusSeconds(3600).toString());
     fixture.restart();
     pollAndRun20Seconds("data");
-    assertThat(annotation("contact-restored")).isEqualTo("2026-01-01T00:00:00Z");
+    assertThat(annotation("contact-restored")).isEqualTo(T0.toString());
   }
 
   @ParameterizedTest

@@ -52,6 +52,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * "data" or the driver "disk".
  */
 class NodeHealthControllerTest {
+  private static final int RENEWAL_SECONDS = 25 * 60;
+
   private static final String POD = "/pods/web";
   private static final String CSI_NODE = "/csinodes/";
   private static final StorageHealthReport PATH_LOST = pathLost("");
@@ -170,7 +172,7 @@ class NodeHealthControllerTest {
     List.of("data", "logs").forEach(volume -> fixture.report("web", volume, Map.of("mount", SLOW)));
     List.of("disk", "file")
         .forEach(driver -> fixture.controller.reportStorage(driver, PATH_LOST, fixture.now));
-    fixture.runSeconds(1499);
+    fixture.runSeconds(RENEWAL_SECONDS - 1);
     assertThat(events()).hasSize(4).allMatch(event -> event.endsWith("Abnormal 1"));
     fixture.runSeconds(1);
     assertThat(events()).hasSize(4).allMatch(event -> event.endsWith("Abnormal 2"));
@@ -229,7 +231,7 @@ class NodeHealthControllerTest {
     fixture.runSeconds(1);
     assertThat(fixture.controller.pendingWrites()).isZero();
     fixture.restart();
-    assertThat(fixture.health("web", "data")).isEqualTo(SLOW.conditions());
+    assertThat(fixture.knownConditions("web", "data")).isEqualTo(SLOW.conditions());
     reportAndRun(SLOW);
     assertThat(fixture.stored("web", "data", place))
         .isEqualTo(new VolumeHealthStatus(SLOW.conditions(), T0));
@@ -336,7 +338,7 @@ class NodeHealthControllerTest {
       fixture.patchAndRun(
           "web", "{'metadata': {'annotations': null}, 'status': {'volumeHealth': null}}");
     }
-    assertThat(fixture.sent(POD)).hasSizeBetween(5, 10);
+    assertThat(fixture.sent(POD)).as("far fewer than the 50 removals").hasSizeBetween(5, 10);
     fixture.runSeconds(100);
     assertThat(fixture.stored("web", "data", place))
         .isEqualTo(new VolumeHealthStatus(degraded("Slow:49").conditions(), T0));
@@ -488,11 +490,11 @@ class NodeHealthControllerTest {
   void aCheckThatFailsOrIsOmittedKeepsOnlyItsOwnConditions() {
     reportAndRun(Map.of("mount", SLOW, "driver", OFFLINE));
     reportAndRun(Map.of("mount", HEALTHY, "driver", UNRECOGNIZED));
-    assertThat(fixture.health("web", "data")).isEqualTo(OFFLINE.conditions());
+    assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.conditions());
     reportAndRun(HEALTHY);
-    assertThat(fixture.health("web", "data")).isEqualTo(OFFLINE.conditions());
+    assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.conditions());
     reportAndRun(Map.of("mount", UNRECOGNIZED, "driver", HEALTHY));
-    assertThat(fixture.health("web", "data")).isEmpty();
+    assertThat(fixture.knownConditions("web", "data")).isEmpty();
   }
 
   @ParameterizedTest
@@ -521,11 +523,11 @@ class NodeHealthControllerTest {
     reportAndRun(Map.of("mount", SLOW, "driver", OFFLINE));
     fixture.restart();
     reportAndRun(Map.of("driver", UNRECOGNIZED));
-    assertThat(fixture.health("web", "data")).isEqualTo(OFFLINE.plus(SLOW).conditions());
+    assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.plus(SLOW).conditions());
     reportAndRun(Map.of("mount", HEALTHY, "driver", UNRECOGNIZED));
-    assertThat(fixture.health("web", "data")).isEqualTo(OFFLINE.conditions());
+    assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.conditions());
     reportAndRun(Map.of("mount", HEALTHY, "driver", HEALTHY));
-    assertThat(fixture.health("web", "data")).isEmpty();
+    assertThat(fixture.knownConditions("web", "data")).isEmpty();
   }
 
   @Test
@@ -535,7 +537,7 @@ class NodeHealthControllerTest {
     fixture.restart();
     reportAndRun(Map.of("mount", SLOW, "driver", UNRECOGNIZED));
     reportAndRun(Map.of("mount", HEALTHY, "driver", UNRECOGNIZED));
-    assertThat(fixture.health("web", "data")).isEmpty();
+    assertThat(fixture.knownConditions("web", "data")).isEmpty();
   }
 
   // Pods that end, are replaced, or are on another node
@@ -545,8 +547,8 @@ class NodeHealthControllerTest {
     fixture.restartStoringIn(HealthPlace.ANNOTATION);
     reportAndRun(SLOW);
     fixture.controller.ignore(podUid(), "data");
-    assertThat(fixture.health("web", "data")).isEmpty();
-    fixture.runSeconds(3000);
+    assertThat(fixture.knownConditions("web", "data")).isEmpty();
+    fixture.runSeconds(2 * RENEWAL_SECONDS);
     assertThat(fixture.pod("web").annotatedHealth()).isEmpty();
     assertThat(events()).containsExactly("VolumeHealthAbnormal 1");
     reportAndRun(OFFLINE);
@@ -562,7 +564,7 @@ class NodeHealthControllerTest {
     fixture.patchAndRun("web", "{'status': {'phase': 'Succeeded'}}");
     assertThat(fixture.controller.podsWithMounts()).isEmpty();
     reportAndRun(OFFLINE);
-    fixture.runSeconds(3000);
+    fixture.runSeconds(2 * RENEWAL_SECONDS);
     assertThat(fixture.pod("web").annotatedHealth()).isEmpty();
     assertThat(events()).containsExactly("VolumeHealthAbnormal 1");
     assertThat(infos).noneMatch(line -> line.contains("Offline"));
@@ -587,7 +589,7 @@ class NodeHealthControllerTest {
     fixture.report("web", "data", Map.of("mount", OFFLINE));
     fixture.sent.clear();
     fixture.controller.forgetPod(podUid());
-    fixture.runSeconds(3000);
+    fixture.runSeconds(2 * RENEWAL_SECONDS);
     assertThat(fixture.sent).isEmpty();
     assertThat(Reachable.strings(fixture.controller)).doesNotContain(podUid(), "shop/web");
   }
@@ -653,7 +655,7 @@ class NodeHealthControllerTest {
       reportStorageAndRun(pathLost("attempt " + second));
       fixture.patchAndRun(NodeControllerFixture.NODE, "{'status': null}");
     }
-    assertThat(fixture.sent(CSI_NODE)).hasSizeBetween(5, 10);
+    assertThat(fixture.sent(CSI_NODE)).as("far fewer than the 50 removals").hasSizeBetween(5, 10);
     fixture.runSeconds(100);
     assertThat(fixture.storedBackend().state()).isEqualTo(UNHEALTHY);
   }
@@ -810,9 +812,9 @@ class NodeHealthControllerTest {
     reportAndRun(LOST);
     fixture.options.annotations();
     restartWithEventHistory();
-    assertThat(fixture.health("web", "data")).isEmpty();
+    assertThat(fixture.knownConditions("web", "data")).isEmpty();
     reportAndRun(UNRECOGNIZED);
-    assertThat(fixture.health("web", "data")).isEmpty();
+    assertThat(fixture.knownConditions("web", "data")).isEmpty();
     assertThat(fixture.sent(POD)).isEmpty();
   }
 

@@ -65,6 +65,7 @@ class ObjectLifetimeTest {
     assertThat(fixture.stored("late").conditions().equals(SLOW.conditions())).isEqualTo(isStored);
   }
 
+  /** The successor takes over the open Warning of its predecessor, and keeps it for an hour. */
   @Test
   void eventsOfPvcsThatWereDeletedBeforeARestartAreForgotten() {
     fixture.report("data", SLOW);
@@ -72,10 +73,10 @@ class ObjectLifetimeTest {
     fixture.api.claims.clear();
     fixture.options.after(fixture.controller);
     fixture.restart();
-    fixture.runSeconds(3500);
+    fixture.runSeconds(3600 - 100);
     fixture.runNow(); // An idle controller tidies up only when it is called.
     assertThat(Reachable.strings(fixture.controller)).contains("data");
-    fixture.runSeconds(101);
+    fixture.runSeconds(100 + 1);
     fixture.runNow();
     assertThat(Reachable.strings(fixture.controller)).doesNotContain("data");
   }

@@ -18,6 +18,9 @@ import java.util.Map;
 
 /** What must hold once the PVC controller of a {@link ClaimSimulation} has caught up. */
 final class ClaimInvariants {
+  /** In ten minutes, with a trial or a retry every four to five minutes. */
+  private static final int MAX_PATCHES_PER_PVC = 3;
+
   private final ClaimControllerFixture fixture;
 
   /** What the driver reports, by PVC name. The simulation keeps it current. */
@@ -92,13 +95,16 @@ final class ClaimInvariants {
         truth.keySet().stream()
             .filter(name -> !fixture.stored(name).conditions().equals(expected(name)))
             .count();
-    long blocked = unstored + fixture.api.rejected.size();
+    // A rejected write can be pending although the stored conditions are right, as when their
+    // transition time is outdated. Each webhook that is left at the end selects one PVC.
+    int rejectedPvcs = fixture.api.rejected.size();
+    long blocked = unstored + rejectedPvcs;
     assertThat(snapshot.pendingWrites()).as("pending writes").isLessThanOrEqualTo(blocked);
     assertThat(snapshot.failingWrites()).as("failing writes").isLessThanOrEqualTo(blocked);
     assertThat(snapshot.pendingEvents()).as("pending Events").isZero();
   }
 
-  /** Runs the polls, which may change no PVC, and cause only a few trials and retries. */
+  /** Runs ten minutes of polls, which may change no PVC, and cause only trials and retries. */
   void assertSteadyDuring(Runnable polls) {
     String before = fixture.api.claims.toString();
     fixture.sent.clear();
@@ -108,6 +114,6 @@ final class ClaimInvariants {
         fixture.api.gateEnabled && fixture.api.stripped.isEmpty() && fixture.api.rejected.isEmpty();
     assertThat(fixture.sent(PATCHES))
         .as("only trials and retries, every few minutes")
-        .hasSizeLessThanOrEqualTo(isAllAccepted ? 0 : 3 * truth.size());
+        .hasSizeLessThanOrEqualTo(isAllAccepted ? 0 : MAX_PATCHES_PER_PVC * truth.size());
   }
 }

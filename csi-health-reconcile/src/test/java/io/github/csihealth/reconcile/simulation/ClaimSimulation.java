@@ -27,6 +27,9 @@ import java.util.function.Predicate;
  */
 final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   private static final List<String> NAMES = List.of("a", "b", "c", "bank.d", "lab.e");
+  private static final List<String> OUTSIDE_SHOP = List.of("bank.d", "lab.e");
+
+  /** The PVCs and namespaces that a webhook may select. */
   private static final List<String> ADMISSION_SCOPES = List.of("a", "b", "shop", "bank", "lab");
 
   /** What the driver reports, by PVC name. */
@@ -52,7 +55,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
         .options
         .annotations(annotates)
         .explicitHealth(random.nextInt(4) == 0)
-        .rateLimit(pick(List.of(0.2, 5.0)), 1)
+        .rateLimit(/* qps= */ pick(List.of(0.2, 5.0)), /* burst= */ 1)
         .heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
     steps.add(
         "annotations " + annotates + ", lists " + lists + ", gate " + fixture.api.gateEnabled);
@@ -74,7 +77,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     boolean mayLackEvents = eventsDeletedAt.plus(Duration.ofMinutes(25)).isAfter(fixture.now);
     poll(volume -> true);
     return () -> {
-      for (String name : List.of("bank.d", "lab.e")) {
+      for (String name : OUTSIDE_SHOP) {
         if (fixture.deselected.contains(name)) {
           continue;
         }
@@ -127,7 +130,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
           logAndRun("toggle rejection of " + scope, () -> toggle(fixture.api.rejected, scope));
       case 12 -> logAndRun("toggle the selection of " + name, () -> toggleSelection(name));
       case 13 -> logAndRun("a check of " + name + " fails", () -> failOneCheck(name));
-      case 14 -> logAndRun("half of the volumes fail", () -> poll(volume -> volume.contains(".")));
+      case 14 -> logAndRun("half of the volumes fail", () -> poll(OUTSIDE_SHOP::contains));
       default -> {
         truth.put(name, pick(REPORTS));
         logAndRun(name + " is " + truth.get(name), () -> poll(volume -> random.nextInt(5) > 0));
@@ -141,9 +144,10 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   }
 
   /**
-   * While a PVC is deselected, another monitor may remove its health. That must stand, unless the
-   * driver has reported since then, and in the last 10 minutes. Its Events go too: the controller
-   * forgets them, so only stored health could tell it that a Warning still needs its recovery.
+   * Moves the PVC out of the selector, or back in, and removes its health as another monitor may.
+   * Its Events go too: the controller forgets them, so only stored health could tell it that a
+   * Warning still needs its recovery. The controller may then hold health for the PVC only if it is
+   * selected, and has had a report since the last toggle and in the last 10 minutes.
    */
   private void toggleSelection(String name) {
     toggle(fixture.deselected, name);
@@ -155,9 +159,8 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     fixture.deliver();
     fixture.isWatching = wasWatching;
     Instant last = reportedAt.remove(name);
-    if (fixture.deselected.contains(name)
-        || last == null
-        || !last.plusSeconds(600).isAfter(fixture.now)) {
+    boolean hasRecentReport = last != null && last.plusSeconds(600).isAfter(fixture.now);
+    if (fixture.deselected.contains(name) || !hasRecentReport) {
       assertThat(fixture.healthInSnapshot(name))
           .as("health of " + name + " without a report")
           .isEmpty();
@@ -194,13 +197,13 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     }
   }
 
-  /** Some webhooks and the selector stay as they are, and must not hold up the other PVCs. */
+  /** The selector and some webhooks stay, and must not hold up the other PVCs. */
   @Override
   void checkConvergence() {
     fixture.healNetwork();
     fixture.isWatching = true;
-    fixture.api.rejected.retainAll(Set.of("lab"));
-    fixture.api.stripped.removeAll(Set.of("shop"));
+    fixture.api.rejected.retainAll(Set.of("lab")); // Only this namespace may stay rejected.
+    fixture.api.stripped.remove("shop"); // Any other scope may stay stripped.
     List<String> names =
         NAMES.stream()
             .filter(

@@ -32,6 +32,9 @@ import java.util.TreeMap;
  * names, an admission policy, stale informers and restarts.
  */
 final class NodeSimulation extends Simulation<NodeControllerFixture> {
+  /** The mount check reports only this reason, and the driver never does. */
+  private static final String REASON_OF_MOUNT_CHECK = "Slow";
+
   private static final List<String> PODS = List.of("web", "db");
   private static final List<String> VOLUMES = List.of("data", "logs");
   private static final List<VolumeHealthReport> OF_MOUNTS =
@@ -55,7 +58,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     } else {
       fixture.options.status(pick(List.of(KubernetesVersion.values())));
     }
-    fixture.options.reasonsOf("mount", List.of("Slow"));
+    fixture.options.reasonsOf("mount", List.of(REASON_OF_MOUNT_CHECK));
     PODS.forEach(fixture::createPod);
     fixture.createCsiNode(NodeControllerFixture.NODE);
     fixture.network = this::unreliably;
@@ -133,8 +136,8 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
   }
 
   private List<VolumeHealthCondition> faultsOfDriver(String pod, String volume) {
-    return fixture.health(pod, volume).stream()
-        .filter(each -> !each.reason().equals("Slow"))
+    return fixture.knownConditions(pod, volume).stream()
+        .filter(each -> !each.reason().equals(REASON_OF_MOUNT_CHECK))
         .toList();
   }
 
@@ -170,7 +173,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
         random.nextBoolean()
             ? Map.of("mount", mount)
             : Map.of("mount", mount, "driver", UNRECOGNIZED));
-    assertThat(fixture.health(pod, volume)).isEqualTo(mount.addedTo(ofDriver));
+    assertThat(fixture.knownConditions(pod, volume)).isEqualTo(mount.addedTo(ofDriver));
   }
 
   /** The policy goes on rejecting one pod, which must not hold up the other. */
@@ -192,7 +195,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     }
     StorageHealthReport storage = pick(OF_STORAGE);
     fixture.controller.reportStorage("disk", storage, fixture.now);
-    fixture.runSeconds(700);
+    fixture.runSeconds(700); // More than twice the longest backoff.
 
     for (String pod : PODS.stream().filter(name -> !fixture.api.rejected.contains(name)).toList()) {
       for (String volume : VOLUMES) {
@@ -201,6 +204,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
             .isEqualTo(truth.get(pod + "/" + volume));
       }
     }
+    // The health of a backend has no annotation, so it is stored only in the status.
     assertThat(fixture.storedBackend().conditions())
         .hasSameSizeAs(annotates ? List.of() : storage.conditions());
     assertThat(fixture.controller.pendingEvents()).as("pending Events").isZero();
@@ -213,11 +217,12 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
   /** Only rejected writes are retried, and only the Events of existing pods are renewed. */
   private void checkSteadyState() {
     fixture.sent.clear();
-    fixture.runSeconds(1800);
+    fixture.runSeconds(1800); // Past the renewal of Events after 25 minutes.
+    boolean isDbRejected = fixture.api.rejected.contains("db");
     assertThat(fixture.sent("/status"))
         .as("writes in steady state")
         .allMatch(
-            sent -> !fixture.api.rejected.isEmpty() && sent.request().path().contains("/db/"));
+            sent -> isDbRejected && sent.request().path().contains("/db/"));
     for (ControllerFixture.Sent renewal : fixture.sent("/events")) {
       String name = renewal.request().path().replaceFirst(".*/", "");
       JsonNode event =

@@ -43,6 +43,14 @@ abstract class Simulation<R extends ControllerFixture> {
           SLOW.plus(OFFLINE),
           degraded("Slow:other message"));
 
+  /** A loose limit: about 20 attempts fit into an hour, and the Events of an object add up. */
+  private static final int MAX_ATTEMPTS_IN_AN_HOUR = 50;
+
+  /** A loose limit: a throttled kind of problem gets six lines in an hour. */
+  private static final int MAX_WARNINGS_IN_AN_HOUR = 30;
+
+  private static final int NO_RESPONSE = 0;
+
   /** How a peer behaves in an outage. */
   enum Trouble {
     REFUSING,
@@ -125,12 +133,13 @@ abstract class Simulation<R extends ControllerFixture> {
       }
       case LOST_RESPONSE -> {
         fixture.api.handle(request);
-        yield new ApiAnswer(0, Map.of(), "connection reset");
+        yield new ApiAnswer(NO_RESPONSE, Map.of(), "connection reset");
       }
       case SUCCESS -> fixture.api.handle(request);
     };
   }
 
+  /** The 200 is an error too, because its body is not the object. */
   private static List<Integer> errorsFor(ControllerRequest request) {
     // Listing Events stays permitted: without it, a recovery during a restart cannot be known.
     return request.method().equals("GET")
@@ -185,10 +194,10 @@ abstract class Simulation<R extends ControllerFixture> {
             .filter(sent -> !sent.request().path().contains(LEASES))
             .collect(
                 groupingBy(sent -> sent.request().path() + subjectOf(sent.request()), counting()));
-    assertThat(attempts.values()).as("attempts " + attempts).allMatch(count -> count <= 50);
+    assertThat(attempts.values()).as("attempts " + attempts).allMatch(count -> count <= MAX_ATTEMPTS_IN_AN_HOUR);
     assertThat(fixture.warnings.size() - warnings)
         .as("warnings in an hour")
-        .isLessThanOrEqualTo(30);
+        .isLessThanOrEqualTo(MAX_WARNINGS_IN_AN_HOUR);
   }
 
   private void halfIsDown(Trouble trouble) {

@@ -27,7 +27,7 @@ class ControllerLogTest {
     log.warnPerObject("warning", message);
     log.infoPerObject("info", message);
     log.warnThrottled("throttled", message);
-    log.warnThrottled("throttled", message);
+    log.warnThrottled("throttled", message); // The repetition is a line too, at DEBUG.
     assertThat(lines).hasSize(5).containsOnly("a b c d e f g  h");
   }
 }
