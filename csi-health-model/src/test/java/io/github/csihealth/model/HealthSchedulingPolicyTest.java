@@ -53,7 +53,8 @@ class HealthSchedulingPolicyTest {
     "StorageDegraded, ReadWriteMany, false"
   })
   void onlySomePodsAvoidANodeWithDegradedStorage(String status, String mode, boolean isAvoided) {
-    assertThat(UNREACHABLE_OR_DEGRADED_RWO.avoids(node(condition(status)), volume(mode, "Filesystem")))
+    assertThat(
+            UNREACHABLE_OR_DEGRADED_RWO.avoids(node(condition(status)), volume(mode, "Filesystem")))
         .isEqualTo(isAvoided);
   }
 
@@ -67,7 +68,8 @@ class HealthSchedulingPolicyTest {
 
   @Test
   void healthLeftByADriverThatIsNotRegisteredAnyMoreDoesNotCount() {
-    CsiNode node = node(/* registeredDriver= */ "other.example.com", condition("StorageUnreachable"));
+    CsiNode node =
+        node(/* registeredDriver= */ "other.example.com", condition("StorageUnreachable"));
     assertThat(UNREACHABLE.avoids(node, volume("ReadWriteOnce", "Filesystem"))).isFalse();
   }
 
@@ -175,7 +177,8 @@ class HealthSchedulingPolicyTest {
   @Test
   void aRuleWithoutAStatusIsUnknown() {
     assertThat(policy("{}").rules())
-        .containsExactly(new Rule(StorageHealthStatusType.UNKNOWN, Set.of(), /* volumeMode= */ null));
+        .containsExactly(
+            new Rule(StorageHealthStatusType.UNKNOWN, Set.of(), /* volumeMode= */ null));
   }
 
   @Test

@@ -27,7 +27,9 @@ class InTreeVolumeTest {
     PersistentVolume migrated = PersistentVolume.fromMigratedTree(json).orElseThrow();
     assertThat(migrated.driver()).isEqualTo(driver);
     assertThat(migrated.volumeHandle()).isEmpty();
-    assertThat(PersistentVolume.fromTree(json).driver()).as("only fromMigratedTree infers it").isEmpty();
+    assertThat(PersistentVolume.fromTree(json).driver())
+        .as("only fromMigratedTree infers it")
+        .isEmpty();
   }
 
   @ParameterizedTest

@@ -53,7 +53,9 @@ class AuditTest {
     assertThat(volumes)
         .filteredOn(volume -> !fixture.poller().isConfirmed(volume))
         .containsExactly("v100");
-    assertThat(fixture.missingAfterPolls(1)).as("after its second NOT_FOUND").containsExactly("v100");
+    assertThat(fixture.missingAfterPolls(1))
+        .as("after its second NOT_FOUND")
+        .containsExactly("v100");
 
     driver.scriptGet("v100", healthy("v100"));
     fixture.pollTimes(1); // Skips v100, which backs off after two failed calls.

@@ -124,7 +124,13 @@ public final class Faults {
         // Of the volume, only the two modes matter to mayAffect.
         var volume =
             new PersistentVolume(
-                "pv", "disk", "vol-1", "claim-uid", /* isBound= */ true, Set.of(accessMode), volumeMode);
+                "pv",
+                "disk",
+                "vol-1",
+                "claim-uid",
+                /* isBound= */ true,
+                Set.of(accessMode),
+                volumeMode);
         if (!(condition instanceof StorageHealthCondition storage) || storage.mayAffect(volume)) {
           volumes.add(accessMode + " " + volumeMode);
         }

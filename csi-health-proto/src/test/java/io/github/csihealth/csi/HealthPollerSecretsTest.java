@@ -66,7 +66,8 @@ class HealthPollerSecretsTest {
         lastPage(
             health("listed", entry(DEGRADED_VALUE, "Bad_secret-of-all", "with secret-of-all"))));
     driver.scriptGet(
-        "called", health("called", entry(DEGRADED_VALUE, "secret-of-called", "with secret-of-called")));
+        "called",
+        health("called", entry(DEGRADED_VALUE, "secret-of-called", "with secret-of-called")));
     driver.scriptGet("failed", Status.INTERNAL.withDescription("secret-of-failed is wrong"));
     var reported = new ArrayList<VolumeHealthReport>();
     poller = poller.onReport((volume, report) -> reported.add(report));
@@ -130,8 +131,7 @@ class HealthPollerSecretsTest {
     assertThat(poller.poll(List.of("v0", "v1"), NONE_UNHEALTHY)).containsOnlyKeys("v1");
     assertThat(driver.gets).containsExactly("v1");
     assertThat(poller.problem())
-        .hasValue(
-            "the secrets for volume v0: java.lang.IllegalStateException: found only ***");
+        .hasValue("the secrets for volume v0: java.lang.IllegalStateException: found only ***");
   }
 
   @Test

@@ -93,7 +93,8 @@ class HealthPollerTest {
     void aRepeatedPageTokenEndsTheList() {
       driver.scriptGet("v2", Status.INTERNAL);
       driver.scriptPages(page("a", degraded("v1", "A")), page("b"), page("a"));
-      assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v2"))).isEqualTo(Map.of("v1", A));
+      assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v2")))
+          .isEqualTo(Map.of("v1", A));
       assertThat(driver.tokens())
           .as("the list, and its retry in the same poll")
           .containsExactly("", "a", "b", "", "a");
@@ -200,7 +201,8 @@ class HealthPollerTest {
       assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1")))
           .as("after a failed list and its retry")
           .isEmpty();
-      assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1"))).isEqualTo(Map.of("v1", HEALTHY));
+      assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1")))
+          .isEqualTo(Map.of("v1", HEALTHY));
     }
 
     @Test

@@ -119,9 +119,7 @@ class RedactedTextSearchTest {
     }
   }
 
-  /**
-   * Each text has the least of its secret that the rule above the row still finds.
-   */
+  /** Each text has the least of its secret that the rule above the row still finds. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -252,7 +252,9 @@ class WriteRetryTest {
       respond(fixture.planAt(second, degraded("Down")), status, body);
     }
     respond(fixture.planAt(17, HEALTHY), status, body);
-    assertThat(fixture.planAt(19, HEALTHY).lookAgain()).as("until second 31").hasValue(ofSeconds(12));
+    assertThat(fixture.planAt(19, HEALTHY).lookAgain())
+        .as("until second 31")
+        .hasValue(ofSeconds(12));
     assertThat(fixture.planAt(19, degraded("Down")).write()).isPresent();
   }
 
@@ -295,7 +297,13 @@ class WriteRetryTest {
   @ParameterizedTest
   @CsvSource({
     // status, delay in seconds
-    "403, 1", "401, 8", "404, 8", "409, 8", "429, 8", "500, 8"})
+    "403, 1",
+    "401, 8",
+    "404, 8",
+    "409, 8",
+    "429, 8",
+    "500, 8"
+  })
   void aChangeOfThePvcShortensTheBackoffOfA403Only(int status, long delay) {
     for (long second : new long[] {0, 1, 3, 7}) {
       respond(fixture.planAt(second, degraded("Slow")), status, "{\"message\": \"no\"}");
@@ -313,7 +321,12 @@ class WriteRetryTest {
   @ParameterizedTest
   @CsvSource({
     // Retry-After, delay in seconds
-    "30, 30", "0, 1", "-5, 1", "86400, 3600", "soon, 1"})
+    "30, 30",
+    "0, 1",
+    "-5, 1",
+    "86400, 3600",
+    "soon, 1"
+  })
   void retryAfterDelaysTheRetryByUpToAnHour(String retryAfter, long delay) {
     var headers = Map.of("date", List.of("60"), "retry-after", List.of(retryAfter));
     Plan next = respond(fixture.planAt(0, degraded("Slow")), 429, headers, "{}");
@@ -395,7 +408,10 @@ class WriteRetryTest {
   @Test
   void aLongResponseIsTruncatedInTheProblem() {
     Plan next = respond(fixture.planAt(0, degraded("Slow")), 500, "x".repeat(9999));
-    assertThat(next.problem().orElseThrow()).as("500 characters of the body, and a prefix").hasSizeLessThan(600).endsWith("x...");
+    assertThat(next.problem().orElseThrow())
+        .as("500 characters of the body, and a prefix")
+        .hasSizeLessThan(600)
+        .endsWith("x...");
   }
 
   @Test

@@ -93,7 +93,9 @@ class Http2WarningTest {
               });
 
       assertThat(Fabric8.api((KubernetesClient) spy).server()).isEqualTo("https://127.0.0.1/");
-      assertThat(calls).as("for server(), and not for the warning").containsOnlyOnce("getMasterUrl");
+      assertThat(calls)
+          .as("for server(), and not for the warning")
+          .containsOnlyOnce("getMasterUrl");
     }
   }
 }

@@ -190,7 +190,8 @@ class MonitorLivenessTest {
   @Tag("slow")
   void aLeaderWhoseUserCodeHangsYieldsUntilItReturns(Place place, String cause) {
     HealthMonitor leader =
-        startLeader(faultyMonitor().stallTimeout(SHORT_STALL_TIMEOUT).timeout(Duration.ofMillis(100)));
+        startLeader(
+            faultyMonitor().stallTimeout(SHORT_STALL_TIMEOUT).timeout(Duration.ofMillis(100)));
     injectAndProvoke(place, Kind.HANG);
     eventually("it says so", () -> leader.liveness().message().contains(cause));
     assertThat(leader.readiness().isOk()).isFalse();
@@ -350,7 +351,8 @@ class MonitorLivenessTest {
   @Tag("slow")
   void aFailingOnLeadershipLostDoesNotKeepTheMonitorFromCompeting(Kind kind) {
     HealthMonitor leader =
-        startLeader(faultyMonitor().onLeadershipLost(() -> faults.reach(Callback.ON_LEADERSHIP_LOST)));
+        startLeader(
+            faultyMonitor().onLeadershipLost(() -> faults.reach(Callback.ON_LEADERSHIP_LOST)));
     faults.inject(Place.ON_LEADERSHIP_LOST, kind);
     Leases.giveToAnotherReplica(server, LEASE_NAME);
     eventually("it stands by", () -> faults.hits() > 0 && !leader.isLeader());

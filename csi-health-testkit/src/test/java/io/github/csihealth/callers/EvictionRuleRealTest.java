@@ -75,7 +75,8 @@ class EvictionRuleRealTest {
   private static final int CURRENT = 1;
   private static final int OUTDATED = 0;
 
-  private final ClusterView view = new ClusterView(/* trustedNamespaces= */ Set.of(), /* settleTime= */ Duration.ZERO);
+  private final ClusterView view =
+      new ClusterView(/* trustedNamespaces= */ Set.of(), /* settleTime= */ Duration.ZERO);
   private final Set<Integer> evictionCodes = new HashSet<>();
   private JsonNode claim;
   private Rest rest;

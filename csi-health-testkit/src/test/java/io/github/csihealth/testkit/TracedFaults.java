@@ -55,7 +55,9 @@ public final class TracedFaults {
         .map(
             entry -> {
               int firstDuplicate = keys.indexOf(entry.toBuilder().clearMessage().build());
-              return entry.toBuilder().setMessage(message(firstDuplicate, entry.getMessage())).build();
+              return entry.toBuilder()
+                  .setMessage(message(firstDuplicate, entry.getMessage()))
+                  .build();
             })
         .toList();
   }
@@ -67,7 +69,9 @@ public final class TracedFaults {
         .map(
             entry -> {
               int firstDuplicate = keys.indexOf(entry.toBuilder().clearMessage().build());
-              return entry.toBuilder().setMessage(message(firstDuplicate, entry.getMessage())).build();
+              return entry.toBuilder()
+                  .setMessage(message(firstDuplicate, entry.getMessage()))
+                  .build();
             })
         .toList();
   }

@@ -51,9 +51,7 @@ class LinkageTest {
   /** Checks only references to gRPC's API and Guava. The others are optional, as for TLS. */
   @Test
   void theEmbeddedTransportLinks() {
-    assertLinks(
-        LinkageTest::isEmbeddedTransport,
-        "io\\.grpc\\.[A-Z].*|com\\.google\\.common\\..*");
+    assertLinks(LinkageTest::isEmbeddedTransport, "io\\.grpc\\.[A-Z].*|com\\.google\\.common\\..*");
   }
 
   private static boolean isEmbeddedTransport(JavaClass type) {

@@ -229,8 +229,8 @@ class OperatorOnAClusterTest {
   }
 
   /**
-   * Stores a fault as upstream's sidecar does: without a heartbeat, and with a new transition time for
-   * each new message. Throws once the PVC is gone.
+   * Stores a fault as upstream's sidecar does: without a heartbeat, and with a new transition time
+   * for each new message. Throws once the PVC is gone.
    */
   private void writeAsUpstream(Claim claim) {
     var options =

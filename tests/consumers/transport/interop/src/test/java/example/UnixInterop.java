@@ -61,8 +61,8 @@ public abstract class UnixInterop extends AbstractInteropTest {
   }
 
   /**
-   * The POM preloads {@code src/test/c/small-buffers.c}, which shrinks the send buffer of Unix sockets.
-   * With Linux's usual buffers, the suite would miss a bug in partial writes.
+   * The POM preloads {@code src/test/c/small-buffers.c}, which shrinks the send buffer of Unix
+   * sockets. With Linux's usual buffers, the suite would miss a bug in partial writes.
    */
   @Test
   public void socketsHaveSmallBuffers() throws IOException {

@@ -258,9 +258,7 @@ class DeviceStackTest {
         .endsWith("device sda is detached");
     node.write("sys/class/block/sda/dev", "8:0");
     node.write("sys/class/block/sda/size", "8");
-    assertThat(text(mounts.check(volume)))
-        .as("class/block has the device")
-        .isEqualTo("Healthy");
+    assertThat(text(mounts.check(volume))).as("class/block has the device").isEqualTo("Healthy");
 
     Files.createSymbolicLink(node.root.resolve("sys/dev/block/8:0"), Path.of("../../hidden/sda"));
     assertThat(text(mounts.check(volume)))

@@ -77,7 +77,9 @@ class MountHealthRequestTest {
   void withoutAPublishPathTheStagedMountsAreChecked() throws IOException {
     node.mount(VOLUME, "8:1 / @ rw - xfs a ro");
     assertThat(checkStagedAt(volume)).isEqualTo("FilesystemReadOnly");
-    assertThat(checkStagedAt(volume.getParent())).as("one level above").isEqualTo("FilesystemReadOnly");
+    assertThat(checkStagedAt(volume.getParent()))
+        .as("one level above")
+        .isEqualTo("FilesystemReadOnly");
     assertThat(checkStagedAt(node.root)).as("two levels above the mount").isEqualTo("Healthy");
     assertThat(checkRequest("/\0", "")).as("an invalid path").isEqualTo("MountCheckFailed");
   }
@@ -102,7 +104,9 @@ class MountHealthRequestTest {
     Path device = node.write("volumeDevices/publish/pv/pod-1", "");
     assertThat(checkStagedAt(staging)).as("being published").isEqualTo("Healthy");
     node.write("volumeDevices/pv/dev/pod-1", "");
-    assertThat(checkStagedAt(staging)).as("published, but no mount").isEqualTo("BlockDeviceMissing");
+    assertThat(checkStagedAt(staging))
+        .as("published, but no mount")
+        .isEqualTo("BlockDeviceMissing");
     node.writeMountTable("2 1 0:5 /sda " + device + " rw - devtmpfs udev rw");
     node.write("volumeDevices/publish/pv/pod-2", "");
     clock.advanceSeconds(1); // The cached mount table expires.

@@ -162,7 +162,8 @@ class QueuingDevicesTest {
       throws IOException {
     Path volume = node.stage("driver", "nvme-reconnecting");
     node.change("state=live; transport=" + transport);
-    node.write("sys/devices/virtual/nvme-fabrics/ctl/nvme1/nvme1c1n1/queue/io_timeout", timeoutMillis);
+    node.write(
+        "sys/devices/virtual/nvme-fabrics/ctl/nvme1/nvme1c1n1/queue/io_timeout", timeoutMillis);
     assertIsRead(volume, "259:2", expected);
   }
 

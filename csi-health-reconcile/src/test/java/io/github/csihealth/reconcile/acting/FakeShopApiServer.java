@@ -77,9 +77,7 @@ final class FakeShopApiServer implements RequestSender {
             .get(segments.get(0));
     JsonNode body = Response.parse(request.body());
     if (segments.size() == 1) {
-      return request.method().equals("GET")
-          ? list(resource, query)
-          : create((ObjectNode) body);
+      return request.method().equals("GET") ? list(resource, query) : create((ObjectNode) body);
     }
     String name = segments.get(1);
     ObjectNode stored = shop.get(resource, name);

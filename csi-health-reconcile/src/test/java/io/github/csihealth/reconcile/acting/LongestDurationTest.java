@@ -74,7 +74,9 @@ class LongestDurationTest {
     var shop = new Shop().withDatabase(Shop.STATEFUL_SET, /* replicas= */ 2, "data");
     shop.monitor.setPollInterval(FOREVER);
     shop.monitor.poll();
-    assertThat(shop.heartbeat().toString()).as("the heartbeat still covers PVCs up to some resourceVersion").containsPattern("claims-up-to\":\"\\d");
+    assertThat(shop.heartbeat().toString())
+        .as("the heartbeat still covers PVCs up to some resourceVersion")
+        .containsPattern("claims-up-to\":\"\\d");
   }
 
   @Test

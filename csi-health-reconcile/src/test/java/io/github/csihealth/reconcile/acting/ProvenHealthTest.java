@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Each call is one poll. {@code completed} takes the entries of the list, the responses to Get
  * calls, and the volumes that the list omits if the driver has no Get. {@code failed} takes the
- * entries received before the list failed, and last the volumes that have stored conditions.
- * Its longer form takes the responses to Get calls and the set of all bound volumes in between.
+ * entries received before the list failed, and last the volumes that have stored conditions. Its
+ * longer form takes the responses to Get calls and the set of all bound volumes in between.
  */
 class ProvenHealthTest {
 

@@ -63,7 +63,9 @@ class ReplacementDecisionEvidenceTest {
   private void putLeaseWithCurrentPoll(String name, String annotation, String value) {
     ObjectNode copy = shop.heartbeat().deepCopy();
     copy.withObject("/metadata").put("name", name);
-    copy.withObject("/metadata/annotations").put(POLL_START, shop.now().toString()).put(annotation, value);
+    copy.withObject("/metadata/annotations")
+        .put(POLL_START, shop.now().toString())
+        .put(annotation, value);
     shop.put(HEARTBEATS, copy);
   }
 

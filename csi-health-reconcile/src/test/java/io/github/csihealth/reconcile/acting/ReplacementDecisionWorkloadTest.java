@@ -632,11 +632,12 @@ class ReplacementDecisionWorkloadTest {
     shop.pollAndPassMinutes(1);
     shop.addReplica("db-1", DATABASE, "data");
     failVolumeAndExpectUnlessCopiesAreDeclared(reason);
-    }
+  }
 
-    @ParameterizedTest
-    @CsvSource({"9, ONLY_COPY", "10, SAFE"})
-    void anEarlierFailureIsASignOfTroubleUnlessTheRecoveryLastedTenMinutes(int minutes, Reason reason) {
+  @ParameterizedTest
+  @CsvSource({"9, ONLY_COPY", "10, SAFE"})
+  void anEarlierFailureIsASignOfTroubleUnlessTheRecoveryLastedTenMinutes(
+      int minutes, Reason reason) {
     shop.withDatabase(DATABASE, /* replicas= */ 1, "data");
     fixture.policy = OF_DATABASE.allowingOnlyCopy();
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
@@ -645,9 +646,9 @@ class ReplacementDecisionWorkloadTest {
     shop.recoverAndPoll(DATA);
     shop.pollAndPassMinutes(minutes - 1); // The next failure begins a minute later.
     failVolumeAndExpectUnlessCopiesAreDeclared(reason);
-    }
+  }
 
-    private void failVolumeAndExpectUnlessCopiesAreDeclared(Reason reason) {
+  private void failVolumeAndExpectUnlessCopiesAreDeclared(Reason reason) {
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(reason);
     fixture.policy = fixture.policy.withCopies(pod -> true);

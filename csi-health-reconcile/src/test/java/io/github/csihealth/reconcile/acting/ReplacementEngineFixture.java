@@ -30,7 +30,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * <p>{@code reconcile} lets Kubernetes finish its deletions, and then takes one step. {@code step}
  * does the same, and asserts the kind of the step. Both act on data-db-0 unless they get another
  * PVC. The clock stands still unless a test moves it. While it does stand still, the engine skips
- * its wait of up to 30 seconds after it sets Retain. As an extension, the fixture asserts after each test that no volume was destroyed.
+ * its wait of up to 30 seconds after it sets Retain. As an extension, the fixture asserts after
+ * each test that no volume was destroyed.
  *
  * <p>{@code runUntilReplaced} ends with a new PVC that no pod uses yet. {@code responding} and
  * {@code runningBefore} return senders that intercept the requests with an HTTP method. {@code
@@ -62,6 +63,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
 
   /** The PVCs that get {@link #decision}, whatever their stored health. Others have not failed. */
   private final List<JsonNode> failedClaims = shop.all(CLAIMS);
+
   private Decision decision = SAFE;
 
   static Decision decision(Reason reason) {

@@ -54,7 +54,8 @@ class ReplacementObstaclesTest {
         "db",
         "/spec",
         "{'volumeClaimTemplates': [{'metadata': {'name': 'log'}, 'spec': %s}, {'metadata': {'name': 'data'}, 'spec': %s}]}",
-        logSpec, dataSpec);
+        logSpec,
+        dataSpec);
   }
 
   /** The template of log comes first and fits no PVC, so a check of the wrong one would show. */

@@ -12,7 +12,6 @@ import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.acting.ReplacementEngineFixture.Stage;
 import io.github.csihealth.reconcile.fixtures.Shop;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -51,24 +50,24 @@ class ReplacementOrderTest {
       assertOnlyOneIsReplaced(DATA, "data-db-1", requestNumber, steps);
       assertOnlyOneIsReplaced("data-db-1", DATA, requestNumber, steps);
     }
-    }
+  }
 
-    /** The overtaker takes so many steps just before this request of the overtaken replacement. */
-    private static void assertOnlyOneIsReplaced(
-        String overtaken, String overtaker, int requestNumber, int stepsOfOvertaker) {
-      var cluster = new ReplacementEngineFixture();
-      RequestSender interrupted =
-          cluster.runningBeforeRequest(
-              requestNumber, () -> cluster.reconcileTimes(stepsOfOvertaker, overtaker, cluster.api));
-      cluster.reconcileTimes(5, overtaken, interrupted);
-      for (int i = 0; i < 5; i++) { // Then the two take turns.
-        cluster.reconcile(overtaken, interrupted);
-        cluster.reconcile(overtaker, cluster.api);
-      }
-      assertThat(cluster.api.writes).filteredOn(write -> write.startsWith("DELETE")).hasSize(1);
-      assertThat(cluster.api.writes).anyMatch(write -> write.startsWith("POST"));
-      cluster.assertNothingIsDestroyed();
+  /** The overtaker takes so many steps just before this request of the overtaken replacement. */
+  private static void assertOnlyOneIsReplaced(
+      String overtaken, String overtaker, int requestNumber, int stepsOfOvertaker) {
+    var cluster = new ReplacementEngineFixture();
+    RequestSender interrupted =
+        cluster.runningBeforeRequest(
+            requestNumber, () -> cluster.reconcileTimes(stepsOfOvertaker, overtaker, cluster.api));
+    cluster.reconcileTimes(5, overtaken, interrupted);
+    for (int i = 0; i < 5; i++) { // Then the two take turns.
+      cluster.reconcile(overtaken, interrupted);
+      cluster.reconcile(overtaker, cluster.api);
     }
+    assertThat(cluster.api.writes).filteredOn(write -> write.startsWith("DELETE")).hasSize(1);
+    assertThat(cluster.api.writes).anyMatch(write -> write.startsWith("POST"));
+    cluster.assertNothingIsDestroyed();
+  }
 
   @Test
   void theLaterOfTwoConcurrentReplacementsIsAbandoned() {

@@ -138,12 +138,15 @@ class ReplacementResponseTableTest {
     final Set<String> requests = new LinkedHashSet<>();
     ReplacementStep lastStep;
 
-    /** As in {@link ReplacementResponseTableTest#requests}; null in a run that only records the requests. */
+    /**
+     * As in {@link ReplacementResponseTableTest#requests}; null in a run that only records the
+     * requests.
+     */
     private String failingRequest;
 
     /** The method and the path of that request, once it has failed. */
     private String failedCall;
-    
+
     private FailedResponse response;
     private Recurrence recurrence;
     private int failures;
@@ -199,8 +202,7 @@ class ReplacementResponseTableTest {
       String numbered = api.writes.size() + " " + call;
       requests.add(numbered);
       boolean isFirstFailure = failures == 0 && numbered.equals(failingRequest);
-      boolean failsAgain =
-          recurrence == LASTING && call.equals(failedCall);
+      boolean failsAgain = recurrence == LASTING && call.equals(failedCall);
       if (!isFirstFailure && !failsAgain) {
         return api.send(request);
       }

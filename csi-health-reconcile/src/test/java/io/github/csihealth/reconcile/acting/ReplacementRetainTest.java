@@ -175,7 +175,7 @@ class ReplacementRetainTest {
   void retainMustBeSeenStoredBeforeEachFinalStep() {
     Consumer<ObjectNode> undo =
         json -> json.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
-    
+
     // A webhook undoes Retain in the first write.
     api.volumeWebhook = undo;
     fixture.step(Kind.RETAINING_VOLUME);

@@ -52,8 +52,10 @@ class ApiOutageTest {
     fixture.restart();
     names.forEach(name -> fixture.report(name, LOST));
     fixture.runSeconds(3600);
-    assertThat(fixture.sent(PATCHES)).hasSizeLessThanOrEqualTo(MAX_ATTEMPTS_IN_AN_HOUR * names.size());
-    assertThat(fixture.sent("/events")).hasSizeLessThanOrEqualTo(MAX_ATTEMPTS_IN_AN_HOUR * names.size());
+    assertThat(fixture.sent(PATCHES))
+        .hasSizeLessThanOrEqualTo(MAX_ATTEMPTS_IN_AN_HOUR * names.size());
+    assertThat(fixture.sent("/events"))
+        .hasSizeLessThanOrEqualTo(MAX_ATTEMPTS_IN_AN_HOUR * names.size());
     assertThat(fixture.warnings).as("far fewer lines than PVCs").hasSizeBetween(2, 25);
 
     fixture.healNetwork();

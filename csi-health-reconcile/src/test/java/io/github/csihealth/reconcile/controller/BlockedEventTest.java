@@ -1,6 +1,5 @@
 package io.github.csihealth.reconcile.controller;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import static io.github.csihealth.model.VolumeHealthReport.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.LOST;
 import static io.github.csihealth.reconcile.fixtures.Conditions.OFFLINE;
@@ -19,6 +18,7 @@ import io.github.csihealth.reconcile.fixtures.Gateways;
 import io.github.csihealth.reconcile.fixtures.Reachable;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,8 +55,8 @@ class BlockedEventTest {
   }
 
   /**
-   * The first attempts of the Event Lost fail. After three failures the Event Slow overtakes it, and
-   * then it gets three more attempts.
+   * The first attempts of the Event Lost fail. After three failures the Event Slow overtakes it,
+   * and then it gets three more attempts.
    */
   @ParameterizedTest
   @CsvSource({

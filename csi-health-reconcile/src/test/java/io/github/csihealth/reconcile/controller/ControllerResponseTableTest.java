@@ -1,10 +1,10 @@
 package io.github.csihealth.reconcile.controller;
 
-import static io.github.csihealth.reconcile.controller.ControllerRequestKind.REASON_OF_LATER_FAULT;
 import static io.github.csihealth.reconcile.controller.ControllerRequestKind.CSI_NODE_READ;
 import static io.github.csihealth.reconcile.controller.ControllerRequestKind.POD_READ;
 import static io.github.csihealth.reconcile.controller.ControllerRequestKind.PVC_EVENT_UPDATE;
 import static io.github.csihealth.reconcile.controller.ControllerRequestKind.PVC_READ;
+import static io.github.csihealth.reconcile.controller.ControllerRequestKind.REASON_OF_LATER_FAULT;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.LONGEST_BACKOFF_SECONDS;
 import static io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence.LASTING;
 import static io.github.csihealth.reconcile.fixtures.FailedResponse.Recurrence.ONCE;
@@ -150,7 +150,9 @@ class ControllerResponseTableTest {
       assertThat(fixture.api.events.toString()).as("Events").contains("/" + REASON_OF_LATER_FAULT);
       if (!mayHoldUpPatch) {
         String objects = fixture.api.claims.toString() + fixture.api.nodeObjects;
-        assertThat(objects.contains(REASON_OF_LATER_FAULT)).as("the later fault is stored").isTrue();
+        assertThat(objects.contains(REASON_OF_LATER_FAULT))
+            .as("the later fault is stored")
+            .isTrue();
       }
     }
   }

@@ -221,8 +221,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     boolean isDbRejected = fixture.api.rejected.contains("db");
     assertThat(fixture.sent("/status"))
         .as("writes in steady state")
-        .allMatch(
-            sent -> isDbRejected && sent.request().path().contains("/db/"));
+        .allMatch(sent -> isDbRejected && sent.request().path().contains("/db/"));
     for (ControllerFixture.Sent renewal : fixture.sent("/events")) {
       String name = renewal.request().path().replaceFirst(".*/", "");
       JsonNode event =

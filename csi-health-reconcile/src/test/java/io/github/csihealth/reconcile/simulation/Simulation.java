@@ -194,7 +194,9 @@ abstract class Simulation<R extends ControllerFixture> {
             .filter(sent -> !sent.request().path().contains(LEASES))
             .collect(
                 groupingBy(sent -> sent.request().path() + subjectOf(sent.request()), counting()));
-    assertThat(attempts.values()).as("attempts " + attempts).allMatch(count -> count <= MAX_ATTEMPTS_IN_AN_HOUR);
+    assertThat(attempts.values())
+        .as("attempts " + attempts)
+        .allMatch(count -> count <= MAX_ATTEMPTS_IN_AN_HOUR);
     assertThat(fixture.warnings.size() - warnings)
         .as("warnings in an hour")
         .isLessThanOrEqualTo(MAX_WARNINGS_IN_AN_HOUR);

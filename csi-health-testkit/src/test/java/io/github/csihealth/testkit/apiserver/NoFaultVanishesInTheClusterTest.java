@@ -69,7 +69,8 @@ class NoFaultVanishesInTheClusterTest {
   /** A history disables the feature gate on purpose, so that is no reason for a warning. */
   @Property(tries = 20, seed = "1")
   void aHistoryLogsNoWarning(@ForAll ClusterHistory history, @ForAll boolean hasMonitor) {
-    ClusterHistory prepared = hasMonitor ? history.after(/* preparation= */ LiveCluster::startMonitor) : history;
+    ClusterHistory prepared =
+        hasMonitor ? history.after(/* preparation= */ LiveCluster::startMonitor) : history;
     Runnable playWithoutOperator = () -> prepared.play(cluster -> () -> {}, cluster -> {});
     assertThat(LoggedWarnings.during(playWithoutOperator)).isEmpty();
   }

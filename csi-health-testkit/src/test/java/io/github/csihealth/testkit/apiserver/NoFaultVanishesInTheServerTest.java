@@ -101,14 +101,17 @@ class NoFaultVanishesInTheServerTest {
       }
       server.setVolumeHealthEnabled(mistake != Mistake.DISABLED_FEATURE_GATE);
 
-      List<String> warnings = warningsOrErrorOfPatch(server, mistake, CLAIMS, "data", claimStatus(health));
+      List<String> warnings =
+          warningsOrErrorOfPatch(server, mistake, CLAIMS, "data", claimStatus(health));
       assertWarnsIfLost(volume, server.claim("shop", "data").health().conditions(), warnings);
 
-      warnings = warningsOrErrorOfPatch(server, mistake, "pods", "web", podStatus(health, podVersion));
+      warnings =
+          warningsOrErrorOfPatch(server, mistake, "pods", "web", podStatus(health, podVersion));
       assertWarnsIfLost(
           volume, server.pod("shop", "web").volumeHealthOf("data").conditions(), warnings);
 
-      warnings = warningsOrErrorOfPatch(server, mistake, "csinodes", "node-a", csiNodeStatus(storage));
+      warnings =
+          warningsOrErrorOfPatch(server, mistake, "csinodes", "node-a", csiNodeStatus(storage));
       assertWarnsIfLost(
           storage, server.csiNode("node-a").storageHealthOf(DRIVER).conditions(), warnings);
     }
@@ -143,7 +146,8 @@ class NoFaultVanishesInTheServerTest {
   void theWarningNamesTheObjectAndTheCondition() {
     try (var server = startWithObjects(V1_37)) {
       assertThat(
-              warningsOrErrorOfPatch(server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
+              warningsOrErrorOfPatch(
+                  server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
           .singleElement()
           .asString()
           .contains("PersistentVolumeClaim data", "[status.healthStatus.conditions[0]]");
@@ -168,7 +172,8 @@ class NoFaultVanishesInTheServerTest {
     try (var server = startWithObjects(V1_37)) {
       server.setHealth("shop", "data", NOW, VolumeHealthCondition.abnormal("an older message"));
       assertThat(
-              warningsOrErrorOfPatch(server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
+              warningsOrErrorOfPatch(
+                  server, Mistake.FIELD_OF_THE_KEP, CLAIMS, "data", claimStatus(SLOW)))
           .hasSize(1);
     }
   }
@@ -182,7 +187,8 @@ class NoFaultVanishesInTheServerTest {
            "accessMode": "ReadWriteOnce", "volumeMode": "Block"}]}]
         """;
     try (var server = startWithObjects(V1_37)) {
-      assertThat(warningsOrErrorOfPatch(server, Mistake.NONE, "csinodes", "node-a", fault)).isEmpty();
+      assertThat(warningsOrErrorOfPatch(server, Mistake.NONE, "csinodes", "node-a", fault))
+          .isEmpty();
       for (String value :
           List.of(DRIVER, "StorageDegraded", "Slow", "old", "ReadWriteOnce", "Block")) {
         String other = fault.replace(value, "Other");

@@ -142,13 +142,16 @@ class DistributionTest {
     requirePercent(1, "failed check", isFailedCheck);
     requirePercent(3, "wholly unknown", hasFault && report.isUnknown());
     requirePercent(
-        2, "unknown beside known", !report.isUnknown() && !sentByDriver.stream().allMatch(C::isKnown));
+        2,
+        "unknown beside known",
+        !report.isUnknown() && !sentByDriver.stream().allMatch(C::isKnown));
     requirePercent(2, "more than 16", sentByDriver.stream().filter(C::isKnown).count() > 16);
     requirePercent(
         0.5, "from 15 to 16", stored.conditions().size() == 15 && report.conditions().size() == 16);
     requirePercent(
         0.5, "from 16 to 15", stored.conditions().size() == 16 && report.conditions().size() == 15);
-    requirePercent(0.5, "from 16 to 17", stored.conditions().size() == 16 && sentByDriver.size() == 17);
+    requirePercent(
+        0.5, "from 16 to 17", stored.conditions().size() == 16 && sentByDriver.size() == 17);
   }
 
   private static <C extends HealthCondition<C>> void coverEdits(

@@ -103,7 +103,11 @@ class ValidityTest {
       var editedLists =
           volumeUpdates(volumeStatuses())
               .map(
-                  update -> update.reported().stream().filter(c -> c.isKnown()).limit(MAX_CONDITIONS).toList());
+                  update ->
+                      update.reported().stream()
+                          .filter(c -> c.isKnown())
+                          .limit(MAX_CONDITIONS)
+                          .toList());
       assertSeparates(
           Arbitraries.oneOf(volumeConditionLists(), editedLists),
           invalidVolumeConditionLists(),

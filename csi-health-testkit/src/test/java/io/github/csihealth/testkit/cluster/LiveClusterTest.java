@@ -138,7 +138,8 @@ class LiveClusterTest {
       other.monitor();
       cluster.report(KEY, FAULT);
 
-      assertThat(finishStepAndGetWarnings()).contains("shop/data-db-0", "LiveCluster.startMonitor()");
+      assertThat(finishStepAndGetWarnings())
+          .contains("shop/data-db-0", "LiveCluster.startMonitor()");
       assertThat(finishStepAndGetWarnings()).doesNotContain(ADVICE_ABOUT_ANOTHER_MONITOR);
     }
   }

@@ -146,7 +146,8 @@ final class BackendFixture implements AutoCloseable {
               (request, good) -> {
                 Page page = Page.of(request.getStartingToken(), request.getMaxEntries());
                 return FakeDriver.page(
-                    page.nextToken(), page.ids().stream().map(healthOf).toArray(VolumeHealth[]::new));
+                    page.nextToken(),
+                    page.ids().stream().map(healthOf).toArray(VolumeHealth[]::new));
               });
     };
   }

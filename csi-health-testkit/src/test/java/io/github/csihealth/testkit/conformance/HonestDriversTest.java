@@ -61,7 +61,8 @@ class HonestDriversTest {
     for (String rule : List.of(SURVIVES_AN_OUTAGE, REPORTS_AN_EARLIER_FAULT, CATCHES_UP)) {
       var hasFaultById = new HashMap<String, Boolean>();
       Source lastKnown =
-          (backend, id) -> backend.isDisconnected() ? hasFaultById.get(id) : backend.readInto(hasFaultById, id);
+          (backend, id) ->
+              backend.isDisconnected() ? hasFaultById.get(id) : backend.readInto(hasFaultById, id);
       assertVerdict(fixture.check(rpc, rule, lastKnown), PASS);
     }
   }
@@ -88,7 +89,9 @@ class HonestDriversTest {
     var hasFaultById = new HashMap<String, Boolean>();
     return (backend, id) -> {
       boolean isFirstReadSinceAChange = backend.countRead() == 1;
-      return isFirstReadSinceAChange ? hasFaultById.getOrDefault(id, false) : backend.readInto(hasFaultById, id);
+      return isFirstReadSinceAChange
+          ? hasFaultById.getOrDefault(id, false)
+          : backend.readInto(hasFaultById, id);
     };
   }
 }

@@ -62,7 +62,9 @@ class OutageRulesTest {
   private static Source healthyIfNotCached() {
     var hasFaultById = new HashMap<String, Boolean>();
     return (backend, id) ->
-        backend.isDisconnected() ? hasFaultById.getOrDefault(id, false) : backend.readInto(hasFaultById, id);
+        backend.isDisconnected()
+            ? hasFaultById.getOrDefault(id, false)
+            : backend.readInto(hasFaultById, id);
   }
 
   /** In an outage it uses this cache. For other volumes it reads the backend, which throws. */

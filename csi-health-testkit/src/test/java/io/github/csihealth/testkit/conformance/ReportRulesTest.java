@@ -17,7 +17,6 @@ class ReportRulesTest {
   private static final int MAX_CONDITIONS = 16;
   private static final int MAX_MESSAGE_BYTES = 1024;
 
-
   @Test
   void eachProblemOfTheModelNamesOnlyItsOwnRequirement() {
     VolumeHealthEntry valid = degraded("PathDown");
@@ -29,7 +28,9 @@ class ReportRulesTest {
     assertUnmet("a reason of", List.of(degraded("path-down")));
     assertUnmet("a message of", List.of(valid.toBuilder().setMessage(tooLong).build()));
     assertUnmet("each status and reason only once", List.of(valid, valid));
-    assertUnmet("at most 16", IntStream.range(0, MAX_CONDITIONS + 1).mapToObj(i -> degraded("Path" + i)).toList());
+    assertUnmet(
+        "at most 16",
+        IntStream.range(0, MAX_CONDITIONS + 1).mapToObj(i -> degraded("Path" + i)).toList());
   }
 
   @Test
@@ -53,7 +54,8 @@ class ReportRulesTest {
           .addBackendHealthBuilder()
           .setStatus(StorageHealthErrorType.STORAGE_DEGRADED)
           .setReason("Path" + entries);
-      assertThat(Report.of(response.build()).problems().isEmpty()).isEqualTo(entries <= MAX_CONDITIONS);
+      assertThat(Report.of(response.build()).problems().isEmpty())
+          .isEqualTo(entries <= MAX_CONDITIONS);
     }
   }
 
@@ -61,7 +63,8 @@ class ReportRulesTest {
   void reasonsAreComparedInFull() {
     String start = "R".repeat(400); // Longer than the 300 characters that a detail quotes.
     assertThat(new Report.Entry("DEGRADED", start + "A", /* message= */ "", /* modes= */ "").key())
-        .isNotEqualTo(new Report.Entry("DEGRADED", start + "B", /* message= */ "", /* modes= */ "").key());
+        .isNotEqualTo(
+            new Report.Entry("DEGRADED", start + "B", /* message= */ "", /* modes= */ "").key());
   }
 
   @Test

@@ -35,6 +35,7 @@ class ControllerRunnerTest {
 
   /** Asked in each step. In an idle step the controller returns without polling. */
   private BooleanSupplier isIdle = () -> false;
+
   private ContractEnvironment env;
   private ControllerRunner runner;
 

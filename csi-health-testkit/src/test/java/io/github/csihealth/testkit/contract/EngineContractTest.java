@@ -43,7 +43,8 @@ class EngineContractTest extends ControllerContract {
                         request.path(),
                         request.contentType(),
                         request.body());
-                return new ApiAnswer(response.statusCode(), /* headers= */ Map.of(), response.body());
+                return new ApiAnswer(
+                    response.statusCode(), /* headers= */ Map.of(), response.body());
               },
               env.clock()::instant);
         });

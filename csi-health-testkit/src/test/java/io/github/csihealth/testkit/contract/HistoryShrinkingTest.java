@@ -30,7 +30,9 @@ class HistoryShrinkingTest {
     String failure =
         Assertions.assertThrows(AssertionError.class, contract::checkRandomHistories).getMessage();
     String history = failure.substring(failure.indexOf("Shrunk history"));
-    assertThat(history.lines()).as("a heading, and one or two steps").hasSizeBetween(2, MAX_LINES_WHEN_SHRUNK);
+    assertThat(history.lines())
+        .as("a heading, and one or two steps")
+        .hasSizeBetween(2, MAX_LINES_WHEN_SHRUNK);
     options.seed(Long.parseLong(history.replaceAll("(?s).*seed=(\\d+).*", "$1"))).histories(1);
     assertThatThrownBy(contract::checkRandomHistories).hasMessageEndingWith(history);
   }

@@ -145,7 +145,8 @@ final class PlainSource {
     if (countedInThisPoll.add(handle) || bugs.contains(COUNTS_ONCE_PER_PVC)) {
       absences.add(handle);
     }
-    boolean hasRecovered = absences.count(handle) >= ABSENCES_OF_A_RECOVERY || aBugClearsEarly(handle);
+    boolean hasRecovered =
+        absences.count(handle) >= ABSENCES_OF_A_RECOVERY || aBugClearsEarly(handle);
     return hasRecovered ? Optional.of(HEALTHY) : Optional.empty();
   }
 
@@ -154,7 +155,8 @@ final class PlainSource {
         || bugs.contains(CLEARS_WHAT_A_VENDOR_OMITS)
         || (bugs.contains(TRUSTS_A_LIST_WITH_ENTRIES) && !listed.isEmpty())
         || (bugs.contains(ANY_GET_IS_A_RECOVERY) && getter.get(handle).isPresent())
-        || (bugs.contains(COUNTS_ALL_VOLUMES_TOGETHER) && listsInARowThatLostAVolume >= ABSENCES_OF_A_RECOVERY)
+        || (bugs.contains(COUNTS_ALL_VOLUMES_TOGETHER)
+            && listsInARowThatLostAVolume >= ABSENCES_OF_A_RECOVERY)
         || (bugs.contains(STARTS_WITH_ONE_ABSENCE) && completeLists == 1);
   }
 

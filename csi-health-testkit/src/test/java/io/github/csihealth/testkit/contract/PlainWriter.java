@@ -32,8 +32,8 @@ import java.util.stream.Stream;
 record PlainWriter(Bug bug, boolean usesJsonPatch) {
 
   /**
-   * Each bug has the rule that must find it, and a part of that failure's message. A bug whose
-   * name starts with POD_ or NODE_ applies only to pods or to CSINodes.
+   * Each bug has the rule that must find it, and a part of that failure's message. A bug whose name
+   * starts with POD_ or NODE_ applies only to pods or to CSINodes.
    */
   enum Bug {
     NONE(REPORTS_ARE_STORED, ""),

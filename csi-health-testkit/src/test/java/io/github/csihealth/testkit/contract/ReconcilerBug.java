@@ -131,7 +131,10 @@ enum ReconcilerBug {
       case IGNORES_THE_CASE_OF_REASONS ->
           keyedBy(each -> each.status() + Ascii.toLowerCase(each.reason()), stored, correct);
       case KEYS_BY_THE_START_OF_REASONS ->
-          keyedBy(each -> each.status() + Ascii.truncate(each.reason(), COMPARED_CHARS, ""), stored, correct);
+          keyedBy(
+              each -> each.status() + Ascii.truncate(each.reason(), COMPARED_CHARS, ""),
+              stored,
+              correct);
       case COMPARES_REASONS_BY_IDENTITY ->
           report.conditions().stream()
                   .allMatch(
@@ -152,7 +155,8 @@ enum ReconcilerBug {
       case DROPS_A_STORED_UNKNOWN -> correct.state() == HealthState.UNKNOWN ? ABSENT : correct;
       // An unknown report must replace a stored Healthy with Unknown in v1.38, and must remove it
       // in v1.37, where only another writer can have stored it.
-      case KEEPS_ITS_OWN_HEALTHY, KEEPS_THE_HEALTHY_OF_ANOTHER_WRITER -> isWhollyUnknown ? stored : correct;
+      case KEEPS_ITS_OWN_HEALTHY, KEEPS_THE_HEALTHY_OF_ANOTHER_WRITER ->
+          isWhollyUnknown ? stored : correct;
       case SKIPS_REPORTS_WITH_PROBLEMS -> report.problems().isEmpty() ? correct : stored;
       case IGNORES_MESSAGES -> change == HealthChange.MESSAGES ? stored : correct;
       case A_PARTIAL_REPORT_REPLACES ->

@@ -54,7 +54,11 @@ class ReleasedVolumeRealTest {
   private static JsonNode volumeIn(ContractEnvironment environment, String name)
       throws IOException {
     return new JsonMapper()
-        .readTree(environment.server().get(TestClaim.PV_RESOURCE, /* namespace= */ "", name).orElseThrow());
+        .readTree(
+            environment
+                .server()
+                .get(TestClaim.PV_RESOURCE, /* namespace= */ "", name)
+                .orElseThrow());
   }
 
   private static Change inARealCluster() throws Exception {
@@ -62,7 +66,9 @@ class ReleasedVolumeRealTest {
     try {
       String uid = cluster.create(CLAIMS, claimForVolume("old")).at("/metadata/uid").asText();
       cluster.create(
-          VOLUMES, new VolumeObjects("default", "data", uid).volume("old", DRIVER, /* handle= */ "v", "Pending"));
+          VOLUMES,
+          new VolumeObjects("default", "data", uid)
+              .volume("old", DRIVER, /* handle= */ "v", "Pending"));
       cluster.await(() -> phaseOf(cluster.get(CLAIMS + "/data")).equals("Bound"));
       JsonNode before = cluster.get(VOLUMES + "/old");
 
@@ -82,7 +88,8 @@ class ReleasedVolumeRealTest {
   }
 
   private static JsonNode claimForVolume(String volume) {
-    return new VolumeObjects("default", "data", /* claimUid= */ "").claim(volume, "Pending", ABSENT);
+    return new VolumeObjects("default", "data", /* claimUid= */ "")
+        .claim(volume, "Pending", ABSENT);
   }
 
   private static String phaseOf(JsonNode object) {

@@ -88,7 +88,8 @@ class ReplayTest {
   }
 
   private static String shrunkHistoryFrom(long seed) {
-    var options = new ContractOptions().seed(seed).histories(ENOUGH_HISTORIES).disable(ContractRule.values());
+    var options =
+        new ContractOptions().seed(seed).histories(ENOUGH_HISTORIES).disable(ContractRule.values());
     options.enable(REPORTS_ARE_STORED, ALL_VOLUMES_IN_USE_ARE_MONITORED, FAILED_WRITES_ARE_RETRIED);
     options.timeToShrink = Eventually.NEVER; // No time limit, so both runs shrink alike.
     String failure =
@@ -154,7 +155,8 @@ class ReplayTest {
         seed ->
             firstFailureOf(
                 runOnPods(
-                    skippingObjectsWith("\"Job\""), options -> options.seed(seed).histories(ENOUGH_HISTORIES)));
+                    skippingObjectsWith("\"Job\""),
+                    options -> options.seed(seed).histories(ENOUGH_HISTORIES)));
 
     assertThat(assertSeedReplays(failure)).contains("Handle this case too: a Job owns the pod.");
   }

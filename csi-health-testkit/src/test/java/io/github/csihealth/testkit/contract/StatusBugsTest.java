@@ -36,6 +36,7 @@ class StatusBugsTest {
 
   /** The controller is stepped on the simulated clock, so it needs no real time to react. */
   private final ContractOptions options = new ContractOptions().timeout(Duration.ofMillis(1));
+
   @AutoClose private final ContractFixture contract = new ContractFixture(options);
 
   /** A mistake while a PVC's conditions go from exactly these statuses to exactly those. */

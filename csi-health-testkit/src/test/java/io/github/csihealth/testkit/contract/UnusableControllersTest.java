@@ -34,9 +34,7 @@ class UnusableControllersTest {
   void aControllerWhoseWritesAreRejectedFailsOnceWithTheReason() throws Exception {
     openControllerThatPatchesAs("application/json");
     assertFailsOnce(
-        "rejected:",
-        "PATCH " + STATUS_OF_A_PVC + " -> 415",
-        "application/merge-patch+json");
+        "rejected:", "PATCH " + STATUS_OF_A_PVC + " -> 415", "application/merge-patch+json");
   }
 
   @Test

@@ -196,7 +196,9 @@ enum Hindrance {
     }
   }
 
-  /** How many rounds of three minutes it lasts: enough for a replacement to begin and be blocked. */
+  /**
+   * How many rounds of three minutes it lasts: enough for a replacement to begin and be blocked.
+   */
   int rounds() {
     return 16;
   }

@@ -112,7 +112,9 @@ final class ReplacementLaws {
     return new State(claim, isInProgressByOldVolume, isTerminating, uidsOfItsPods);
   }
 
-  /** The remediator's Event is on the PVC, as data-db-0. The operator's is on its database, db-0. */
+  /**
+   * The remediator's Event is on the PVC, as data-db-0. The operator's is on its database, db-0.
+   */
   private boolean isReportedAsBlocked(String claim, Standstill standstill) {
     return server.requests().stream()
         .skip(standstill.requests)

@@ -79,7 +79,9 @@ public final class StorageAccidents implements AutoCloseable {
     /** Each combination of the two booleans. */
     static final int COUNT = 4;
 
-    /** Local volumes get one half of the hindrances, and arrays the other. Each cycle swaps them. */
+    /**
+     * Local volumes get one half of the hindrances, and arrays the other. Each cycle swaps them.
+     */
     static Variant of(int seed) {
       int cycle = seed / COUNT;
       int half = (seed + cycle) % 2;
@@ -125,7 +127,9 @@ public final class StorageAccidents implements AutoCloseable {
     server.boundClaim("lab", "on-the-second-array", FakeCluster.DRIVER, "b0");
   }
 
-  /** By default four seeds, one for each {@link Variant}. The property raises that in proportion. */
+  /**
+   * By default four seeds, one for each {@link Variant}. The property raises that in proportion.
+   */
   public static IntStream seeds() {
     int percentOfDefault = Integer.getInteger("csihealth.tries", 100);
     return IntStream.range(0, Variant.COUNT * percentOfDefault / 100);

@@ -34,8 +34,9 @@ final class AgentPod extends MonitoredPod {
   }
 
   /**
-   * Waits until the metrics show a change that was just made. The current round may have begun before
-   * the change. When the next begins, the agent may not know a new pod yet. The third sees both.
+   * Waits until the metrics show a change that was just made. The current round may have begun
+   * before the change. When the next begins, the agent may not know a new pod yet. The third sees
+   * both.
    */
   void awaitThreeRounds() {
     for (int round = 0; round < 3; round++) {

@@ -171,8 +171,8 @@ final class Cluster implements AutoCloseable {
   }
 
   /**
-   * The adverse conditions as they are stored, with the duplicates that {@link #storageStatus} omits,
-   * and without their times.
+   * The adverse conditions as they are stored, with the duplicates that {@link #storageStatus}
+   * omits, and without their times.
    */
   List<StorageHealthCondition> storageHealth(String driverName) {
     return OddAnswers.storedIn(client.raw(CSI_NODE), driverName, version);

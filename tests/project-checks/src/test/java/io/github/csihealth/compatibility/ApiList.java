@@ -76,8 +76,7 @@ final class ApiList {
 
   /** A new component breaks record patterns, and a new constant breaks switch expressions. */
   private static boolean isClosedTo(String type, String member) {
-    return member.startsWith(COMPONENT)
-        || (isClosedEnum(type) && member.matches(ENUM_CONSTANT));
+    return member.startsWith(COMPONENT) || (isClosedEnum(type) && member.matches(ENUM_CONSTANT));
   }
 
   private static boolean isClosedEnum(String type) {

@@ -73,7 +73,8 @@ class ListedApiTest {
   /** With the test's class loader, which also has the module's dependencies. */
   private static Class<?> load(ClassPath.ClassInfo type) {
     try {
-      return Class.forName(type.getName(), /* initialize= */ false, ListedApiTest.class.getClassLoader());
+      return Class.forName(
+          type.getName(), /* initialize= */ false, ListedApiTest.class.getClassLoader());
     } catch (ClassNotFoundException e) {
       throw new AssertionError(e);
     }

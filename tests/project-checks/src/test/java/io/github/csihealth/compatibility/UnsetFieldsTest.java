@@ -75,6 +75,7 @@ class UnsetFieldsTest {
   @Test
   void aNullShardKeepsItsLease() {
     // As leaseName documents. Another name would move such a controller to a new Lease.
-    assertThat(Heartbeat.leaseName("a", /* shard= */ null)).isEqualTo(Heartbeat.leaseName("a", "null"));
+    assertThat(Heartbeat.leaseName("a", /* shard= */ null))
+        .isEqualTo(Heartbeat.leaseName("a", "null"));
   }
 }

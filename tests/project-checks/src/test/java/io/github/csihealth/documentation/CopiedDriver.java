@@ -1,6 +1,5 @@
 package io.github.csihealth.documentation;
 
-
 import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.csi.unix.UnixServer;
 import java.io.IOException;

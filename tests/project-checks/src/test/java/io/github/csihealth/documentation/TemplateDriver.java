@@ -28,7 +28,8 @@ final class TemplateDriver extends CopiedDriver {
     constructor.setAccessible(true);
     fileBackend.setAccessible(true);
     Object instance =
-        constructor.newInstance(fileBackend.newInstance(disks), Set.of(volumeId(), otherVolumeId()));
+        constructor.newInstance(
+            fileBackend.newInstance(disks), Set.of(volumeId(), otherVolumeId()));
     var start = driver.getDeclaredMethod("start", UnixEndpoint.class, Executor.class);
     Executor threads = task -> new Thread(task).start();
     started((UnixServer) invokeMethod(start, instance, endpoint, threads));

@@ -177,7 +177,8 @@ class DriverSecretsTest {
   @Test
   void theSecretOfADeletedVolumeIsNoLongerSentForItsHandle() {
     fixture.addClaim("data", DISK_SLOW);
-    String volume = server.boundClaim("shop", "twin", driver.name(), /* volumeHandle= */ "data").volumeName();
+    String volume =
+        server.boundClaim("shop", "twin", driver.name(), /* volumeHandle= */ "data").volumeName();
     TestSecrets.nameSecret(server, "twin", BACKEND);
     fixture.start();
     fixture.awaitHealth("data", "Degraded/DiskSlow");

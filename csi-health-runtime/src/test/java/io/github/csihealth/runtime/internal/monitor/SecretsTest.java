@@ -265,7 +265,8 @@ class SecretsTest {
     TestSecrets.secret(server, other.name(), "key", "new");
     expireCache();
     gateway.respondTo(".*/backend", 503, "");
-    assertThatThrownBy(() -> secrets.get(NAME, FOR_LISTS)).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> secrets.get(NAME, FOR_LISTS))
+        .isInstanceOf(IllegalStateException.class);
 
     assertThat(secrets.get(other, FOR_LISTS)).isEqualTo(Map.of("key", "new"));
   }

@@ -95,7 +95,8 @@ class DifferentialRealTest {
   }
 
   private static void compareAnnotationPatches(Twin claim) {
-    claim.assertSamePatchOutcome(OBJECT, "{'metadata': {'uid': 'another', 'annotations': {'a': 'b'}}}");
+    claim.assertSamePatchOutcome(
+        OBJECT, "{'metadata': {'uid': 'another', 'annotations': {'a': 'b'}}}");
     claim.assertSamePatchOutcome(
         OBJECT,
         "{'metadata': {'uid': '%s', 'annotations': {'a': 'b', 'c': 'd'}}}"

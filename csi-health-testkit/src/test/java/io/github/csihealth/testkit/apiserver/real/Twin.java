@@ -97,7 +97,8 @@ final class Twin {
         .isEqualTo(send(servers.real(), write));
   }
 
-  private record Outcome(int code, List<String> causes, boolean isChangedWithHealth, String health) {}
+  private record Outcome(
+      int code, List<String> causes, boolean isChangedWithHealth, String health) {}
 
   private Outcome send(Rest server, StatusWrite write) {
     JsonNode before = server.get(path).json();

@@ -208,8 +208,8 @@ public final class UnusualRequests {
   }
 
   /**
-   * A timeout must be a number that fits in a long. A negative one has already passed, so that watch
-   * ends at once. No ConfigMap has the label "none", so it has no events.
+   * A timeout must be a number that fits in a long. A negative one has already passed, so that
+   * watch ends at once. No ConfigMap has the label "none", so it has no events.
    */
   private static List<Exchange> timeouts() {
     String watch = CONFIG_MAPS + "?watch=true&labelSelector=none&timeoutSeconds=";

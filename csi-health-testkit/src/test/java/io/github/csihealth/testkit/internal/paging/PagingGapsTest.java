@@ -62,7 +62,9 @@ class PagingGapsTest {
       Listing previous = listIndex > 0 ? gap.lists().get(listIndex - 1) : Listing.NORMAL;
       // Two absences in a row never occur, so a second one needs the first list and the last.
       boolean isSecondAbsence =
-          listIndex == 2 && list.isComplete() && isSkippedByCompleteList(volume, gap.lists().get(0));
+          listIndex == 2
+              && list.isComplete()
+              && isSkippedByCompleteList(volume, gap.lists().get(0));
       var history =
           new VolumeHistory(
               isSecondAbsence,
@@ -108,7 +110,8 @@ class PagingGapsTest {
   void brokenListsAreCoveredUnlessTwoAbsencesSurroundOne() {
     assertIsMinimalCover(
         IN_BROKEN_LISTS,
-        lists -> lists.get(1).isComplete() || !areCompleteAndSkipTheSame(lists.get(0), lists.get(2)),
+        lists ->
+            lists.get(1).isComplete() || !areCompleteAndSkipTheSame(lists.get(0), lists.get(2)),
         IN_COMPLETE_LISTS);
   }
 
@@ -121,7 +124,8 @@ class PagingGapsTest {
   /** A table needs to expose only the controllers that the gaps of the earlier tables do not. */
   private static void assertIsMinimalCover(
       List<PagingGap> table, Predicate<List<Listing>> isOfItsKind, List<PagingGap> earlierGaps) {
-    List<List<Listing>> allowedLists = listsThatProveNoRecovery().stream().filter(isOfItsKind).toList();
+    List<List<Listing>> allowedLists =
+        listsThatProveNoRecovery().stream().filter(isOfItsKind).toList();
     assertThat(table).allMatch(gap -> allowedLists.contains(gap.lists()), "has allowed lists");
     assertThat(table)
         .extracting(PagingGap::statusOfGet)
@@ -176,7 +180,9 @@ class PagingGapsTest {
 
   private static boolean areCompleteAndSkipTheSame(Listing one, Listing other) {
     return IntStream.range(0, VOLUMES)
-        .anyMatch(volume -> isSkippedByCompleteList(volume, one) && isSkippedByCompleteList(volume, other));
+        .anyMatch(
+            volume ->
+                isSkippedByCompleteList(volume, one) && isSkippedByCompleteList(volume, other));
   }
 
   private static boolean isSkippedByCompleteList(int volume, Listing list) {

@@ -117,7 +117,9 @@ class PreviewCommandTest {
   void failedRpcsAreExplained() {
     // The driver has no vol-1, so NodeGetVolumeHealth fails too.
     driver
-        .fail(CsiMethods.NODE_GET_STORAGE_HEALTH, Status.INTERNAL.withDescription("no" + ESCAPE + "[31m"))
+        .fail(
+            CsiMethods.NODE_GET_STORAGE_HEALTH,
+            Status.INTERNAL.withDescription("no" + ESCAPE + "[31m"))
         .fail(CsiMethods.GET_VOLUME_HEALTH, Status.UNAVAILABLE);
     assertThat(console.run("preview", endpoint, "vol-1")).isZero();
     assertThat(console.out())

@@ -212,8 +212,8 @@ final class Database {
   /**
    * Plays the kubelet, the controllers and the provisioner until the condition holds.
    *
-   * <p>The time limit of {@code eventually} must stay below the tests' {@code replace-after} of five
-   * minutes. Otherwise a remediator that ignores a fault's stored age would pass.
+   * <p>The time limit of {@code eventually} must stay below the tests' {@code replace-after} of
+   * five minutes. Otherwise a remediator that ignores a fault's stored age would pass.
    */
   void runClusterUntil(BooleanSupplier condition) {
     eventually(

@@ -64,7 +64,7 @@ class GoBackRealTest {
 
   /** The script makes at least this many writes in each scenario that kills it after each one. */
   private static final int MIN_WRITES = 9;
-  
+
   private static final Decision SAFE = new Decision(Reason.SAFE, "", Optional.empty());
   private static final Decision NOT_FAILED = new Decision(Reason.NOT_FAILED, "", Optional.empty());
 

@@ -25,8 +25,8 @@ class OtherOperatorsTest {
   private final Database database = remediator.database();
 
   /**
-   * During a replacement, the PV holds a copy of its PVC. The replacement is the remediator's only if
-   * {@code replace-after} is an annotation of that copy, which it is in none of these.
+   * During a replacement, the PV holds a copy of its PVC. The replacement is the remediator's only
+   * if {@code replace-after} is an annotation of that copy, which it is in none of these.
    */
   @ParameterizedTest
   @ValueSource(
@@ -62,7 +62,9 @@ class OtherOperatorsTest {
     remediator.addPvcThatKeepsCausingEvents("db-1");
     remediator.startActing();
     remediator.awaitEventAttempts(5);
-    assertThat(database.eventReasons()).as("only that of db-1").containsExactly("InvalidAnnotation");
+    assertThat(database.eventReasons())
+        .as("only that of db-1")
+        .containsExactly("InvalidAnnotation");
     assertThat(database.hasPod("db-0")).isTrue();
   }
 

@@ -48,8 +48,8 @@ class RemediatorTest {
   }
 
   /**
-   * Format 3 is what release 3 (see CHANGELOG.md) stores. Clusters hold the annotations of this test
-   * and the next, so never change them.
+   * Format 3 is what release 3 (see CHANGELOG.md) stores. Clusters hold the annotations of this
+   * test and the next, so never change them.
    */
   @Test
   void aReplacementInFormat3IsFinished() {
@@ -135,7 +135,9 @@ class RemediatorTest {
     remediator.addPvcThatKeepsCausingEvents("db-1");
     remediator.startActing();
     remediator.awaitEventAttempts(5);
-    assertThat(database.eventReasons()).as("only that of db-1").containsExactly("InvalidAnnotation");
+    assertThat(database.eventReasons())
+        .as("only that of db-1")
+        .containsExactly("InvalidAnnotation");
   }
 
   @Test
