@@ -42,6 +42,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Times are minutes. A failure is safe to act on after 5 minutes, and the guard has its default
  * settle time of 10. The first letter of a PVC's UID is its driver.
+ *
+ * <p>The guard counts the volumes of one driver. It is an outage if more than ten have failed, or
+ * if at least two have and they are more than half of all. Two that began less than a day apart are
+ * an outage too, unless those that failed with them and have recovered outnumber those that are
+ * left. Tests add healthy PVCs so that the failed ones are no majority.
+ *
+ * <p>A list does not show what happened before it. So a failure that comes from a list, or
+ * <em>counts as listed</em>, starts the settle time if the driver has other volumes.
  */
 @SuppressWarnings("deprecation") // Released API must keep working.
 class ActionGuardTest {
@@ -55,6 +63,7 @@ class ActionGuardTest {
 
   private final ActionGuard guard = new ActionGuard();
 
+  /** Delivers the PV and the PVC as watch events, and returns the PVC. */
   private Claim watchAt(int minute, Claim claim) {
     guard.observe(volumeOf(claim));
     guard.observe(claim, at(minute));
@@ -76,6 +85,11 @@ class ActionGuardTest {
 
   private static Claim boundClaim(String uid, VolumeHealthStatus health) {
     return new Claim("", "", uid, "", "", /* isBound= */ true, health, List.of());
+  }
+
+  /** The guard ignores the mode. */
+  private static PersistentVolume releasedVolumeOfB0(VolumeMode mode) {
+    return new PersistentVolume("pv", "b", "", "b0", /* isBound= */ false, Set.of(), mode);
   }
 
   private void assertSettlesFrom(int minute, Claim claim) {
@@ -112,11 +126,13 @@ class ActionGuardTest {
 
   @Test
   void aLoneFailureIsSafeAtItsMinimumAge() {
-    watchAndAssertAt(0, healthy("a1"), Reason.NOT_FAILED);
-    watchAt(0, failedSince("b0", 0));
-    watchAt(0, healthy("a0"));
+    watchAndAssertAt(0, healthy("a1"), Reason.NOT_FAILED); // A working volume of the driver.
+    watchAt(0, failedSince("b0", 0)); // Another driver's failure does not count.
+    watchAt(0, healthy("a0")); // The guard sees the failure begin, so no settle time starts.
     Claim claim = watchAt(0, failedSince("a0", 0));
-    assertThat(checkAt(2, claim).message()).isEqualTo(checkAt(3, claim).message());
+    assertThat(checkAt(2, claim).message())
+        .as("the message does not change with time")
+        .isEqualTo(checkAt(3, claim).message());
     assertThat(checkAt(2, claim).checkAgain()).contains(Duration.ofMinutes(3));
     assertReasonAt(5, claim, Reason.SAFE);
   }
@@ -136,6 +152,9 @@ class ActionGuardTest {
     assertThat(guard.hasObserved(withNodeReports("a0", healthyBetween(2, 2)))).isFalse();
   }
 
+  /**
+   * The stored time is in the future, so only the first observation could give the failure an age.
+   */
   @Test
   void aPvcThatComesBackWithItsUidHasNoAge() {
     Claim withFutureTime = failedSince("a0", FAR_FUTURE);
@@ -168,6 +187,7 @@ class ActionGuardTest {
 
   @Test
   void copiedHealthProvesNothing() {
+    // Each failure is older than its PVC, so its age counts from the creation at most.
     for (Claim copy :
         List.of(
             vsphere("a0", /* created= */ 60, "inaccessible", /* since= */ 0),
@@ -177,6 +197,7 @@ class ActionGuardTest {
       assertThat(ages.since(copy, INACCESSIBLE)).contains(at(60));
       assertReasonAt(600, watchAt(61, copy), Reason.UNPROVEN);
     }
+    // A failure that is reported anew counts.
     assertReasonAt(
         605,
         watchAt(600, vsphere("a0", /* created= */ 60, "inaccessible", /* since= */ 600)),
@@ -186,6 +207,7 @@ class ActionGuardTest {
   @Test
   void aBackupAppliedOverTheLivePvcProvesNothing() {
     watchAt(30, vsphere("a0", "accessible", /* since= */ 30));
+    // The time of the health goes back from minute 30 to 10.
     assertReasonAt(
         600, watchAt(60, vsphere("a0", "inaccessible", /* since= */ 10)), Reason.UNPROVEN);
   }
@@ -264,10 +286,12 @@ class ActionGuardTest {
 
   @Test
   void aNodeReportCountsOnlyUntilItWasLastChecked() {
+    // The report proves only three minutes of failure.
     assertReasonAt(7, watchAt(3, withNodeReports("a0", unhealthyBetween(0, 3))), Reason.TOO_EARLY);
     Claim renewed = watchAt(7, withNodeReports("a0", unhealthyBetween(0, 7)));
     assertReasonAt(7, renewed, Reason.SAFE);
-    assertReasonAt(13, renewed, Reason.UNPROVEN);
+    assertReasonAt(13, renewed, Reason.UNPROVEN); // It expires five minutes after its last check.
+    // After a gap between the checks, the age starts again.
     watchAndAssertAt(60, withNodeReports("a0", unhealthyBetween(0, 60)), Reason.TOO_EARLY);
   }
 
@@ -323,6 +347,7 @@ class ActionGuardTest {
   @ParameterizedTest
   @ValueSource(strings = {"since", "lastChecked"})
   void aNodeReportWithoutATimeProvesNothing(String field) {
+    // Renaming the field removes it.
     String report = unhealthyBetween(0, 60).replace(field, "other");
     watchAndAssertAt(60, withNodeReports("a0", report), Reason.UNPROVEN);
   }
@@ -342,10 +367,10 @@ class ActionGuardTest {
   @CsvSource({
     // One node's report (since, checked), another node's, and the reason in minute 20.
     "0, 1, 10, 20, SAFE", // The first report has expired.
-    "14, 18, 14, 19, TOO_EARLY",
-    "14, 19, 14, 20, SAFE",
-    "16, 20, 0, 20, TOO_EARLY",
-    "15, 20, 0, 20, SAFE"
+    "14, 18, 14, 19, TOO_EARLY", // Both agree for four minutes.
+    "14, 19, 14, 20, SAFE", // For five.
+    "16, 20, 0, 20, TOO_EARLY", // For four.
+    "15, 20, 0, 20, SAFE" // For five.
   })
   void theAgeIsTheTimeInWhichAllNodesThatStillCheckReportedTheFailure(
       int since, int checked, int otherSince, int otherChecked, Reason reason) {
@@ -384,9 +409,17 @@ class ActionGuardTest {
     assertReasonAt(5010, claim, Reason.SAFE);
   }
 
-  /** Up to 10 failures that are left of an outage are safe if more volumes have recovered. */
+  /**
+   * Stragglers are failures that are left of an outage. Up to 10 are safe if more have recovered.
+   */
   @ParameterizedTest
-  @CsvSource({"2, 3, SAFE", "2, 2, OUTAGE", "10, 30, SAFE", "11, 30, OUTAGE"})
+  @CsvSource({
+    // left, recovered, reason
+    "2, 3, SAFE",
+    "2, 2, OUTAGE",
+    "10, 30, SAFE",
+    "11, 30, OUTAGE"
+  })
   void stragglersAreASmallMinorityOfTheirOutage(int left, int recovered, Reason reason) {
     addHealthyPvcs(50);
     IntStream.range(0, left + recovered).forEach(i -> watchAt(0, failedSince("a" + i, 0)));
@@ -403,6 +436,7 @@ class ActionGuardTest {
     assertReasonAt(OVER_A_DAY + 5, watchAt(OVER_A_DAY, failedSince("a0", OVER_A_DAY)), reason);
   }
 
+  /** Five of the six volumes have failed; only a5 has recovered. */
   @Test
   void failuresOfMostVolumesAreAnOutageEvenIfOthersHaveRecovered() {
     IntStream.range(1, 5).forEach(i -> watchAt(0, failedSince("a" + i, 0)));
@@ -412,6 +446,7 @@ class ActionGuardTest {
     assertReasonAt(OVER_A_DAY + 20, claim, Reason.OUTAGE);
   }
 
+  /** a1 has failed long ago. First both volumes have failed, and then only two of four. */
   @Test
   void anAbandonedPvcBlocksNothingUnlessMostVolumesHaveFailed() {
     watchAt(0, failedSince("a1", 0));
@@ -423,20 +458,19 @@ class ActionGuardTest {
 
   @Test
   void aPvcOfAnUnknownDriverMayBePartOfTheOutage() {
-    guard.observe(failedSince("b0", 0), at(0));
+    guard.observe(failedSince("b0", 0), at(0)); // Without its PV, which names the driver.
     assertReasonAt(60, watchAt(0, failedSince("a0", 0)), Reason.OUTAGE);
   }
 
+  /** The PV is observed before its PVC, so the driver of b0 stays unknown, and may be "a". */
   @Test
   void aReleasedVolumeDoesNotNameTheDriverOfAnUnknownPvc() {
-    var bound = volumeOf(failedSince("b0", 0));
-    guard.observe(
-        new PersistentVolume(
-            "pv", "b", "", "b0", /* isBound= */ false, Set.of(), bound.volumeMode()));
+    guard.observe(releasedVolumeOfB0(VolumeMode.FILESYSTEM));
     guard.observe(failedSince("b0", 0), at(0));
     assertReasonAt(60, watchAt(0, failedSince("a0", 0)), Reason.OUTAGE);
   }
 
+  /** Two of three volumes have failed. With one more that works, it would be only half. */
   @Test
   void neitherThePvcItselfNorAnUnboundOneCountsAsWorking() {
     watchAt(0, failedSince("a1", 0));
@@ -470,6 +504,7 @@ class ActionGuardTest {
     watchAt(0, withNodeReports("a1", unhealthyBetween(0, 0)));
     watchAt(1, withNodeReports("a1", healthyBetween(1, 1)));
     Claim claim = watchAt(OVER_A_DAY, failedSince("a0", OVER_A_DAY));
+    // a1 fails again together with a0. Its node renews the report within each five minutes.
     for (int minute = OVER_A_DAY; minute <= 2 * OVER_A_DAY; minute += 4) {
       watchAt(minute, withNodeReports("a1", unhealthyBetween(OVER_A_DAY, minute)));
     }
@@ -507,12 +542,11 @@ class ActionGuardTest {
     assertReasonAt(minute + 20, watchAt(minute, failedSince("a0", minute)), reason);
   }
 
+  /** The PV is observed after its PVC, so b0 is known to have another driver. */
   @Test
   void aReleasedVolumeStillNamesTheDriverOfAKnownPvc() {
     guard.observe(failedSince("b0", 0), at(0));
-    guard.observe(
-        new PersistentVolume(
-            "pv", "b", "", "b0", /* isBound= */ false, Set.of(), VolumeMode.BLOCK));
+    guard.observe(releasedVolumeOfB0(VolumeMode.BLOCK));
     assertReasonAt(60, watchAt(0, failedSince("a0", 0)), Reason.SAFE);
   }
 
@@ -592,13 +626,19 @@ class ActionGuardTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"60, 0", "60, 60", "65, 0"})
+  @CsvSource({
+    // the minute in which the failure arrives, the minute in which it began
+    "60, 0",
+    "60, 60",
+    "65, 0"
+  })
   void aFailureThatANewGuardGetsAsAWatchEventMayBeTheEndOfAnOutage(int minute, int since) {
-    watchAt(60, healthy("a1"));
+    watchAt(60, healthy("a1")); // The guard's first event.
     Claim claim = watchAt(minute, failedSince("a0", since));
     assertSettlesFrom(minute, claim);
   }
 
+  /** An informer delivers its first list as watch events. */
   @ParameterizedTest
   @CsvSource({"59, SETTLING", "60, SAFE"})
   void aFailedPvcThatArrivesInTheFirstMinuteCountsAsListed(int seconds, Reason reason) {
@@ -654,7 +694,11 @@ class ActionGuardTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1439, OUTAGE, OUTAGE", "1440, SETTLING, SAFE"})
+  @CsvSource({
+    // minute (a day has 1440), afterNineMinutes, afterTenMinutes
+    "1439, OUTAGE, OUTAGE",
+    "1440, SETTLING, SAFE"
+  })
   void aFailureAtLeastADayLaterOnlyStartsTheSettleTime(
       int minute, Reason afterNineMinutes, Reason afterTenMinutes) {
     addHealthyPvcs(2);
@@ -754,7 +798,7 @@ class ActionGuardTest {
   @ValueSource(booleans = {true, false})
   @Tag("exhaustive")
   void theGuardForgetsDeletedPvcsWhosePvsAreObservedLater(boolean isReleased) {
-    for (int i = 0; i < 3000; i++) {
+    for (int i = 0; i < 3 * REMEMBERED_DELETIONS; i++) {
       Claim claim = failedSince("a" + i, 0);
       PersistentVolume bound = volumeOf(claim);
       guard.observe(claim, at(1));
@@ -762,7 +806,7 @@ class ActionGuardTest {
       guard.forget(claim, at(1));
       guard.observe(
           new PersistentVolume(
-              "pv", "a", "", claim.uid(), !isReleased, Set.of(), VolumeMode.FILESYSTEM));
+              "pv", "a", "", claim.uid(), /* isBound= */ !isReleased, Set.of(), VolumeMode.FILESYSTEM));
     }
     assertThat(Reachable.strings(guard)).hasSizeLessThan(REMEMBERED_DELETIONS + OTHER_STRINGS);
   }

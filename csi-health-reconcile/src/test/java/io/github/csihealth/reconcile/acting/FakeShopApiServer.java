@@ -28,6 +28,8 @@ import java.util.function.Consumer;
  * PVC that it creates is bound at once.
  */
 final class FakeShopApiServer implements RequestSender {
+  private static final int PAGE_SIZE = 2;
+
   private final Shop shop;
 
   /** Each write that had an effect, such as {@code DELETE data-db-0}. */
@@ -66,9 +68,9 @@ final class FakeShopApiServer implements RequestSender {
     List<String> url = Splitter.on('?').splitToList(request.path());
     String path = url.get(0);
     String query = url.size() > 1 ? url.get(1) : "";
-    boolean isOtherKind = path.matches("/apis/.*|.*/replicationcontrollers/.*");
-    if (isOtherKind) {
-      return readOther(path.replaceFirst(".*/v1/(namespaces/shop/)?", ""), query);
+    boolean isReadOnlyKind = path.matches("/apis/.*|.*/replicationcontrollers/.*");
+    if (isReadOnlyKind) {
+      return serveReadOnlyKind(path.replaceFirst(".*/v1/(namespaces/shop/)?", ""), query);
     }
     List<String> segments =
         Splitter.on('/').splitToList(path.replaceFirst("/api/v1/(namespaces/shop/)?", ""));
@@ -76,7 +78,8 @@ final class FakeShopApiServer implements RequestSender {
         Map.of("pods", PODS, "persistentvolumes", VOLUMES, "persistentvolumeclaims", CLAIMS)
             .get(segments.get(0));
     JsonNode body = Response.parse(request.body());
-    if (segments.size() == 1) {
+    boolean isCollection = segments.size() == 1;
+    if (isCollection) {
       return request.method().equals("GET") ? list(resource, query) : create((ObjectNode) body);
     }
     String name = segments.get(1);
@@ -84,6 +87,7 @@ final class FakeShopApiServer implements RequestSender {
     if (stored == null) {
       return status(404);
     }
+    // The body of a deletion or an eviction has preconditions; an update has them in its metadata.
     JsonNode preconditions =
         request.method().equals("PUT") ? body.path("metadata") : body.findPath("preconditions");
     for (String field : List.of("uid", "resourceVersion")) {
@@ -121,12 +125,13 @@ final class FakeShopApiServer implements RequestSender {
         }
         return status(evictionStatus);
       }
-      default -> {}
+      default -> {} // A GET changes nothing.
     }
     return new ApiAnswer(200, Map.of(), stored.toString());
   }
 
-  private ApiAnswer readOther(String path, String query) {
+  /** Serves StatefulSets from the shop, and each other kind from {@link #others}. */
+  private ApiAnswer serveReadOnlyKind(String path, String query) {
     if (forbidden.stream().anyMatch(path::startsWith)) {
       return status(403);
     }
@@ -144,12 +149,13 @@ final class FakeShopApiServer implements RequestSender {
     return object == null ? status(404) : new ApiAnswer(200, Map.of(), object.toString());
   }
 
-  /** Each page has two objects. */
+  /** Serves one page. Its token is an offset, and {@code continue} must end the query. */
   private ApiAnswer list(Resource resource, String query) {
-    int from = query.contains("continue=") ? Integer.parseInt(query.replaceFirst(".*=", "")) : 0;
+    int offset = query.contains("continue=") ? Integer.parseInt(query.replaceFirst(".*=", "")) : 0;
     List<JsonNode> all = shop.all(resource);
-    List<JsonNode> page = all.stream().skip(from).limit(2).toList();
-    String token = from + 2 < all.size() ? "" + (from + 2) : "";
+    List<JsonNode> page = all.stream().skip(offset).limit(PAGE_SIZE).toList();
+    int nextOffset = offset + PAGE_SIZE;
+    String token = nextOffset < all.size() ? "" + nextOffset : "";
     return new ApiAnswer(
         200,
         Map.of(),
@@ -168,6 +174,7 @@ final class FakeShopApiServer implements RequestSender {
     return status(201);
   }
 
+  /** A response whose body counts as the API server's own Status. */
   static ApiAnswer status(int code) {
     return new ApiAnswer(
         code, Map.of(), "{\"metadata\": {}, \"message\": \"status " + code + "\"}");
@@ -182,13 +189,13 @@ final class FakeShopApiServer implements RequestSender {
     }
     for (JsonNode claim : shop.all(CLAIMS)) {
       String name = claim.at("/metadata/name").asText();
-      boolean isUsed =
+      boolean isUsedByScheduledPod =
           shop.all(PODS).stream()
               .anyMatch(
                   pod ->
                       pod.at("/spec").has("nodeName")
                           && pod.findValuesAsText("claimName").contains(name));
-      if (claimsEnd && claim.path("metadata").has("deletionTimestamp") && !isUsed) {
+      if (claimsEnd && claim.path("metadata").has("deletionTimestamp") && !isUsedByScheduledPod) {
         String volume = shop.volumeOf(name);
         shop.remove(CLAIMS, name);
         shop.set(VOLUMES, volume, "/status", "{'phase': 'Released'}");

@@ -22,21 +22,21 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Each public method that takes a duration works with the longest one. */
+/** Each public method that takes a duration works with the longest one. Times are minutes. */
 @SuppressWarnings("deprecation") // Deprecated methods must work too.
 class LongestDurationTest {
   private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
   private static final String DATA = ReplacementDecisionFixture.DATA;
   private static final Claim FAILED = failedSince("a1", 0);
 
-  /** Callers pass the delay to a scheduler, in milliseconds. */
-  private static void assertWaitsForAges(Decision decision, Reason reason) {
+  /** Compares milliseconds, because callers pass those to a scheduler: they must not overflow. */
+  private static void assertWaitsOverAMillennium(Decision decision, Reason reason) {
     assertThat(decision.reason()).as(decision.message()).isEqualTo(reason);
     assertThat(decision.checkAgain().orElseThrow().toMillis())
         .isGreaterThan(ChronoUnit.MILLENNIA.getDuration().toMillis());
   }
 
-  private static ActionGuard guardOfAFailure() {
+  private static ActionGuard guardWithThreeFailures() {
     var guard = new ActionGuard(FOREVER);
     for (Claim claim : List.of(FAILED, failedSince("a2", 0), failedSince("a3", 0))) {
       guard.observe(claim, at(1));
@@ -47,25 +47,26 @@ class LongestDurationTest {
 
   @Test
   void aGuardSettlesForever() {
-    ActionGuard guard = guardOfAFailure();
+    ActionGuard guard = guardWithThreeFailures();
+    // A recovery and a deletion each start the settle time.
     guard.observe(Pvcs.healthy("a2"), at(2));
     guard.forget(failedSince("a3", 0), at(2));
-    assertWaitsForAges(
+    assertWaitsOverAMillennium(
         guard.checkLoneFailure(FAILED, Set.of(INACCESSIBLE), Duration.ZERO, at(60)),
         Reason.SETTLING);
   }
 
   @Test
   void anAgeIsNeverReached() {
-    assertWaitsForAges(
-        guardOfAFailure().checkAge(FAILED, Set.of(INACCESSIBLE), FOREVER, at(60)),
+    assertWaitsOverAMillennium(
+        guardWithThreeFailures().checkAge(FAILED, Set.of(INACCESSIBLE), FOREVER, at(60)),
         Reason.TOO_EARLY);
   }
 
   @Test
   void aLoneFailureIsNeverOldEnough() {
-    assertWaitsForAges(
-        guardOfAFailure().checkLoneFailure(FAILED, Set.of(INACCESSIBLE), FOREVER, at(60)),
+    assertWaitsOverAMillennium(
+        guardWithThreeFailures().checkLoneFailure(FAILED, Set.of(INACCESSIBLE), FOREVER, at(60)),
         Reason.TOO_EARLY);
   }
 
@@ -85,7 +86,7 @@ class LongestDurationTest {
     shop.restartWithSettleTime(FOREVER);
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(10);
-    assertWaitsForAges(
+    assertWaitsOverAMillennium(
         new ReplacementDecisionFixture(shop).pollAndDecide(DATA, ReplacementDecisionFixture.POLICY),
         Reason.SETTLING);
     shop.remove(CLAIMS, "data-db-2"); // Recording a deletion must not overflow either.
@@ -96,7 +97,7 @@ class LongestDurationTest {
     var shop = new Shop().withDatabase(Shop.STATEFUL_SET, /* replicas= */ 2, "data");
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(10);
-    assertWaitsForAges(
+    assertWaitsOverAMillennium(
         new ReplacementDecisionFixture(shop)
             .pollAndDecide(DATA, ReplacementPolicy.after(FOREVER, Set.of(INACCESSIBLE))),
         Reason.TOO_EARLY);
@@ -105,13 +106,13 @@ class LongestDurationTest {
   @Test
   void aDeciderWaitsForever() {
     var replacement = new ReplacementEngineFixture();
-    var never = new Decision(Reason.INCOMPLETE_VIEW, "", Optional.of(FOREVER));
-    replacement.setDecision(never);
+    var waitForever = new Decision(Reason.INCOMPLETE_VIEW, "", Optional.of(FOREVER));
+    replacement.setDecision(waitForever);
     assertThat(replacement.step(DATA, Kind.WAITING).needsAttention()).isTrue();
 
     replacement.setDecision(Reason.SAFE);
     replacement.step(Kind.RETAINING_VOLUME);
-    replacement.setDecision(never);
+    replacement.setDecision(waitForever);
     // Once a replacement has begun, its deadline of ten minutes caps the wait.
     assertThat(replacement.step(DATA, Kind.WAITING).checkAgain()).contains(Duration.ofMinutes(10));
   }

@@ -40,10 +40,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The evidence that a replacement needs: a lasting failure, a recent poll, and a full view. */
+/**
+ * The evidence that a replacement needs: a lasting failure, a recent poll, and a full view. A PVC
+ * is <em>due</em> once it has failed for the policy's five minutes. The heartbeat's Lease has the
+ * start of the last poll, and the last <em>contact</em>: the end of a poll that found a working
+ * volume.
+ *
+ * <p>The view remembers the heartbeats that a check has read. The first check of a due PVC always
+ * waits, and only a renewal after it shows that the monitor runs. So a check matters even if a test
+ * ignores its result.
+ */
 class ReplacementDecisionEvidenceTest {
   private static final String POLL_START = "csihealth.github.io/poll-start";
   private static final String LAST_CONTACT = "csihealth.github.io/last-contact";
+  private static final int SECONDS_UNTIL_DUE = 300;
 
   private final Shop shop = new Shop();
   private final ReplacementDecisionFixture fixture = new ReplacementDecisionFixture(shop);
@@ -53,7 +63,7 @@ class ReplacementDecisionEvidenceTest {
     shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data");
   }
 
-  /** Imitates older monitors. Format 4 of the Lease has no poll start, and 3 no last contact. */
+  /** Imitates older monitors, whose Lease lacks the poll start, or the last contact too. */
   private void storeHeartbeatsWithout(String... annotations) {
     shop.monitor.editHeartbeats(
         lease -> lease.withObject("/metadata/annotations").remove(List.of(annotations)));
@@ -69,6 +79,7 @@ class ReplacementDecisionEvidenceTest {
     shop.put(HEARTBEATS, copy);
   }
 
+  /** Renews the Lease 20 seconds later, as a monitor does between two polls, and checks once. */
   private Decision renewWithoutPollAndCheck() {
     shop.passSeconds(20);
     shop.heartbeat().withObject("/spec").put("renewTime", shop.now().toString());
@@ -90,7 +101,10 @@ class ReplacementDecisionEvidenceTest {
     }
   }
 
-  /** Makes a replacement due, and then removes another PVC from the view, but not from lists. */
+  /**
+   * Makes a replacement safe. Then the watch delivers the deletion of a PVC that lists still have,
+   * as if it was deleted just after they were read.
+   */
   private void deleteDuringTheList(String claim) {
     shop.addTenants(2);
     fixture.failVolumeForTenMinutes();
@@ -156,7 +170,7 @@ class ReplacementDecisionEvidenceTest {
         DATA,
         "csiaddons.openshift.io/volumehealth.n",
         "{'state': 'unhealthy', 'since': '%s', 'lastChecked': '%s'}"
-            .formatted(shop.now().minusSeconds(300), shop.now()));
+            .formatted(shop.now().minusSeconds(SECONDS_UNTIL_DUE), shop.now()));
     fixture.pollAndExpect(reason);
   }
 
@@ -165,8 +179,9 @@ class ReplacementDecisionEvidenceTest {
   @Test
   void aPollMustHaveBegunWhenThePvcWasDue() {
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
-    Instant due = shop.now().plusSeconds(300);
+    Instant due = shop.now().plusSeconds(SECONDS_UNTIL_DUE);
     shop.advanceTo(due);
+    // No number of renewals replaces a poll.
     for (int i = 0; i < 10; i++) {
       assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
     }
@@ -180,17 +195,18 @@ class ReplacementDecisionEvidenceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aHeartbeatWithoutPollStartNeedsTwoContactsAfterThePvcWasDue(boolean isWaived) {
-    fixture.policy = isWaived ? POLICY.allowingMissingHeartbeat() : POLICY;
+  void aHeartbeatWithoutPollStartNeedsTwoContactsAfterThePvcWasDue(boolean isHeartbeatWaived) {
+    fixture.policy = isHeartbeatWaived ? POLICY.allowingMissingHeartbeat() : POLICY;
     storeHeartbeatsWithout(POLL_START);
     fixture.failVolumeForTenMinutes();
     assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
-    shop.monitor.poll(); // It may have begun long ago.
-    fixture.check();
+    shop.monitor.poll(); // The first contact. Its poll may have begun before the PVC was due.
+    fixture.check(); // The view notes that contact.
+    // However often the Lease is renewed, that is no second contact.
     assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
     assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
     shop.passSeconds(1);
-    shop.monitor.poll();
+    shop.monitor.poll(); // The second contact. Its poll began after the first.
     assertDecision(fixture.check(), Reason.SAFE);
   }
 
@@ -219,6 +235,7 @@ class ReplacementDecisionEvidenceTest {
   void theHeartbeatMustBeRenewedAfterEachChangeOfHealth() {
     fixture.failVolumeForTenMinutes();
     shop.monitor.poll();
+    // Checking again does not help, but a renewal does.
     assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
     assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
     assertDecision(renewWithoutPollAndCheck(), Reason.SAFE);
@@ -244,8 +261,9 @@ class ReplacementDecisionEvidenceTest {
     shop.monitor.stop();
     fixture.policy = POLICY.allowingMissingHeartbeat();
     fixture.pollAndExpect(Reason.STALE, "health is stale");
-    shop.remove(HEARTBEATS, Heartbeat.leaseName(Shop.DRIVER, ""));
+    shop.remove(HEARTBEATS, Heartbeat.leaseName(Shop.DRIVER, /* shard= */ ""));
     fixture.pollAndExpect(Reason.SAFE);
+    // The other options do not waive it.
     fixture.policy = POLICY.allowingOnlyCopy().allowingForbiddenCsiNodes();
     fixture.pollAndExpect(
         Reason.NO_HEARTBEAT, "none for it in storage", "allowingMissingHeartbeat");
@@ -272,13 +290,15 @@ class ReplacementDecisionEvidenceTest {
   @Test
   void anotherLeaseDoesNotProveThePoll() {
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
-    shop.passSeconds(300);
-    renewWithoutPollAndCheck();
+    shop.passSeconds(SECONDS_UNTIL_DUE);
+    renewWithoutPollAndCheck(); // Starts the wait for a renewal.
     putLeaseWithCurrentPoll("of-another-driver", "csihealth.github.io/driver", "another");
+    // This one covers only PVCs up to resourceVersion 1, so not data-db-0.
     putLeaseWithCurrentPoll("of-older-pvcs", "csihealth.github.io/claims-up-to", "1");
     assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
   }
 
+  /** One of the driver's checks fails, and the others find only this status. */
   @ParameterizedTest
   @CsvSource({"INACCESSIBLE, SAFE", "DEGRADED, STALE", "UNKNOWN, STALE"})
   void withAFailedCheckOnlyAFailureThatWasFoundAgainIsFresh(
@@ -321,12 +341,14 @@ class ReplacementDecisionEvidenceTest {
     fixture.policy = POLICY.allowingOnlyCopy().allowingMissingHeartbeat();
     shop.monitor.setPollInterval(Duration.ofMinutes(5));
     fixture.failVolumeForTenMinutes();
-    renewWithoutPollAndCheck();
+    renewWithoutPollAndCheck(); // Starts the wait for a renewal.
     assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
-    shop.pollAndPassMinutes(60); // Without other volumes, a time without contact hides nothing.
+    // An hour without a working volume starts no settle time, as the driver has no other volume.
+    shop.pollAndPassMinutes(60);
     fixture.pollAndExpect(Reason.SAFE);
   }
 
+  /** Only an untrusted copy of the Lease still says that all checks of the replica succeed. */
   @Test
   void aTenantsHeartbeatDoesNotShowThatAReplicaWorks() {
     fixture.addWorkingMajority();
@@ -348,6 +370,7 @@ class ReplacementDecisionEvidenceTest {
     ObjectNode other = shop.heartbeat().deepCopy();
     other.withObject("/metadata").put("name", "zzz"); // Listed after the driver's own Lease.
     other.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
+    // Only the other driver's contact advances. Two advances of the own one would prove a poll.
     for (int i = 0; i < 4; i++) {
       other.withObject("/metadata/annotations").put(LAST_CONTACT, shop.now().toString());
       shop.put(HEARTBEATS, other.deepCopy());
@@ -410,6 +433,7 @@ class ReplacementDecisionEvidenceTest {
 
   // The view and the lists
 
+  /** A list that was not read blocks under any policy. Of forbidden lists, two can be waived. */
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "VOLUMES")
   void eachListIsNeeded(Resource resource) {
@@ -433,7 +457,7 @@ class ReplacementDecisionEvidenceTest {
 
   @Test
   void theViewNamesOnlyListsThatCanChangeTheDecision() {
-    assertThat(neededLists()).isEmpty();
+    assertThat(neededLists()).as("for a healthy PVC").isEmpty();
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
     assertThat(neededLists())
@@ -441,14 +465,16 @@ class ReplacementDecisionEvidenceTest {
             HEARTBEATS, PODS, STATEFUL_SETS, Resource.DISRUPTION_BUDGETS, CSI_NODES, CLAIMS);
 
     shop.forbid(CSI_NODES);
-    assertThat(neededLists()).endsWith(CSI_NODES);
+    assertThat(neededLists()).as("nothing follows a forbidden list").endsWith(CSI_NODES);
 
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
     fixture.policy = fixture.policy.allowingOnlyCopy();
-    assertThat(neededLists()).endsWith(Resource.DISRUPTION_BUDGETS, CLAIMS);
+    assertThat(neededLists())
+        .as("without a replica, no CSINodes")
+        .endsWith(Resource.DISRUPTION_BUDGETS, CLAIMS);
 
     shop.view.listStarted(CLAIMS);
-    assertThat(neededLists()).isEmpty();
+    assertThat(neededLists()).as("while the view is incomplete").isEmpty();
   }
 
   @ParameterizedTest
@@ -478,6 +504,7 @@ class ReplacementDecisionEvidenceTest {
   @CsvSource({"1000, SAFE", "1001, INCOMPLETE_VIEW"})
   void aThousandPvcsMayBeDeletedDuringTheList(int deletions, Reason reason) {
     deleteDuringTheList("t0");
+    // t0 was the first deletion.
     for (int i = 1; i < deletions; i++) {
       shop.put(CLAIMS, Shop.json("{'metadata': {'namespace': 'bank', 'name': 'scratch'}}"));
       shop.remove(CLAIMS, "scratch");
@@ -498,12 +525,14 @@ class ReplacementDecisionEvidenceTest {
         // Only the UID changes, because a new version would reveal the stalled watch by itself.
         shop.get(CLAIMS, "t0").withObject("/metadata").put("uid", "next");
       }
-      default -> { // No UID.
+      case "no UID" -> {
+        // Without a UID, the deleted PVC cannot be matched with the listed one.
         ObjectNode withoutUid = shop.get(CLAIMS, "t0");
         withoutUid.withObject("/metadata").remove("uid");
         shop.view.observe(CLAIMS, withoutUid, shop.now());
         shop.view.forget(CLAIMS, "bank", "t0", shop.now());
       }
+      default -> throw new AssertionError(missed);
     }
     assertDecision(fixture.check(), Reason.INCOMPLETE_VIEW, "catch up");
   }
@@ -546,7 +575,11 @@ class ReplacementDecisionEvidenceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"CSI_NODES, true", "PODS, false"})
+  @CsvSource({
+    // the forbidden list, whether the message names the option
+    "CSI_NODES, true",
+    "PODS, false"
+  })
   void onlyTheListOfCsiNodesCanBeWaived(Resource resource, boolean namesTheOption) {
     fixture.failVolumeForTenMinutes();
     shop.forbid(resource);

@@ -35,11 +35,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * How the decision tells one failure from an outage. The pod db-0 has the PVCs data-db-0, which is
- * to be replaced, and log-db-0. The settle time is ten minutes.
+ * to be replaced, and log-db-0. The settle time is ten minutes. The driver is disk, and only
+ * heartbeats in the namespace storage are trusted.
+ *
+ * <p>The decision counts <em>domains</em>: the volumes of one node are one domain, and so are those
+ * of one pod. It is an outage if more than ten have failed, or if at least two have and they are
+ * more than half of all. Two that began less than a day apart are an outage too, unless those that
+ * failed with them and have recovered outnumber those that are left.
+ *
+ * <p>A volume is <em>stale</em> if the monitor cannot check it. It counts as failed if it turned
+ * stale within an hour of the failure.
  */
 class ReplacementDecisionOutageTest {
   /** Failures that begin at least a day apart are unrelated. */
   private static final int MINUTES_OVER_A_DAY = 2000;
+
+  /** A volume that turns stale more than an hour from a failure is unrelated to it. */
+  private static final int MINUTES_OVER_AN_HOUR = 120;
 
   /** How many unchecked volumes a heartbeat can list. */
   private static final int HEARTBEAT_LIMIT = 32;
@@ -56,6 +68,7 @@ class ReplacementDecisionOutageTest {
     shop.withDatabase(STATEFUL_SET, /* replicas= */ 1, "data", "log");
   }
 
+  /** A node selector term with one requirement. */
   private static String term(String key, String operator, String values) {
     String field = key.equals("metadata.name") ? "matchFields" : "matchExpressions";
     return "{'%s': [{'key': '%s', 'operator': '%s', 'values': [%s]}]}"
@@ -69,12 +82,20 @@ class ReplacementDecisionOutageTest {
     shop.restartWatchingOnly("shop");
   }
 
-  private void pinTenantsToOneNode(int tenants) {
+  /** Of the other volumes, only t0 is then left to show that the backend works. */
+  private void deselectAllButDataAndT0() {
+    shop.monitor.deselect("log-db-0", "t1", "t2", "t3", "t4");
+  }
+
+  private void pinFirstTenantsToOneNode(int tenants) {
     IntStream.range(0, tenants).forEach(i -> shop.pin("t" + i, term("node", "In", "'a'")));
   }
 
-  /** Stores a copy of the heartbeat, with the annotation set to the current time. */
-  private ObjectNode copyHeartbeat(String namespace, String driver, String annotation) {
+  /**
+   * Stores a copy of the heartbeat, with the annotation set to the current time. Nothing renews the
+   * copy, so it stands for a second monitor that stops now.
+   */
+  private ObjectNode putCopyOfHeartbeat(String namespace, String driver, String annotation) {
     ObjectNode copy = shop.heartbeat().deepCopy();
     copy.withObject("/metadata")
         .put("namespace", namespace)
@@ -85,7 +106,12 @@ class ReplacementDecisionOutageTest {
     return shop.put(HEARTBEATS, copy);
   }
 
-  /** Deselects t0, and returns the current heartbeat of the monitor that takes it over. */
+  /**
+   * Adds the tenants, and deselects t0. Returns the current heartbeat of the monitor that takes t0
+   * over, without storing it.
+   *
+   * @param claimsUpTo the highest resourceVersion that it covers; empty for no PVC
+   */
   private ObjectNode moveTenantToAnotherShard(String claimsUpTo) {
     fixture.addWorkingMajority();
     shop.monitor.poll();
@@ -125,6 +151,7 @@ class ReplacementDecisionOutageTest {
   @Test
   void aPvcOfTheSameNameInAnotherNamespaceIsASeparateFailure() {
     fixture.addWorkingMajority();
+    // The pod names a PVC t0 in the shop, but the t0 that fails is in the bank.
     shop.set(
         PODS,
         "db-0",
@@ -135,12 +162,13 @@ class ReplacementDecisionOutageTest {
     fixture.pollAndExpect(Reason.OUTAGE);
   }
 
+  /** The 15 failed tenants are an outage, unless they are pinned to data-db-0's node. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       quoteCharacter = '"',
       value = {
-        // key | operator | own | other | reason
+        // key | operator | values for data-db-0 | values for the failed tenants | reason
         "kubernetes.io/hostname | In | 'a' | 'a' | SAFE",
         "topology.topolvm.io/node | In | 'a' | 'a' | SAFE",
         "openebs.io/nodename | In | 'a' | 'a' | SAFE",
@@ -209,30 +237,36 @@ class ReplacementDecisionOutageTest {
     fixture.pollAndExpect(Reason.SAFE);
   }
 
+  /** Two of three domains have failed: db-0 and t5. The third is the node of t0 to t4. */
   @Test
   void theWorkingVolumesOfOneNodeCountAsOne() {
     shop.addTenants(6);
-    pinTenantsToOneNode(5);
+    pinFirstTenantsToOneNode(5);
     shop.storeHealthAndPoll("t5", INACCESSIBLE);
     shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.OUTAGE);
   }
 
+  /** Only two of four domains have failed: db-0, and the node of t0 to t10. t11 and t12 work. */
   @Test
   void theFailedVolumesOfAnotherNodeCountAsOne() {
     shop.addTenants(13);
-    pinTenantsToOneNode(11);
+    pinFirstTenantsToOneNode(11);
     IntStream.range(0, 11).forEach(i -> shop.storeHealthAndPoll("t" + i, INACCESSIBLE));
     shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
   }
 
+  /**
+   * Two failures are left: db-0 and t3. Three recoveries would outnumber them, but t0 to t2 share a
+   * node.
+   */
   @Test
   void theRecoveredVolumesOfOneNodeCountAsOne() {
     shop.addTenants(10);
-    pinTenantsToOneNode(3);
+    pinFirstTenantsToOneNode(3);
     List.of("t0", "t1", "t2", "t3").forEach(name -> shop.storeHealthAndPoll(name, INACCESSIBLE));
     fixture.failVolumeForTenMinutes();
     List.of("t0", "t1", "t2").forEach(shop::recoverAndPoll);
@@ -341,6 +375,7 @@ class ReplacementDecisionOutageTest {
   @CsvSource({"64, INCOMPLETE_VIEW", "65, OUTAGE"})
   void moreFailuresInANamespaceThanAPodHasVolumesCostNoRequest(int failures, Reason reason) {
     String health = new VolumeHealthStatus(OFFLINE.conditions(), shop.now()).toJson();
+    // The remaining failure is that of data-db-0.
     for (int i = 1; i < failures; i++) {
       shop.put(
           CLAIMS,
@@ -353,6 +388,7 @@ class ReplacementDecisionOutageTest {
     assertDecision(fixture.checkWithoutLists(), reason);
   }
 
+  /** Two of three domains have failed: db-0 and t0. With log-db-0 as a fourth, it would be half. */
   @Test
   void theVolumesOfTheSamePodDoNotCountAsWorking() {
     shop.addTenants(2);
@@ -377,12 +413,14 @@ class ReplacementDecisionOutageTest {
 
   // Volumes that the monitor cannot check
 
+  /** t0 turns stale with the failure, as on the same array, while the other tenants work. */
   @Test
   void aWorkingVolumeOnAnotherArrayHidesNoOutage() {
     fixture.addWorkingMajority();
     shop.monitor.failCheckOf("t0");
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
+    // Neither two days nor a restart and its settle time end the outage.
     shop.pollAndPassMinutes(3000);
     shop.restart();
     shop.pollAndPassMinutes(10);
@@ -450,29 +488,38 @@ class ReplacementDecisionOutageTest {
   void staleVolumesBeyondTheHeartbeatsLimitCountTowardAnOutage(int stale, Reason reason) {
     shop.addTenants(100);
     IntStream.range(0, stale).forEach(i -> shop.monitor.failCheckOf("t" + i));
-    shop.pollAndPassMinutes(120);
+    shop.pollAndPassMinutes(MINUTES_OVER_AN_HOUR);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(reason);
     assertThat(shop.heartbeat().toString()).hasSizeLessThan(MAX_LEASE_LENGTH);
   }
 
+  /**
+   * t0 turns stale together with the failure, so it counts as failed. It must go on counting,
+   * although its monitor stops too late to be related to the failure.
+   */
   @Test
   void aStaleVolumeStaysRelatedWhenItsMonitorStopsLater() {
     fixture.addWorkingMajority();
     shop.monitor.failCheckOf("t0");
     fixture.failVolumeForTenMinutes();
-    shop.pollAndPassMinutes(120);
+    shop.pollAndPassMinutes(MINUTES_OVER_AN_HOUR);
     shop.monitor.poll();
+
+    // Nothing renews this copy, so it stands for t0's monitor, which stops now.
     ObjectNode shard = shop.heartbeat().deepCopy();
     shard.withObject("/metadata").put("name", "shard");
     shop.put(HEARTBEATS, shard);
+
+    // The running monitor gives up t0, and its own heartbeat forgets t0 after an hour.
     shop.monitor.deselect("t0");
     shop.pollAndPassMinutes(5);
     shop.monitor.poll();
-    shop.pollAndPassMinutes(120);
+    shop.pollAndPassMinutes(MINUTES_OVER_AN_HOUR);
     fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
   }
 
+  /** The first time is 101 minutes before the failure, so only the second can count. */
   @Test
   void aVolumeThatTurnsStaleASecondTimeCountsFromThen() {
     fixture.addWorkingMajority();
@@ -510,13 +557,18 @@ class ReplacementDecisionOutageTest {
   @Test
   void aVolumeThatIsStaleSinceAnUnknownTimeCountsHoweverOldTheFailureIs() {
     shop.addTenants(100);
+    // One more than the heartbeat can list.
     IntStream.rangeClosed(0, HEARTBEAT_LIMIT).forEach(i -> shop.monitor.failCheckOf("t" + i));
-    shop.pollAndPassMinutes(120);
+    shop.pollAndPassMinutes(MINUTES_OVER_AN_HOUR);
     fixture.failVolumeForTenMinutes();
     shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
     fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
   }
 
+  /**
+   * A gap is a time in which a volume was not checked. t39 is stale and not listed, so it would
+   * count as failed if the heartbeat might have omitted it.
+   */
   @Test
   void aHeartbeatThatIsFullOfEndedGapsOmitsNoStaleVolume() {
     shop.addTenants(40);
@@ -530,13 +582,18 @@ class ReplacementDecisionOutageTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"storage, disk, OUTAGE", "storage, other-driver, SAFE", "shop, disk, SAFE"})
+  @CsvSource({
+    // the namespace and the driver of the second heartbeat, reason
+    "storage, disk, OUTAGE",
+    "storage, other-driver, SAFE",
+    "shop, disk, SAFE"
+  })
   void onlyAStoppedMonitorOfTheDriverMakesItsVolumesCountAsFailed(
       String namespace, String driver, Reason reason) {
     fixture.addWorkingMajority();
     shop.monitor.deselect("t0");
     shop.monitor.poll();
-    copyHeartbeat(namespace, driver, "last-contact");
+    putCopyOfHeartbeat(namespace, driver, "last-contact");
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(reason);
   }
@@ -545,8 +602,8 @@ class ReplacementDecisionOutageTest {
   void aLeftoverHeartbeatDoesNotHideThatAVolumeTurnedStale() {
     fixture.addWorkingMajority();
     shop.monitor.poll();
-    copyHeartbeat("storage", Shop.DRIVER, "last-contact");
-    shop.pollAndPassMinutes(120);
+    putCopyOfHeartbeat("storage", Shop.DRIVER, "last-contact");
+    shop.pollAndPassMinutes(MINUTES_OVER_AN_HOUR);
     shop.monitor.failCheckOf("t0");
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
@@ -558,6 +615,7 @@ class ReplacementDecisionOutageTest {
     ObjectNode shard = moveTenantToAnotherShard("9999"); // Above each resourceVersion in the shop.
     shop.pollAndPassMinutes(minutesBeforeTheFailure);
     fixture.failVolumeForTenMinutes();
+    // Its last renewal was before the minutes passed.
     shop.put(HEARTBEATS, shard);
     fixture.pollAndExpect(reason);
   }
@@ -578,10 +636,11 @@ class ReplacementDecisionOutageTest {
   @CsvSource({"INACCESSIBLE, OUTAGE", "DATA_LOSS, OUTAGE", "DEGRADED, SAFE"})
   void onlyAWorkingVolumeShowsThatTheBackendWorks(VolumeHealthStatusType status, Reason reason) {
     fixture.addWorkingMajority();
+    // Neither another driver's volume nor a Terminating PVC shows it.
     shop.addClaim("bank", "elsewhere", "other-driver");
     shop.addClaim("bank", "deleted");
     shop.terminate(CLAIMS, "deleted");
-    shop.monitor.deselect("log-db-0", "t1", "t2", "t3", "t4");
+    deselectAllButDataAndT0();
     shop.storeHealthAndPoll("t0", status);
     shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
     fixture.failVolumeForTenMinutes();
@@ -596,7 +655,7 @@ class ReplacementDecisionOutageTest {
         ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE, DEGRADED))
             .allowingOnlyCopy();
     fixture.addWorkingMajority();
-    shop.monitor.deselect("log-db-0", "t1", "t2", "t3", "t4");
+    deselectAllButDataAndT0();
     shop.annotate(CLAIMS, "t0", "csiaddons.openshift.io/volumehealth.n", "{'state': 'unhealthy'}");
     shop.pollAndPassMinutes(MINUTES_OVER_A_DAY);
     fixture.failVolumeForTenMinutes();
@@ -606,7 +665,8 @@ class ReplacementDecisionOutageTest {
   @Test
   void aVolumeWithACopiedFailureDoesNotShowThatTheBackendWorks() {
     fixture.addWorkingMajority();
-    shop.monitor.deselect("log-db-0", "t1", "t2", "t3", "t4");
+    deselectAllButDataAndT0();
+    // t0 was restored, and is newer than its failure, which therefore comes from the backup.
     shop.set(
         CLAIMS,
         "t0",
@@ -704,21 +764,26 @@ class ReplacementDecisionOutageTest {
     watchOnlyTheShop();
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(4);
-    shop.monitor.poll();
+    shop.monitor.poll(); // t0 last works a minute before the minimum age of five.
     shop.monitor.failCheckOf("t0");
     shop.pollAndPassMinutes(10);
     fixture.pollAndExpect(Reason.OUTAGE, "not watched");
   }
 
   @ParameterizedTest
-  @CsvSource({"storage, disk, SAFE", "storage, other-driver, OUTAGE", "shop, disk, OUTAGE"})
+  @CsvSource({
+    // the namespace and the driver of the second heartbeat, reason
+    "storage, disk, SAFE",
+    "storage, other-driver, OUTAGE",
+    "shop, disk, OUTAGE"
+  })
   void onlyATrustedHeartbeatOfTheDriverShowsAWorkingVolume(
       String namespace, String driver, Reason reason) {
     watchOnlyTheShop();
     shop.monitor.failCheckOf("t0");
     fixture.failVolumeForTenMinutes();
     shop.monitor.poll();
-    copyHeartbeat(namespace, driver, "last-contact");
+    putCopyOfHeartbeat(namespace, driver, "last-contact");
     shop.passSeconds(1);
     fixture.pollAndExpect(reason);
   }
@@ -742,7 +807,13 @@ class ReplacementDecisionOutageTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"restart, 1, SETTLING", "restart, 0, SAFE", "relist, 1, SETTLING", "relist, 0, SAFE"})
+  @CsvSource({
+    // gap, otherVolumes, reason after nine minutes
+    "restart, 1, SETTLING",
+    "restart, 0, SAFE",
+    "relist, 1, SETTLING",
+    "relist, 0, SAFE"
+  })
   void aGapInTheWatchStartsTheSettleTimeOnlyIfTheDriverHasOtherVolumes(
       String gap, int otherVolumes, Reason reason) {
     shop.remove(CLAIMS, "log-db-0");
@@ -763,6 +834,7 @@ class ReplacementDecisionOutageTest {
   @Test
   void aPeriodWithoutAWorkingVolumeStartsTheSettleTime() {
     shop.monitor.setPollInterval(Duration.ofMinutes(1));
+    // No poll runs in these ten minutes, which are many poll intervals.
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SETTLING, "found no working volume");
     for (int minute = 0; minute < 10; minute++) {
@@ -777,8 +849,10 @@ class ReplacementDecisionOutageTest {
   void theMonitorMayFindNoWorkingVolumeForTwoPollIntervalsPlusAMinute(int seconds, Reason reason) {
     shop.monitor.setPollInterval(Duration.ofMinutes(5));
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
-    shop.pollAndPassMinutes(10);
-    shop.pollAndPassMinutes(10);
+    // First some polls whose distance is within the limit of 2 * 300 + 60 seconds.
+    for (int poll = 0; poll < 2; poll++) {
+      shop.pollAndPassMinutes(10);
+    }
     shop.monitor.poll();
     shop.passSeconds(seconds);
     fixture.pollAndExpect(reason);
@@ -797,7 +871,12 @@ class ReplacementDecisionOutageTest {
 
   /** A PV has "claim" while its PVC is being replaced, and "awaiting-ready" only afterwards. */
   @ParameterizedTest
-  @CsvSource({"claim, true, SAFE", "claim, false, SAFE", "awaiting-ready, true, SETTLING"})
+  @CsvSource({
+    // the annotation on the PV of t0, isTerminating (or else gone), reason
+    "claim, true, SAFE",
+    "claim, false, SAFE",
+    "awaiting-ready, true, SETTLING"
+  })
   void aDeletionByAReplacementDoesNotStartTheSettleTime(
       String recordAnnotation, boolean isTerminating, Reason reason) {
     fixture.addWorkingMajority();
@@ -822,6 +901,7 @@ class ReplacementDecisionOutageTest {
     fixture.addWorkingMajority();
     shop.monitor.failCheckOf("t0");
     fixture.failVolumeForTenMinutes();
+    // For the heartbeat, the gap in the checks of t0 ends when t0 is no longer selected.
     shop.monitor.deselect("t0");
     fixture.pollAndExpect(Reason.SETTLING, "recovered recently");
   }
@@ -831,6 +911,7 @@ class ReplacementDecisionOutageTest {
     fixture.addWorkingMajority();
     shop.storeHealthAndPoll("t0", INACCESSIBLE);
     fixture.failVolumeForTenMinutes();
+    // A new UID under the old name, without an event for the deletion.
     shop.addClaim("bank", "t0");
     fixture.pollAndExpect(Reason.SETTLING);
     shop.pollAndPassMinutes(10);
@@ -862,6 +943,7 @@ class ReplacementDecisionOutageTest {
     List.of(DATA, "log-db-0").forEach(name -> shop.pin(name, term("node", "In", "'a'")));
     shop.restartWithoutListing(/* settleTime= */ Duration.ofMinutes(10));
     shop.view.setNamespaces(Set.of("shop"));
+    // The first lists. PVs are always listed for the whole cluster.
     for (var resource : List.of(CLAIMS, VOLUMES)) {
       shop.all(resource).forEach(object -> shop.view.observe(resource, object, shop.now()));
       shop.view.listEnded(resource, resource == CLAIMS ? namespace : "", shop.now());
@@ -886,20 +968,27 @@ class ReplacementDecisionOutageTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"storage, disk, SETTLING", "storage, other-driver, SAFE", "shop, disk, SAFE"})
+  @CsvSource({
+    // the namespace and the driver of the second heartbeat, reason
+    "storage, disk, SETTLING",
+    "storage, other-driver, SAFE",
+    "shop, disk, SAFE"
+  })
   void eachTrustedHeartbeatOfTheDriverCanStartTheSettleTime(
       String namespace, String driver, Reason reason) {
     fixture.failVolumeForTenMinutes();
     shop.monitor.poll();
-    copyHeartbeat(namespace, driver, "contact-restored");
+    putCopyOfHeartbeat(namespace, driver, "contact-restored");
     fixture.pollAndExpect(reason);
   }
 
+  /** A monitor has <em>contact</em> while its polls find a working volume. */
   @Test
   void aRestoredContactCountsNoLaterThanFromTheRenewalOfItsLease() {
     fixture.failVolumeForTenMinutes();
     shop.monitor.poll();
-    copyHeartbeat("storage", Shop.DRIVER, "contact-restored")
+    // The contact is said to be restored now, but the Lease was renewed a settle time ago.
+    putCopyOfHeartbeat("storage", Shop.DRIVER, "contact-restored")
         .withObject("/spec")
         .put("renewTime", shop.now().minusSeconds(600).toString());
     fixture.pollAndExpect(Reason.SAFE);

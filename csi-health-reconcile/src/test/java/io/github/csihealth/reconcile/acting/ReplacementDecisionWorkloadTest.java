@@ -32,9 +32,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The pods, replicas and copies of the data that a replacement needs. */
+/**
+ * The pods, replicas and copies of the data that a replacement needs. The volume that fails is
+ * data-db-0, of the pod db-0. Database is a custom kind of owner, and a <em>one-off</em> pod has a
+ * Job or no owner.
+ */
 class ReplacementDecisionWorkloadTest {
+  /** Says that the pods of a Database are replicas of each other. */
   private static final ReplacementPolicy OF_DATABASE = POLICY.withReplicaOwners("Database"::equals);
+
+  /** An owner of the same kind and name as {@link Shop#DATABASE}, with another UID. */
+  private static final String ANOTHER_DATABASE = DATABASE.replace("'uid': '", "'uid': 'another-");
 
   /** The API server evicts nothing if a budget has more unconfirmed evictions than this. */
   private static final int MAX_DISRUPTED_PODS = 2000;
@@ -50,7 +58,7 @@ class ReplacementDecisionWorkloadTest {
   /** The empty kind is no owner, and "kruise/" marks a custom kind with a built-in name. */
   private static String owner(String kind) {
     return switch (kind) {
-      case "" -> "";
+      case "" -> Shop.NO_OWNER;
       case "StatefulSet" -> STATEFUL_SET;
       case "Database" -> DATABASE;
       default ->
@@ -60,7 +68,10 @@ class ReplacementDecisionWorkloadTest {
     };
   }
 
-  /** Creates the database, and fails its first volume. The empty kind means no owner. */
+  /**
+   * Creates the database, fails data-db-0 for ten minutes, and sets the policy {@link
+   * #OF_DATABASE}. The empty kind means no owner.
+   */
   private void failDatabase(String ownerKind, int replicas) {
     fixture.policy = OF_DATABASE;
     shop.withDatabase(owner(ownerKind), replicas, "data");
@@ -109,6 +120,7 @@ class ReplacementDecisionWorkloadTest {
     fixture.pollAndExpect(byDefault);
     fixture.policy = POLICY.withReplicaOwners("Other"::equals);
     assertThat(fixture.pollAndDecide(DATA, fixture.policy).isSafe())
+        .as("is safe if the policy names only another kind")
         .isEqualTo(byDefault == Reason.SAFE);
     fixture.policy = POLICY.withReplicaOwners(any -> true);
     fixture.pollAndExpect(ifThePolicyNamesIt);
@@ -123,11 +135,12 @@ class ReplacementDecisionWorkloadTest {
     fixture.pollAndExpect(Reason.ONLY_COPY);
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 0}");
     fixture.pollAndExpect(Reason.WORKLOAD_STOPPED);
+    // The only replica is now db-1.
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1, 'ordinals': {'start': 1}}");
     fixture.pollAndExpect(Reason.WORKLOAD_STOPPED);
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 2, 'ordinals': null}");
     fixture.pollAndExpect(Reason.SAFE);
-    shop.putPod("db-1", DATABASE, "data-db-1");
+    shop.putPod("db-1", DATABASE, "data-db-1"); // No longer the StatefulSet's pod.
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "lacks the pod");
     shop.terminate(STATEFUL_SETS, "db");
     fixture.pollAndExpect(Reason.WORKLOAD_STOPPED);
@@ -171,6 +184,7 @@ class ReplacementDecisionWorkloadTest {
     failDatabase("", /* replicas= */ 2);
     fixture.policy = POLICY.allowingOnlyCopy();
     fixture.pollAndExpect(Reason.SAFE);
+    // A StatefulSet sets this label, and it stays on an orphan.
     shop.set(PODS, "db-0", "/metadata/labels", "{'statefulset.kubernetes.io/pod-name': 'db-0'}");
     fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "has lost its StatefulSet");
     shop.set(PODS, "db-0", "/metadata", "{'ownerReferences': [%s]}", DATABASE);
@@ -215,7 +229,7 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void aPodOfAnotherOwnerOfTheSameKindIsAStrayPod() {
     failDatabase("Database", /* replicas= */ 2);
-    shop.putPod("rescue", DATABASE.replace("'uid': '", "'uid': 'another-"), DATA);
+    shop.putPod("rescue", ANOTHER_DATABASE, DATA);
     fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "different owners");
   }
 
@@ -258,17 +272,21 @@ class ReplacementDecisionWorkloadTest {
   void aOneOffPodIsTheWorkloadIfItOrItsJobOwnsThePvc(String kind) {
     failDatabase("Job", /* replicas= */ 1);
     fixture.policy = POLICY.allowingOnlyCopy();
-    String pointer = kind.equals("Pod") ? "/metadata/uid" : "/metadata/ownerReferences/0/uid";
+    String pointerToUid = kind.equals("Pod") ? "/metadata/uid" : "/metadata/ownerReferences/0/uid";
     shop.set(
         CLAIMS,
         DATA,
         "/metadata",
         "{'ownerReferences': [{'kind': '%s', 'uid': '%s'}]}",
         kind,
-        shop.get(PODS, "db-0").at(pointer).asText());
+        shop.get(PODS, "db-0").at(pointerToUid).asText());
     fixture.pollAndExpect(Reason.SAFE);
   }
 
+  /**
+   * A replica is disrupted if it is Failed or has the condition DisruptionTarget. In the table,
+   * PodScheduled only stands for the lack of that condition.
+   */
   @ParameterizedTest
   @CsvSource({
     // kind, phase, isTerminating, condition, reason
@@ -312,7 +330,7 @@ class ReplacementDecisionWorkloadTest {
     shop.withDatabase(Shop.NO_OWNER, /* replicas= */ 1, "data");
     shop.passSeconds(-3600); // So that the transition time is older than the pod.
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
-    shop.pollAndPassMinutes(80);
+    shop.pollAndPassMinutes(80); // The hour that was set back, and 20 minutes.
     fixture.policy = POLICY.allowingOnlyCopy();
     fixture.pollAndExpect(Reason.SAFE);
   }
@@ -344,10 +362,10 @@ class ReplacementDecisionWorkloadTest {
     failDatabase("Database", /* replicas= */ 1);
     shop.passSeconds(-3600); // So that the next pods are older than the failure.
     shop.addReplica("foreign", Shop.owner("example.com/v1", "Other"), "data");
-    shop.addReplica("namesake", DATABASE.replace("'uid': '", "'uid': 'another-"), "data");
+    shop.addReplica("namesake", ANOTHER_DATABASE, "data");
     shop.addReplica("cache", DATABASE, "scratch");
     shop.putPod("twin", DATABASE, DATA);
-    shop.pollAndPassMinutes(60);
+    shop.pollAndPassMinutes(60); // Back to the present.
     fixture.pollAndExpect(Reason.ONLY_COPY, "allowingOnlyCopy");
     fixture.policy = fixture.policy.allowingOnlyCopy();
     fixture.pollAndExpect(Reason.SAFE);
@@ -376,6 +394,7 @@ class ReplacementDecisionWorkloadTest {
         "/spec",
         "{'replicas': 4, 'ordinals': {'start': %s}, 'podManagementPolicy': 'OrderedReady'}",
         start);
+    // Two of the four replicas exist, and the second fails.
     shop.addReplica("db-" + start, STATEFUL_SET, "data");
     shop.addReplica("db-" + (start + 1), STATEFUL_SET, "data");
     String failed = "data-db-" + (start + 1);
@@ -385,6 +404,7 @@ class ReplacementDecisionWorkloadTest {
     shop.pollAndPassMinutes(10);
     assertDecision(fixture.pollAndDecide(failed, fixture.policy), Reason.SAFE);
 
+    // A PVC of a missing replica shows that it has run before, so this is no scale-up.
     shop.addClaim("shop", "data-db-" + (start + 3));
     assertDecision(
         fixture.pollAndDecide(failed, fixture.policy),
@@ -445,7 +465,7 @@ class ReplacementDecisionWorkloadTest {
 
   @ParameterizedTest
   @CsvSource({
-    // phase, condition, withANewPod
+    // phase, its only condition (PodScheduled stands for not Ready), withANewPod
     "Running, PodScheduled, REPLICA_UNAVAILABLE",
     "Failed, Ready, SAFE",
     "Succeeded, DisruptionTarget, SAFE"
@@ -487,6 +507,7 @@ class ReplacementDecisionWorkloadTest {
     fixture.pollAndExpect(reason);
   }
 
+  /** db-1 has no working storage, and db-3 is too new to have the data. That leaves db-2. */
   @Test
   void oneCopyOnWorkingStorageIsEnough() {
     failDatabase("Database", /* replicas= */ 3);
@@ -504,7 +525,7 @@ class ReplacementDecisionWorkloadTest {
   })
   void noPvcOfAReplicaMayHaveFailedWhateverItsDriver(VolumeHealthStatusType status, Reason reason) {
     shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data", "log");
-    shop.addClaim("shop", "log-db-1", "nfs");
+    shop.addClaim("shop", "log-db-1", /* driver= */ "nfs");
     shop.storeHealthAndPoll("data-db-1", DEGRADED);
     shop.storeHealthAndPoll("log-db-1", status);
     fixture.failVolumeForTenMinutes();
@@ -517,6 +538,7 @@ class ReplacementDecisionWorkloadTest {
   void aReplicaNeedsWorkingStorage(String fault) {
     shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data", "log");
     fixture.policy = POLICY.allowingOnlyCopy();
+    // A healthy CSINode, which is listed before that of the replica's node.
     shop.put(CSI_NODES, Shop.json("{'metadata': {'name': 'another'}}"));
     switch (fault) {
       case "pod" -> shop.setPodVolumeHealth("db-1", "data", "Inaccessible");
@@ -524,7 +546,7 @@ class ReplacementDecisionWorkloadTest {
       case "terminating" -> shop.terminate(CLAIMS, "log-db-1");
       case "missing" -> shop.remove(CLAIMS, "data-db-1");
       case "stale" -> shop.monitor.deselect("data-db-1");
-      case "unmonitored" -> shop.addClaim("shop", "data-db-1", "nfs");
+      case "unmonitored" -> shop.addClaim("shop", "data-db-1", /* driver= */ "nfs");
       case "staleLog" -> shop.monitor.deselect("log-db-1");
       default -> throw new AssertionError(fault);
     }
@@ -571,7 +593,7 @@ class ReplacementDecisionWorkloadTest {
     shop.makeUnready("db-2");
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "db-2 is not Ready");
     shop.makeReady("db-2");
-    putBudget("db", "'selector': {}", "'observedGeneration': 2");
+    putBudget("db", "'selector': {}", "'observedGeneration': 2"); // It allows no disruption.
     fixture.pollAndExpect(Reason.DISRUPTION_BUDGET);
   }
 
@@ -598,6 +620,7 @@ class ReplacementDecisionWorkloadTest {
 
   @ParameterizedTest
   @CsvSource({
+    // the sign of trouble on db-0 a minute before db-1 is created, reason
     "nothing, SAFE",
     "degraded, ONLY_COPY",
     "dataLoss, ONLY_COPY",
@@ -631,7 +654,7 @@ class ReplacementDecisionWorkloadTest {
     }
     shop.pollAndPassMinutes(1);
     shop.addReplica("db-1", DATABASE, "data");
-    failVolumeAndExpectUnlessCopiesAreDeclared(reason);
+    failVolumeAndExpectUntilCopiesAreDeclared(reason);
   }
 
   @ParameterizedTest
@@ -645,10 +668,11 @@ class ReplacementDecisionWorkloadTest {
     shop.addReplica("db-1", DATABASE, "data");
     shop.recoverAndPoll(DATA);
     shop.pollAndPassMinutes(minutes - 1); // The next failure begins a minute later.
-    failVolumeAndExpectUnlessCopiesAreDeclared(reason);
+    failVolumeAndExpectUntilCopiesAreDeclared(reason);
   }
 
-  private void failVolumeAndExpectUnlessCopiesAreDeclared(Reason reason) {
+  /** Expects the reason, and then SAFE with a policy that calls each replica a copy. */
+  private void failVolumeAndExpectUntilCopiesAreDeclared(Reason reason) {
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(reason);
     fixture.policy = fixture.policy.withCopies(pod -> true);
@@ -658,8 +682,9 @@ class ReplacementDecisionWorkloadTest {
   @ParameterizedTest
   @CsvSource({"0, SAFE", "1, ONLY_COPY"})
   void aReplicaIsTooNewOneSecondAfterAnyPodOfThePvcTurnedUnready(int seconds, Reason reason) {
-    Instant unreadySince = shop.now().minusSeconds(seconds);
+    Instant replicaCreation = shop.now();
     failDatabase("Database", /* replicas= */ 2);
+    Instant unreadySince = replicaCreation.minusSeconds(seconds);
     shop.putPod("twin", DATABASE, DATA);
     shop.set(
         PODS,
@@ -681,6 +706,7 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void withCopiesDecidesWhichReplicasHaveTheData() {
     failDatabase("Database", /* replicas= */ 3);
+    // Only db-1 has working storage.
     shop.terminate(CLAIMS, "data-db-2");
     fixture.policy = OF_DATABASE.withCopies(pod -> pod.name().equals("db-1"));
     fixture.pollAndExpect(Reason.SAFE);
@@ -697,7 +723,12 @@ class ReplacementDecisionWorkloadTest {
   void theCopiesPredicateIsCalledOnceAndWithoutTheLockOfTheView() {
     failDatabase("Database", /* replicas= */ 2);
     var heldLock = new ArrayList<Boolean>();
-    fixture.policy = OF_DATABASE.withCopies(pod -> heldLock.add(Thread.holdsLock(shop.view)));
+    fixture.policy =
+        OF_DATABASE.withCopies(
+            pod -> {
+              heldLock.add(Thread.holdsLock(shop.view));
+              return true;
+            });
     fixture.pollAndExpect(Reason.SAFE);
     assertThat(heldLock).containsExactly(false);
   }
@@ -724,7 +755,7 @@ class ReplacementDecisionWorkloadTest {
   void theOtherVolumesOfAReplicaMayBeNewAndUnmonitored() {
     shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data", "log");
     fixture.failVolumeForTenMinutes();
-    shop.addClaim("shop", "log-db-1", "nfs");
+    shop.addClaim("shop", "log-db-1", /* driver= */ "nfs");
     fixture.pollAndExpect(Reason.SAFE);
   }
 
@@ -759,16 +790,20 @@ class ReplacementDecisionWorkloadTest {
       })
   void aRecoveryOrAFaultWithoutATimeIsNoEarlierSignOfTrouble(String status) {
     failDatabase("Database", /* replicas= */ 2);
+    // A status that has a time gets one before the creation of the replica.
     shop.set(PODS, "db-0", "/status", status, shop.now().minusSeconds(3600));
     fixture.pollAndExpect(Reason.SAFE);
   }
 
   // PodDisruptionBudgets
 
-  /** {@code EvictionRuleRealTest} has a real API server confirm these rules. */
+  /**
+   * {@code EvictionRuleRealTest} has a real API server confirm these rules. The condition Other
+   * stands for a pod that is not Ready, and an observedGeneration of 1 for an outdated status.
+   */
   @ParameterizedTest
   @CsvSource({
-    // phase, condition, policy, observedGeneration, healthy, desired, allowed, isEvicted
+    // phase, condition, unhealthyPolicy, observedGeneration, healthy, desired, allowed, isEvicted
     "Running, Ready, '', 2, 3, 2, 1, true",
     "Running, Ready, '', 1, 3, 2, 1, false",
     "Running, Ready, AlwaysAllow, 2, 2, 2, 0, false",
@@ -804,10 +839,11 @@ class ReplacementDecisionWorkloadTest {
     failDatabase("Database", /* replicas= */ 2);
     String allowsOne = "'observedGeneration': 2, 'disruptionsAllowed': 1";
     putBudget("db", "'selector': {}", allowsOne);
-    shop.putPod("twin", DATABASE, DATA);
+    shop.putPod("twin", DATABASE, DATA); // Now two pods must be evicted.
     fixture.pollAndExpect(Reason.DISRUPTION_BUDGET, "does not allow");
     shop.terminate(PODS, "twin");
     fixture.pollAndExpect(Reason.SAFE);
+    // One more than the API server allows.
     List<String> unconfirmed =
         IntStream.rangeClosed(0, MAX_DISRUPTED_PODS).mapToObj("'p%s': ''"::formatted).toList();
     putBudget(
@@ -840,6 +876,7 @@ class ReplacementDecisionWorkloadTest {
       })
   void aBudgetAppliesIfItSelectsThePod(String selector, boolean applies) {
     failDatabase("StatefulSet", /* replicas= */ 2);
+    // The budget allows no disruption. With an unknown operator, it is assumed to apply.
     putBudget("db", "'selector': " + selector, "'observedGeneration': 2");
     fixture.pollAndExpect(applies ? Reason.DISRUPTION_BUDGET : Reason.SAFE);
   }

@@ -28,10 +28,13 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * each original PVC unless a test sets another, and the engine recreates PVCs itself.
  *
  * <p>{@code reconcile} lets Kubernetes finish its deletions, and then takes one step. {@code step}
- * does the same, and asserts the kind of the step. Both act on data-db-0 unless they get another
- * PVC. The clock stands still unless a test moves it. While it does stand still, the engine skips
- * its wait of up to 30 seconds after it sets Retain. As an extension, the fixture asserts after
- * each test that no volume was destroyed.
+ * does the same, and asserts the kind of the step; {@code stepThrough} does that with another
+ * sender. All act on data-db-0 unless they get another PVC. As an extension, the fixture asserts
+ * after each test that no volume was destroyed.
+ *
+ * <p>The clock stands still unless a test moves it. After it sets Retain, the engine normally waits
+ * for up to 30 seconds. It skips that wait if no time at all has passed, because a fixed clock
+ * would never end it.
  *
  * <p>{@code runUntilReplaced} ends with a new PVC that no pod uses yet. {@code responding} and
  * {@code runningBefore} return senders that intercept the requests with an HTTP method. {@code
@@ -84,15 +87,17 @@ final class ReplacementEngineFixture implements AfterEachCallback {
     failedClaims.add(shop.get(CLAIMS, DATA));
   }
 
+  /** From now on, a step that has passed all checks is {@code DECLINED} instead of taken. */
   void declineEachStep() {
     engine = engine.beforeEachStep(step -> false);
   }
 
+  /** Starts a new engine with the default options, so call this before setting any other. */
   void letTheOwnerRecreateClaims() {
     engine = ReplacementEngine.on(shop.view);
   }
 
-  /** Starts a new view, and a new engine with the default options. */
+  /** Starts a new view, and a new engine with the default options, which recreates no PVC. */
   void restart() {
     shop.restart();
     engine = ReplacementEngine.on(shop.view);
@@ -113,6 +118,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
     shop.annotate(VOLUMES, shop.volumeOf(claim), "csihealth.github.io/" + key, value);
   }
 
+  /** Pins the volumes to one node, and stores that they are inaccessible. */
   void failLocalVolumes(String... claims) {
     for (String claim : claims) {
       shop.pinToNode(claim);
@@ -144,6 +150,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
     }
   }
 
+  /** Takes one step for each kind. */
   void step(Kind... expected) {
     for (Kind kind : expected) {
       step(DATA, kind);
@@ -170,26 +177,27 @@ final class ReplacementEngineFixture implements AfterEachCallback {
   }
 
   void runUntil(Stage stage) {
-    Kind[] all = {
+    Kind[] stepsInOrder = {
       Kind.RETAINING_VOLUME,
       Kind.DELETING_CLAIM,
       Kind.EVICTING_POD,
       Kind.CREATING_CLAIM,
       Kind.REPLACED
     };
-    step(Arrays.copyOf(all, stage.ordinal()));
+    int stepsToStage = stage.ordinal();
+    step(Arrays.copyOf(stepsInOrder, stepsToStage));
   }
 
   /** Replaces the PVC with a moving clock. Its pod is gone afterwards. */
   void runUntilReplaced() {
     step(Kind.RETAINING_VOLUME);
-    shop.passSeconds(1);
+    shop.passSeconds(1); // Now that the clock moves, the engine waits for Retain to last.
     step(DATA, Kind.IN_PROGRESS, Reason.SAFE, "stays Retain");
-    shop.passSeconds(30);
+    shop.passSeconds(30); // The longest that it waits.
     step(Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
   }
 
-  /** Runs the action before the request with this number. */
+  /** Runs the action before the request with this number. The first has the number 0. */
   RequestSender runningBeforeRequest(int number, Runnable action) {
     var count = new AtomicInteger();
     return request -> {
@@ -229,6 +237,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
     return shop.get(VOLUMES, volume).path("metadata");
   }
 
+  /** Asserts one deletion, eviction and creation, and that the old PV is kept and labeled. */
   void assertReplacedOnce() {
     assertThat(api.writes)
         .filteredOn(write -> !write.startsWith("PUT"))

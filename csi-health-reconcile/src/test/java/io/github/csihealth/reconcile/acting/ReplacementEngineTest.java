@@ -38,7 +38,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The steps of a replacement. The clock stands still, so none waits for Retain to last. */
+/**
+ * The steps of a replacement. The clock stands still, so the engine skips its wait after it sets
+ * Retain.
+ *
+ * <p>A replacement keeps its <em>record</em> in annotations of the old PV. When it deletes the PVC,
+ * it also gives that PV <em>the label</em> csihealth.github.io/replaced, by which users find it.
+ * The PV has no other label.
+ */
 class ReplacementEngineTest {
   /** More requests than a replacement sends. */
   private static final int REQUESTS = 55;
@@ -46,12 +53,19 @@ class ReplacementEngineTest {
   /** The five steps up to REPLACED, and the one that finishes once a pod is Ready. */
   private static final int STEPS_OF_A_REPLACEMENT = 6;
 
+  /** A sender for steps that must need no request: none would get a response. */
+  private static final RequestSender UNREACHABLE = request -> null;
+
   @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
   private final Shop shop = fixture.shop;
   private final FakeShopApiServer api = fixture.api;
 
   static IntStream requests() {
     return IntStream.range(0, REQUESTS);
+  }
+
+  private JsonNode labelsOfOldVolume() {
+    return fixture.volumeMetadata().path("labels");
   }
 
   // The ordinary course
@@ -78,8 +92,8 @@ class ReplacementEngineTest {
     assertThat(fixture.volumeMetadata().path("annotations").fieldNames())
         .toIterable()
         .containsExactly("pv.kubernetes.io/provisioned-by", "csihealth.github.io/replaced-since");
-    assertThat(fixture.reconcile(request -> null).reason())
-        .as("without a request")
+    assertThat(fixture.reconcile(UNREACHABLE).reason())
+        .as("once it is finished")
         .isEqualTo(Reason.NOT_FAILED);
   }
 
@@ -106,6 +120,7 @@ class ReplacementEngineTest {
     fixture.step(DATA, Kind.IN_PROGRESS, Reason.SAFE, "recreatingClaims");
     shop.addClaim("shop", DATA);
     fixture.step(Kind.REPLACED);
+    // Without the new PVC, there is no pod left to wait for.
     shop.remove(CLAIMS, DATA);
     fixture.step(Kind.FINISHED);
   }
@@ -128,7 +143,7 @@ class ReplacementEngineTest {
 
   @Test
   void aNewVolumeThatFailsIsReplacedToo() {
-    fixture.runUntilReplaced();
+    fixture.runUntilReplaced(); // No pod uses the new PVC, so none is evicted below.
     fixture.failNewClaim();
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.CREATING_CLAIM);
   }
@@ -186,6 +201,7 @@ class ReplacementEngineTest {
     var response = new ApiAnswer(status, Map.of(), Shop.json(body).toString());
     fixture.stepThrough(fixture.rejectingPostTo("claims", response), kind);
     assertThat(fixture.volumeMetadata().path("annotations").has("csihealth.github.io/claim"))
+        .as("the PV keeps the record")
         .isEqualTo(kind == Kind.FAILED);
   }
 
@@ -222,6 +238,7 @@ class ReplacementEngineTest {
 
   @ParameterizedTest
   @CsvSource({
+    // reason, what it does to a replacement that has begun
     "NOT_FAILED, ABANDONED",
     "TOO_EARLY, ABANDONED",
     "UNPROVEN, ABANDONED",
@@ -238,10 +255,13 @@ class ReplacementEngineTest {
     "NO_CLAIM, WAITING"
   })
   void theDecisionIsCheckedAgainBeforeTheDeletionButNotAfterIt(Reason reason, Kind kind) {
+    // Before the replacement begins.
     fixture.setDecision(reason);
     fixture.step(DATA, Kind.WAITING, reason, "Because");
     fixture.setDecision(Reason.SAFE);
     fixture.step(Kind.RETAINING_VOLUME);
+
+    // Before the deletion.
     fixture.setDecision(reason);
     fixture.step(DATA, kind, reason, "Because");
     fixture.setDecision(Reason.SAFE);
@@ -249,6 +269,8 @@ class ReplacementEngineTest {
       fixture.step(Kind.RETAINING_VOLUME);
     }
     fixture.step(Kind.DELETING_CLAIM);
+
+    // After the deletion.
     fixture.setDecision(reason);
     fixture.step(Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
     fixture.assertReplacedOnce();
@@ -260,7 +282,7 @@ class ReplacementEngineTest {
     fixture.setDecision(Reason.NOT_FAILED);
     fixture.step(Kind.ABANDONED);
     assertThat(fixture.reclaimPolicy()).isEqualTo("Retain");
-    assertThat(fixture.volumeMetadata().path("labels")).isEmpty();
+    assertThat(labelsOfOldVolume()).isEmpty();
   }
 
   @Test
@@ -275,7 +297,8 @@ class ReplacementEngineTest {
   @EnumSource(names = {"NOT_BEGUN", "VOLUME_RETAINED"})
   void aDecisionAboutAnotherVersionIsNotActedOn(Stage stage) {
     fixture.runUntil(stage);
-    fixture.setDecision(new Decision(Reason.SAFE, "", Optional.empty(), "uid", "1"));
+    String outdatedVersion = "1";
+    fixture.setDecision(new Decision(Reason.SAFE, "", Optional.empty(), "uid", outdatedVersion));
     api.writes.clear();
     fixture.step(DATA, Kind.WAITING, Reason.INCOMPLETE_VIEW, "has changed");
     assertThat(api.writes).isEmpty();
@@ -304,7 +327,9 @@ class ReplacementEngineTest {
   @MethodSource("requests")
   void anyRequestMayFailOrLoseItsResponse(int requestNumber) {
     var count = new AtomicInteger();
-    // That request fails. The writes among the next 19 are applied, but lose their responses.
+    // That request fails. For a while, later writes are applied, but lose their responses.
+    int lastUnreliableRequest = requestNumber + 19;
+    int enoughSteps = 20;
     RequestSender unreliable =
         request -> {
           int index = count.getAndIncrement();
@@ -313,13 +338,13 @@ class ReplacementEngineTest {
           }
           ApiAnswer response = api.send(request);
           if (index > requestNumber
-              && index < requestNumber + 20
+              && index <= lastUnreliableRequest
               && !request.method().equals("GET")) {
             throw new IOException("lost");
           }
           return response;
         };
-    fixture.reconcileTimes(20, DATA, unreliable);
+    fixture.reconcileTimes(enoughSteps, DATA, unreliable);
     fixture.assertReplacedOnce();
   }
 
@@ -330,7 +355,7 @@ class ReplacementEngineTest {
     fixture.reconcile(fixture.responding("DELETE", FakeShopApiServer.status(status)));
     fixture.setDecision(Reason.NOT_FAILED);
     fixture.step(Kind.ABANDONED);
-    assertThat(fixture.volumeMetadata().path("labels")).isEmpty();
+    assertThat(labelsOfOldVolume()).isEmpty();
     assertThat(fixture.volumeMetadata().toString()).doesNotContain("csihealth.github.io");
     assertThat(fixture.reclaimPolicy()).isEqualTo("Retain");
   }
@@ -339,13 +364,14 @@ class ReplacementEngineTest {
   void aRejectedDeletionLeavesNoLabel() {
     fixture.step(Kind.RETAINING_VOLUME);
     fixture.reconcile(fixture.responding("DELETE", FakeShopApiServer.status(403)));
-    assertThat(fixture.volumeMetadata().path("labels")).isEmpty();
+    assertThat(labelsOfOldVolume()).isEmpty();
   }
 
   @Test
   void aStalledWatchDoesNotRepeatAStep() {
     shop.pauseWatch();
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    // The view learns that the PVC is Terminating, but sees no change of the PV.
     shop.view.observe(CLAIMS, shop.get(CLAIMS, DATA), shop.now());
     fixture.step(Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
   }
@@ -354,11 +380,12 @@ class ReplacementEngineTest {
   void aProxysHtmlPageIsNotReadAsAnEmptyList() {
     fixture.step(Kind.RETAINING_VOLUME);
     RequestSender proxy =
-        request ->
-            request.path().contains("?")
-                ? new ApiAnswer(200, Map.of(), "<html>")
-                : api.send(request);
+        request -> {
+          boolean isListOrDryRun = request.path().contains("?");
+          return isListOrDryRun ? new ApiAnswer(200, Map.of(), "<html>") : api.send(request);
+        };
     fixture.stepThrough(proxy, Kind.FAILED);
+    // A 403 of the API server fails the step too, and the message names the permission.
     assertThat(fixture.reconcile(request -> FakeShopApiServer.status(403)).message())
         .contains("allow get on persistentvolumeclaims");
   }
@@ -370,7 +397,7 @@ class ReplacementEngineTest {
         List.of(FakeShopApiServer.status(504), FakeShopApiServer.status(429))) {
       fixture.reconcile(fixture.responding("DELETE", response));
     }
-    shop.terminate(CLAIMS, DATA);
+    shop.terminate(CLAIMS, DATA); // The deletion that timed out takes effect.
     fixture.step(Kind.EVICTING_POD);
   }
 
@@ -387,10 +414,10 @@ class ReplacementEngineTest {
   @ValueSource(ints = {403, 422, 500})
   void aDeletionThatKeepsBeingRejectedDoesNotWriteThePvAgain(int status) {
     RequestSender rejecting = fixture.responding("DELETE", FakeShopApiServer.status(status));
-    fixture.reconcileTimes(2, DATA, rejecting);
+    fixture.reconcileTimes(2, DATA, rejecting); // Retains the PV, and first tries to delete.
     api.writes.clear();
 
-    fixture.reconcileTimes(20, DATA, rejecting);
+    fixture.reconcileTimes(/* times= */ 20, DATA, rejecting);
     assertThat(api.writes).isEmpty();
     assertThat(fixture.reconcile(rejecting).message()).contains("returned " + status);
     fixture.step(Kind.DELETING_CLAIM, Kind.EVICTING_POD);
@@ -409,6 +436,7 @@ class ReplacementEngineTest {
       Runnable secondInstance =
           () -> {
             cluster.reconcileTimes(stepsOfSecondInstance, DATA, cluster.api);
+            // Once the new PVC exists, it gets a Ready pod.
             if (cluster.api.writes.contains("POST " + DATA)) {
               cluster.shop.putPod("db-0", STATEFUL_SET, DATA);
             }
@@ -439,8 +467,8 @@ class ReplacementEngineTest {
     }
     fixture.step(DATA, Kind.ABANDONED, Reason.NO_CLAIM, "Someone else");
     fixture.step(Kind.WAITING);
-    assertThat(api.writes).allMatch(write -> write.startsWith("PUT"));
-    assertThat(fixture.volumeMetadata().path("labels")).isEmpty();
+    assertThat(api.writes).as("only updates of the PV").allMatch(write -> write.startsWith("PUT"));
+    assertThat(labelsOfOldVolume()).isEmpty();
   }
 
   @ParameterizedTest
@@ -454,6 +482,10 @@ class ReplacementEngineTest {
     fixture.step(DATA, Kind.ABANDONED, Reason.NO_CLAIM, "Someone else");
   }
 
+  /**
+   * One instance sends the deletion. It takes effect while the next instance decides, which
+   * therefore finds the workload stopped.
+   */
   @Test
   void theDeletionOfAnotherInstanceIsNotAbandoned() {
     fixture.step(Kind.RETAINING_VOLUME);
@@ -469,6 +501,10 @@ class ReplacementEngineTest {
     fixture.step(Kind.EVICTING_POD);
   }
 
+  /**
+   * One instance's deletion times out. It takes effect just before the next instance sends its dry
+   * run of the eviction, which is a POST.
+   */
   @Test
   void theDeletionOfAnotherInstanceIsNotAbandonedForARejectedDryRun() {
     fixture.step(Kind.RETAINING_VOLUME);
@@ -488,7 +524,7 @@ class ReplacementEngineTest {
         DATA, "claim", "{'metadata': {'namespace': 'shop', 'name': 'data-db-0'}}");
     shop.terminate(CLAIMS, DATA);
     fixture.step(Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
-    assertThat(fixture.volumeMetadata().path("labels")).hasSize(1);
+    assertThat(labelsOfOldVolume()).as("the label").hasSize(1);
   }
 
   /** Format 3 of the record set the label only at the end of the wait for a Ready pod. */
@@ -499,19 +535,21 @@ class ReplacementEngineTest {
       fixture.recordOnVolumeOf(DATA, "awaiting-ready", "true");
       shop.set(VOLUMES, fixture.volume, "/status", "{'phase': '%s'}", phase);
       fixture.step(Kind.FINISHED);
-      assertThat(fixture.volumeMetadata().path("labels")).hasSize(phase.equals("Bound") ? 0 : 1);
+      boolean isInUseAgain = phase.equals("Bound");
+      assertThat(labelsOfOldVolume()).as("the label").hasSize(isInUseAgain ? 0 : 1);
     }
   }
 
   @Test
   void deletionByAnotherClientAfterAWithdrawnAttemptEvictsNoPod() {
     fixture.step(Kind.RETAINING_VOLUME);
+    // A webhook reverts Retain, so the engine withdraws its attempt to delete the PVC.
     api.volumeWebhook =
         json -> json.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
     fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
     api.volumeWebhook = json -> {};
     shop.terminate(CLAIMS, DATA);
-    fixture.reconcileTimes(3, DATA, api);
+    fixture.reconcileTimes(/* times= */ 3, DATA, api);
     assertThat(api.writes).doesNotContain("EVICT db-0");
   }
 }

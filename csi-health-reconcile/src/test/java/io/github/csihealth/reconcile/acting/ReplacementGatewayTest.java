@@ -31,14 +31,30 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A replacement acts only on responses that are the API server's own. A <em>bare</em> response has
  * no Status in its body. Users' tests run on a <em>mock</em> API server that may send such a 403,
  * 404 or 429, so the engine believes one if it comes again.
+ *
+ * <p>Before it deletes a PVC, the engine lists the StatefulSets to <em>check</em> their template,
+ * and skips that check if RBAC forbids the list. It also tries the eviction as a <em>dry run</em>.
  */
 class ReplacementGatewayTest {
+  // Regular expressions for the paths of requests.
+  private static final String LIST_OF_STATEFUL_SETS = ".*/statefulsets.*";
+  private static final String EVICTION_OR_DRY_RUN = ".*/eviction.*";
+  private static final String REAL_EVICTION = ".*/eviction";
+
+  /** The request has arrived without credentials, so this says nothing about its permissions. */
+  private static final ApiAnswer FORBIDDEN_AS_ANONYMOUS =
+      new ApiAnswer(403, Map.of(), "{\"message\": \"\\\"system:anonymous\\\" cannot\"}");
+
+  private static final int STEPS_UNTIL_REPLACED = 5;
 
   @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
   private final Shop shop = fixture.shop;
   private final FakeShopApiServer api = fixture.api;
 
-  /** Each response, for one to four requests in a row. */
+  /**
+   * Each response, for one to four requests in a row. Four reach from a read to the last request
+   * that confirms its 404: a list of its kind, a list of the pods, and a second read.
+   */
   static Stream<Arguments> outages() {
     return Gateways.successesAndNotFounds()
         .flatMap(
@@ -47,16 +63,16 @@ class ReplacementGatewayTest {
   }
 
   /** A gateway responds to so many requests, beginning with the first whose path matches. */
-  private RequestSender outageFrom(String path, ApiAnswer response, int count) {
+  private RequestSender outageFrom(String pathRegex, ApiAnswer response, int count) {
     var sent = new AtomicInteger();
     return request -> {
-      boolean hasBegun = sent.get() > 0 || request.path().matches(path);
+      boolean hasBegun = sent.get() > 0 || request.path().matches(pathRegex);
       return hasBegun && sent.getAndIncrement() < count ? response : api.send(request);
     };
   }
 
-  private RequestSender respondingAlways(String path, ApiAnswer response) {
-    return request -> request.path().matches(path) ? response : api.send(request);
+  private RequestSender respondingAlways(String pathRegex, ApiAnswer response) {
+    return request -> request.path().matches(pathRegex) ? response : api.send(request);
   }
 
   private void runUntilEvictionWithASnapshotAsSource() {
@@ -152,6 +168,7 @@ class ReplacementGatewayTest {
     fixture.stepThrough(gateway, Kind.FAILED);
   }
 
+  /** The fake's 404 names no object, so the engine confirms it with a list. */
   @Test
   void aListShowsThatAPvcIsGoneEvenIfAnotherHasALongerName() {
     shop.addClaim("shop", DATA + "-copy");
@@ -160,6 +177,7 @@ class ReplacementGatewayTest {
         Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM);
   }
 
+  /** The first step also reads log-db-0, as the pod's other PVC. */
   @ParameterizedTest
   @CsvSource({"services, log-db-0", "persistentvolumeclaims, other"})
   void a404AboutAnotherObjectDoesNotShowThatAPvcIsGone(String kind, String name) {
@@ -179,6 +197,7 @@ class ReplacementGatewayTest {
   void aClusterWithoutTheCrdHasNoSnapshot() {
     runUntilEvictionWithASnapshotAsSource();
 
+    // The engine creates the new PVC, and leaves out a data source that is gone.
     fixture.reconcile(
         respondingAlways(".*/volumesnapshots.*", Gateways.of(404, "404 page not found")));
 
@@ -210,7 +229,7 @@ class ReplacementGatewayTest {
           return isList || response.status() == 404 ? Gateways.of(404, "") : response;
         };
 
-    fixture.reconcileTimes(5, DATA, mock);
+    fixture.reconcileTimes(STEPS_UNTIL_REPLACED, DATA, mock);
 
     fixture.assertReplacedOnce();
   }
@@ -230,8 +249,8 @@ class ReplacementGatewayTest {
   void noDeletionEvictionOrCreationIsTakenFromAGateway(String body) {
     RequestSender gateway =
         request -> {
-          boolean isReal = !request.path().endsWith("dryRun=All");
-          return isReal && request.method().matches("DELETE|POST")
+          boolean isDryRun = request.path().endsWith("dryRun=All");
+          return !isDryRun && request.method().matches("DELETE|POST")
               ? Gateways.of(200, body)
               : api.send(request);
         };
@@ -246,31 +265,28 @@ class ReplacementGatewayTest {
   @ValueSource(ints = {400, 401, 409, 429})
   void onlyA403SkipsACheck(int status) {
     fixture.stepThrough(
-        respondingAlways(".*/statefulsets.*", FakeShopApiServer.status(status)), Kind.FAILED);
+        respondingAlways(LIST_OF_STATEFUL_SETS, FakeShopApiServer.status(status)), Kind.FAILED);
   }
 
   @Test
   void aWebPageDoesNotSkipACheckThatRbacMayForbid() {
-    fixture.stepThrough(respondingAlways(".*/statefulsets.*", Gateways.page(403)), Kind.FAILED);
+    fixture.stepThrough(respondingAlways(LIST_OF_STATEFUL_SETS, Gateways.page(403)), Kind.FAILED);
   }
 
   @Test
   void a403ForAnAnonymousUserSkipsNoCheck() {
-    var anonymous =
-        new ApiAnswer(403, Map.of(), "{\"message\": \"\\\"system:anonymous\\\" cannot\"}");
-
-    fixture.stepThrough(respondingAlways(".*/statefulsets.*", anonymous), Kind.FAILED);
+    fixture.stepThrough(respondingAlways(LIST_OF_STATEFUL_SETS, FORBIDDEN_AS_ANONYMOUS), Kind.FAILED);
   }
 
   @Test
   void aMockMayForbidACheckWithABare403() {
     ReplacementStep step =
-        fixture.reconcile(respondingAlways(".*/statefulsets.*", Gateways.of(403, "")));
+        fixture.reconcile(respondingAlways(LIST_OF_STATEFUL_SETS, Gateways.of(403, "")));
 
     assertThat(step.kind()).isEqualTo(Kind.RETAINING_VOLUME);
   }
 
-  /** The template has another volume mode than the PVC, which only this check finds. */
+  /** The template has another volume mode than the PVC, so CANNOT_FINISH shows that it was read. */
   @Test
   void aSingleBare403SkipsNoCheck() {
     shop.set(
@@ -280,7 +296,7 @@ class ReplacementGatewayTest {
         "{'volumeClaimTemplates': [{'metadata': {'name': 'data'}, 'spec': {'volumeMode': 'Block'}}]}");
 
     ReplacementStep step =
-        fixture.reconcile(outageFrom(".*/statefulsets.*", Gateways.of(403, ""), /* count= */ 1));
+        fixture.reconcile(outageFrom(LIST_OF_STATEFUL_SETS, Gateways.of(403, ""), /* count= */ 1));
 
     assertThat(step.reason()).isEqualTo(Reason.CANNOT_FINISH);
   }
@@ -290,7 +306,7 @@ class ReplacementGatewayTest {
     fixture.step(Kind.RETAINING_VOLUME);
 
     ReplacementStep step =
-        fixture.reconcile(outageFrom(".*/eviction.*", Gateways.of(403, ""), /* count= */ 1));
+        fixture.reconcile(outageFrom(EVICTION_OR_DRY_RUN, Gateways.of(403, ""), /* count= */ 1));
 
     assertThat(step.kind()).isEqualTo(Kind.DELETING_CLAIM);
   }
@@ -300,18 +316,19 @@ class ReplacementGatewayTest {
     fixture.step(Kind.RETAINING_VOLUME);
 
     ReplacementStep step =
-        fixture.reconcile(outageFrom(".*/eviction.*", Gateways.of(429, ""), /* count= */ 1));
+        fixture.reconcile(outageFrom(EVICTION_OR_DRY_RUN, Gateways.of(429, ""), /* count= */ 1));
 
     assertThat(step.kind()).isEqualTo(Kind.DELETING_CLAIM);
   }
 
+  /** Only the first eviction is rejected, so a second one would succeed. */
   @ParameterizedTest
   @ValueSource(ints = {403, 429})
   void anEvictionIsSentOnceEvenIfItsRejectionHasNoBody(int status) {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
 
     ReplacementStep step =
-        fixture.reconcile(outageFrom(".*/eviction", Gateways.of(status, ""), /* count= */ 1));
+        fixture.reconcile(outageFrom(REAL_EVICTION, Gateways.of(status, ""), /* count= */ 1));
 
     assertThat(step.reason()).isEqualTo(Reason.DISRUPTION_BUDGET);
   }
@@ -320,7 +337,7 @@ class ReplacementGatewayTest {
   @ValueSource(ints = {403, 429})
   void aMockMayRejectAnEvictionWithoutABody(int status) {
     assertThat(
-            fixture.reconcile(respondingAlways(".*/eviction.*", Gateways.of(status, ""))).reason())
+            fixture.reconcile(respondingAlways(EVICTION_OR_DRY_RUN, Gateways.of(status, ""))).reason())
         .isEqualTo(Reason.DISRUPTION_BUDGET);
   }
 
@@ -346,7 +363,7 @@ class ReplacementGatewayTest {
 
     fixture.stepThrough(blocking, Kind.FAILED);
     assertThat(deletions).hasValue(1);
-    shop.terminate(CLAIMS, DATA);
+    shop.terminate(CLAIMS, DATA); // By another client.
     fixture.step(DATA, Kind.ABANDONED, Reason.NO_CLAIM, "Someone else has deleted the PVC");
   }
 
@@ -365,7 +382,11 @@ class ReplacementGatewayTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, CREATING_CLAIM", "true, REPLACED"})
+  @CsvSource({
+    // hasNewClaim, next
+    "false, CREATING_CLAIM",
+    "true, REPLACED"
+  })
   void aDeletionWhoseResponseAGatewayHasReplacedIsFinishedIfThePvcIsGoneAtOnce(
       boolean hasNewClaim, Kind next) {
     shop.remove(PODS, "db-0");
@@ -411,7 +432,8 @@ class ReplacementGatewayTest {
     fixture.step(Kind.EVICTING_POD);
   }
 
-  static Stream<ApiAnswer> notAboutThePod() {
+  /** Responses to an eviction that say nothing about the pod or its disruption budget. */
+  static Stream<ApiAnswer> responsesOfAnOutage() {
     var throttled = new ApiAnswer(429, Map.of("Retry-After", List.of("1")), "Too many requests");
     return Stream.concat(
         IntStream.of(401, 408, 502, 503, 504).mapToObj(FakeShopApiServer::status),
@@ -423,15 +445,15 @@ class ReplacementGatewayTest {
             Gateways.of(302, ""),
             Gateways.of(400, "blocked"),
             Gateways.of(500, "{}"),
-            new ApiAnswer(403, Map.of(), "{\"message\": \"\\\"system:anonymous\\\" cannot\"}"),
+            FORBIDDEN_AS_ANONYMOUS,
             Gateways.of(200, "{'kind': 'Status', 'metadata': {}, 'status': 'Failure'}")));
   }
 
   @ParameterizedTest
-  @MethodSource("notAboutThePod")
+  @MethodSource("responsesOfAnOutage")
   void anEvictionThatMeetsAnOutageIsRetried(ApiAnswer response) {
     for (Kind next : List.of(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD)) {
-      fixture.stepThrough(respondingAlways(".*/eviction.*", response), Kind.FAILED);
+      fixture.stepThrough(respondingAlways(EVICTION_OR_DRY_RUN, response), Kind.FAILED);
       fixture.step(next);
     }
   }
@@ -443,10 +465,10 @@ class ReplacementGatewayTest {
         new ApiAnswer(
             status, Map.of("Retry-After", List.of("10")), FakeShopApiServer.status(status).body());
 
-    assertThat(fixture.reconcile(respondingAlways(".*/eviction.*", rejection)).reason())
+    assertThat(fixture.reconcile(respondingAlways(EVICTION_OR_DRY_RUN, rejection)).reason())
         .isEqualTo(Reason.DISRUPTION_BUDGET);
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    ReplacementStep step = fixture.reconcile(respondingAlways(".*/eviction", rejection));
+    ReplacementStep step = fixture.reconcile(respondingAlways(REAL_EVICTION, rejection));
     assertThat(step.kind()).isEqualTo(Kind.BLOCKED);
     assertThat(step.reason()).isEqualTo(Reason.DISRUPTION_BUDGET);
   }
@@ -455,7 +477,7 @@ class ReplacementGatewayTest {
   @ValueSource(strings = {"{'message': 'no'}", "{'reason': 'No'}", "{'details': {}}"})
   void oneFieldOfAStatusIsEnoughToRejectAnEviction(String body) {
     assertThat(
-            fixture.reconcile(respondingAlways(".*/eviction.*", Gateways.of(500, body))).reason())
+            fixture.reconcile(respondingAlways(EVICTION_OR_DRY_RUN, Gateways.of(500, body))).reason())
         .isEqualTo(Reason.DISRUPTION_BUDGET);
   }
 }

@@ -25,7 +25,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is checked before a PVC is deleted: whether it can go, and a usable one can come. */
+/**
+ * What is checked before a PVC is deleted: whether it can go, and a usable one can come.
+ *
+ * <p>Without an obstacle, the first step is {@code RETAINING_VOLUME}. Tests that go on to add one
+ * decline each step, so that nothing is written. There, {@code DECLINED} means that all checks have
+ * passed.
+ */
 class ReplacementObstaclesTest {
   private static final String OTHER_VOLUME_MODE = "{'volumeMode': 'Other'}";
 
@@ -48,6 +54,10 @@ class ReplacementObstaclesTest {
     assertThat(api.writes).isEmpty();
   }
 
+  private void assertDeclinedWithoutObstacle() {
+    fixture.step(Kind.DECLINED);
+  }
+
   private void setTemplates(String logSpec, String dataSpec) {
     shop.set(
         STATEFUL_SETS,
@@ -67,10 +77,11 @@ class ReplacementObstaclesTest {
     setTemplates(/* logSpec= */ OTHER_VOLUME_MODE, /* dataSpec= */ "{}");
   }
 
-  private static String size(String size) {
+  private static String specWithSize(String size) {
     return "{'resources': {'requests': {'storage': '%s'}}}".formatted(size);
   }
 
+  /** Gives db-0 an owner of this kind, whose template has this spec of a pod. */
   private void runInDeployment(String kind, String podSpec) {
     shop.putPod("db-0", Shop.owner("apps/v1", kind), DATA);
     api.others.put(
@@ -82,25 +93,25 @@ class ReplacementObstaclesTest {
   private void useStaticVolumeInDeployment(String storageClass) {
     runInDeployment("ReplicaSet", "{}");
     shop.set(CLAIMS, DATA, "/spec", "{'storageClassName': '%s'}", storageClass);
-    markPvcAsHavingNamedItsVolume();
-    markPvAsBoundByKubernetes();
+    markClaimAsHavingNamedItsVolume();
+    markVolumeAsBoundByKubernetes();
   }
 
   /** The PVC is bound without bound-by-controller, so a user has set its volumeName. */
-  private void markPvcAsHavingNamedItsVolume() {
+  private void markClaimAsHavingNamedItsVolume() {
     shop.annotate(CLAIMS, DATA, "pv.kubernetes.io/bind-completed", "yes");
   }
 
-  private void markPvcAsBoundByKubernetes() {
+  private void markClaimAsBoundByKubernetes() {
     shop.annotate(CLAIMS, DATA, "pv.kubernetes.io/bound-by-controller", "yes");
   }
 
-  private void markPvAsBoundByKubernetes() {
+  private void markVolumeAsBoundByKubernetes() {
     shop.annotate(VOLUMES, fixture.volume, "pv.kubernetes.io/bound-by-controller", "yes");
   }
 
   /** The PV has no bound-by-controller, so a user has set its claimRef. */
-  private void markPvAsReservedByHand() {
+  private void markVolumeAsReservedByHand() {
     shop.set(VOLUMES, fixture.volume, "/metadata", "{'annotations': {}}");
   }
 
@@ -121,7 +132,7 @@ class ReplacementObstaclesTest {
     shop.storeHealthAndPoll(claim, status);
   }
 
-  private void addVolumeFor(String claimRef) {
+  private void addVolumeWithClaimRef(String claimRef) {
     shop.put(
         VOLUMES, Shop.json("{'metadata': {'name': 'next'}, 'spec': {'claimRef': %s}}", claimRef));
   }
@@ -134,12 +145,14 @@ class ReplacementObstaclesTest {
             name, shop.now(), annotationPrefix, provisioner));
   }
 
+  /** Gives the PVC and its template this spec, and lets a user have set the PVC's volumeName. */
   private void useNamedVolumeInStatefulSet(String spec) {
     setTemplateOfData(spec);
     shop.set(CLAIMS, DATA, "/spec", spec);
-    markPvcAsHavingNamedItsVolume();
+    markClaimAsHavingNamedItsVolume();
   }
 
+  /** Adds the unbound PV named free, or replaces it. */
   private void addFreeVolume(String storageClass) {
     shop.put(
         VOLUMES,
@@ -202,7 +215,7 @@ class ReplacementObstaclesTest {
 
   @ParameterizedTest
   @CsvSource({
-    // rejected, isTerminating, reason
+    // the pod whose eviction is rejected, whether it is Terminating, reason
     "db-0, false, DISRUPTION_BUDGET",
     "twin, false, DISRUPTION_BUDGET",
     "twin, true, SAFE"
@@ -238,6 +251,7 @@ class ReplacementObstaclesTest {
 
   @Test
   void aCheckWithoutItsPermissionIsSkippedAndNamedOnce() {
+    // Two obstacles, each of which only a forbidden read would show.
     useStaticVolumeInDeployment("manual");
     runInDeployment("ReplicaSet", "{'nodeName': 'node-1'}");
     api.forbidden.addAll(List.of("replicasets", "storageclasses"));
@@ -252,13 +266,14 @@ class ReplacementObstaclesTest {
 
   @Test
   void aCheckThatFailsForAnotherReasonIsNotSkipped() {
-    RequestSender failing =
+    // Pods, PVCs and PVs are under /api/, and what only the checks read is under /apis/.
+    RequestSender failingForChecks =
         request ->
             request.path().startsWith("/apis/") ? FakeShopApiServer.status(500) : api.send(request);
-    fixture.stepThrough(failing, Kind.FAILED);
+    fixture.stepThrough(failingForChecks, Kind.FAILED);
   }
 
-  // Other failed volumes of the pod
+  // Other failed volumes of the pod. A local one would pin the next pod to the broken node.
 
   @ParameterizedTest
   @CsvSource({"INACCESSIBLE, CANNOT_FINISH", "DATA_LOSS, SAFE", "DEGRADED, SAFE", "UNKNOWN, SAFE"})
@@ -273,11 +288,11 @@ class ReplacementObstaclesTest {
   void anotherInaccessibleVolumeIsAnObstacleOnlyIfItIsLocalAndHasOne() {
     fixture.declineEachStep();
     failLocalVolume(LOG, INACCESSIBLE);
-    fixture.step(Kind.DECLINED);
+    assertDeclinedWithoutObstacle();
     giveLogAnObstacle();
     assertCannotFinish("PVC log-db-0 of the same pod has failed too");
     shop.unpin(LOG);
-    fixture.step(Kind.DECLINED);
+    assertDeclinedWithoutObstacle();
   }
 
   @ParameterizedTest
@@ -289,6 +304,7 @@ class ReplacementObstaclesTest {
   })
   void aFailedLocalVolumeThatCannotBeReplacedBlocksTheOthersOfItsPod(String stateOfLog, Kind kind) {
     fixture.failLocalVolumes(DATA, LOG);
+    // An unfinished snapshot keeps log-db-0 from being replaced.
     shop.set(
         CLAIMS,
         LOG,
@@ -301,11 +317,14 @@ class ReplacementObstaclesTest {
       case "failed" -> {}
       default -> throw new AssertionError(stateOfLog);
     }
-    assertThat(fixture.step(DATA, kind).message().contains(LOG)).isEqualTo(kind == Kind.WAITING);
+    assertThat(fixture.step(DATA, kind).message().contains(LOG))
+        .as("the message names log-db-0")
+        .isEqualTo(kind == Kind.WAITING);
   }
 
   @Test
   void allOtherVolumesAreCheckedAgainBeforeTheDeletion() {
+    // The pod has three PVCs that are no obstacle, and log-db-0 comes after them.
     shop.addReplica("db-0", Shop.STATEFUL_SET, "healthy", "remote", "replaceable");
     shop.putPod(
         "db-0", Shop.STATEFUL_SET, DATA, "healthy-db-0", "remote-db-0", "replaceable-db-0", LOG);
@@ -321,7 +340,7 @@ class ReplacementObstaclesTest {
   void anotherVolumeWhosePvcItsReplacementHasDeletedIsNoObstacle() {
     failLocalVolume(LOG, INACCESSIBLE);
     fixture.step(LOG, Kind.RETAINING_VOLUME);
-    shop.passSeconds(30);
+    shop.passSeconds(30); // The longest wait for Retain to last.
     fixture.step(LOG, Kind.DELETING_CLAIM);
     giveLogAnObstacle();
     fixture.step(Kind.RETAINING_VOLUME);
@@ -330,6 +349,7 @@ class ReplacementObstaclesTest {
   @Test
   void aSkippedCheckOfAnotherVolumeIsNamed() {
     failLocalVolume(LOG, INACCESSIBLE);
+    // So that the check of log-db-0 has a StorageClass to read.
     shop.set(CLAIMS, LOG, "/spec", "{'storageClassName': 'local'}");
     api.forbidden.add("storageclasses");
     fixture.step(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "allow get on storageclasses");
@@ -341,6 +361,7 @@ class ReplacementObstaclesTest {
       quoteCharacter = '`',
       textBlock =
           """
+          # node selector terms of the failed log-db-0 | reason, which is CANNOT_FINISH if it is local
           {'matchFields': [{'key': 'metadata.name', 'operator': 'In', 'values': ['a']}]} | CANNOT_FINISH
           {'matchExpressions': [{'key': 'zone', 'operator': 'Exists'}, ON_ONE_NODE]} | CANNOT_FINISH
           {'matchExpressions': [ON_ONE_NODE]}, {'matchExpressions': [{'key': 'zone', 'operator': 'Exists'}]} | SAFE
@@ -354,7 +375,7 @@ class ReplacementObstaclesTest {
     assertThat(fixture.reconcile(api).reason()).isEqualTo(reason);
   }
 
-  // The spec of the next PVC
+  // The spec of the next PVC. A volumeMode of Block is an obstacle, because the old PVC has none.
 
   @Test
   void theTemplateOfAnotherStatefulSetIsNoObstacle() {
@@ -413,8 +434,8 @@ class ReplacementObstaclesTest {
     "1Gi, many, false"
   })
   void aStatefulSetMustNotCreateASmallerPvc(String old, String template, boolean isSmaller) {
-    shop.set(CLAIMS, DATA, "/spec", size(old));
-    setTemplateOfData(size(template));
+    shop.set(CLAIMS, DATA, "/spec", specWithSize(old));
+    setTemplateOfData(specWithSize(template));
     if (isSmaller) {
       assertCannotFinish(
           "StatefulSet db would create the PVC with %s instead of %s".formatted(template, old));
@@ -429,6 +450,7 @@ class ReplacementObstaclesTest {
       quoteCharacter = '`',
       textBlock =
           """
+          # template | difference
           {'volumeMode': 'Block'} | the volumeMode Block instead of Filesystem
           {'accessModes': ['ReadWriteOnce']} | the accessModes [ReadWriteOnce] instead of [ReadWriteMany]
           """)
@@ -452,8 +474,8 @@ class ReplacementObstaclesTest {
 
   @Test
   void aLargerPvcIsOnlyMentioned() {
-    shop.set(CLAIMS, DATA, "/spec", size("1Gi"));
-    setTemplateOfData(size("2Gi"));
+    shop.set(CLAIMS, DATA, "/spec", specWithSize("1Gi"));
+    setTemplateOfData(specWithSize("2Gi"));
     fixture.step(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "The new PVC has 2Gi instead of 1Gi");
   }
 
@@ -462,7 +484,7 @@ class ReplacementObstaclesTest {
     fixture.declineEachStep();
     fixture.markVolumeAsProvisioned();
     setTemplateOfData("{'volumeName': 'another'}");
-    fixture.step(Kind.DECLINED);
+    assertDeclinedWithoutObstacle();
     setTemplateOfData("{'volumeName': '%s'}".formatted(fixture.volume));
     assertCannotFinish("must drop the volumeName");
   }
@@ -495,28 +517,28 @@ class ReplacementObstaclesTest {
 
   @Test
   void theNextPvcIsCheckedAgainBeforeTheDeletion() {
-    shop.set(CLAIMS, DATA, "/spec", size("2Gi"));
-    setTemplateOfData(size("2Gi"));
+    shop.set(CLAIMS, DATA, "/spec", specWithSize("2Gi"));
+    setTemplateOfData(specWithSize("2Gi"));
     fixture.step(Kind.RETAINING_VOLUME);
-    setTemplateOfData(size("1Gi"));
+    setTemplateOfData(specWithSize("1Gi"));
     fixture.step(DATA, Kind.ABANDONED, Reason.CANNOT_FINISH, "1Gi instead of 2Gi");
   }
 
   @Test
   void theNextPvcIsTheTemplateOrElseTheCopyOrElseTheManifest() {
-    shop.set(CLAIMS, DATA, "/spec", size("3Gi"));
+    shop.set(CLAIMS, DATA, "/spec", specWithSize("3Gi"));
     shop.annotate(
         CLAIMS,
         DATA,
         "kubectl.kubernetes.io/last-applied-configuration",
         "{'spec': {'volumeMode': 'Block'}}");
-    setTemplateOfData(size("1Gi"));
+    setTemplateOfData(specWithSize("1Gi"));
     assertCannotFinish("StatefulSet db would create the PVC with 1Gi");
 
-    runInDeployment("ReplicaSet", "{}");
+    runInDeployment("ReplicaSet", "{}"); // Now there is no template.
     fixture.letTheOwnerRecreateClaims();
     assertCannotFinish("The last applied manifest would create the PVC with the volumeMode Block");
-    fixture.engine = fixture.engine.recreatingClaims();
+    fixture.engine = fixture.engine.recreatingClaims(); // The engine's copy has no obstacle.
     fixture.step(Kind.RETAINING_VOLUME);
   }
 
@@ -540,6 +562,7 @@ class ReplacementObstaclesTest {
     assertThat(fixture.step(DATA, Kind.RETAINING_VOLUME).message()).contains(changes);
     fixture.step(Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM);
     assertThat(shop.get(CLAIMS, DATA).at("/spec/storageClassName").asText()).isEqualTo("gp3");
+    // The engine's copy takes only the class from the template. A StatefulSet would take it all.
     shop.set(CLAIMS, DATA, "/spec", next);
     assertThat(fixture.step(DATA, Kind.REPLACED).message()).contains(changes);
   }
@@ -549,6 +572,7 @@ class ReplacementObstaclesTest {
   void aTemplateNeedsItsDataSource(String field, String kind) {
     setTemplateOfData("{'%s': {'kind': '%s', 'name': 'expired'}}".formatted(field, kind));
     assertCannotFinish("the data source " + kind + " expired, which would not exist");
+    // Create both kinds of source.
     api.others.put("volumesnapshots/expired", Shop.json("{'metadata': {}}"));
     shop.addClaim("shop", "expired");
     fixture.runUntilReplaced();
@@ -583,7 +607,7 @@ class ReplacementObstaclesTest {
     fixture.step(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "allow get on volumesnapshots");
   }
 
-  // The supply of the next volume
+  // The supply of the next volume. The StorageClass "" is none, and a pool is a class's free PVs.
 
   @ParameterizedTest
   @ValueSource(strings = {"", "missing", "manual"})
@@ -596,8 +620,8 @@ class ReplacementObstaclesTest {
   @Test
   void aPvcWithoutAClassWhoseVolumeNamedItIsNotCopied() {
     useStaticVolumeInDeployment("");
-    markPvcAsBoundByKubernetes();
-    markPvAsReservedByHand();
+    markClaimAsBoundByKubernetes();
+    markVolumeAsReservedByHand();
     assertCannotFinish("chosen by hand");
   }
 
@@ -621,7 +645,7 @@ class ReplacementObstaclesTest {
       })
   void aClaimRefWithAnotherNamespaceOrAUidReservesNothing(String claimRef) {
     useStaticVolumeInDeployment("");
-    addVolumeFor(claimRef);
+    addVolumeWithClaimRef(claimRef);
     assertCannotFinish("chosen by hand");
   }
 
@@ -642,7 +666,7 @@ class ReplacementObstaclesTest {
     shop.set(CLAIMS, DATA, "/spec", "{'storageClassName': 'gp2'}");
     setTemplateOfData(template);
     assertCannotFinish(obstacle);
-    addVolumeFor("{'namespace': 'shop', 'name': 'data-db-0'}");
+    addVolumeWithClaimRef("{'namespace': 'shop', 'name': 'data-db-0'}");
     assertThat(fixture.reconcile(api).reason()).isEqualTo(withReservedPv);
   }
 
@@ -665,7 +689,7 @@ class ReplacementObstaclesTest {
   void aVolumeFromAPoolIsReplaced(String storageClass) {
     addStorageClass("local", "kubernetes.io/no-provisioner");
     useStaticVolumeInDeployment(storageClass);
-    markPvcAsBoundByKubernetes();
+    markClaimAsBoundByKubernetes();
     shop.set(CLAIMS, DATA, "/spec", "{'selector': {'matchLabels': {'pool': 'ssd'}}}");
     fixture.runUntilReplaced();
     assertThat(shop.get(CLAIMS, DATA).at("/spec/selector/matchLabels/pool").asText())
@@ -677,7 +701,7 @@ class ReplacementObstaclesTest {
     fixture.letTheOwnerRecreateClaims();
     fixture.declineEachStep();
     useStaticVolumeInDeployment("");
-    fixture.step(Kind.DECLINED);
+    assertDeclinedWithoutObstacle();
 
     shop.annotate(
         CLAIMS,
@@ -692,6 +716,7 @@ class ReplacementObstaclesTest {
     addStorageClass("gp2", "disk");
     shop.set(CLAIMS, DATA, "/spec", "{'storageClassName': 'gp2'}");
     setTemplateOfData("{'storageClassName': 'local'}");
+    // A free PV of another class does not help.
     addFreeVolume("other");
     assertCannotFinish("neither a provisioner nor a pool");
     addFreeVolume("local");
@@ -734,6 +759,7 @@ class ReplacementObstaclesTest {
       quoteCharacter = '`',
       textBlock =
           """
+          # pointer | change
           /metadata | {'deletionTimestamp': '2026-03-01T00:00:00Z'}
           /spec | {'claimRef': {'namespace': 'bank', 'name': 'deleted', 'uid': 'earlier'}}
           /spec | {'claimRef': {'namespace': 'bank', 'name': 'next'}}
@@ -763,6 +789,7 @@ class ReplacementObstaclesTest {
         "storageclasses/gp3",
         Shop.json(
             "{'metadata': {'name': 'gp3', 'annotations': {'storageclass.kubernetes.io/is-default-class': 'true'}}, 'provisioner': 'disk'}"));
+    // The old PVC got no default class, so the engine assumes none while it may not look.
     api.forbidden.add("storageclasses");
     assertCannotFinish("chosen by hand");
     api.forbidden.clear();
@@ -800,8 +827,8 @@ class ReplacementObstaclesTest {
 
   @Test
   void aPvThatIsNamedAfterAnEarlierPvcCountsAsProvisioned() {
-    String name = "pvc-0f8fad5b-d9cb-469f-a165-70867728950e";
-    bindToCopyOfVolumeNamed(name);
+    String uidOfEarlierPvc = "0f8fad5b-d9cb-469f-a165-70867728950e";
+    bindToCopyOfVolumeNamed("pvc-" + uidOfEarlierPvc);
     useNamedVolumeInStatefulSet("{'storageClassName': ''}");
     fixture.step(Kind.RETAINING_VOLUME);
   }
@@ -809,8 +836,8 @@ class ReplacementObstaclesTest {
   @Test
   void aReservedPvIsFollowedByAFreeOneOnlyIfItIsLocal() {
     useNamedVolumeInStatefulSet("{'storageClassName': 'local'}");
-    markPvcAsBoundByKubernetes();
-    markPvAsReservedByHand();
+    markClaimAsBoundByKubernetes();
+    markVolumeAsReservedByHand();
     addFreeVolume("local");
     assertCannotFinish("chosen by hand");
     shop.pin(
@@ -830,8 +857,8 @@ class ReplacementObstaclesTest {
     switch (remedy) {
       case "class" -> addStorageClass("gp2", "disk");
       case "free PV" -> addFreeVolume("gp2");
-      case "reserved PV" -> addVolumeFor("{'namespace': 'shop', 'name': 'data-db-0'}");
-      case "no permission" -> api.forbidden.add("storageclasses");
+      case "reserved PV" -> addVolumeWithClaimRef("{'namespace': 'shop', 'name': 'data-db-0'}");
+      case "no permission" -> api.forbidden.add("storageclasses"); // The check is skipped.
       default -> throw new AssertionError(remedy);
     }
     fixture.runUntilReplaced();
@@ -843,7 +870,7 @@ class ReplacementObstaclesTest {
     String name = "pvc-" + shop.get(CLAIMS, DATA).at("/metadata/uid").asText();
     bindToCopyOfVolumeNamed(name); // As a provisioner names it, but without its annotation.
     useNamedVolumeInStatefulSet("{'storageClassName': 'gp2'}");
-    fixture.step(Kind.DECLINED);
+    assertDeclinedWithoutObstacle();
     addStorageClass("gp3", "disk"); // Any class shows that the cluster uses them.
     assertCannotFinish("does not exist");
   }

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
+import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.acting.ReplacementEngineFixture.Stage;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.util.List;
@@ -19,15 +20,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The old PV cannot be kept, vanishes, or is taken back by a user. */
+/**
+ * The old PV cannot be kept, vanishes, or is taken back by a user. <em>The label</em> is
+ * csihealth.github.io/replaced, which marks a PV whose PVC a replacement has deleted. The PV has no
+ * other label.
+ */
 class ReplacementOldVolumeTest {
 
   @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
   private final Shop shop = fixture.shop;
   private final FakeShopApiServer api = fixture.api;
 
-  /** Does what the guide says for going back to the old volume. */
-  private void reserveOldVolume() {
+  /** As a user does: reserves the old PV for the next PVC of its name, and removes the label. */
+  private void rollBackToOldVolume() {
     shop.set(VOLUMES, fixture.volume, "/spec/claimRef", "{'uid': null}");
     shop.set(VOLUMES, fixture.volume, "/metadata", "{'labels': {}}");
   }
@@ -36,7 +41,7 @@ class ReplacementOldVolumeTest {
   @ValueSource(booleans = {true, false})
   void anOldVolumeThatVanishesIsReportedForAnHour(boolean hasNewClaim) {
     fixture.runUntil(Stage.POD_EVICTED);
-    api.settle();
+    api.settle(); // The pod and the old PVC are gone.
     if (hasNewClaim) {
       fixture.step(Kind.CREATING_CLAIM, Kind.REPLACED);
     }
@@ -44,10 +49,13 @@ class ReplacementOldVolumeTest {
     shop.passSeconds(3600);
     ReplacementStep step = fixture.step(DATA, Kind.BLOCKED);
     assertThat(step.message()).contains(fixture.volume + " was deleted");
-    assertThat(step.message().contains("create the PVC again")).isNotEqualTo(hasNewClaim);
+    assertThat(step.message().contains("create the PVC again"))
+        .as("advises to create the PVC")
+        .isEqualTo(!hasNewClaim);
     shop.passSeconds(1);
-    assertThat(fixture.reconcile(request -> null).kind())
-        .as("without a request")
+    RequestSender unreachable = request -> null;
+    assertThat(fixture.reconcile(unreachable).kind())
+        .as("after the hour, the step needs no request")
         .isEqualTo(Kind.WAITING);
   }
 
@@ -97,9 +105,10 @@ class ReplacementOldVolumeTest {
   @Test
   void aRollbackWhileThePvcIsTerminatingLeavesNoLabel() {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    reserveOldVolume();
+    rollBackToOldVolume();
     fixture.step(DATA, Kind.IN_PROGRESS, Reason.SAFE, "reserved again");
     shop.remove(PODS, "db-0");
+    // The engine recreates the PVC, gives up the replacement, and then has nothing to do.
     fixture.step(Kind.CREATING_CLAIM, Kind.ABANDONED, Kind.WAITING);
     assertThat(fixture.volumeMetadata().path("labels")).isEmpty();
   }
@@ -107,7 +116,7 @@ class ReplacementOldVolumeTest {
   @Test
   void aRollbackWhileNoPodIsReadyLeavesNoLabel() {
     fixture.runUntilReplaced();
-    reserveOldVolume();
+    rollBackToOldVolume();
     shop.putPod("db-0", STATEFUL_SET, DATA);
     fixture.step(Kind.FINISHED);
     assertThat(fixture.volumeMetadata().path("labels")).isEmpty();
@@ -132,6 +141,7 @@ class ReplacementOldVolumeTest {
     assertThat(api.writes).isEmpty();
   }
 
+  /** A placeholder is a PV that only stands in for one of the host cluster, which has the data. */
   @ParameterizedTest
   @CsvSource({"NOT_BEGUN, WAITING", "VOLUME_RETAINED, WAITING", "CLAIM_DELETED, BLOCKED"})
   void thePlaceholderOfAVirtualClusterCannotBeKept(Stage stage, Kind kind) {
@@ -163,6 +173,7 @@ class ReplacementOldVolumeTest {
   @Test
   void theRecordOnAPvThatWasReboundToAnotherPvcIsIgnored() {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
+    // The view keeps the PV as it was, so only a read shows the other PVC.
     shop.pauseWatch();
     fixture.setDecision(Reason.NO_CLAIM);
     for (String change :

@@ -21,8 +21,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which replacements take turns, and which may run concurrently. */
+/**
+ * Which replacements take turns, and which may run concurrently. A replacement keeps its
+ * <em>record</em> in annotations of the old PV. In tests that decline each step, {@code DECLINED}
+ * shows that the replacement would not have to wait.
+ */
 class ReplacementOrderTest {
+  private static final int STEPS_UNTIL_EVICTED = 3;
+  private static final int STEPS_UNTIL_REPLACED = 5;
 
   @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
   private final Shop shop = fixture.shop;
@@ -32,11 +38,23 @@ class ReplacementOrderTest {
     fixture.recordOnVolumeOf(claim, "claim", "{}");
   }
 
+  private void recordAwaitingReadyPod(String claim) {
+    fixture.recordOnVolumeOf(claim, "awaiting-ready", "true");
+  }
+
+  private void recordStartTimeAsNow(String claim) {
+    fixture.recordOnVolumeOf(claim, "replaced-since", shop.now());
+  }
+
   private void recordDeletionRequested(String claim) {
     fixture.recordOnVolumeOf(claim, "deletion", "requested-1");
   }
 
-  /** Records replacements of data-db-0 and data-db-1, so that neither sees the other first. */
+  /**
+   * Begins the replacement of data-db-1 just before that of data-db-0 stores its record, so that
+   * neither sees the other. Their start times are equal, so the names of their PVs decide:
+   * data-db-0 counts as the earlier, and data-db-1 as the later.
+   */
   private void beginBothReplacements() {
     fixture.reconcile(
         fixture.runningBefore("PUT", () -> fixture.step("data-db-1", Kind.RETAINING_VOLUME)));
@@ -46,7 +64,7 @@ class ReplacementOrderTest {
   @MethodSource("io.github.csihealth.reconcile.acting.ReplacementEngineTest#requests")
   @Tag("exhaustive")
   void onlyOneOfTwoReplicasIsReplacedHoweverTheirRequestsInterleave(int requestNumber) {
-    for (int steps = 1; steps <= 3; steps++) {
+    for (int steps = 1; steps <= STEPS_UNTIL_EVICTED; steps++) {
       assertOnlyOneIsReplaced(DATA, "data-db-1", requestNumber, steps);
       assertOnlyOneIsReplaced("data-db-1", DATA, requestNumber, steps);
     }
@@ -59,8 +77,8 @@ class ReplacementOrderTest {
     RequestSender interrupted =
         cluster.runningBeforeRequest(
             requestNumber, () -> cluster.reconcileTimes(stepsOfOvertaker, overtaker, cluster.api));
-    cluster.reconcileTimes(5, overtaken, interrupted);
-    for (int i = 0; i < 5; i++) { // Then the two take turns.
+    cluster.reconcileTimes(STEPS_UNTIL_REPLACED, overtaken, interrupted);
+    for (int i = 0; i < STEPS_UNTIL_REPLACED; i++) { // Then the two take turns.
       cluster.reconcile(overtaken, interrupted);
       cluster.reconcile(overtaker, cluster.api);
     }
@@ -88,7 +106,8 @@ class ReplacementOrderTest {
       names = {"VOLUME_RETAINED", "CLAIM_DELETED", "POD_EVICTED", "CLAIM_CREATED", "REPLACED"})
   void theNextReplicaWaitsAtEachStepOfAReplacementThatItsViewHasNotSeen(Stage stage) {
     fixture.runUntil(stage);
-    fixture.engine = ReplacementEngine.on(new Shop().view);
+    var emptyView = new Shop().view;
+    fixture.engine = ReplacementEngine.on(emptyView);
     fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, fixture.volume);
   }
 
@@ -96,7 +115,7 @@ class ReplacementOrderTest {
   void aReplacementGivesWayToALaterOneThatAwaitsAReadyPod() {
     fixture.step(Kind.RETAINING_VOLUME);
     shop.makeUnready("db-1");
-    fixture.recordOnVolumeOf("data-db-1", "awaiting-ready", "true");
+    recordAwaitingReadyPod("data-db-1");
     fixture.step(DATA, Kind.ABANDONED, Reason.OTHER_REPLACEMENT, "no Ready pod yet");
   }
 
@@ -116,6 +135,7 @@ class ReplacementOrderTest {
   void aTerminatingPodDoesNotCountAsReady() {
     fixture.runUntilReplaced();
     api.podsEnd = false;
+    // The new pod has the condition Ready, and stays Terminating.
     shop.putPod("db-0", STATEFUL_SET, DATA);
     shop.terminate(PODS, "db-0");
     fixture.step(Kind.IN_PROGRESS);
@@ -123,7 +143,13 @@ class ReplacementOrderTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"same, RETAINING_VOLUME", "one more, WAITING", "one less, WAITING", "none, WAITING"})
+  @CsvSource({
+    // the pods of log-db-0 compared with those of data-db-0, the step of log-db-0
+    "same, RETAINING_VOLUME",
+    "one more, WAITING",
+    "one less, WAITING",
+    "none, WAITING"
+  })
   void twoPvcsAreReplacedTogetherOnlyIfTheyHaveTheSamePods(String pods, Kind kind) {
     switch (pods) {
       case "one more" -> shop.putPod("reader", STATEFUL_SET, "log-db-0");
@@ -148,7 +174,8 @@ class ReplacementOrderTest {
   @ParameterizedTest
   @EnumSource(names = {"VOLUME_RETAINED", "REPLACED"})
   void anotherStatefulSetWaitsNeitherForTheDeletionNorForAReadyPod(Stage stage) {
-    shop.putPod("db-1", STATEFUL_SET.replace("'db'", "'cache'"), "data-db-1");
+    String anotherStatefulSet = STATEFUL_SET.replace("'db'", "'cache'");
+    shop.putPod("db-1", anotherStatefulSet, "data-db-1");
     fixture.runUntil(stage);
     fixture.step("data-db-1", Kind.RETAINING_VOLUME);
   }
@@ -163,13 +190,13 @@ class ReplacementOrderTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void oneAtATimeTakesTurnsWithOtherWorkloadsInBothDirections(boolean isForTheFirst) {
+  void oneAtATimeTakesTurnsWithOtherWorkloadsInBothDirections(boolean isOptionOnFirstEngine) {
     shop.putPod("db-1", DATABASE, "data-db-1");
     ReplacementEngine plain = fixture.engine;
-    fixture.engine = isForTheFirst ? plain.oneAtATime() : plain;
+    fixture.engine = isOptionOnFirstEngine ? plain.oneAtATime() : plain;
     fixture.step(Kind.RETAINING_VOLUME);
-    shop.passSeconds(3600);
-    fixture.engine = isForTheFirst ? plain : plain.oneAtATime();
+    shop.passSeconds(3600); // Within a namespace, the wait has no time limit.
+    fixture.engine = isOptionOnFirstEngine ? plain : plain.oneAtATime();
     fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, fixture.volume);
   }
 
@@ -177,7 +204,7 @@ class ReplacementOrderTest {
   void oneAtATimeWaitsTenMinutesForAnotherNamespace() {
     shop.addTenants(1);
     recordBegun("t0");
-    fixture.recordOnVolumeOf("t0", "replaced-since", shop.now());
+    recordStartTimeAsNow("t0");
     fixture.declineEachStep();
     fixture.step(Kind.DECLINED);
     fixture.engine = fixture.engine.oneAtATime();
@@ -212,8 +239,8 @@ class ReplacementOrderTest {
   @Test
   void oneAtATimeDoesNotWaitForAReadyPodInAnotherNamespace() {
     shop.addTenants(1);
-    fixture.recordOnVolumeOf("t0", "awaiting-ready", "true");
-    fixture.recordOnVolumeOf("t0", "replaced-since", shop.now());
+    recordAwaitingReadyPod("t0");
+    recordStartTimeAsNow("t0");
     fixture.engine = fixture.engine.oneAtATime();
     fixture.step(Kind.RETAINING_VOLUME);
   }

@@ -27,7 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** One failed request of a replacement costs only itself, for each request and each response. */
+/**
+ * One failed request of a replacement costs only itself, for each request and each response. A
+ * <em>verdict</em> is a response that the engine may act on instead of retrying; see {@link
+ * FailedResponse#isVerdict}.
+ */
 @Tag("exhaustive")
 class ReplacementResponseTableTest {
   private static final String IN_DEPLOYMENT = "in a Deployment: ";
@@ -35,12 +39,16 @@ class ReplacementResponseTableTest {
   /** Enough for a replacement that has to repeat each of its steps. */
   private static final int MAX_STEPS = 16;
 
-  /** More failures than the replacer spends on confirming a response. */
-  private static final int FAILURES_THAT_LAST = 4;
+  /**
+   * Ends a run in which a request keeps failing. It is more than the two tries with which the
+   * engine confirms a response.
+   */
+  private static final int MAX_FAILURES = 4;
 
   /**
-   * Each request of a replacement, after the number of writes that precede it. Those that only the
-   * PVC of a Deployment needs begin with {@link #IN_DEPLOYMENT}.
+   * Each request of a replacement, as the number of writes before it, its method and its path:
+   * {@code 3 GET persistentvolumeclaims/log-db-0}. Those that only the PVC of a Deployment needs
+   * begin with {@link #IN_DEPLOYMENT}.
    */
   static List<String> requests() {
     Set<String> inStatefulSet = new FaultyReplacement(/* isInDeployment= */ false).recordRequests();
@@ -53,7 +61,9 @@ class ReplacementResponseTableTest {
 
   @Test
   void theTableHasEachKindOfRequest() {
-    assertThat(requests().toString())
+    List<String> requests = requests();
+    assertThat(requests).anyMatch(request -> request.endsWith("/eviction"));
+    assertThat(requests.toString())
         .contains("GET persistentvolumeclaims/", "GET persistentvolumes/", "GET volumesnapshots/")
         .contains("GET pods?", "GET persistentvolumes?", "GET statefulsets?", "GET storageclasses?")
         .contains(
@@ -61,7 +71,7 @@ class ReplacementResponseTableTest {
             "GET replicasets/",
             "PUT persistentvolumes/",
             "DELETE persistentvolumeclaims/")
-        .contains("/eviction?dryRun", "/eviction,", "POST persistentvolumeclaims");
+        .contains("/eviction?dryRun", "POST persistentvolumeclaims");
   }
 
   @ParameterizedTest
@@ -98,14 +108,16 @@ class ReplacementResponseTableTest {
           replacement.fixture.assertNothingIsDestroyed();
           ReplacementStep last = replacement.lastStep;
           if (last.reason() == Reason.SAFE) {
-            return; // It can do without the request.
+            return; // The replacement has gone on without the request, so it reports no failure.
           }
           assertThat(last.message())
               .containsPattern(response.inMessage() + "|not a Kubernetes object")
               .doesNotContainPattern(response.uncheckedCauses());
           // A 403 or 429 rejects an eviction even without a Status, for the sake of the mock
           // API servers in users' tests.
-          if (!response.isStatus() && response.status() != 403 && response.status() != 429) {
+          boolean mayRejectEviction =
+              response.isStatus() || response.status() == 403 || response.status() == 429;
+          if (!mayRejectEviction) {
             assertThat(last.reason()).isNotEqualTo(Reason.DISRUPTION_BUDGET);
           }
         });
@@ -187,14 +199,15 @@ class ReplacementResponseTableTest {
 
     /** Takes each step when the last one asks for it, until the volume is replaced. */
     void runToEnd() {
-      for (int i = 0; i < MAX_STEPS && failures < FAILURES_THAT_LAST; i++) {
+      for (int i = 0; i < MAX_STEPS && failures < MAX_FAILURES; i++) {
         lastStep = fixture.reconcile(this::send);
         if (lastStep.kind() == Kind.REPLACED || lastStep.checkAgain().isEmpty()) {
           break;
         }
         shop.advanceTo(shop.now().plus(lastStep.checkAgain().get()));
       }
-      assertThat(failures > 0).as("a request has failed").isEqualTo(failingRequest != null);
+      boolean isMeantToFail = failingRequest != null;
+      assertThat(failures > 0).as("a request has failed").isEqualTo(isMeantToFail);
     }
 
     private ApiAnswer send(ControllerRequest request) {
