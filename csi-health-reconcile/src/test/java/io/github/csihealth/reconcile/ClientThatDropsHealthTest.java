@@ -17,7 +17,11 @@ import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Some clients have classes without the field healthStatus, so the PVCs that they read lack it. */
+/**
+ * Some clients have classes without the field healthStatus, so the PVCs that they return lack it.
+ * To see the real PVC, the writer plans a <em>read</em>: a patch that changes nothing. So a read is
+ * the {@code write()} of its plan too. Times are seconds.
+ */
 class ClientThatDropsHealthTest {
   private static final VolumeHealthStatus SLOW =
       new VolumeHealthStatus(degraded("Slow").conditions(), T0);
@@ -36,7 +40,7 @@ class ClientThatDropsHealthTest {
     return withoutHealth().toString();
   }
 
-  /** The PVC without its health, from a client that also returns its managedFields. */
+  /** The PVC without its health, but with managedFields that show that it has some. */
   private String claimWithManagedFields() {
     ObjectNode claim = withoutHealth();
     claim
@@ -53,7 +57,8 @@ class ClientThatDropsHealthTest {
     assertThat(next.reason()).isEqualTo(Reason.CLIENT_DROPS_HEALTH);
     assertThat(next.problem().orElseThrow())
         .contains("drops status.healthStatus", "DynamicKubernetesApi");
-    assertThat(fixture.planAt(2, degraded("Slow"), claimWithoutHealth())) // The log has it already.
+    assertThat(fixture.planAt(2, degraded("Slow"), claimWithoutHealth()))
+        .as("the problem is reported only once")
         .isEqualTo(Plan.done(Reason.CLIENT_DROPS_HEALTH));
 
     pvc.send(fixture.planAt(3, HEALTHY, claimWithoutHealth()));
@@ -87,10 +92,11 @@ class ClientThatDropsHealthTest {
     respond(fixture.planAt(0, degraded("Slow"), claimWithManagedFields()), 200, pvc.claim());
     for (int minute = 0; minute < 600; minute += 30) {
       assertThat(fixture.planAt(minute * 60L, degraded("Slow"), claimWithManagedFields()).reason())
+          .as("no other read")
           .isEqualTo(Reason.CLIENT_DROPS_HEALTH);
     }
     pvc.incrementVersion();
-    assertThat(fixture.planAt(36000, degraded("Slow"), claimWithManagedFields()).write())
+    assertThat(fixture.planAt(600 * 60, degraded("Slow"), claimWithManagedFields()).write())
         .isPresent();
   }
 
@@ -119,11 +125,9 @@ class ClientThatDropsHealthTest {
   /** A disabled feature gate drops the field, but leaves its name in managedFields. */
   @Test
   void healthThatTheApiServerDroppedIsNotBlamedOnTheClient() {
-    assertThat(
-            respond(
-                fixture.planAt(0, HEALTHY, claimWithManagedFields()),
-                200,
-                claimWithManagedFields()))
+    Plan read = fixture.planAt(0, HEALTHY, claimWithManagedFields());
+    assertThat(respond(read, 200, claimWithManagedFields()))
+        .as("after a read, the caller plans again at once")
         .isEqualTo(Plans.lookAgain(Duration.ZERO, Reason.BUSY));
     assertThat(fixture.planAt(0, HEALTHY, claimWithManagedFields()))
         .isEqualTo(Plan.done(Reason.UP_TO_DATE));
@@ -134,9 +138,9 @@ class ClientThatDropsHealthTest {
   void aRecoveryIsWrittenEvenIfTheInformerHasStalled() {
     String old = claimWithoutHealth();
     pvc.send(fixture.planAt(0, degraded("Slow"), old));
-    Plan read = fixture.planAt(7200, HEALTHY, old);
+    Plan read = fixture.planAt(2 * 3600, HEALTHY, old);
     assertThat(respond(read, 200, pvc.claim()).reason()).isEqualTo(Reason.CLIENT_DROPS_HEALTH);
-    pvc.send(fixture.planAt(7200, HEALTHY, old));
+    pvc.send(fixture.planAt(2 * 3600, HEALTHY, old));
     assertThat(pvc.health()).isEqualTo(VolumeHealthStatus.ABSENT);
   }
 }

@@ -39,40 +39,41 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** In {@code degraded("A:m", "B")}, A and B are reasons, and m is the message of A. */
 class HealthReconcilerTest {
   private static final Instant T1 = T0.plusSeconds(60);
 
-  private static VolumeHealthStatus stored(VolumeHealthReport report, Instant since) {
+  private static VolumeHealthStatus statusOf(VolumeHealthReport report, Instant since) {
     return new VolumeHealthStatus(report.conditions(), since);
   }
 
   @Test
   void anUnchangedReportKeepsTheStoredStatus() {
-    VolumeHealthStatus stored = stored(degraded("A:m", "B"), T0);
+    VolumeHealthStatus stored = statusOf(degraded("A:m", "B"), T0);
     assertThat(reconcile(stored, degraded("B", "A:m"), T1)).isSameAs(stored);
     assertThat(reconcile(ABSENT, HEALTHY, T1)).isSameAs(ABSENT);
   }
 
   @Test
   void aReportReplacesTheStoredConditions() {
-    assertThat(reconcile(stored(degraded("A", "B"), T0), degraded("B", "C"), T1))
-        .isEqualTo(stored(degraded("B", "C"), T1));
+    assertThat(reconcile(statusOf(degraded("A", "B"), T0), degraded("B", "C"), T1))
+        .isEqualTo(statusOf(degraded("B", "C"), T1));
   }
 
   @Test
   void anotherMessageAloneKeepsTheTransitionTime() {
-    assertThat(reconcile(stored(degraded("A:3 of 5"), T0), degraded("A:4 of 5"), T1))
-        .isEqualTo(stored(degraded("A:4 of 5"), T0));
+    assertThat(reconcile(statusOf(degraded("A:3 of 5"), T0), degraded("A:4 of 5"), T1))
+        .isEqualTo(statusOf(degraded("A:4 of 5"), T0));
   }
 
   @Test
   void recoveryIsATransition() {
-    assertThat(reconcile(stored(degraded("A"), T0), HEALTHY, T1)).isEqualTo(stored(HEALTHY, T1));
+    assertThat(reconcile(statusOf(degraded("A"), T0), HEALTHY, T1)).isEqualTo(statusOf(HEALTHY, T1));
   }
 
   @Test
   void aReportOfOnlyUnknownConditionsIsNoRecovery() {
-    VolumeHealthStatus stored = stored(degraded("A"), T0);
+    VolumeHealthStatus stored = statusOf(degraded("A"), T0);
     assertThat(reconcile(stored, UNRECOGNIZED, T1)).isSameAs(stored);
   }
 
@@ -91,7 +92,7 @@ class HealthReconcilerTest {
         .isEqualTo(new VolumeHealthStatus(UNRECOGNIZED.unknownConditions(), T1));
   }
 
-  /** The columns list stored reasons; see {@link #volume}. The report has Denied and Timeout. */
+  /** The columns list stored reasons; see {@link #volumeStatus}. The report has Denied and Timeout. */
   @ParameterizedTest
   @CsvSource({
     // before, version, after
@@ -108,30 +109,41 @@ class HealthReconcilerTest {
   })
   void aWhollyUnknownReportHasTheSameEffectOnVolumesAndStorage(
       String before, KubernetesVersion version, String after) {
-    var volume = VolumeHealthReport.of(volume("Denied Timeout").conditions());
-    var storage = StorageHealthReport.of(storage("Denied Timeout").conditions());
+    var volumeReport = VolumeHealthReport.of(volumeStatus("Denied Timeout").conditions());
+    var storageReport = StorageHealthReport.of(storageStatus("Denied Timeout").conditions());
 
-    assertThat(reconcile(volume(before), volume, T0, version).since(T0)).isEqualTo(volume(after));
-    assertThat(reconcile(storage(before), storage, T0, version)).isEqualTo(storage(after));
+    // Unlike that of storage, a volume's status has a time of its own, which is ignored here.
+    assertThat(reconcile(volumeStatus(before), volumeReport, T0, version).since(T0)).isEqualTo(volumeStatus(after));
+    assertThat(reconcile(storageStatus(before), storageReport, T0, version)).isEqualTo(storageStatus(after));
   }
 
   @ParameterizedTest
-  @CsvSource({"Healthy, V1_37", "Healthy, V1_38", "Earlier, V1_37", "Earlier, V1_38", "'', V1_38"})
+  @CsvSource({
+    // stored reason, version
+    "Healthy, V1_37",
+    "Healthy, V1_38",
+    "Earlier, V1_37",
+    "Earlier, V1_38",
+    "'', V1_38"
+  })
   void aPartlyUnknownReportStoresItsFaultWhereThereWasNone(
       String before, KubernetesVersion version) {
-    var volume = VolumeHealthReport.combine(List.of(degraded("Fault:m"), UNRECOGNIZED));
-    var storage =
+    var volumeReport = VolumeHealthReport.combine(List.of(degraded("Fault:m"), UNRECOGNIZED));
+    var storageReport =
         StorageHealthReport.combine(
             List.of(
-                StorageHealthReport.of(storage("Fault").conditions()),
+                StorageHealthReport.of(storageStatus("Fault").conditions()),
                 StorageHealthReport.UNKNOWN));
 
-    assertThat(reconcile(volume(before), volume, T0, version)).isEqualTo(volume("Fault"));
-    assertThat(reconcile(storage(before), storage, T0, version)).isEqualTo(storage("Fault"));
+    assertThat(reconcile(volumeStatus(before), volumeReport, T0, version)).isEqualTo(volumeStatus("Fault"));
+    assertThat(reconcile(storageStatus(before), storageReport, T0, version)).isEqualTo(storageStatus("Fault"));
   }
 
-  /** Returns a status that is Healthy, or has these reasons. Only the reason Fault is known. */
-  private static VolumeHealthStatus volume(String reasons) {
+  /**
+   * Returns the status Healthy for "Healthy", or else one condition for each word. The reason Fault
+   * is Degraded, and any other is Unknown.
+   */
+  private static VolumeHealthStatus volumeStatus(String reasons) {
     if (reasons.equals("Healthy")) {
       return VolumeHealthStatus.reportedHealthy(T0);
     }
@@ -144,8 +156,8 @@ class HealthReconcilerTest {
     return status;
   }
 
-  /** Returns the counterpart of {@link #volume} for storage. */
-  private static StorageHealthStatus storage(String reasons) {
+  /** Returns the counterpart of {@link #volumeStatus} for storage. */
+  private static StorageHealthStatus storageStatus(String reasons) {
     if (reasons.equals("Healthy")) {
       return StorageHealthStatus.reportedHealthy(T0);
     }
@@ -162,7 +174,12 @@ class HealthReconcilerTest {
     var report =
         StorageHealthReport.of(
             new StorageHealthCondition(
-                STORAGE_DEGRADED, "Slow", "m", AccessMode.UNKNOWN, null, null));
+                STORAGE_DEGRADED,
+                "Slow",
+                "m",
+                AccessMode.UNKNOWN,
+                /* volumeMode= */ null,
+                /* lastTransitionTime= */ null));
 
     assertThat(reconcile(StorageHealthStatus.ABSENT, report, T0, V1_38).conditions())
         .hasToString("[StorageHealthUnknown/Slow: m]");
@@ -172,8 +189,8 @@ class HealthReconcilerTest {
   void aPartlyUnknownReportUpdatesTheMessagesThatItHas() {
     var report = VolumeHealthReport.combine(List.of(degraded("A:reported"), UNRECOGNIZED));
     for (String message : List.of("earlier", "stored")) { // They sort before and after the new one.
-      assertThat(reconcile(stored(degraded("A:" + message, "B:kept"), T0), report, T1))
-          .isEqualTo(stored(degraded("A:reported", "B:kept"), T0));
+      assertThat(reconcile(statusOf(degraded("A:" + message, "B:kept"), T0), report, T1))
+          .isEqualTo(statusOf(degraded("A:reported", "B:kept"), T0));
     }
   }
 
@@ -188,12 +205,13 @@ class HealthReconcilerTest {
   void theTransitionTimeGoesBackOnlyIfItIsFarInTheFuture() {
     Instant skewed = T0.plusSeconds(300);
     Instant wrong = T0.plusSeconds(301);
-    assertThat(reconcile(stored(HEALTHY, skewed), degraded("A"), T0).lastTransitionTime())
+    assertThat(reconcile(statusOf(HEALTHY, skewed), degraded("A"), T0).lastTransitionTime())
         .isEqualTo(skewed);
-    assertThat(reconcile(stored(HEALTHY, wrong), degraded("A"), T0).lastTransitionTime())
+    assertThat(reconcile(statusOf(HEALTHY, wrong), degraded("A"), T0).lastTransitionTime())
         .isEqualTo(T0);
   }
 
+  /** A stored time that is up to 300 seconds ahead is kept. A later one is replaced by now. */
   @ParameterizedTest
   @CsvSource({"300, 300", "301, 0"})
   void everyKindOfTransitionToleratesClockSkew(int secondsAhead, int expectedSeconds) {
@@ -201,9 +219,9 @@ class HealthReconcilerTest {
 
     assertThat(
             List.of(
-                reconcile(stored(degraded("A"), ahead), degraded("B"), T0),
-                reconcile(stored(degraded("A"), ahead), HEALTHY, T0, V1_37),
-                reconcile(stored(degraded("A"), ahead), HEALTHY, T0, V1_38),
+                reconcile(statusOf(degraded("A"), ahead), degraded("B"), T0),
+                reconcile(statusOf(degraded("A"), ahead), HEALTHY, T0, V1_37),
+                reconcile(statusOf(degraded("A"), ahead), HEALTHY, T0, V1_38),
                 reconcile(VolumeHealthStatus.reportedHealthy(ahead), UNRECOGNIZED, T0, V1_37),
                 reconcile(VolumeHealthStatus.reportedHealthy(ahead), UNRECOGNIZED, T0, V1_38)))
         .map(VolumeHealthStatus::lastTransitionTime)
@@ -219,7 +237,7 @@ class HealthReconcilerTest {
     Instant since = null;
     Instant now = T0;
     for (Set<Integer> reported : history) {
-      now = now.plusMillis(1700);
+      now = now.plusMillis(1700); // With a fraction, which the stored time must lack.
       if (!reported.equals(reasons)) {
         reasons = reported;
         since = Instant.ofEpochSecond(now.getEpochSecond());
@@ -228,7 +246,7 @@ class HealthReconcilerTest {
       VolumeHealthReport report =
           degraded(reported.stream().map(i -> "R" + i + message).toArray(String[]::new));
       stored = reconcile(stored, report, now);
-      assertThat(stored).isEqualTo(stored(report, since));
+      assertThat(stored).isEqualTo(statusOf(report, since));
       assertThat(reconcile(stored, report, now.plusSeconds(9))).isSameAs(stored);
     }
   }
@@ -286,19 +304,20 @@ class HealthReconcilerTest {
                   .toList();
       stored = reconcile(stored, StorageHealthReport.of(conditions), now);
       assertThat(stored.conditions())
-          .isEqualTo(conditions.stream().map(c -> c.since(since.get(reason(c)))).toList());
+          .isEqualTo(conditions.stream().map(c -> c.since(since.get(numberOfReason(c)))).toList());
     }
   }
 
-  private static int reason(StorageHealthCondition condition) {
+  /** Returns 2 for the reason R2. */
+  private static int numberOfReason(StorageHealthCondition condition) {
     return Integer.parseInt(condition.reason().substring(1));
   }
 
   @Test
   void aReportWithAFailedCheckAddsConditionsAndRemovesNone() {
     var partial = VolumeHealthReport.combine(List.of(degraded("B"), UNRECOGNIZED));
-    assertThat(reconcile(stored(degraded("A"), T0), partial, T1))
-        .isEqualTo(stored(degraded("A", "B"), T1));
+    assertThat(reconcile(statusOf(degraded("A"), T0), partial, T1))
+        .isEqualTo(statusOf(degraded("A", "B"), T1));
   }
 
   @Test
@@ -338,7 +357,7 @@ class HealthReconcilerTest {
 
   @ParameterizedTest
   @CsvSource({
-    // access, mode, storedAccess, storedMode
+    // access, mode, storedAccess, storedMode; an empty cell is a mode that is omitted
     "READ_WRITE_ONCE, BLOCK, READ_WRITE_ONCE, BLOCK",
     "UNKNOWN, BLOCK, , BLOCK",
     "READ_WRITE_ONCE, UNKNOWN, READ_WRITE_ONCE, "
@@ -347,7 +366,7 @@ class HealthReconcilerTest {
       AccessMode access, VolumeMode mode, AccessMode storedAccess, VolumeMode storedMode) {
     var unknown = StorageHealthStatusType.UNKNOWN;
     var report =
-        StorageHealthReport.of(new StorageHealthCondition(unknown, "New", "m", access, mode, null));
+        StorageHealthReport.of(new StorageHealthCondition(unknown, "New", "m", access, mode, /* lastTransitionTime= */ null));
     assertThat(reconcile(StorageHealthStatus.ABSENT, report, T0, V1_38).conditions())
         .containsExactly(
             new StorageHealthCondition(unknown, "New", "m", storedAccess, storedMode, T0));

@@ -23,7 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * How {@link ClaimHealthWriter} reads the response to a write, and when it retries. The backoff
- * doubles from 1 to 256 seconds, so attempts come at seconds 0, 1, 3, 7, 15 and 31.
+ * doubles from 1 to 256 seconds, so attempts come at seconds 0, 1, 3, 7, 15 and 31. Content that
+ * the API server itself rejects waits for an hour instead, and a new fault or a recovery waits for
+ * at most two seconds. In {@code degraded("Slow:1")}, Slow is the reason and 1 the message.
  *
  * <p>The body <code>{}</code> counts as the API server's own Status, because users' tests pass it
  * as a stub. Any other body needs a field of a Status, or it may be from a gateway.
@@ -141,10 +143,13 @@ class WriteRetryTest {
   @ValueSource(ints = {400, 403, 413, 415, 422})
   void aDeniedPatchIsRetriedAsSoonAsAnyMessageOrThePvcChanges(int status) {
     for (int second = 0; second < 4; second++) {
-      respond(fixture.planAt(second, degraded("A", "B:" + second)), status, "{}");
+      Plan withNewMessage = fixture.planAt(second, degraded("A", "B:" + second));
+      respond(withNewMessage, status, "{}"); // Throws if the plan has no write.
     }
     pvc.incrementVersion();
-    assertThat(fixture.planAt(4, degraded("A", "B:3")).write()).isPresent();
+    assertThat(fixture.planAt(4, degraded("A", "B:3")).write())
+        .as("the same content for a changed PVC")
+        .isPresent();
   }
 
   @Test
@@ -154,7 +159,7 @@ class WriteRetryTest {
 
     respond(fixture.planAt(0, degraded("Down"), old), 422, "{}");
     assertThat(fixture.planAt(10, degraded("Down"), old))
-        .isEqualTo(waitSeconds(3590, Reason.REFUSED));
+        .isEqualTo(waitSeconds(3600 - 10, Reason.REFUSED));
   }
 
   @ParameterizedTest
@@ -189,8 +194,8 @@ class WriteRetryTest {
   void aRejectedRecoveryIsRetriedAfterAnHour() {
     fixture.writeAt(0, degraded("Slow"));
     respond(fixture.planAt(10, HEALTHY), 422, "{}");
-    assertThat(fixture.planAt(3609, HEALTHY).write()).isEmpty();
-    assertThat(fixture.planAt(3610, HEALTHY).write()).isPresent();
+    assertThat(fixture.planAt(10 + 3599, HEALTHY).write()).isEmpty();
+    assertThat(fixture.planAt(10 + 3600, HEALTHY).write()).isPresent();
   }
 
   @ParameterizedTest
@@ -217,6 +222,7 @@ class WriteRetryTest {
           .isEqualTo(waitSeconds(1, reason));
       now += delay;
     }
+    // A stored write resets the backoff.
     fixture.writeAt(now, degraded("Slow"));
     assertThat(respond(fixture.planAt(now, HEALTHY), status, "").lookAgain())
         .hasValue(ofSeconds(1));
@@ -230,7 +236,7 @@ class WriteRetryTest {
 
     assertThat(fixture.planAt(15, degraded("Down"))).isEqualTo(waitSeconds(2, Reason.UNAVAILABLE));
     assertThat(respond(fixture.planAt(17, degraded("Down")), 500, "{}").lookAgain())
-        .hasValue(ofSeconds(14));
+        .hasValue(ofSeconds(31 - 17));
     assertThat(respond(fixture.planAt(31, degraded("Down")), 500, "{}").lookAgain())
         .hasValue(ofSeconds(32));
   }
@@ -253,9 +259,9 @@ class WriteRetryTest {
     }
     respond(fixture.planAt(17, HEALTHY), status, body);
     assertThat(fixture.planAt(19, HEALTHY).lookAgain())
-        .as("until second 31")
-        .hasValue(ofSeconds(12));
-    assertThat(fixture.planAt(19, degraded("Down")).write()).isPresent();
+        .as("the failed recovery waits for the backoff")
+        .hasValue(ofSeconds(31 - 19));
+    assertThat(fixture.planAt(19, degraded("Down")).write()).as("the next transition").isPresent();
   }
 
   @ParameterizedTest
@@ -276,7 +282,7 @@ class WriteRetryTest {
     assertThat(respond(fixture.planAt(17, degraded("Down")), 429, headers, "{}").lookAgain())
         .hasValue(ofSeconds(120));
     assertThat(fixture.planAt(18, degraded("Gone")))
-        .isEqualTo(waitSeconds(119, Reason.UNAVAILABLE));
+        .isEqualTo(waitSeconds(120 - 1, Reason.UNAVAILABLE));
   }
 
   @Test
@@ -305,6 +311,7 @@ class WriteRetryTest {
     "500, 8"
   })
   void aChangeOfThePvcShortensTheBackoffOfA403Only(int status, long delay) {
+    // The last failure starts a backoff of 8 seconds.
     for (long second : new long[] {0, 1, 3, 7}) {
       respond(fixture.planAt(second, degraded("Slow")), status, "{\"message\": \"no\"}");
     }
@@ -328,6 +335,7 @@ class WriteRetryTest {
     "soon, 1"
   })
   void retryAfterDelaysTheRetryByUpToAnHour(String retryAfter, long delay) {
+    // The other header must be ignored, and the case of the name must not matter.
     var headers = Map.of("date", List.of("60"), "retry-after", List.of(retryAfter));
     Plan next = respond(fixture.planAt(0, degraded("Slow")), 429, headers, "{}");
     assertThat(next.lookAgain()).hasValue(ofSeconds(delay));
@@ -417,18 +425,21 @@ class WriteRetryTest {
   @Test
   void aServerErrorDelaysNewContentToo() {
     respond(fixture.planAt(0, degraded("Slow")), 500, "{}");
+    // The second failure delays even a new fault for two seconds, until second 3.
     respond(fixture.planAt(1, degraded("Slow")), 500, "{}");
     assertThat(fixture.planAt(2, degraded("Down"))).isEqualTo(waitSeconds(1, Reason.UNAVAILABLE));
   }
 
+  /** Without the header, other content would be sent after a second. */
   @Test
   void aRejectionWithRetryAfterHoldsBackOtherContentToo() {
     respond(fixture.planAt(0, degraded("Slow")), 403, Map.of("Retry-After", List.of("30")), "{}");
-    assertThat(fixture.planAt(10, degraded("Down"))).isEqualTo(waitSeconds(20, Reason.FORBIDDEN));
+    assertThat(fixture.planAt(10, degraded("Down"))).isEqualTo(waitSeconds(30 - 10, Reason.FORBIDDEN));
   }
 
   @Test
   void aMissingNamespaceIsNamedInTheProblem() {
+    // It has the name of the PVC, so only the kind shows that the 404 is not about the PVC.
     String body = "{\"details\": {\"name\": \"data\", \"kind\": \"namespaces\"}}";
     assertThat(respond(fixture.planAt(0, degraded("Slow")), 404, body).problem().orElseThrow())
         .contains("the namespace does not exist");

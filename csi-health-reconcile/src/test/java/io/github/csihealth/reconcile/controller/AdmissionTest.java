@@ -16,14 +16,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A webhook that drops or rejects the health of some PVCs holds up no others. A <em>trial</em> is a
- * write that tests whether health is stored again. The PVC legacy.0 is in the namespace legacy.
+ * write that tests whether health is stored again. The PVC legacy.0 is in the namespace legacy, and
+ * one without a dot in shop. The controller sends five patches per second.
  */
 class AdmissionTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture();
 
+  /**
+   * The webhook drops the health of all PVCs but one, which is created an hour later.
+   *
+   * @param selected the namespaces or the PVC that the webhook selects, separated by spaces
+   * @param namespaces the namespaces of the selected PVCs, separated by spaces
+   */
   @ParameterizedTest
   @CsvSource({
-    // selected, namespaces, pvcsPerNamespace, other, annotates
+    // selected, namespaces, pvcsPerNamespace, unselectedPvc, annotates
     "legacy,     legacy,     20, data,         false",
     "legacy,     legacy,     20, data,         true",
     "legacy old, legacy old, 20, data,         false",
@@ -31,7 +38,7 @@ class AdmissionTest {
     "legacy.0,   legacy,     1,  legacy.other, true"
   })
   void pvcsThatAWebhookDoesNotSelectAreWrittenAtOnce(
-      String selected, String namespaces, int pvcsPerNamespace, String other, boolean annotates) {
+      String selected, String namespaces, int pvcsPerNamespace, String unselectedPvc, boolean annotates) {
     fixture.options.annotations(annotates);
     fixture.restart();
     fixture.api.stripped.addAll(List.of(selected.split(" ")));
@@ -41,18 +48,23 @@ class AdmissionTest {
       }
     }
     fixture.runSeconds(3600);
-    fixture.createAndReport(other, SLOW);
+    fixture.createAndReport(unselectedPvc, SLOW);
     fixture.runSeconds(1);
-    assertThat(fixture.api.claim(other).healthIn(HealthPlace.STATUS).conditions())
+    assertThat(fixture.api.claim(unselectedPvc).healthIn(HealthPlace.STATUS).conditions())
         .isEqualTo(SLOW.conditions());
 
     fixture.runSeconds(3600);
-    assertThat(fixture.api.claim(other).healthByPlace()).containsOnlyKeys(HealthPlace.STATUS);
+    assertThat(fixture.api.claim(unselectedPvc).healthByPlace()).containsOnlyKeys(HealthPlace.STATUS);
     assertThat(fixture.warnings).anyMatch(line -> line.contains("mutating admission webhook"));
+    int selectedPvcs = fixture.api.claims.size() - 1; // All but unselectedPvc.
     assertThat(fixture.controller.snapshot().pendingWrites())
-        .isEqualTo(annotates ? 0 : fixture.api.claims.size() - 1);
+        .isEqualTo(annotates ? 0 : selectedPvcs);
   }
 
+  /**
+   * Drops in three namespaces pause the cluster. A PVC of a fourth gets the next trial, ahead of
+   * their 150 PVCs, and its success ends the pause for good.
+   */
   @Test
   void namespacesTakeTurnsAtTrialsAndRepeatedDropsDoNotPauseTheClusterAgain() {
     for (int namespace = 0; namespace < 3; namespace++) {
@@ -71,8 +83,13 @@ class AdmissionTest {
     assertThat(fixture.stored("new.data").conditions()).isEqualTo(SLOW.conditions());
   }
 
+  /** The drops suffice to pause the cluster in the first row, and ns0 in the second. */
   @ParameterizedTest
-  @CsvSource({"9, 2", "1, 12"})
+  @CsvSource({
+    // namespaces, pvcsPerNamespace
+    "9, 2",
+    "1, 12"
+  })
   void onceHealthWasStoredNoPvcWaitsForAnother(int namespaces, int pvcsPerNamespace) {
     fixture.createAndReport("first", SLOW);
     fixture.runSeconds(1);
@@ -90,6 +107,7 @@ class AdmissionTest {
     assertThat(fixture.stored("ns0.other").conditions()).isEqualTo(SLOW.conditions());
   }
 
+  /** Drops for two PVCs pause their namespace. A third PVC gets the next trial. */
   @Test
   void pvcsOfOneNamespaceTakeTurnsAtTrials() {
     fixture.api.stripped.addAll(List.of("one", "two"));
@@ -109,14 +127,17 @@ class AdmissionTest {
     }
     fixture.runSeconds(3599);
     // Drops in three namespaces pause the cluster. Then there is one trial in five minutes.
-    assertThat(fixture.sent(PATCHES)).hasSize(3 + 11);
-    assertThat(fixture.controller.snapshot().pendingWrites()).isZero();
+    assertThat(fixture.sent(PATCHES)).hasSize(3 + 3599 / 300);
+    assertThat(fixture.controller.snapshot().pendingWrites())
+        .as("a write that the cluster cannot store is not pending")
+        .isZero();
     assertThat(fixture.onlyWarning()).contains("feature gate");
     fixture.api.gateEnabled = true;
     fixture.runSeconds(360); // Until the next trial, and 40 seconds for the writes at 5 per second.
     assertThat(fixture.controller.snapshot().writesTotal()).isEqualTo(200);
   }
 
+  /** The retries of 500 PVCs are enough to use up the rate limit. */
   @Test
   void retriesOfRejectedWritesDoNotCrowdOutOthers() {
     fixture.api.rejected.add("legacy");
@@ -125,7 +146,7 @@ class AdmissionTest {
     }
     fixture.runSeconds(120);
     fixture.createAndReportMany(20, OFFLINE);
-    fixture.runSeconds(6);
+    fixture.runSeconds(6); // Alone, the 20 writes would take four seconds.
     assertThat(fixture.controller.snapshot().writesTotal()).isEqualTo(20);
   }
 

@@ -5,6 +5,7 @@ import static io.github.csihealth.reconcile.fixtures.Conditions.LOST;
 import static io.github.csihealth.reconcile.fixtures.Conditions.OFFLINE;
 import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.ALL_REQUESTS;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENTS;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.LONGEST_BACKOFF_SECONDS;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.PATCHES;
@@ -24,11 +25,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An Event that keeps failing is overtaken by the next one, and an outage loses no Event. */
+/**
+ * An Event that keeps failing is overtaken by the next one, and an outage loses no Event.
+ *
+ * <p>A state is <em>missed</em> if it ends before its Event is stored. The controller keeps the worst
+ * missed state, and sends its Event first. If that has failed three times, the Event of the current
+ * state <em>overtakes</em> it. The missed Event then gets three more attempts, and is given up. From
+ * bad to worst, the states are Slow, Offline and Lost.
+ */
 class BlockedEventTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
-  private void blockEventsWith(String text) {
+  private void blockEventsThatContain(String text) {
     fixture.respondIf(
         request -> request.path().contains(EVENTS) && request.body().contains(text),
         Gateways.page(403));
@@ -41,7 +49,7 @@ class BlockedEventTest {
 
   @Test
   void anEventIsTriedOnceBeforeItIsOvertakenAndThreeTimesAfterwards() {
-    blockEventsWith("Lost");
+    blockEventsThatContain("Lost");
     reportAndRunSeconds(LOST, 600);
     fixture.sent.clear();
 
@@ -56,11 +64,11 @@ class BlockedEventTest {
 
   /**
    * The first attempts of the Event Lost fail. After three failures the Event Slow overtakes it,
-   * and then it gets three more attempts.
+   * and then it gets three more attempts. If one succeeds, Slow is repeated, to be the last Event.
    */
   @ParameterizedTest
   @CsvSource({
-    // failures, stored, attempts
+    // failures of Lost, stored Events, all attempts in order
     "2, 2, Lost Lost Lost Slow",
     "3, 2, Lost Lost Lost Slow Lost Slow",
     "5, 2, Lost Lost Lost Slow Lost Lost Lost Slow",
@@ -89,12 +97,16 @@ class BlockedEventTest {
         .toList();
   }
 
+  /**
+   * Slow overtakes Offline. Then Lost is missed in an outage, and replaces Offline as the missed
+   * Event. Nothing has overtaken Lost, so it must not be given up as Offline would have been.
+   */
   @Test
   void aLaterMissedEventIsNotGivenUpInPlaceOfTheOvertakenOne() {
-    blockEventsWith("Offline");
+    blockEventsThatContain("Offline");
     reportAndRunSeconds(OFFLINE, 600);
-    reportAndRunSeconds(SLOW, 4);
-    assertThat(fixture.eventMessages("data")).as("it is overtaken").hasSize(1);
+    reportAndRunSeconds(SLOW, 4); // Too short for all three last attempts of Offline.
+    assertThat(fixture.eventMessages("data")).as("only Slow").hasSize(1);
 
     fixture.respondTo(EVENTS, Gateways.page(503));
     reportAndRunSeconds(LOST, 0);
@@ -105,6 +117,7 @@ class BlockedEventTest {
     assertThat(fixture.eventMessages("data")).contains("The driver reports DataLoss/Lost");
   }
 
+  /** Slow is accepted after Lost was missed. That is no overtaking, so Lost is not given up. */
   @Test
   void anEventThatWasMerelyInFlightOvertakesNoOther() {
     fixture.hang(EVENTS);
@@ -131,12 +144,13 @@ class BlockedEventTest {
     }
 
     // Of equally bad states that were missed, only the first is kept for its Event.
+    // Reason3 stands for any that is neither the first nor the current one.
     assertThat(Reachable.strings(fixture.controller)).doesNotContain("Degraded/Reason3");
   }
 
   @Test
   void aNewMessageReplacesOneThatIsBlocked() {
-    blockEventsWith("passwd");
+    blockEventsThatContain("passwd");
     reportAndRunSeconds(degraded("Slow:passwd"), 600);
 
     reportAndRunSeconds(degraded("Slow:harmless"), LONGEST_BACKOFF_SECONDS);
@@ -145,7 +159,10 @@ class BlockedEventTest {
         .containsExactly("The driver reports Degraded/Slow: harmless");
   }
 
-  /** The outage ends at each second, so also just before the turn of the later Event. */
+  /**
+   * Each length is tried, so one outage ends just before the recovery would overtake the Warning. If
+   * it has overtaken, it is repeated, and has the count 2.
+   */
   @ParameterizedTest
   @ValueSource(ints = {403, 503})
   void anOutageOfAnyLengthLosesNoEventAndLeavesTheRecoveryLast(int status) {
@@ -168,7 +185,7 @@ class BlockedEventTest {
   @Test
   void aTransitionJustAfterAnOutageKeepsTheOrder() {
     fixture.respondTo(EVENTS, Gateways.page(503));
-    reportAndRunSeconds(LOST, 55);
+    reportAndRunSeconds(LOST, 55); // The Event has failed often enough to be overtaken.
     fixture.healNetwork();
 
     reportAndRunSeconds(HEALTHY, 10);
@@ -176,9 +193,10 @@ class BlockedEventTest {
     assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1");
   }
 
+  /** The outage lasts 42 seconds. The backoff is then 32 seconds, as without transitions. */
   @Test
   void transitionsDuringAnOutageDoNotLengthenTheBackoff() {
-    fixture.respondTo("/", Gateways.page(503));
+    fixture.respondTo(ALL_REQUESTS, Gateways.page(503));
     for (int i = 0; i < 8; i++) {
       reportAndRunSeconds(degraded("Reason" + i), 5);
     }
@@ -205,6 +223,7 @@ class BlockedEventTest {
     assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1");
   }
 
+  /** All responses are lost. The recovery is stored during the outage, and Lost after it. */
   @Test
   void theCurrentStateIsLastEvenIfItsLostAttemptCameFirst() {
     fixture.network =
@@ -240,7 +259,7 @@ class BlockedEventTest {
   @ParameterizedTest
   @ValueSource(ints = {403, 503})
   void changingMessagesDoNotShortenTheBackoffOfEventsOrPatches(int status) {
-    fixture.respondTo("/", Gateways.page(status));
+    fixture.respondTo(ALL_REQUESTS, Gateways.page(status));
 
     for (int second = 0; second < 600; second++) {
       reportAndRunSeconds(degraded("Slow:" + second), 1);

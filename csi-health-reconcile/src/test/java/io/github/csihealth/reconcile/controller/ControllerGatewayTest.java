@@ -1,9 +1,12 @@
 package io.github.csihealth.reconcile.controller;
 
 import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.ALL_REQUESTS;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENTS;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENT_LISTS;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENT_UPDATES;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.LEASES;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.LONGEST_BACKOFF_SECONDS;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.PATCHES;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +24,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A gateway's response costs a controller only a retry. */
+/**
+ * A gateway's response costs a controller only a retry, which comes within two seconds. Only the
+ * API server itself can reject a request for longer, with a Status. Unlike {@code
+ * ClaimHealthWriter}, a controller does not take the body <code>{}</code> for one.
+ */
 class ControllerGatewayTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
@@ -30,7 +37,7 @@ class ControllerGatewayTest {
   void theHealthTheEventAndTheHeartbeatAreWrittenAfterwards(ApiAnswer response) {
     fixture.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
     fixture.restart();
-    fixture.respondTo("/", response);
+    fixture.respondTo(ALL_REQUESTS, response);
     fixture.report("data", SLOW);
     fixture.controller.confirm(volume -> true, fixture.now);
     fixture.runSeconds(5);
@@ -127,13 +134,13 @@ class ControllerGatewayTest {
     fixture.restart();
     fixture.respondIf(request -> request.method().equals("PUT"), response);
 
-    fixture.runSeconds(20);
+    fixture.runSeconds(20); // Until the first renewal.
 
     assertThat(fixture.onlyWarning()).contains("cannot publish the heartbeat");
   }
 
-  /** Reports a fault for the second time, which updates the Event of the first. */
-  private void repeatFault(ApiAnswer responseToUpdate) {
+  /** Reports a fault, its recovery and the fault again, which updates the first Event. */
+  private void repeatFaultAndRespondToUpdate(ApiAnswer responseToUpdate) {
     for (VolumeHealthReport report : List.of(SLOW, VolumeHealthReport.HEALTHY)) {
       fixture.report("data", report);
       fixture.runSeconds(10);
@@ -143,10 +150,17 @@ class ControllerGatewayTest {
     fixture.runNow();
   }
 
+  /** A 404 is not logged, because it normally means that the Event has expired. */
   @ParameterizedTest
-  @CsvSource({"404, <html>, 0", "404, '', 0", "403, <html>, 1", "405, '', 1"})
+  @CsvSource({
+    // status, body, warnings
+    "404, <html>, 0",
+    "404, '', 0",
+    "403, <html>, 1",
+    "405, '', 1"
+  })
   void anEventIsCreatedAnewIfAGatewayRejectsItsUpdate(int status, String body, int warnings) {
-    repeatFault(Gateways.of(status, body));
+    repeatFaultAndRespondToUpdate(Gateways.of(status, body));
 
     assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1", "Abnormal 1");
     assertThat(fixture.warnings).hasSize(warnings);
@@ -154,6 +168,7 @@ class ControllerGatewayTest {
 
   @ParameterizedTest
   @CsvSource({
+    // status, body
     "200, <html>",
     "200, {}",
     "200, {'metadata': {'name': 'other'}}",
@@ -162,7 +177,7 @@ class ControllerGatewayTest {
     "429, {}"
   })
   void aFailedUpdateOfAnEventIsRetried(int status, String body) {
-    repeatFault(Gateways.of(status, body));
+    repeatFaultAndRespondToUpdate(Gateways.of(status, body));
 
     fixture.healNetwork();
     fixture.runSeconds(2);
@@ -170,6 +185,7 @@ class ControllerGatewayTest {
     assertThat(fixture.events("data")).containsExactly("Recovered 1", "Abnormal 2");
   }
 
+  /** After a real rejection, the write of Healthy would wait for an hour. */
   @ParameterizedTest
   @ValueSource(strings = {"system:anonymous", "system:unauthenticated"})
   void a403ForAUserWithoutCredentialsIsNoVerdict(String user) {
@@ -192,7 +208,7 @@ class ControllerGatewayTest {
     fixture.respondTo(PATCHES, Gateways.of(409, "{}"));
     fixture.report("data", SLOW);
 
-    fixture.runSeconds(14); // The attempts come after 0, 1, 3, 7 and 15 seconds, plus jitter.
+    fixture.runSeconds(14); // The attempts are at seconds 0, 1, 3, 7 and 15, plus jitter.
     assertThat(fixture.sent(PATCHES)).hasSize(4);
     assertThat(fixture.warnings).isEmpty();
     fixture.runSeconds(5);
@@ -201,14 +217,14 @@ class ControllerGatewayTest {
 
   @Test
   void aGatewaysRetryAfterDelaysAFaultNoLongerThanTheLongestBackoff() {
-    fixture.respondTo("/", new ApiAnswer(429, Map.of("Retry-After", List.of("3600")), "<html>"));
+    fixture.respondTo(ALL_REQUESTS, new ApiAnswer(429, Map.of("Retry-After", List.of("3600")), "<html>"));
     fixture.report("data", SLOW);
     fixture.runNow();
     fixture.healNetwork();
 
     fixture.runSeconds(255); // The longest backoff is 256 seconds, plus jitter.
     assertThat(fixture.stored("data").conditions()).isEmpty();
-    fixture.runSeconds(55);
+    fixture.runSeconds(LONGEST_BACKOFF_SECONDS - 255);
     assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
   }
 
@@ -239,6 +255,7 @@ class ControllerGatewayTest {
     assertThat(fixture.sent(EVENTS)).hasSize(2);
   }
 
+  /** A stale cache looks like a client that drops the health, so the warning names both. */
   @Test
   void aWatchThatFailsIsNotBlamedOnTheClientAlone() {
     fixture.isWatching = false;
@@ -282,13 +299,13 @@ class ControllerGatewayTest {
 
   @Test
   void theEarlierEventsAreListedAgainAfterAWebPage() {
-    fixture.respondTo("/events?", Gateways.page(404));
+    fixture.respondTo(EVENT_LISTS, Gateways.page(404));
     fixture.restart();
 
     fixture.healNetwork();
     fixture.runSeconds(10);
 
-    assertThat(fixture.sent("/events?")).hasSize(2);
+    assertThat(fixture.sent(EVENT_LISTS)).hasSize(2);
   }
 
   @ParameterizedTest
@@ -310,12 +327,12 @@ class ControllerGatewayTest {
           """)
   void onlyAListOrARejectionInAStatusEndsTheAttemptsToListEvents(
       int status, String body, int attempts) {
-    fixture.respondTo("/events?", Gateways.of(status, body));
+    fixture.respondTo(EVENT_LISTS, Gateways.of(status, body));
     fixture.restart();
 
     fixture.healNetwork();
     fixture.runSeconds(10);
 
-    assertThat(fixture.sent("/events?")).hasSize(attempts);
+    assertThat(fixture.sent(EVENT_LISTS)).hasSize(attempts);
   }
 }

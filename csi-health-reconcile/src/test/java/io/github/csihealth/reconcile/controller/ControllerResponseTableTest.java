@@ -22,7 +22,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** One failed request of a controller costs only itself, for each kind of request and response. */
+/**
+ * One failed request of a controller costs only itself, for each kind of request and response. A
+ * <em>verdict</em> is a rejection by the API server itself, which need not be retried soon. A
+ * <em>later fault</em> is one that is reported after the failure.
+ */
 @Tag("exhaustive")
 class ControllerResponseTableTest {
   /** Time for the first retry, and for the requests that follow it. */
@@ -53,8 +57,10 @@ class ControllerResponseTableTest {
         response -> {
           var controller = new FaultyController(kind, response, ONCE);
           controller.runSecondsExpectingFailure(1);
-          controller.checkLaterFault(
-              /* mayHoldUpPatch= */ kind == PVC_READ && response.isVerdict());
+          // A PVC is read with a patch, so a verdict can put off the read for an hour, and with it
+          // the patch of the later fault. Other reads are retried soon.
+          boolean mayHoldUpPatch = kind == PVC_READ && response.isVerdict();
+          controller.reportAndCheckLaterFault(mayHoldUpPatch);
         });
   }
 
@@ -69,7 +75,7 @@ class ControllerResponseTableTest {
           // The backoff doubles from 1 second, so ten minutes have room for about ten attempts.
           assertThat(controller.failures).as("attempts").isLessThanOrEqualTo(12);
           controller.checkLog();
-          controller.checkLaterFault(/* mayHoldUpPatch= */ READS.contains(kind));
+          controller.reportAndCheckLaterFault(/* mayHoldUpPatch= */ READS.contains(kind));
         });
   }
 
@@ -87,7 +93,7 @@ class ControllerResponseTableTest {
         });
   }
 
-  /** A controller whose request of one kind gets one failed response. */
+  /** A controller whose requests of one kind get a failed response, once or each time. */
   private static final class FaultyController {
     final List<String> log = new ArrayList<>();
     final ControllerRequestKind kind;
@@ -103,7 +109,8 @@ class ControllerResponseTableTest {
       fixture = situation.fixture();
       fixture.network =
           request -> {
-            if (!kind.matches(request) || (failures > 0 && recurrence != LASTING)) {
+            boolean isOver = failures > 0 && recurrence != LASTING;
+            if (!kind.matches(request) || isOver) {
               return fixture.api.handle(request);
             }
             failures++;
@@ -127,6 +134,7 @@ class ControllerResponseTableTest {
       return situation.isDone().getAsBoolean();
     }
 
+    /** Checks that the log names the failure, and blames no cause that the response lacks. */
     void checkLog() {
       // An Event that has expired is simply created again.
       boolean isExpiry = kind == PVC_EVENT_UPDATE && response.status() == 404;
@@ -144,9 +152,10 @@ class ControllerResponseTableTest {
           .allSatisfy(line -> assertThat(line).doesNotContainPattern(response.uncheckedCauses()));
     }
 
-    void checkLaterFault(boolean mayHoldUpPatch) {
+    void reportAndCheckLaterFault(boolean mayHoldUpPatch) {
       situation.reportLaterFault().run();
       fixture.runSeconds(SOON_SECONDS);
+      // The message of an Event has status/reason.
       assertThat(fixture.api.events.toString()).as("Events").contains("/" + REASON_OF_LATER_FAULT);
       if (!mayHoldUpPatch) {
         String objects = fixture.api.claims.toString() + fixture.api.nodeObjects;

@@ -32,6 +32,8 @@ class ControllerSnapshotTest {
     fixture.reportAndSettle("data", SLOW);
     fixture.api.gateEnabled = false;
     fixture.restart();
+    // The dropped write to many-0 shows the controller that the gate is disabled. That write is
+    // not pending, because the cluster cannot store it.
     fixture.createAndReportMany(1, SLOW);
     fixture.runSeconds(10);
     fixture.report("data", LOST);
@@ -41,15 +43,15 @@ class ControllerSnapshotTest {
   @Test
   void theSnapshotCountsWhatWasStoredAnnouncedAndUndone() {
     fixture.create("other");
-    fixture.api.create("unbound");
+    fixture.api.create("unbound"); // The controller does not see its PV.
     fixture.reportAndSettle("data", SLOW);
     fixture.storeByAnotherWriter("data", LOST);
     fixture.runSeconds(10);
     assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
     ControllerSnapshot snapshot = fixture.controller.snapshot();
     assertThat(snapshot.unhealthyClaims()).containsOnlyKeys("shop/data");
-    assertThat(snapshot.monitoredClaims()).isEqualTo(2);
-    assertThat(snapshot.writesTotal()).isEqualTo(2);
+    assertThat(snapshot.monitoredClaims()).as("data and other").isEqualTo(2);
+    assertThat(snapshot.writesTotal()).as("Slow, and its restoration").isEqualTo(2);
     assertThat(snapshot.eventsTotal()).isOne();
     assertThat(snapshot.conflictsTotal()).isOne();
     assertThat(snapshot.unknownReportsTotal()).isZero();
@@ -72,6 +74,7 @@ class ControllerSnapshotTest {
     fixture.respondTo(PATCHES, FakeApiServer.status(500));
     fixture.createAndReportMany(2, LOST);
     fixture.reportAndSettle("data", HEALTHY);
+    // The PVC data still stores Slow, but its report counts. Without its PV, a PVC does not count.
     fixture.controller.forgetVolume("many-1");
     assertThat(fixture.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/many-0");
 
@@ -81,7 +84,7 @@ class ControllerSnapshotTest {
 
   @Test
   void aWriteThatOnlyWaitsIsNotFailing() {
-    fixture.report("data", SLOW);
+    fixture.report("data", SLOW); // The controller does not run, so nothing is sent.
     assertThat(fixture.controller.snapshot().failingWrites()).isZero();
   }
 

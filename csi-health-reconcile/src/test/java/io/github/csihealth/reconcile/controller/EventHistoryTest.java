@@ -6,6 +6,8 @@ import static io.github.csihealth.reconcile.fixtures.Conditions.LOST;
 import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
 import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENTS;
+import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENT_LISTS;
+import static io.github.csihealth.reconcile.fixtures.FakeApiServer.EVENTS_PER_PAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
@@ -19,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * How the PVC controller continues its Events after a restart. Tests disable the feature gate where
- * only the Events may show the earlier health.
+ * only the Events may show the earlier health. A Warning is renewed after 1500 seconds. An Event is
+ * <em>forged</em> if the controller has not written it that way.
  */
 class EventHistoryTest {
   private static final int RENEWAL_SECONDS = 25 * 60;
@@ -53,12 +56,12 @@ class EventHistoryTest {
 
   @Test
   void eventsAndPollsWaitForTheFirstAttemptToListEarlierEvents() {
-    fixture.hang("/events?");
+    fixture.hang(EVENT_LISTS);
     fixture.restart();
     fixture.reportAndSettle("data", SLOW);
     assertThat(fixture.controller.isReadyToPoll()).isFalse();
     assertThat(fixture.api.events).isEmpty();
-    fixture.runSeconds(20);
+    fixture.runSeconds(30 - SETTLE_SECONDS); // The list times out after 30 seconds.
     assertThat(fixture.controller.isReadyToPoll()).isTrue();
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
   }
@@ -71,19 +74,23 @@ class EventHistoryTest {
     assertThat(fixture.sent).isEmpty();
   }
 
-  /** The 200 is a failure too, because its body is no list. */
+  /**
+   * The 200 is a failure too, because its body is no list. Without the list, the controller does not
+   * know of the Warning, and announces no recovery.
+   */
   @ParameterizedTest
   @CsvSource({"200, Recovered 1", "500, Recovered 1", "403, Abnormal 1"})
   void aFailedListOfEventsIsRetriedUnlessItIsRejected(int code, String lastEvent) {
     fixture.api.gateEnabled = false;
     fixture.reportAndSettle("data", SLOW);
-    fixture.respondTo("/events?", FakeApiServer.status(code));
+    fixture.respondTo(EVENT_LISTS, FakeApiServer.status(code));
     fixture.restart();
     fixture.healNetwork();
     fixture.reportAndSettle("data", HEALTHY);
     assertThat(fixture.events("data")).endsWith(lastEvent);
   }
 
+  /** Six Warnings and five recoveries fill several pages. Only the last PVC stays unhealthy. */
   @Test
   void theLatestEventIsFoundOnAnyPageOfTheList() {
     fixture.api.gateEnabled = false;
@@ -107,7 +114,7 @@ class EventHistoryTest {
   @ParameterizedTest
   @CsvSource({"true, NotFound 1", "false, UnknownCondition 1"})
   void aMissingOrUnknownVolumeIsNotAnnouncedAgainAfterARestart(boolean isMissing, String event) {
-    for (int i = 0; i < 2; i++) {
+    for (int restarts = 0; restarts < 2; restarts++) {
       fixture.restart();
       if (isMissing) {
         fixture.controller.reportMissing(List.of("data"), fixture.now);
@@ -131,15 +138,15 @@ class EventHistoryTest {
   @Test
   void aListWhoseLaterPageFailsStartsAgain() {
     fixture.api.gateEnabled = false;
-    fixture.createAndReportMany(4, SLOW);
+    fixture.createAndReportMany(EVENTS_PER_PAGE + 1, SLOW);
     fixture.runSeconds(1);
     fixture.respondTo("continue=", FakeApiServer.status(500));
     fixture.restart();
     fixture.healNetwork();
     fixture.sent.clear();
     fixture.runSeconds(10);
-    assertThat(fixture.sent("/events?").get(0).request().path()).doesNotContain("continue=");
-    assertThat(fixture.controller.unhealthyVolumes()).hasSize(4);
+    assertThat(fixture.sent(EVENT_LISTS).get(0).request().path()).doesNotContain("continue=");
+    assertThat(fixture.controller.unhealthyVolumes()).hasSize(EVENTS_PER_PAGE + 1);
   }
 
   @Test
@@ -148,18 +155,20 @@ class EventHistoryTest {
     fixture.restart();
     fixture.reportAndSettle("data", SLOW);
     fixture.runSeconds(RENEWAL_SECONDS);
-    assertThat(fixture.events("data")).containsExactly("Recovered 1", "Abnormal 3");
+    assertThat(fixture.events("data"))
+        .as("two faults and a renewal")
+        .containsExactly("Recovered 1", "Abnormal 3");
   }
 
   /** A time in the future counts as now, and an unreadable one makes the renewal due at once. */
   @ParameterizedTest
   @CsvSource({"2036-01-01T00:00:00Z, 1500", "never, 0"})
-  void aForgedTimeDoesNotPutOffTheRenewal(String lastTimestamp, int seconds) {
+  void aForgedTimeDoesNotPutOffTheRenewal(String lastTimestamp, int secondsUntilRenewal) {
     fixture.reportAndSettle("data", SLOW);
     fixture.api.eventsOf("data").get(0).put("lastTimestamp", lastTimestamp);
     fixture.restart();
     fixture.report("data", SLOW);
-    fixture.runSeconds(seconds);
+    fixture.runSeconds(secondsUntilRenewal);
     assertThat(fixture.events("data")).containsExactly("Abnormal 2");
   }
 
@@ -175,6 +184,7 @@ class EventHistoryTest {
   @Test
   void aForgedWarningIsNeitherStoredNorKeptByAnUnknownReport() {
     fixture.reportAndSettle("data", LOST);
+    // Only the Warning remains, as if someone had forged it for a healthy PVC.
     fixture.api.stripHealth("data");
     fixture.restart();
     fixture.reportAndSettle("data", UNRECOGNIZED);
@@ -196,7 +206,11 @@ class EventHistoryTest {
 
   /** The ten minutes count from the restart, which is ten seconds after the Warning: hence 610. */
   @ParameterizedTest
-  @CsvSource({"true, 1500, Abnormal 2", "false, 610, Abnormal 1"})
+  @CsvSource({
+    // mayList, secondsAfterTheWarning, last Event
+    "true, 1500, Abnormal 2",
+    "false, 610, Abnormal 1"
+  })
   void afterARestartAWarningIsRenewedOnTimeOrIfItIsNotListedAfterTenMinutes(
       boolean mayList, int secondsAfterTheWarning, String renewed) {
     fixture.api.mayListEvents = mayList;
@@ -220,6 +234,7 @@ class EventHistoryTest {
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
   }
 
+  /** With the option {@code after}, a new controller takes over the Warnings of the old one. */
   @Test
   void aSuccessorAnnouncesARecoveryEvenIfEventsCannotBeListed() {
     fixture.api.gateEnabled = false;
@@ -239,7 +254,7 @@ class EventHistoryTest {
     fixture.api.gateEnabled = false;
     fixture.api.mayListEvents = false;
     fixture.reportAndSettle("data", SLOW);
-    for (int i = 0; i < 2; i++) {
+    for (int restarts = 0; restarts < 2; restarts++) {
       fixture.options.after(fixture.controller);
       fixture.restart();
     }
@@ -251,17 +266,19 @@ class EventHistoryTest {
   @Test
   void aReportThatArrivesBeforeTheListOfEventsRepeatsNoWarning() {
     fixture.api.gateEnabled = false;
-    fixture.createAndReportMany(7, SLOW);
+    int pvcs = 2 * EVENTS_PER_PAGE + 1; // Their Events need three pages.
+    fixture.createAndReportMany(pvcs, SLOW);
     fixture.runSeconds(1);
     fixture.restartWithoutRunning();
-    IntStream.range(0, 7).forEach(i -> fixture.report("many-" + i, SLOW));
+    IntStream.range(0, pvcs).forEach(i -> fixture.report("many-" + i, SLOW));
     fixture.runSeconds(10);
-    assertThat(fixture.sent(EVENTS)).hasSize(7);
+    assertThat(fixture.sent(EVENTS)).as("only those before the restart").hasSize(pvcs);
   }
 
   @Test
   void aWarningOfARecreatedPvcIsAnnouncedAlthoughItsPredecessorHadTheSame() {
     fixture.reportAndSettle("data", SLOW);
+    // Replaces the PVC with one that has another UID.
     fixture.api.create("data");
     fixture.restart();
     fixture.reportAndSettle("data", SLOW);

@@ -33,9 +33,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * When a controller writes its heartbeat, and what that says about its polls. The annotation
  * "unchecked" has an entry {@code id:start-end} for each volume that polls have not confirmed. Its
- * times are epoch seconds, and its end is empty while the volume is unchecked.
+ * times are epoch seconds, and its end is empty while the volume is unchecked. "last-contact" is
+ * when a volume last worked, and "contact-restored" when one worked again after a long period
+ * without any. The poll interval is a minute, and the Lease is renewed every 20 seconds.
  */
 class HeartbeatLeaseTest {
+  /** How many entries fit into the annotation "unchecked". */
+  private static final int MAX_UNCHECKED = 32;
+
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data", "other");
 
   @BeforeEach
@@ -44,9 +49,16 @@ class HeartbeatLeaseTest {
     fixture.restart();
   }
 
+  /** Ends a poll that has checked only these volumes, and runs past the next renewal. */
   private void pollAndRun20Seconds(String... confirmed) {
     fixture.controller.confirm(Set.of(confirmed)::contains, fixture.now, fixture.now);
     fixture.runSeconds(20);
+  }
+
+  /** Afterwards, no routine renewal falls into the next second. */
+  private void runNextRenewal() {
+    fixture.now = fixture.controller.nextWakeUp().orElseThrow();
+    fixture.runNow();
   }
 
   private String annotation(String name) {
@@ -113,7 +125,7 @@ class HeartbeatLeaseTest {
       fixture.controller.confirm(volume -> true, fixture.now);
       fixture.runSeconds(5);
     }
-    assertThat(leaseMethods()).containsExactly("PUT");
+    assertThat(leaseMethods()).as("only the routine renewal").containsExactly("PUT");
   }
 
   @Test
@@ -150,7 +162,7 @@ class HeartbeatLeaseTest {
   void aFailedUpdateIsLoggedAndTheLeaseIsReadAgainWithBackoff(int code) {
     for (int outage = 0; outage < 3; outage++) {
       fixture.sent.clear();
-      fixture.now = fixture.controller.nextWakeUp().orElseThrow();
+      fixture.now = fixture.controller.nextWakeUp().orElseThrow(); // The next renewal is due.
       fixture.respondTo(LEASES, FakeApiServer.status(code));
       fixture.runNow();
       fixture.healNetwork();
@@ -158,14 +170,14 @@ class HeartbeatLeaseTest {
       fixture.runSeconds(2);
       assertThat(leaseMethods()).containsExactly("PUT", "GET", "PUT");
     }
-    assertThat(fixture.onlyWarning()).contains("cannot publish the heartbeat");
+    assertThat(fixture.onlyWarning()).as("one for all three").contains("cannot publish the heartbeat");
   }
 
   @Test
   void aPollWithoutAStartCountsFromTheEndOfThePollBefore() {
     fixture.controller.confirm(volume -> true, fixture.now);
     fixture.runSeconds(60);
-    assertThat(Instant.parse(annotation("poll-start"))).isBefore(T0);
+    assertThat(Instant.parse(annotation("poll-start"))).as("no poll came before").isBefore(T0);
     fixture.controller.confirm(volume -> true, fixture.now);
     fixture.runSeconds(20);
     assertThat(annotation("poll-start")).isEqualTo(T0.toString());
@@ -189,31 +201,32 @@ class HeartbeatLeaseTest {
 
   @Test
   void aPvcThatWasCreatedDuringAPollIsNotUnchecked() {
+    Instant pollStart = T0;
     fixture.runSeconds(20);
     fixture.create("new");
-    fixture.controller.confirm(Set.of("data", "other")::contains, T0, fixture.now);
+    fixture.controller.confirm(Set.of("data", "other")::contains, pollStart, fixture.now);
     fixture.runSeconds(20);
     assertThat(annotation("unchecked")).isEmpty();
   }
 
   @Test
   void theLeaseListsAtMost32UncheckedVolumes() {
-    fixture.createAndReportMany(33, SLOW);
+    fixture.createAndReportMany(MAX_UNCHECKED + 1, SLOW);
     pollAndRun20Seconds("data", "other");
-    assertThat(annotation("unchecked").split(" ")).hasSize(32);
+    assertThat(annotation("unchecked").split(" ")).hasSize(MAX_UNCHECKED);
   }
 
   @ParameterizedTest
   @CsvSource({"180, false", "181, true"})
   void aPeriodWithoutAWorkingVolumeIsRecordedIfItExceedsTwoIntervalsAndAMinute(
-      int seconds, boolean counts) {
+      int seconds, boolean isRecorded) {
     pollAndRun20Seconds("data");
     pollAndRun20Seconds();
     assertThat(annotation("last-contact")).isEqualTo(T0.toString());
     fixture.now = T0.plusSeconds(seconds);
     pollAndRun20Seconds("data");
     assertThat(annotation("contact-restored"))
-        .isEqualTo(counts ? T0.plusSeconds(seconds).toString() : "");
+        .isEqualTo(isRecorded ? T0.plusSeconds(seconds).toString() : "");
   }
 
   @Test
@@ -224,6 +237,7 @@ class HeartbeatLeaseTest {
     assertThat(annotation("last-contact")).isEqualTo(T0.plusSeconds(60).toString());
   }
 
+  /** The annotation "claims-up-to" is the highest resourceVersion that the heartbeat covers. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void afterARestoreOfTheClusterTheHeartbeatCoversNoFutureVersions(boolean isPvcInTheBackup) {
@@ -265,6 +279,7 @@ class HeartbeatLeaseTest {
     assertThat(fixture.controller.next(fixture.now.plusSeconds(1))).isPresent();
   }
 
+  /** With polls every 5 minutes, the limit is 11 minutes, or 660 seconds. */
   @ParameterizedTest
   @CsvSource({"659, FRESH", "660, STALE"})
   void pvcsAreStaleOnceNoPollHasEndedForTwoIntervalsAndAMinute(int seconds, Freshness expected) {
@@ -320,8 +335,7 @@ class HeartbeatLeaseTest {
   @Test
   void aChangeOfAnotherPvcDoesNotDelayThatAPvcTurnsStale() {
     pollAndRun20Seconds("data", "other");
-    fixture.now = fixture.controller.nextWakeUp().orElseThrow();
-    fixture.runNow();
+    runNextRenewal();
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.FRESH);
     fixture.controller.reportFailure("data", fixture.now);
     fixture.touch("other");
@@ -334,8 +348,7 @@ class HeartbeatLeaseTest {
     fixture.report("data", withFailedCheck(SLOW));
     pollAndRun20Seconds("data", "other");
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.FRESH);
-    fixture.now = fixture.controller.nextWakeUp().orElseThrow();
-    fixture.runNow();
+    runNextRenewal();
     fixture.controller.reportFailure("data", fixture.now);
     fixture.runSeconds(1);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.STALE);
@@ -382,21 +395,22 @@ class HeartbeatLeaseTest {
 
   @Test
   void aVolumeThatIsUncheckedNowDisplacesOneThatWasCheckedAgain() {
-    fixture.createAndReportMany(32, SLOW);
+    fixture.createAndReportMany(MAX_UNCHECKED, SLOW);
     pollAndRun20Seconds("data", "other");
     fixture.controller.confirm(volume -> !volume.equals("data"), fixture.now, fixture.now);
     fixture.runSeconds(20);
     assertThat(annotation("unchecked").split(" "))
-        .hasSize(32)
+        .hasSize(MAX_UNCHECKED)
         .filteredOn(gap -> gap.endsWith("-"))
+        .as("the entry of data, which has no end")
         .hasSize(1);
   }
 
   @Test
   void aFullLeaseKeepsTheVolumesThatAreUncheckedForLongest() {
-    fixture.createAndReportMany(32, SLOW);
+    fixture.createAndReportMany(MAX_UNCHECKED, SLOW);
     pollAndRun20Seconds("data", "other");
-    pollAndRun20Seconds();
+    pollAndRun20Seconds(); // Now data and other are unchecked too, but not since T0.
     assertThat(annotation("unchecked").split(" "))
         .allMatch(gap -> gap.endsWith(":" + T0.getEpochSecond() + "-"));
   }

@@ -49,7 +49,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * What the node controller stores and announces about the pod web and its node. The helpers that
  * end with "AndRun" run the controller for one second, and those that report act on the volume
- * "data" or the driver "disk".
+ * "data" or the driver "disk". A report has the result of each check, which is "mount" unless a test
+ * names it. {@code events()} lists each Event's reason and count.
  */
 class NodeHealthControllerTest {
   private static final int RENEWAL_SECONDS = 25 * 60;
@@ -100,6 +101,12 @@ class NodeHealthControllerTest {
     fixture.runSeconds(1);
   }
 
+  /** Stops the watch and changes the pod, so that the controller's next patch conflicts. */
+  private void changePodUnseen() {
+    fixture.isWatching = false;
+    fixture.patchAndRun("web", "{'metadata': {'labels': {'a': 'b'}}}");
+  }
+
   private String podUid() {
     return fixture.pod("web").uid();
   }
@@ -112,13 +119,14 @@ class NodeHealthControllerTest {
 
   // Events and the log
 
+  /** The count is 1 for the fault, 2 for its renewal, and 3 for its return. */
   @Test
   void anEventIsAnnotatedWhenItsStateReturnsButNotWhenItIsRenewed() {
-    String since = "/metadata/annotations/csihealth.github.io~1since";
+    String sinceAnnotation = "/metadata/annotations/csihealth.github.io~1since";
     fixture.report("web", "data", Map.of("mount", degraded("Full:no space")));
-    fixture.runSeconds(1600); // Past the renewal after 25 minutes.
+    fixture.runSeconds(RENEWAL_SECONDS + 100);
     assertThat(events()).containsExactly("VolumeHealthAbnormal 2");
-    assertThat(Iterables.getOnlyElement(fixture.api.events.values()).at(since).isMissingNode())
+    assertThat(Iterables.getOnlyElement(fixture.api.events.values()).at(sinceAnnotation).isMissingNode())
         .isTrue();
 
     fixture.report("web", "data", Map.of("mount", VolumeHealthReport.HEALTHY));
@@ -130,7 +138,7 @@ class NodeHealthControllerTest {
             .filter(event -> event.path("count").asInt() == 3)
             .findAny()
             .orElseThrow();
-    assertThat(returned.at(since)).isEqualTo(returned.path("lastTimestamp"));
+    assertThat(returned.at(sinceAnnotation)).isEqualTo(returned.path("lastTimestamp"));
   }
 
   @Test
@@ -173,7 +181,7 @@ class NodeHealthControllerTest {
     List.of("disk", "file")
         .forEach(driver -> fixture.controller.reportStorage(driver, PATH_LOST, fixture.now));
     fixture.runSeconds(RENEWAL_SECONDS - 1);
-    assertThat(events()).hasSize(4).allMatch(event -> event.endsWith("Abnormal 1"));
+    assertThat(events()).as("two volumes and two backends").hasSize(4).allMatch(event -> event.endsWith("Abnormal 1"));
     fixture.runSeconds(1);
     assertThat(events()).hasSize(4).allMatch(event -> event.endsWith("Abnormal 2"));
   }
@@ -184,7 +192,7 @@ class NodeHealthControllerTest {
       List.of(degraded("Slow:a\nb"), HEALTHY).forEach(this::reportAndRun);
       List.of(pathLost("a\nb"), StorageHealthReport.HEALTHY).forEach(this::reportStorageAndRun);
     }
-    assertThat(infos).hasSize(10 * 4).noneMatch(line -> line.contains("\n"));
+    assertThat(infos).as("four transitions in each round").hasSize(10 * 4).noneMatch(line -> line.contains("\n"));
   }
 
   @Test
@@ -246,6 +254,7 @@ class NodeHealthControllerTest {
   @EnumSource(names = {"STATUS", "ANNOTATION"})
   void aNewMessageIsWrittenOnceInFiveMinutesAndIsNoPendingWrite(HealthPlace place) {
     fixture.restartStoringIn(place);
+    // The first change of the message is written at once, and the second has to wait.
     List.of("1", "2", "3").forEach(message -> reportAndRun(degraded("Slow:" + message)));
     assertThat(fixture.stored("web", "data", place).conditions())
         .isEqualTo(degraded("Slow:2").conditions());
@@ -288,6 +297,7 @@ class NodeHealthControllerTest {
     assertThat(fixture.pod("web").volumeHealth()).containsOnlyKeys("data", "logs");
   }
 
+  /** Each pod is named after its change, except web, which recovers. */
   @ParameterizedTest
   @EnumSource(names = {"STATUS", "ANNOTATION"})
   void podsAreWrittenInTheOrderOfTheirWorstVolume(HealthPlace place) {
@@ -310,6 +320,7 @@ class NodeHealthControllerTest {
         .containsSubsequence("lost", "inaccessible", "web", "degraded", "message");
   }
 
+  /** Each pod is named after its change, except web, which recovers. */
   @Test
   void aBackendGoesFirstAndARecoveryPrecedesDegraded() {
     fixture.options.storageEvents(true);
@@ -333,13 +344,13 @@ class NodeHealthControllerTest {
   @EnumSource(names = {"STATUS", "ANNOTATION"})
   void removedHealthIsRestoredWithBackoffWhateverItsMessage(HealthPlace place) {
     fixture.restartStoringIn(place);
-    for (int second = 0; second < 50; second++) {
-      reportAndRun(degraded("Slow:" + second));
+    for (int removal = 0; removal < 50; removal++) {
+      reportAndRun(degraded("Slow:" + removal));
       fixture.patchAndRun(
           "web", "{'metadata': {'annotations': null}, 'status': {'volumeHealth': null}}");
     }
     assertThat(fixture.sent(POD)).as("far fewer than the 50 removals").hasSizeBetween(5, 10);
-    fixture.runSeconds(100);
+    fixture.runSeconds(100); // Past the end of the backoff.
     assertThat(fixture.stored("web", "data", place))
         .isEqualTo(new VolumeHealthStatus(degraded("Slow:49").conditions(), T0));
   }
@@ -374,8 +385,7 @@ class NodeHealthControllerTest {
   @Test
   void afterAConflictTheObjectIsReadBeforeItIsPatchedAgain() {
     fixture.restartStoringIn(HealthPlace.STATUS);
-    fixture.isWatching = false;
-    fixture.patchAndRun("web", "{'metadata': {'labels': {'a': 'b'}}}");
+    changePodUnseen();
     reportAndRun(SLOW);
     fixture.runSeconds(2);
     assertThat(fixture.sent(POD))
@@ -392,8 +402,7 @@ class NodeHealthControllerTest {
   @Test
   void aConflictNeedsNoReadIfTheWatchShowsANewerVersion() {
     fixture.restartStoringIn(HealthPlace.STATUS);
-    fixture.isWatching = false;
-    fixture.patchAndRun("web", "{'metadata': {'labels': {'a': 'b'}}}");
+    changePodUnseen();
     fixture.report("web", "data", Map.of("mount", SLOW));
     fixture.runNow();
     fixture.isWatching = true;
@@ -403,6 +412,7 @@ class NodeHealthControllerTest {
         .containsExactly("PATCH", "PATCH");
   }
 
+  /** The patch conflicts, and the read that follows is forbidden. */
   @Test
   void aForbiddenReadNamesItsPermission() {
     fixture.restartStoringIn(HealthPlace.STATUS);
@@ -432,7 +442,12 @@ class NodeHealthControllerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"403, true", "422, true", "500, false"})
+  @CsvSource({
+    // response to the patch of logs, whether data is stored
+    "403, true",
+    "422, true",
+    "500, false"
+  })
   void onlyARejectionLetsTheOtherVolumeOfThePodGoAhead(int code, boolean isStored) {
     fixture.restartStoringIn(HealthPlace.STATUS);
     fixture.respondIf(
@@ -450,15 +465,14 @@ class NodeHealthControllerTest {
     fixture.respondIf(request -> request.path().endsWith("/status"), FakeApiServer.status(409));
     reportAndRun(SLOW);
     fixture.runSeconds(19);
-    assertThat(fixture.sent("/status")).as("after 0, 1, 2, 4 and 8 seconds").hasSize(5);
+    assertThat(fixture.sent("/status")).as("at seconds 0, 1, 3, 7 and 15, plus jitter").hasSize(5);
   }
 
   @Test
   void aConflictStillNeedsAReadIfTheWatchRepeatsTheOldVersion() {
     fixture.restartStoringIn(HealthPlace.STATUS);
     JsonNode old = fixture.api.nodeObjects.get("web");
-    fixture.isWatching = false;
-    fixture.patchAndRun("web", "{'metadata': {'labels': {'a': 'b'}}}");
+    changePodUnseen();
     fixture.report("web", "data", Map.of("mount", SLOW));
     fixture.runNow();
     fixture.observe(old);
@@ -484,14 +498,14 @@ class NodeHealthControllerTest {
     assertThat(fixture.pod("web").problems()).isEmpty();
   }
 
-  // Checks that fail
+  // Checks that fail, and whose result is therefore UNRECOGNIZED
 
   @Test
   void aCheckThatFailsOrIsOmittedKeepsOnlyItsOwnConditions() {
     reportAndRun(Map.of("mount", SLOW, "driver", OFFLINE));
     reportAndRun(Map.of("mount", HEALTHY, "driver", UNRECOGNIZED));
     assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.conditions());
-    reportAndRun(HEALTHY);
+    reportAndRun(HEALTHY); // Omits the check "driver".
     assertThat(fixture.knownConditions("web", "data")).isEqualTo(OFFLINE.conditions());
     reportAndRun(Map.of("mount", UNRECOGNIZED, "driver", HEALTHY));
     assertThat(fixture.knownConditions("web", "data")).isEmpty();
@@ -640,7 +654,7 @@ class NodeHealthControllerTest {
     String oldUid = fixture.pod("web").uid();
     fixture.report("web", "data", Map.of("mount", SLOW));
     fixture.runSeconds(10);
-    fixture.createPod("web");
+    fixture.createPod("web"); // With another UID.
     assertThat(fixture.controller.pods()).containsExactly(fixture.pod("web"));
     assertThat(fixture.controller.nextWakeUp()).isEmpty();
     assertThat(Reachable.strings(fixture.controller)).doesNotContain(oldUid);
@@ -651,12 +665,12 @@ class NodeHealthControllerTest {
   @Test
   void theRemovedHealthOfABackendIsRestoredWithBackoff() {
     fixture.restartStoringIn(HealthPlace.STATUS);
-    for (int second = 0; second < 50; second++) {
-      reportStorageAndRun(pathLost("attempt " + second));
+    for (int removal = 0; removal < 50; removal++) {
+      reportStorageAndRun(pathLost("attempt " + removal));
       fixture.patchAndRun(NodeControllerFixture.NODE, "{'status': null}");
     }
     assertThat(fixture.sent(CSI_NODE)).as("far fewer than the 50 removals").hasSizeBetween(5, 10);
-    fixture.runSeconds(100);
+    fixture.runSeconds(100); // Past the end of the backoff.
     assertThat(fixture.storedBackend().state()).isEqualTo(UNHEALTHY);
   }
 
@@ -762,11 +776,11 @@ class NodeHealthControllerTest {
   void anEarlierWarningIsForgottenAfterAnHour() {
     reportAndRun(SLOW);
     restartWithEventHistory();
-    fixture.runSeconds(3500);
+    fixture.runSeconds(3600 - 100);
     fixture.runNow(); // An idle controller tidies up only when it is called.
     assertThat(fixture.controller.earlierWarning(podUid(), "data"))
         .isEqualTo(new VolumeHealthStatus(SLOW.conditions(), T0));
-    fixture.runSeconds(101);
+    fixture.runSeconds(100 + 1);
     fixture.runNow();
     assertThat(fixture.controller.earlierWarning(podUid(), "data"))
         .isEqualTo(VolumeHealthStatus.ABSENT);
@@ -792,7 +806,8 @@ class NodeHealthControllerTest {
     fixture.options.storageEvents(true);
     fixture.createPod("ledger");
     fixture.patchAndRun("ledger", "{'metadata': {'namespace': 'bank'}}");
-    for (int i = 0; i < 2; i++) {
+    // The first round emits the Warnings, and the second finds them in the history.
+    for (int round = 0; round < 2; round++) {
       fixture.sent.clear();
       restartWithEventHistory();
       fixture.report("ledger", "logs", Map.of("mount", LOST));
@@ -801,6 +816,7 @@ class NodeHealthControllerTest {
     }
     assertThat(fixture.sent)
         .extracting(sent -> sent.request().path().replaceFirst("\\?.*", ""))
+        .as("the second round only lists Events; those of the node are in default")
         .containsExactly(
             "/api/v1/namespaces/bank/events",
             "/api/v1/namespaces/default/events",
@@ -818,6 +834,7 @@ class NodeHealthControllerTest {
     assertThat(fixture.sent(POD)).isEmpty();
   }
 
+  /** The message seems to have a second condition, but the Event's annotation lists only one. */
   @Test
   void aDriversTextIsNotReadAsACondition() throws Exception {
     var controller = NodeHealthController.builder("node").build();

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ObjectLifetimeTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
+  /** The controller loses sight of the PVC or of its PV. Meanwhile the health is removed. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aPvcThatReturnsDoesNotGetItsOldFailureBack(boolean isPvcForgotten) {
@@ -97,8 +98,12 @@ class ObjectLifetimeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"disk.example.com, false", "tape.example.com, true"})
-  void aForgottenPvcWithoutABoundPvOfTheDriverGetsNoWarning(String driver, boolean isBound) {
+  @CsvSource({
+    // driver, isBound; the controller's driver is disk.example.com
+    "disk.example.com, false",
+    "tape.example.com, true"
+  })
+  void aForgottenPvcWithoutABoundPvOfTheDriverIsNotLogged(String driver, boolean isBound) {
     fixture.report("data", OFFLINE);
     fixture.runSeconds(10);
     fixture.observeVolume("data", driver, "data", isBound);
@@ -112,7 +117,7 @@ class ObjectLifetimeTest {
     fixture.controller.report(Map.of("omitted", SLOW, "missing", SLOW), fixture.now);
     fixture.controller.reportMissing(List.of("missing"), fixture.now);
     assertThat(Reachable.strings(fixture.controller)).contains("omitted").doesNotContain("missing");
-    fixture.controller.report(Map.of(), fixture.now);
+    fixture.controller.report(Map.of(), fixture.now); // A poll without any volume.
     assertThat(Reachable.strings(fixture.controller)).doesNotContain("omitted");
   }
 
@@ -138,7 +143,7 @@ class ObjectLifetimeTest {
   void aPvcThatIsRecreatedGetsNothingOfTheOldOne() {
     fixture.reportAndSettle("data", SLOW);
     String oldUid = fixture.api.claim("data").uid();
-    fixture.api.create("data");
+    fixture.api.create("data"); // With a new UID, which the controller's PV does not name yet.
     fixture.runSeconds(60);
     assertThat(fixture.controller.volumes()).isEmpty();
     assertThat(fixture.controller.snapshot().unhealthyClaims()).isEmpty();
@@ -154,7 +159,7 @@ class ObjectLifetimeTest {
         .options
         .heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5))
         .explicitHealth(true);
-    fixture.api.gateEnabled = false;
+    fixture.api.gateEnabled = false; // The controller also remembers whose writes were dropped.
     fixture.restart();
     fixture.reportAndSettle("data", HEALTHY, SLOW);
     String uid = fixture.api.claim("data").uid();
@@ -166,8 +171,9 @@ class ObjectLifetimeTest {
   @Test
   void aReportDoesNotWaitForItsPvcBeyondTenMinutesOrTheNextPoll() {
     fixture.report("omitted", SLOW);
-    fixture.controller.report(Map.of("late", SLOW), fixture.now);
+    fixture.controller.report(Map.of("late", SLOW), fixture.now); // A poll without "omitted".
     fixture.create("omitted");
+    // This unrelated report only tells the controller that ten minutes have passed.
     fixture.controller.report("data", HEALTHY, T0.plusSeconds(600));
     fixture.create("late");
     assertThat(fixture.controller.snapshot().unhealthyClaims()).isEmpty();

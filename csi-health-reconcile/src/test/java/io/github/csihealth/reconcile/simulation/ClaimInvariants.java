@@ -18,7 +18,10 @@ import java.util.Map;
 
 /** What must hold once the PVC controller of a {@link ClaimSimulation} has caught up. */
 final class ClaimInvariants {
-  /** In ten minutes, with a trial or a retry every four to five minutes. */
+  /**
+   * In ten minutes. A rejected write is retried every four to five minutes, and a <em>trial</em>
+   * tests every five minutes whether dropped health is stored again.
+   */
   private static final int MAX_PATCHES_PER_PVC = 3;
 
   private final ClaimControllerFixture fixture;
@@ -49,6 +52,7 @@ final class ClaimInvariants {
         .isEqualTo(isStorable ? Freshness.FRESH : Freshness.STALE);
   }
 
+  /** Whether the PVC can have the expected health, despite the feature gate and webhooks. */
   private boolean isStorable(String name) {
     if (annotates || expected(name).isEmpty()) {
       return true;
@@ -60,6 +64,7 @@ final class ClaimInvariants {
   }
 
   void assertMetricIsCurrent(String name) {
+    // The metrics are made from the snapshot.
     assertThat(fixture.healthInSnapshot(name)).as("metric " + name).isEqualTo(expected(name));
   }
 
@@ -96,7 +101,8 @@ final class ClaimInvariants {
             .filter(name -> !fixture.stored(name).conditions().equals(expected(name)))
             .count();
     // A rejected write can be pending although the stored conditions are right, as when their
-    // transition time is outdated. Each webhook that is left at the end selects one PVC.
+    // transition time is outdated.
+    // By now, `rejected` holds at most the namespace lab, which has one PVC.
     int rejectedPvcs = fixture.api.rejected.size();
     long blocked = unstored + rejectedPvcs;
     assertThat(snapshot.pendingWrites()).as("pending writes").isLessThanOrEqualTo(blocked);

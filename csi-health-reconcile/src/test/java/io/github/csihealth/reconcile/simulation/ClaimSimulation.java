@@ -26,6 +26,7 @@ import java.util.function.Predicate;
  * and restarts.
  */
 final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
+  /** The PVCs. A namespace comes before the dot; the others are in shop. */
   private static final List<String> NAMES = List.of("a", "b", "c", "bank.d", "lab.e");
   private static final List<String> OUTSIDE_SHOP = List.of("bank.d", "lab.e");
 
@@ -39,7 +40,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   private final Map<String, Instant> reportedAt = new TreeMap<>();
 
   /** Whether the driver lists its unhealthy volumes. Otherwise each volume is polled. */
-  private final boolean lists;
+  private final boolean listsUnhealthy;
 
   private final ClaimInvariants invariants;
 
@@ -49,7 +50,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     super(seed, new ClaimControllerFixture(NAMES.toArray(String[]::new)));
     boolean annotates = random.nextBoolean();
     invariants = new ClaimInvariants(fixture, truth, annotates);
-    lists = random.nextBoolean();
+    listsUnhealthy = random.nextBoolean();
     fixture.api.gateEnabled = random.nextBoolean();
     fixture
         .options
@@ -58,7 +59,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
         .rateLimit(/* qps= */ pick(List.of(0.2, 5.0)), /* burst= */ 1)
         .heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
     steps.add(
-        "annotations " + annotates + ", lists " + lists + ", gate " + fixture.api.gateEnabled);
+        "annotations " + annotates + ", lists " + listsUnhealthy + ", gate " + fixture.api.gateEnabled);
     NAMES.forEach(name -> truth.put(name, HEALTHY));
     fixture.network = this::unreliably;
     fixture.restart();
@@ -75,7 +76,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     NAMES.forEach(name -> truth.put(name, pick(REPORTS)));
     // A deleted Event returns only with the next renewal, which may be 25 minutes later.
     boolean mayLackEvents = eventsDeletedAt.plus(Duration.ofMinutes(25)).isAfter(fixture.now);
-    poll(volume -> true);
+    poll(/* responds= */ volume -> true);
     return () -> {
       for (String name : OUTSIDE_SHOP) {
         if (fixture.deselected.contains(name)) {
@@ -94,7 +95,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     fixture.deliver();
     var before = Maps.toMap(NAMES, fixture::healthInSnapshot);
     for (int minute = 0; minute < 60; minute += 5) {
-      poll(volume -> false);
+      poll(/* responds= */ volume -> false);
       fixture.runSeconds(300);
     }
     for (String name : NAMES) {
@@ -109,7 +110,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   void takeRandomStep() {
     String name = pick(NAMES);
     String scope = pick(ADMISSION_SCOPES);
-    switch (random.nextInt(22)) {
+    switch (random.nextInt(22)) { // The 7 values without a case change the health.
       case 0 -> logAndRun("restart", fixture::restart);
       case 1 -> logAndRun("toggle the watch", () -> fixture.isWatching = !fixture.isWatching);
       case 2 ->
@@ -153,6 +154,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     toggle(fixture.deselected, name);
     fixture.api.events.values().removeAll(fixture.api.eventsOf(name));
     fixture.api.stripHealth(name);
+    // A new label makes the watch deliver the PVC, even if it had no health to remove.
     fixture.api.patch(name, "{'metadata': {'labels': {'step': '" + steps.size() + "'}}}");
     boolean wasWatching = fixture.isWatching;
     fixture.isWatching = true;
@@ -167,6 +169,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     }
   }
 
+  /** One check finds Slow and another fails, so Slow is added and nothing is cleared. */
   private void failOneCheck(String name) {
     List<VolumeHealthCondition> before = fixture.healthInSnapshot(name);
     boolean isMonitored = fixture.controller.volumes().contains(name);
@@ -177,22 +180,26 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
         .isEqualTo(isMonitored ? SLOW.addedTo(before) : before);
   }
 
+  /**
+   * Polls the driver. A volume that responds is reported if the controller asks for it, or if the
+   * driver lists it as unhealthy.
+   */
   private void poll(Predicate<String> responds) {
-    List<String> checked = NAMES.stream().filter(responds).toList();
+    List<String> responding = NAMES.stream().filter(responds).toList();
     List<String> asked =
-        lists ? fixture.controller.unhealthyVolumes() : fixture.controller.volumes();
-    Predicate<String> isListed = name -> lists && !truth.get(name).isHealthy();
+        listsUnhealthy ? fixture.controller.unhealthyVolumes() : fixture.controller.volumes();
+    Predicate<String> isListed = name -> listsUnhealthy && !truth.get(name).isHealthy();
     Map<String, VolumeHealthReport> reports =
         Maps.filterKeys(
-            truth, name -> checked.contains(name) && (asked.contains(name) || isListed.test(name)));
+            truth, name -> responding.contains(name) && (asked.contains(name) || isListed.test(name)));
     fixture.controller.report(reports, fixture.now);
     reports.keySet().forEach(name -> reportedAt.put(name, fixture.now));
-    fixture.controller.confirm(checked::contains, fixture.now);
+    fixture.controller.confirm(responding::contains, fixture.now);
   }
 
   private void pollForMinutes(int minutes) {
     for (int minute = 0; minute < minutes; minute += 5) {
-      poll(volume -> true);
+      poll(/* responds= */ volume -> true);
       fixture.runSeconds(300);
     }
   }
@@ -204,7 +211,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     fixture.isWatching = true;
     fixture.api.rejected.retainAll(Set.of("lab")); // Only this namespace may stay rejected.
     fixture.api.stripped.remove("shop"); // Any other scope may stay stripped.
-    List<String> names =
+    List<String> writable =
         NAMES.stream()
             .filter(
                 name ->
@@ -212,11 +219,11 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
                         && !FakeApiServer.selects(fixture.api.rejected, name))
             .toList();
     pollForMinutes(20); // Too short for wrong Events to expire.
-    names.forEach(invariants::assertLastEventIsCurrent);
+    writable.forEach(invariants::assertLastEventIsCurrent);
     NAMES.forEach(invariants::assertFreshHealthDiffersAtMostInMessages);
 
     pollForMinutes(65); // A rejected write to an unchanged PVC is retried after an hour.
-    for (String name : names) {
+    for (String name : writable) {
       invariants.assertStoredAndFreshIfStorable(name);
       invariants.assertMetricIsCurrent(name);
       invariants.assertHasAnEventIfUnhealthy(name);
@@ -236,6 +243,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
 
   @Override
   boolean isAboutAnObject(String text) {
+    // A name, a UID, a namespace with or without a name, or a reason.
     return NAMES.contains(text) || text.matches("uid-.*|shop.*|bank.*|lab\\b.*|Slow|Offline|Lost");
   }
 }

@@ -71,8 +71,12 @@ abstract class Simulation<R extends ControllerFixture> {
               Collections.nCopies(6, Fate.SUCCESS).stream())
           .toList();
 
+  /** What has happened so far, for the message of a failure. */
   final List<String> steps = new ArrayList<>();
+
+  /** Each delivers a response that was held back. A random step of the subclass runs them. */
   final List<Runnable> lateResponses = new ArrayList<>();
+
   final SplittableRandom random;
   final R fixture;
 
@@ -86,7 +90,10 @@ abstract class Simulation<R extends ControllerFixture> {
   /** Whether a request is about the half of the objects that a partial outage affects. */
   abstract boolean isOfFailingHalf(ControllerRequest request);
 
-  /** Reports new health for all objects, and returns the check of those in the working half. */
+  /**
+   * Reports new health for all objects. Returns assertions about those outside the failing half,
+   * to be run once the controller has had time.
+   */
   abstract Runnable reportAll();
 
   /** Lets the source of health fail for an hour, and checks that nothing is cleared. */
@@ -97,10 +104,13 @@ abstract class Simulation<R extends ControllerFixture> {
 
   abstract void deleteAll();
 
+  /** Whether a string in the controller's memory belongs to an object, as its name or UID does. */
   abstract boolean isAboutAnObject(String text);
 
   void checkNothingIsRetained() {
-    assertThat(Reachable.strings(fixture.controller())).anyMatch(this::isAboutAnObject);
+    assertThat(Reachable.strings(fixture.controller()))
+        .as("the search finds the objects before their deletion")
+        .anyMatch(this::isAboutAnObject);
     deleteAll();
     fixture.sent.clear();
     fixture.runSeconds(60);
@@ -122,7 +132,10 @@ abstract class Simulation<R extends ControllerFixture> {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  /** Handles a request with a random fate. Returns null if the response comes late. */
+  /**
+   * Handles a request with a random fate. Returns null if the response comes late. The subclass
+   * installs this as the network at the start, and each outage ends by restoring it.
+   */
   ApiAnswer unreliably(ControllerRequest request) {
     return switch (pick(FATES)) {
       case ERROR -> FakeApiServer.status(pick(errorsFor(request)));
@@ -147,6 +160,7 @@ abstract class Simulation<R extends ControllerFixture> {
         : List.of(200, 401, 403, 404, 409, 422, 429, 500);
   }
 
+  /** Takes random steps. One history in 4 begins with an outage, and so does one step in 30. */
   void play() {
     if (random.nextInt(4) == 0) {
       outage(); // The controller has not had a report or sent a write yet.
@@ -165,8 +179,8 @@ abstract class Simulation<R extends ControllerFixture> {
     switch (random.nextInt(3)) {
       case 0 -> logAndRun("the source is down for an hour", this::sourceIsDownForAnHour);
       case 1 ->
-          logAndRun("the API server is " + trouble + " for an hour", () -> apiIsDown(trouble));
-      default -> logAndRun("the API server is " + trouble + " for half", () -> halfIsDown(trouble));
+          logAndRun("the API server is " + trouble + " for an hour", () -> checkOutageOfAnHour(trouble));
+      default -> logAndRun("the API server is " + trouble + " for half", () -> checkOutageOfHalf(trouble));
     }
     fixture.network = this::unreliably;
   }
@@ -182,32 +196,32 @@ abstract class Simulation<R extends ControllerFixture> {
   }
 
   /** Each request is retried with backoff, and the log has a few lines for each kind of request. */
-  private void apiIsDown(Trouble trouble) {
+  private void checkOutageOfAnHour(Trouble trouble) {
     failRequests(trouble, request -> true);
     reportAll();
-    int requests = fixture.sent.size();
-    int warnings = fixture.warnings.size();
+    int requestsBefore = fixture.sent.size();
+    int warningsBefore = fixture.warnings.size();
     fixture.runSeconds(3600);
     Map<String, Long> attempts =
         fixture.sent.stream()
-            .skip(requests)
+            .skip(requestsBefore)
             .filter(sent -> !sent.request().path().contains(LEASES))
             .collect(
                 groupingBy(sent -> sent.request().path() + subjectOf(sent.request()), counting()));
     assertThat(attempts.values())
         .as("attempts " + attempts)
         .allMatch(count -> count <= MAX_ATTEMPTS_IN_AN_HOUR);
-    assertThat(fixture.warnings.size() - warnings)
+    assertThat(fixture.warnings.size() - warningsBefore)
         .as("warnings in an hour")
         .isLessThanOrEqualTo(MAX_WARNINGS_IN_AN_HOUR);
   }
 
-  private void halfIsDown(Trouble trouble) {
+  private void checkOutageOfHalf(Trouble trouble) {
     failRequests(trouble, this::isOfFailingHalf);
     fixture.isWatching = true;
     fixture.deliver();
     Runnable checkWorkingHalf = reportAll();
-    fixture.runSeconds(1200);
+    fixture.runSeconds(20 * 60);
     checkWorkingHalf.run();
   }
 
