@@ -20,7 +20,7 @@ import java.util.List;
 
 /** Builds the responses of a driver. "Legacy" ones are those from before CSI v1.13. */
 final class CsiMessages {
-  /** The status 0, which the entries have that only mark something, such as a failed check. */
+  /** The status of a marker entry, such as that of a failed check. */
   static final int NO_STATUS = 0;
 
   /** The number of a status that a later version of CSI might add. */

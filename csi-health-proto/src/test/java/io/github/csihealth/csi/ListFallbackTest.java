@@ -42,6 +42,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>If the call for an unhealthy volume returns {@code UNIMPLEMENTED}, its recovery is proven by
  * two complete lists in a row that omit it.
+ *
+ * <p>{@code poller.lists()} tells the caller to pause for the list interval. It is true while lists
+ * are in use, and also after a fallback whose calls may have used up a quota, which must refill.
  */
 @Timeout(600)
 class ListFallbackTest {
@@ -61,7 +64,7 @@ class ListFallbackTest {
     }
   }
 
-  /** Polls, and returns for each list that was requested the number of its poll, from 1. */
+  /** Polls, and returns the poll of each list request. Each call numbers its polls from 1. */
   private List<Integer> pollAndRecordLists(int times) {
     var pollOfEachList = new ArrayList<Integer>();
     for (int poll = 1; poll <= times; poll++) {
@@ -101,7 +104,7 @@ class ListFallbackTest {
     driver.scriptPages(Status.UNAVAILABLE);
     driver.scriptGets(VOLUMES, id -> Status.UNAVAILABLE);
     poll(9); // Longer than any backoff.
-    assertThat(poller.lists()).isTrue();
+    assertThat(poller.lists()).as("a pause, because all calls fail too").isTrue();
     driver.scriptPages(lastPage());
     driver.scriptGet("v1", healthy("v1"));
     assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of("v1")))
@@ -115,7 +118,7 @@ class ListFallbackTest {
     driver.scriptPages(
         lastLegacyPage(withoutCondition("v1"), withoutCondition("v2")),
         lastLegacyPage(legacyHealthy("v1"), legacyHealthy("v2")));
-    assertThat(pollAndRecordLists(63)).containsExactly(1, 62, 63);
+    assertThat(pollAndRecordLists(63)).as("polls 2 to 61 skip it").containsExactly(1, 62, 63);
     assertThat(driver.gets).as("calls in polls 1 to 61").hasSize(61 * VOLUMES.size());
   }
 
@@ -167,7 +170,7 @@ class ListFallbackTest {
     poll(7); // The next list is due in poll 8.
     driver.scriptPages(lastPage(), Status.DEADLINE_EXCEEDED);
     poll(1);
-    assertThat(pollAndRecordLists(2)).containsExactly(1, 1, 2);
+    assertThat(pollAndRecordLists(2)).as("a new backoff, with a retry").containsExactly(1, 1, 2);
   }
 
   @Test
@@ -179,10 +182,7 @@ class ListFallbackTest {
     assertThat(pollAndRecordLists(3)).containsExactly(1, 2, 3);
   }
 
-  /**
-   * While {@code lists()} is true, the caller pauses for the list interval, so that a quota can
-   * refill.
-   */
+  /** A new failure may come from a quota, unless it is {@code NOT_FOUND}. */
   @ParameterizedTest
   @CsvSource({
     // code, pauses
@@ -191,7 +191,7 @@ class ListFallbackTest {
     "UNAVAILABLE, true",
     "NOT_FOUND, false"
   })
-  void aVolumeThatBeginsToFailInPlaceOfAListCausesOnePause(Status.Code code, boolean pauses) {
+  void aNewFailureDuringTheFallbackCausesOnePause(Status.Code code, boolean pauses) {
     driver.scriptPages(Status.INTERNAL);
     poll(1);
     driver.scriptGet("v1", code.toStatus());
@@ -268,11 +268,13 @@ class ListFallbackTest {
   void aPollWithoutCapabilitiesIsNoSecondOmission() {
     driver.scriptGet("v1", Status.UNIMPLEMENTED);
     driver.scriptPages(lastPage());
-    poller.poll(VOLUMES, /* unhealthy= */ List.of("v1"));
+    poller.poll(VOLUMES, /* unhealthy= */ List.of("v1")); // The first omission.
     driver.failGetCapabilities(Status.INTERNAL);
     assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of("v1"))).isEmpty();
     driver.offer(GET, LIST);
-    assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of("v1"))).isEmpty();
+    assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of("v1")))
+        .as("the two omissions are not in a row")
+        .isEmpty();
   }
 
   @Test

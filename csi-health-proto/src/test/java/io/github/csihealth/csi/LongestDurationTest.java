@@ -4,6 +4,7 @@ import static io.github.csihealth.csi.driver.DriverServer.emptyController;
 import static io.github.csihealth.csi.driver.DriverServer.emptyNode;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -61,6 +62,7 @@ class LongestDurationTest {
   private static final MountFault OF_UNMOUNTED_PATH =
       OS.LINUX.isCurrentOs() ? MountFault.MISSING : MountFault.CHECK_FAILED;
 
+  /** Returns a check for each of those methods, by its name. */
   private Map<String, Executable> table() {
     return Map.of(
         "HealthPoller.on", () -> assertPolls(channel -> HealthPoller.on(channel, FOREVER)),
@@ -101,7 +103,7 @@ class LongestDurationTest {
     var service =
         HealthService.on(Runnable::run, TEN_MINUTES).volumes(request -> Optional.of(LOST));
     try (var driver = new Driver(service.addTo(emptyController()))) {
-      assertThat(pollerOn.apply(driver.channel()).poll(List.of("v1"), List.of()))
+      assertThat(pollerOn.apply(driver.channel()).poll(List.of("v1"), /* unhealthy= */ List.of()))
           .isEqualTo(Map.of("v1", LOST));
     }
   }
@@ -116,7 +118,10 @@ class LongestDurationTest {
     }
   }
 
-  /** With a fault of the mount, the source computes how much of the service's timeout is left. */
+  /**
+   * The volume's path is no mount point. That fault makes the source compute how much of the
+   * service's timeout is left. STALE shows that the driver's own check has run too.
+   */
   private void serviceCallsItsSource() throws Exception {
     var source =
         MountHealth.defaults()
@@ -163,7 +168,7 @@ class LongestDurationTest {
               .controllerGetVolumeHealth(
                   ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("v1").build());
       called.await();
-      var stop = new FutureTask<>(() -> driver.server.stop(FOREVER), true);
+      var stop = new FutureTask<Void>(() -> driver.server.stop(FOREVER), /* result= */ null);
       new Thread(stop).start();
       try {
         assertThatThrownBy(() -> stop.get(100, MILLISECONDS)).isInstanceOf(TimeoutException.class);
@@ -171,7 +176,7 @@ class LongestDurationTest {
         mayReturn.countDown();
       }
       assertThat(response.get().hasVolumeHealth()).isTrue();
-      assertThat(stop.get()).isTrue();
+      assertThatCode(stop::get).doesNotThrowAnyException();
     }
   }
 

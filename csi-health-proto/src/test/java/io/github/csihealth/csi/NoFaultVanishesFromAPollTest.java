@@ -42,6 +42,7 @@ class NoFaultVanishesFromAPollTest {
   private static final String SEED = "1432";
   private static final String ID = "vol-1";
 
+  /** The way in which a response becomes a report. */
   private enum Route {
     MAPPING,
     CONTROLLER_GET,
@@ -62,7 +63,7 @@ class NoFaultVanishesFromAPollTest {
     return Faults.ofVolume(/* maxSize= */ 30);
   }
 
-  /** Twelve faults can exceed the limit of 16, because a fault may take one entry per mode. */
+  /** Twelve faults can exceed a report's 16 entries, because a fault may take one per mode. */
   @Provide
   Arbitrary<List<StorageHealthCondition>> storage() {
     return Faults.ofStorage(/* maxSize= */ 12);
@@ -119,10 +120,10 @@ class NoFaultVanishesFromAPollTest {
   }
 
   @Property(seed = SEED)
-  void aLegacyConditionIsKeptWhateverItsMessage(@ForAll String text, @ForAll boolean lists) {
+  void aLegacyConditionIsKeptWhateverItsMessage(@ForAll String text, @ForAll boolean isListed) {
     try (var driver = new FakeControllerPlugin()) {
       var volume = legacyAbnormal(ID, "Offline" + text);
-      driver.offer(LEGACY_CONDITION, lists ? LEGACY_LIST : LEGACY_GET);
+      driver.offer(LEGACY_CONDITION, isListed ? LEGACY_LIST : LEGACY_GET);
       driver.scriptPages(lastLegacyPage(volume));
       driver.scriptGet(ID, legacyResponse(volume));
 
@@ -145,7 +146,9 @@ class NoFaultVanishesFromAPollTest {
     if (extras.hasNewStatus() && !hasNoRoomForMoreProblems) {
       assertThat(report.problems()).contains("unknown status or mode, not written: 99/New");
     }
-    assertThat(report.isUnknown()).as("keeps stored faults").isEqualTo(extras.hasFailedCheck());
+    assertThat(report.isUnknown())
+        .as("unknown, so that stored faults are kept")
+        .isEqualTo(extras.hasFailedCheck());
   }
 
   private static VolumeHealthReport poll(
@@ -166,7 +169,8 @@ class NoFaultVanishesFromAPollTest {
   /** Returns two parts of a message, of which the second has a fault and all of the extras. */
   private static List<VolumeHealth> split(VolumeHealth health) {
     var entries = health.getHealthStatusesList();
-    // The extras are the last two entries at most, and this cut leaves three if there are as many.
+    // The extras, at most two, come last. Three quarters, rounded up, include the last three
+    // entries, or all entries if there are fewer.
     int cut = entries.size() / 4;
     var empty = healthy(ID);
     return List.of(
@@ -174,6 +178,7 @@ class NoFaultVanishesFromAPollTest {
         empty.toBuilder().addAllHealthStatuses(entries.subList(cut, entries.size())).build());
   }
 
+  /** Polls a driver that lists each part on its own page, and whose call returns the first. */
   private static VolumeHealthReport pollController(
       List<VolumeHealth> parts, Map<String, String> secrets, int... capabilities) {
     try (var driver = new FakeControllerPlugin()) {

@@ -35,7 +35,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The driver's check on each kind of executor that a service may have. */
+/**
+ * The driver's check on each kind of executor that a service may have. A {@link CombinedSource}
+ * takes that check first, and the mount checks second.
+ */
 @Timeout(600)
 class CombinedSourceExecutorTest {
   /** State that an executor passes to its tasks. It is a report, so that a check can return it. */
@@ -46,7 +49,8 @@ class CombinedSourceExecutorTest {
   private static final VolumeHealthReport LOST = MountFault.MISSING.report("");
   private static final VolumeHealthReport SLOW =
       VolumeHealthReport.of(new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, "Slow", ""));
-  private static final Duration NEVER = Duration.ofDays(1);
+  private static final Duration NO_TIMEOUT = Duration.ofDays(1);
+  private static final Duration SHORT_TIMEOUT = Duration.ofMillis(50);
 
   /** What a pool does while its first thread is busy. */
   enum Pool {
@@ -57,12 +61,14 @@ class CombinedSourceExecutorTest {
     BLOCKS
   }
 
-  private final CountDownLatch latch = new CountDownLatch(1);
+  private final CountDownLatch checkHasStarted = new CountDownLatch(1);
+  private final CountDownLatch hungChecksMayEnd = new CountDownLatch(1);
   private ExecutorService threads;
 
   @AfterEach
   void stop() {
-    latch.countDown();
+    checkHasStarted.countDown(); // Frees the mount checks if a test has failed.
+    hungChecksMayEnd.countDown();
     threads.shutdownNow();
     SESSION.remove();
   }
@@ -71,7 +77,7 @@ class CombinedSourceExecutorTest {
   @EnumSource
   void theCheckHasTheSessionOfTheExecutor(Pool pool) throws Exception {
     startPool(pool);
-    assertThat(callWithSession(combine(HEALTHY, request -> Optional.of(SESSION.get())), NEVER))
+    assertThat(callWithSession(withMountReport(HEALTHY, request -> Optional.of(SESSION.get())), NO_TIMEOUT))
         .isEqualTo(CALLERS_SESSION);
   }
 
@@ -84,8 +90,8 @@ class CombinedSourceExecutorTest {
           threads.execute(task);
           SESSION.remove();
         };
-    var source = combine(HEALTHY, request -> Optional.of(SESSION.get()));
-    assertThat(callAsService(closing, source, NEVER)).isEqualTo(CALLERS_SESSION);
+    var source = withMountReport(HEALTHY, request -> Optional.of(SESSION.get()));
+    assertThat(callAsService(closing, source, NO_TIMEOUT)).isEqualTo(CALLERS_SESSION);
   }
 
   @Test
@@ -94,22 +100,22 @@ class CombinedSourceExecutorTest {
     var source =
         new CombinedSource(
             request -> {
-              latch.countDown();
+              checkHasStarted.countDown();
               return Optional.of(SESSION.get());
             },
             request -> {
-              Uninterruptibles.awaitUninterruptibly(latch);
+              Uninterruptibles.awaitUninterruptibly(checkHasStarted);
               return LOST;
             },
-            NEVER);
-    assertThat(callWithSession(source, NEVER)).isEqualTo(LOST.plus(CALLERS_SESSION));
+            NO_TIMEOUT);
+    assertThat(callWithSession(source, NO_TIMEOUT)).isEqualTo(LOST.plus(CALLERS_SESSION));
   }
 
   @ParameterizedTest
   @EnumSource
   void theCheckAlsoRunsBesideALostMount(Pool pool) throws Exception {
     startPool(pool);
-    assertThat(callWithSession(combine(LOST, request -> Optional.of(SLOW)), NEVER))
+    assertThat(callWithSession(withMountReport(LOST, request -> Optional.of(SLOW)), NO_TIMEOUT))
         .isEqualTo(LOST.plus(SLOW));
   }
 
@@ -118,62 +124,63 @@ class CombinedSourceExecutorTest {
   void aLostMountIsReportedWhileTheCheckHangs(Pool pool) throws Exception {
     startPool(pool);
     var source =
-        combine(
+        withMountReport(
             LOST,
             request -> {
-              Uninterruptibles.awaitUninterruptibly(latch);
+              Uninterruptibles.awaitUninterruptibly(hungChecksMayEnd);
               return Optional.of(HEALTHY);
             });
-    assertThat(callWithSession(source, Duration.ofMillis(50)).conditions())
+    assertThat(callWithSession(source, SHORT_TIMEOUT).conditions())
         .isEqualTo(LOST.conditions());
   }
 
   @Test
   void retriesOfAHungCheckDoNotUseUpAFixedPool() throws Exception {
-    threads = Executors.newFixedThreadPool(4);
-    var hasSession = new CopyOnWriteArrayList<Boolean>();
-    var hangs = new Semaphore(0);
+    int poolSize = 4;
+    threads = Executors.newFixedThreadPool(poolSize);
+    var ranOnPool = new CopyOnWriteArrayList<Boolean>();
+    var hungChecks = new Semaphore(0);
     var timers = new LinkedBlockingQueue<CompletableFuture<?>>();
     var source =
         new CombinedSource(
             request -> {
-              hasSession.add(SESSION.get() != null);
-              hangs.release();
-              Uninterruptibles.awaitUninterruptibly(latch);
+              ranOnPool.add(SESSION.get() != null); // Only the pool's threads have a session.
+              hungChecks.release();
+              Uninterruptibles.awaitUninterruptibly(hungChecksMayEnd);
               return Optional.of(HEALTHY);
             },
             request -> LOST,
-            NEVER,
+            NO_TIMEOUT,
             new SourceThreads(
                 task -> new Thread(task).start(), (timer, delay) -> timers.add(timer)));
-    while (hasSession.size() < 4) {
-      assertThat(callWithSession(source, Duration.ofMillis(50)).conditions())
+    while (ranOnPool.size() < poolSize) {
+      assertThat(callWithSession(source, SHORT_TIMEOUT).conditions())
           .isEqualTo(LOST.conditions());
-      hangs.acquire();
+      hungChecks.acquire();
       timers.take().completeExceptionally(new TimeoutException()); // The check times out.
       timers.take().completeExceptionally(new TimeoutException()); // Its backoff ends.
     }
-    assertThat(hasSession.stream().skip(1))
-        .as("whether a retry ran on the pool")
-        .containsOnly(false);
+    var retriesRanOnPool = ranOnPool.stream().skip(1); // The first run is no retry.
+    assertThat(retriesRanOnPool).containsOnly(false);
   }
 
   @Test
   void mountChecksThatThrowDoNotBlockTheNextRequest() throws Exception {
     startPool(Pool.QUEUES);
+    // While this is empty, the mount checks throw "No value present".
     var mount = new AtomicReference<Optional<VolumeHealthReport>>(Optional.empty());
     var source =
         new CombinedSource(
-            request -> Optional.of(SLOW), request -> mount.get().orElseThrow(), NEVER);
-    assertThatThrownBy(() -> callWithSession(source, NEVER)).hasMessageContaining("No value");
+            request -> Optional.of(SLOW), request -> mount.get().orElseThrow(), NO_TIMEOUT);
+    assertThatThrownBy(() -> callWithSession(source, NO_TIMEOUT)).hasMessageContaining("No value");
 
     mount.set(Optional.of(HEALTHY));
-    assertThat(callWithSession(source, NEVER)).isEqualTo(SLOW);
+    assertThat(callWithSession(source, NO_TIMEOUT)).isEqualTo(SLOW);
   }
 
-  private static CombinedSource combine(
-      VolumeHealthReport mount, HealthSource<Optional<VolumeHealthReport>> own) {
-    return new CombinedSource(own, request -> mount, NEVER);
+  private static CombinedSource withMountReport(
+      VolumeHealthReport mountReport, HealthSource<Optional<VolumeHealthReport>> driverCheck) {
+    return new CombinedSource(driverCheck, request -> mountReport, NO_TIMEOUT);
   }
 
   /** Calls a source as the service does, on an executor that passes the caller's session on. */

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Which devices a check reads. By default, it does not read one that may queue a request forever,
  * so "is not read" means "only on request" here. The device files are directories, so that each
- * read fails visibly.
+ * read fails visibly. A timeout of up to two minutes counts as <i>short</i>.
  */
 @EnabledOnOs(OS.LINUX)
 class QueuingDevicesTest {
@@ -40,6 +40,9 @@ class QueuingDevicesTest {
 
   /** A device with this number accepts a directory or a pipe as its device file. */
   private static final String NUMBER_OF_ORDINARY_FILES = "0:0";
+
+  /** An arbitrary device number for the volume that a test checks. */
+  private static final String NUMBER = "9:9";
 
   private final FakeClock clock = new FakeClock();
   private RecordedNode node;
@@ -57,16 +60,16 @@ class QueuingDevicesTest {
   }
 
   /** Adds a device that shows the kernel's default timeout. */
-  private void addDisk(String home) throws IOException {
-    node.write("sys/devices/" + home + "/size", "8");
-    node.write("sys/devices/" + home + "/queue/io_timeout", "30000\n");
+  private void addDisk(String sysfsDir) throws IOException {
+    node.write("sys/devices/" + sysfsDir + "/size", "8");
+    node.write("sys/devices/" + sysfsDir + "/queue/io_timeout", "30000\n");
   }
 
   /** Adds a device with this number and this directory in sysfs, and mounts it at "v" + number. */
-  private Path mount(String number, String home) throws IOException {
-    addDisk(home);
+  private Path mountNewDisk(String number, String sysfsDir) throws IOException {
+    addDisk(sysfsDir);
     Files.createSymbolicLink(
-        node.root.resolve("sys/dev/block/" + number), Path.of("../../devices", home));
+        node.root.resolve("sys/dev/block/" + number), Path.of("../../devices", sysfsDir));
     return node.mount("v" + number, number + " / @ rw - xfs a rw");
   }
 
@@ -74,21 +77,25 @@ class QueuingDevicesTest {
    * Creates the device file for a device number, and asserts when a check of the volume reads it.
    */
   private void assertIsRead(Path volume, String number, Read expected) throws IOException {
-    Path home = node.root.resolve("sys/dev/block/" + number).toRealPath();
-    Files.writeString(home.resolve("dev"), NUMBER_OF_ORDINARY_FILES);
-    Files.createDirectories(node.root.resolve("dev/" + home.getFileName()));
+    Path sysfsDir = node.root.resolve("sys/dev/block/" + number).toRealPath();
+    Files.writeString(sysfsDir.resolve("dev"), NUMBER_OF_ORDINARY_FILES);
+    Files.createDirectories(node.root.resolve("dev/" + sysfsDir.getFileName()));
     String failedRead = "MountCheckFailed: reading .* failed";
     assertThat(text(mounts.withReadsOfAllDevices().check(volume))).containsPattern(failedRead);
     VolumeHealthReport byDefault = mounts.check(volume);
-    assertThat(byDefault.isUnknown()).isEqualTo(expected == Read.BY_DEFAULT);
+    assertThat(byDefault.isUnknown()).as("was read").isEqualTo(expected == Read.BY_DEFAULT);
     if (expected == Read.BY_DEFAULT) {
       assertThat(text(byDefault)).containsPattern(failedRead);
     }
   }
 
+  /**
+   * The first two are SCSI disks on a physical host adapter. The next three are those of virtio,
+   * Hyper-V and Xen.
+   */
   @ParameterizedTest
   @CsvSource({
-    // home, expected
+    // sysfsDir, expected
     "pci/host0/block/sda, BY_DEFAULT",
     "pci/host0/target0/block/sda, BY_DEFAULT",
     "pci/virtio2/host0/block/sda, ON_REQUEST",
@@ -102,8 +109,8 @@ class QueuingDevicesTest {
     "virtual/block/loop0, ON_REQUEST",
     "virtual/block/new0, ON_REQUEST"
   })
-  void onlyADiskThatIsKnownToFailRequestsIsRead(String home, Read expected) throws IOException {
-    assertIsRead(mount("9:9", home), "9:9", expected);
+  void onlyADiskThatIsKnownToFailRequestsIsRead(String sysfsDir, Read expected) throws IOException {
+    assertIsRead(mountNewDisk(NUMBER, sysfsDir), NUMBER, expected);
   }
 
   @ParameterizedTest
@@ -117,9 +124,9 @@ class QueuingDevicesTest {
   })
   void aStackedDeviceIsNotReadIfAnyLayerMayQueue(String top, String disk, Read expected)
       throws IOException {
-    addDisk(top + "/slaves/sdz");
+    addDisk(top + "/slaves/sdz"); // A second disk, which does not queue forever.
     addDisk(top + "/slaves/" + disk);
-    assertIsRead(mount("9:9", top), "9:9", expected);
+    assertIsRead(mountNewDisk(NUMBER, top), NUMBER, expected);
   }
 
   @Test
@@ -140,7 +147,7 @@ class QueuingDevicesTest {
     node.write("sys/devices/dm-0/dev", NUMBER_OF_ORDINARY_FILES);
     Files.createDirectories(node.root.resolve("dev/dm-0"));
     clock.inEachWait(() -> node.write("sys/devices/dm-0/stat", "1")); // One completed read.
-    assertThat(text(mounts.check(mount("9:9", "dm-0")))).isEqualTo("Healthy");
+    assertThat(text(mounts.check(mountNewDisk(NUMBER, "dm-0")))).isEqualTo("Healthy");
   }
 
   @Test
@@ -148,7 +155,7 @@ class QueuingDevicesTest {
     addDisk("md0/slaves/sda");
     addDisk("md0/slaves/sdb");
     node.write("sys/devices/md0/slaves/sdb/device/state", "blocked");
-    assertIsRead(mount("9:9", "md0"), "9:9", Read.ON_REQUEST);
+    assertIsRead(mountNewDisk(NUMBER, "md0"), NUMBER, Read.ON_REQUEST);
   }
 
   @ParameterizedTest
@@ -167,44 +174,44 @@ class QueuingDevicesTest {
     assertIsRead(volume, "259:2", expected);
   }
 
-  /** The timeout is in milliseconds, and two minutes are still short. */
   @ParameterizedTest
   @CsvSource({
+    // timeoutMillis, expected
     "120000, BY_DEFAULT",
     "120001, ON_REQUEST",
     "4294967295, ON_REQUEST",
     "soon, ON_REQUEST",
     "'', ON_REQUEST"
   })
-  void aStackedDeviceIsNotReadUnlessEachDiskHasAShortTimeout(String timeout, Read expected)
-      throws IOException {
+  void aStackedDeviceIsNotReadUnlessEachDiskHasAShortTimeout(
+      String timeoutMillis, Read expected) throws IOException {
     addDisk("dm-0/slaves/sda");
     addDisk("dm-0/slaves/sdb");
-    node.change("sdb/queue/io_timeout=" + timeout);
-    assertIsRead(mount("9:9", "dm-0"), "9:9", expected);
+    node.change("sdb/queue/io_timeout=" + timeoutMillis);
+    assertIsRead(mountNewDisk(NUMBER, "dm-0"), NUMBER, expected);
   }
 
   @Test
   void aDiskThatShowsNoTimeoutIsNotRead() throws IOException {
-    Path volume = mount("9:9", "sda");
+    Path volume = mountNewDisk(NUMBER, "sda");
     Files.delete(node.root.resolve("sys/devices/sda/queue/io_timeout"));
-    assertIsRead(volume, "9:9", Read.ON_REQUEST);
+    assertIsRead(volume, NUMBER, Read.ON_REQUEST);
   }
 
   @ParameterizedTest
   @CsvSource({
     // retries, expected
     "5, BY_DEFAULT",
-    "-1, ON_REQUEST"
+    "-1, ON_REQUEST" // Unlimited.
   })
   void aScsiDiskWithUnlimitedRetriesIsNotRead(String retries, Read expected) throws IOException {
     node.write("sys/devices/sda/device/scsi_disk/0:0:0:0/max_retries", retries);
-    assertIsRead(mount("9:9", "sda"), "9:9", expected);
+    assertIsRead(mountNewDisk(NUMBER, "sda"), NUMBER, expected);
   }
 
-  /** The timeout is in seconds. */
   @ParameterizedTest
   @CsvSource({
+    // timeoutSeconds, expected
     "0, BY_DEFAULT",
     "120, BY_DEFAULT",
     "121, ON_REQUEST",
@@ -212,10 +219,10 @@ class QueuingDevicesTest {
     "-1, ON_REQUEST",
     "'', ON_REQUEST"
   })
-  void anIscsiDiskWithoutAShortSessionTimeoutIsNotRead(String timeout, Read expected)
+  void anIscsiDiskWithoutAShortSessionTimeoutIsNotRead(String timeoutSeconds, Read expected)
       throws IOException {
-    node.write("sys/devices/host0/session1/iscsi_session/session1/recovery_tmo", timeout);
-    assertIsRead(mount("9:9", "host0/session1/target0/block/sda"), "9:9", expected);
+    node.write("sys/devices/host0/session1/iscsi_session/session1/recovery_tmo", timeoutSeconds);
+    assertIsRead(mountNewDisk(NUMBER, "host0/session1/target0/block/sda"), NUMBER, expected);
   }
 
   @ParameterizedTest
@@ -231,7 +238,7 @@ class QueuingDevicesTest {
     String port = "sys/devices/host0/rport-0:0-1/fc_remote_ports/rport-0:0-1/";
     node.write(port + "fast_io_fail_tmo", fastFailSeconds);
     node.write(port + "dev_loss_tmo", lossSeconds);
-    assertIsRead(mount("9:9", "host0/rport-0:0-1/target0/block/sda"), "9:9", expected);
+    assertIsRead(mountNewDisk(NUMBER, "host0/rport-0:0-1/target0/block/sda"), NUMBER, expected);
   }
 
   @ParameterizedTest
@@ -245,14 +252,15 @@ class QueuingDevicesTest {
     String port = "sys/devices/host4/port-4:1/srp_remote_ports/port-4:1/";
     node.write(port + "fast_io_fail_tmo", fastFailSeconds);
     node.write(port + "dev_loss_tmo", "off");
-    assertIsRead(mount("9:9", "host4/target4/block/sda"), "9:9", expected);
+    assertIsRead(mountNewDisk(NUMBER, "host4/target4/block/sda"), NUMBER, expected);
   }
 
   @Test
   void aDiskOfUnknownStateIsNotRead() throws IOException {
-    Path volume = mount("9:9", "sda");
+    Path volume = mountNewDisk(NUMBER, "sda");
     node.write("sys/devices/sda/dev", NUMBER_OF_ORDINARY_FILES);
     Files.createDirectories(node.root.resolve("dev/sda"));
+    // The state is unknown, because a directory cannot be read as a file.
     Files.createDirectories(node.root.resolve("sys/devices/sda/device/state"));
     assertThat(text(mounts.check(volume))).contains("state of sda").doesNotContain("reading");
   }
@@ -271,27 +279,27 @@ class QueuingDevicesTest {
 
   @Test
   void aBusyDiskIsNotRead() throws IOException {
-    Path volume = mount("9:9", "sda");
+    Path volume = mountNewDisk(NUMBER, "sda");
     keepSdaBusy();
-    assertIsRead(volume, "9:9", Read.ON_REQUEST);
+    assertIsRead(volume, NUMBER, Read.ON_REQUEST);
   }
 
   @Test
   void anIdleVolumeOnABusyDiskIsRead() throws IOException {
     addDisk("sda");
-    Path volume = mount("9:9", "dm-0");
+    Path volume = mountNewDisk(NUMBER, "dm-0");
     Path slaves = Files.createDirectory(node.root.resolve("sys/devices/dm-0/slaves"));
     Files.createSymbolicLink(slaves.resolve("sda"), Path.of("../../sda"));
     keepSdaBusy();
-    assertIsRead(volume, "9:9", Read.BY_DEFAULT);
+    assertIsRead(volume, NUMBER, Read.BY_DEFAULT);
   }
 
   @Test
   void aBusyDiskIsStillReadAfterAFailedRead() throws IOException {
-    Path volume = mount("9:9", "sda");
-    assertIsRead(volume, "9:9", Read.BY_DEFAULT);
+    Path volume = mountNewDisk(NUMBER, "sda");
+    assertIsRead(volume, NUMBER, Read.BY_DEFAULT); // This read fails, as all do here.
     keepSdaBusy();
-    assertIsRead(volume, "9:9", Read.BY_DEFAULT);
+    assertIsRead(volume, NUMBER, Read.BY_DEFAULT);
   }
 
   /** Opening a named pipe blocks, as a read does in a long queue. */
@@ -303,7 +311,7 @@ class QueuingDevicesTest {
   })
   void aReadThatWaitsIsNoFaultWhileOtherRequestsComplete(int completionsPerStep, String result)
       throws Exception {
-    Path volume = mount("9:9", "sda");
+    Path volume = mountNewDisk(NUMBER, "sda");
     node.write("sys/devices/sda/dev", NUMBER_OF_ORDINARY_FILES);
     Path pipe = Files.createDirectories(node.root.resolve("dev")).resolve("sda");
     createNamedPipe(pipe);
@@ -334,8 +342,8 @@ class QueuingDevicesTest {
   })
   void aLoopDeviceWhoseFileNameLeadsBackToItIsNotRead(String folderOfFirst, String folderOfSecond)
       throws IOException {
-    Path volume = mount("7:0", "loop0");
-    var unused = mount("7:1", "loop1");
+    Path volume = mountNewDisk("7:0", "loop0");
+    var unused = mountNewDisk("7:1", "loop1");
     addImage("loop0", node.root.resolve(folderOfFirst));
     addImage("loop1", node.root.resolve(folderOfSecond));
     assertIsRead(volume, "7:0", Read.ON_REQUEST);
@@ -343,13 +351,13 @@ class QueuingDevicesTest {
 
   @Test
   void twoLoopDevicesOnOneOtherLoopDeviceAreRead() throws IOException {
-    addImage("loop0", mount("8:8", "sda"));
-    Path shared = mount("7:0", "loop0");
+    addImage("loop0", mountNewDisk("8:8", "sda"));
+    Path shared = mountNewDisk("7:0", "loop0");
     for (String loop : List.of("dm-0/slaves/loop1", "dm-0/slaves/loop2")) {
       addDisk(loop);
       addImage(loop, shared);
     }
-    assertIsRead(mount("9:9", "dm-0"), "9:9", Read.BY_DEFAULT);
+    assertIsRead(mountNewDisk(NUMBER, "dm-0"), NUMBER, Read.BY_DEFAULT);
   }
 
   /** Gives a loop device a backing file in this folder. */
@@ -364,9 +372,10 @@ class QueuingDevicesTest {
     Path mountinfo = node.root.resolve("proc/self/mountinfo");
     Path image = Files.createFile(folder.resolve("image"));
     node.write("sys/devices/loop0/loop/backing_file", image.toString());
-    Path volume = mount("9:9", "loop0");
+    Path volume = mountNewDisk(NUMBER, "loop0");
+    // node.mount would replace the FUSE mount. It has the ID 2, and its child 99 covers it.
     Files.writeString(mountinfo, "\n99 2 0:11 / " + folder + " rw - tmpfs a rw", APPEND);
-    assertIsRead(volume, "9:9", Read.ON_REQUEST);
+    assertIsRead(volume, NUMBER, Read.ON_REQUEST);
   }
 
   /** The backing storage is a filesystem type or a disk. Only the file "image" exists on it. */
@@ -386,9 +395,9 @@ class QueuingDevicesTest {
     Path folder =
         isFilesystemType
             ? node.mount("files", "0:9 / @ rw - " + backing + " a rw")
-            : mount("8:8", backing);
+            : mountNewDisk("8:8", backing);
     Files.createFile(folder.resolve("image"));
     node.write("sys/devices/loop0/loop/backing_file", folder.resolve(file).toString());
-    assertIsRead(mount("9:9", "loop0"), "9:9", expected);
+    assertIsRead(mountNewDisk(NUMBER, "loop0"), NUMBER, expected);
   }
 }

@@ -30,8 +30,8 @@ class StoragePathsTest {
   @Test
   void theStorageIsUnreachableOnceAllPathsHaveBeenDownForAMinute() throws Exception {
     assertThat(checkStorageOf("driver")).isEqualTo("Healthy");
-    node.stage("driver", "nvme-reconnecting");
-    node.stage("other", "multipath-under-lvm");
+    node.stage("driver", "nvme-reconnecting"); // Its only path, nvme1, is down.
+    node.stage("other", "multipath-under-lvm"); // Of its two paths, sda is down.
     clock.advanceSeconds(1); // The cached mount table expires.
     assertThat(checkStorageOf("driver"))
         .matches("StorageDegraded/StoragePathDown: 1 of 1 path is down .*");
@@ -39,8 +39,10 @@ class StoragePathsTest {
     assertThat(checkStorageOf("driver")).startsWith("StorageUnreachable/AllStoragePathsDown");
     assertThat(checkStorageOf("other"))
         .isEqualTo("StorageDegraded/StoragePathDown: 1 of 2 paths is down (sda)");
+
+    // A second volume has the paths nvme0, which is down, and nvme1. A shared path counts once.
     node.stage("driver", "nvme-one-path-down");
-    node.change("nvme1/state=live");
+    node.change("nvme1/state=live"); // So the first volume works again.
     clock.advanceSeconds(1); // The cached mount table expires.
     assertThat(checkStorageOf("driver"))
         .isEqualTo("StorageDegraded/StoragePathDown: 1 of 2 paths is down (nvme0)");
@@ -53,11 +55,14 @@ class StoragePathsTest {
 
   @Test
   void storageHealthIgnoresVolumeFaultsButIsUnknownIfADeviceVanishes() throws Exception {
+    // Three faults that involve no path: a degraded array, an offline disk, a deleted directory.
     node.stage("driver", "md-degraded");
     node.stage("driver", "partition-offline");
     node.mount(
         "plugins/kubernetes.io/csi/driver/a/globalmount", "0:9 /a//deleted @ rw - fuse a rw");
     assertThat(checkStorageOf("driver")).isEqualTo("Healthy");
+
+    // The device 8:96 of this volume is not in sysfs. The kubelet's file names its driver.
     Path volume =
         node.mount("pods/a/volumes/kubernetes.io~csi/pv/mount", "8:96 / @ rw - xfs /dev/sdg rw");
     node.write(volume.resolveSibling("vol_data.json").toString(), "{\"driverName\": \"driver\"}");

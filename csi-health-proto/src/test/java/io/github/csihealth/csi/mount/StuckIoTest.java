@@ -46,6 +46,8 @@ class StuckIoTest {
   private RecordedNode node;
   private MountHealth mounts;
   private Path volume;
+
+  /** Counts the waits between samples, in the tests that need it. */
   private int waits;
 
   @BeforeEach
@@ -130,18 +132,19 @@ class StuckIoTest {
     assertThat(check()).isEqualTo("Healthy");
   }
 
+  /** The samples are up to 250 ms apart, so the last one comes a little after the timeout. */
   @ParameterizedTest
   @CsvSource({
-    // millis, result
+    // readMillis, result
     "4900, Healthy",
     "5300, MountUnresponsive"
   })
-  void byDefaultAReadMayTakeFiveSeconds(int millis, String result) throws IOException {
+  void byDefaultAReadMayTakeFiveSeconds(int readMillis, String result) throws IOException {
     mounts = node.checks();
     setRequests(completed(5).reading(1));
     clock.inEachWait(
         () -> {
-          if (clock.elapsed().toMillis() >= millis) {
+          if (clock.elapsed().toMillis() >= readMillis) {
             setRequests(completed(6));
           }
         });
@@ -168,7 +171,7 @@ class StuckIoTest {
     clock.advanceSeconds(600);
     setRequests(completed(5).reading(1).writing(2));
     assertThat(check()).startsWith("Degraded/MountUnresponsive: requests");
-    clock.advanceSeconds(30);
+    clock.advanceSeconds(30); // With the 30 seconds of that check, a minute.
     assertThat(check()).contains("MountHung");
   }
 
@@ -188,12 +191,16 @@ class StuckIoTest {
   void aThrottledReadHasTheWholeTimeoutOnceItReachesADisk() throws IOException {
     setRequests(TOP, completed(5).reading(1));
     check();
-    clock.advanceSeconds(40);
+    clock.advanceSeconds(40); // Longer than the timeout.
     setRequests(PATHS + "sda/", completed(0).reading(1));
     clock.inEachWait(() -> setRequests(TOP, completed(6)));
     assertThat(check()).isEqualTo("Healthy");
   }
 
+  /**
+   * Before Linux 6.5, device-mapper counts a request as completed when it starts. That counter and
+   * the requests in flight then grow together.
+   */
   @Test
   void requestsThatAreCountedAtTheirStartAreNoProgress() throws IOException {
     setRequests(completed(0).reading(1));
@@ -218,6 +225,9 @@ class StuckIoTest {
     assertThat(check()).isEqualTo("Healthy");
   }
 
+  /**
+   * The volume itself completes nothing, while sda completes a piece of its request each second.
+   */
   @ParameterizedTest
   @CsvSource({
     // readsOnOtherDisk, result
@@ -241,6 +251,10 @@ class StuckIoTest {
     assertThat(clock.elapsed()).isZero();
   }
 
+  /**
+   * The counters of the disks stand in for the volume's own. So a completion on any disk counts as
+   * one of the volume, even while the other disk is stuck.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"queue/iostats=0", "stat=0 0 0 0 0 0 0 0 0 0 0"})
   void aDeviceWithoutStatisticsIsJudgedByThoseBelowIt(String change) throws IOException {
@@ -248,7 +262,7 @@ class StuckIoTest {
     node.write(MULTIPATH + "queue/iostats", "0");
     setRequests(PATHS + "sda/", completed(5).reading(1));
     assertThat(check()).contains("MountUnresponsive");
-    clock.advanceSeconds(30);
+    clock.advanceSeconds(30); // With the 30 seconds of that check, a minute.
     assertThat(check()).contains("MountHung");
     setRequests(PATHS + "sdb/", completed(1));
     clock.inEachWait(() -> setRequests(PATHS + "sdb/", completed(2)));
@@ -275,11 +289,11 @@ class StuckIoTest {
   @Test
   void aPartitionUsesTheIostatsSettingOfItsDisk() throws IOException {
     Path partition = node.stage("driver", "partition-offline");
-    Path home = node.root.resolve("sys/dev/block/8:1").toRealPath();
+    Path sysfsDir = node.root.resolve("sys/dev/block/8:1").toRealPath();
     node.change("0:0:1:0/state=running"); // Repairs the offline disk of this recording.
-    node.write(home + "/../queue/iostats", "0");
-    node.write(home + "/../mq/0", "");
-    setRequests(home + "/", completed(5).reading(1));
+    node.write(sysfsDir + "/../queue/iostats", "0");
+    node.write(sysfsDir + "/../mq/0", "");
+    setRequests(sysfsDir + "/", completed(5).reading(1));
     assertThat(text(mounts.check(partition))).isEqualTo("Healthy");
     clock.advanceSeconds(600);
     assertThat(text(mounts.check(partition))).isEqualTo("Healthy");
@@ -378,6 +392,7 @@ class StuckIoTest {
     assertThat(check()).contains(reason);
   }
 
+  /** Between checks, a device that queues I/O is sampled every five seconds. */
   @ParameterizedTest
   @CsvSource({
     // recoverySeconds, reason
@@ -397,15 +412,16 @@ class StuckIoTest {
 
   @ParameterizedTest
   @CsvSource({
-    // millis, result
+    // faultMillis, result
     "249, Healthy",
     "251, StoragePathDown"
   })
-  void aNewFaultIsReportedIfItLastsAQuarterOfASecond(int millis, String result) throws IOException {
+  void aNewFaultIsReportedIfItLastsAQuarterOfASecond(int faultMillis, String result)
+      throws IOException {
     node.change(SDA + "/state=offline");
     clock.inEachWait(
         () -> {
-          if (clock.elapsed().toMillis() >= millis) {
+          if (clock.elapsed().toMillis() >= faultMillis) {
             node.change(SDA + "/state=running");
           }
         });
@@ -488,6 +504,7 @@ class StuckIoTest {
 
   @Test
   void aDiskWhoseStateCannotBeReadHidesNoOtherDisk() throws Exception {
+    // A directory cannot be read as a file.
     Files.createDirectory(node.root.resolve(PATHS + "sdb/device/access_state"));
     node.change(SDA + "/state=transport-offline");
     assertThat(check()).contains("Degraded/StoragePathDown", "cannot read the state of sdb");

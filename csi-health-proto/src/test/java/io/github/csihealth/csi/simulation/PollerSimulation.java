@@ -25,6 +25,7 @@ final class PollerSimulation {
 
   private final VirtualTime time = new VirtualTime();
   private final Scenario scenario;
+  private final Host host;
 
   // The waits are measured for faults that begin between these minutes.
   private final double from;
@@ -48,13 +49,14 @@ final class PollerSimulation {
     this.scenario = scenario;
     this.from = from;
     this.to = to;
+    host = scenario.host;
     lastChecks = new double[scenario.size];
     driver = new SimulatedDriver(scenario, time);
-    nodePoller = VirtualPollers.ofNode(driver, time).withMaxCalls(scenario.host.maxCalls);
+    nodePoller = VirtualPollers.ofNode(driver, time).withMaxCalls(host.maxCalls);
     controllerPoller =
         VirtualPollers.ofController(driver, time)
-            .withMaxCalls(scenario.host.maxCalls)
-            .spreadOver(Duration.ofSeconds(Math.round(60 * scenario.host.perVolumeInterval)))
+            .withMaxCalls(host.maxCalls)
+            .spreadOver(Duration.ofSeconds(Math.round(60 * host.perVolumeInterval)))
             .onReport((handle, report) -> recordCheckIfCalled(Integer.parseInt(handle)));
   }
 
@@ -63,7 +65,7 @@ final class PollerSimulation {
       double start = time.minute();
       verify(start < to + MAX_WAIT, "%s: a volume is never checked", scenario);
       traffic = driver.beginPoll();
-      IntPredicate hasPvc = volume -> scenario.withPvc.include(volume, start);
+      IntPredicate hasPvc = volume -> scenario.hasPvc(volume, start);
       if (scenario.rpcs == Rpcs.NODE) {
         pollNode(hasPvc);
       } else {
@@ -78,12 +80,12 @@ final class PollerSimulation {
   /** A copy of the pause of the runtime's {@code DriverSource}, which this module cannot use. */
   private double pauseAfterPoll(double start) {
     if (controllerPoller.lists()) {
-      return scenario.host.listInterval;
+      return host.listInterval;
     }
     if (polls.size() == 1 && scenario.rpcs != Rpcs.NODE) {
       return 0; // The first poll was not spread, and the first spread one follows at once.
     }
-    return Math.max(0, start + scenario.host.perVolumeInterval - time.minute());
+    return Math.max(0, start + host.perVolumeInterval - time.minute());
   }
 
   private void pollController(IntPredicate hasPvc) {
@@ -157,6 +159,6 @@ final class PollerSimulation {
 
   /** A watched volume waits until its first check after the measured time. */
   private boolean isWaiting(int volume) {
-    return scenario.isWatched.test(volume) && lastChecks[volume] <= to;
+    return scenario.isWatched(volume) && lastChecks[volume] <= to;
   }
 }

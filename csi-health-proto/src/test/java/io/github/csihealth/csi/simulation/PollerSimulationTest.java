@@ -28,9 +28,9 @@ import org.junit.jupiter.params.provider.FieldSource;
  * The bounds on waits and on failed calls, for one family of scenarios in each test. Times are
  * minutes. A volume's <i>wait</i> is how long a new fault of it could go unnoticed.
  *
- * <p>The bounds named {@code PROMISED_...} follow from docs/behavior.md, from "Limits on calls" on,
- * and so do the five timeouts with one concurrent call. Similar scenarios are held to them too. The
- * other bounds only guard against regressions, and a change of the schedule may raise them.
+ * <p>The bounds named {@code PROMISED_...} are promises of docs/behavior.md, and similar scenarios
+ * are held to them too. The other bounds only guard against regressions, and a change of the
+ * schedule may raise them.
  *
  * <p>By default, each family has only small clusters. {@code -Dcsihealth.allScenarios} adds the
  * large ones, and {@code -Dcsihealth.pollerSeed} varies the latencies, the times and the failing
@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 class PollerSimulationTest {
   private static final boolean RUNS_ALL = Boolean.getBoolean("csihealth.allScenarios");
 
-  /** When trouble begins for a running poller, which is in the middle of a poll. */
+  /** When trouble begins for a running poller, at a point of minute 2 that the seed picks. */
   private static final double ONSET = 2 + (0.37 * Scenario.SEED) % 1;
 
   /** A poll in a total outage makes fewer than 200 calls. */
@@ -50,6 +50,15 @@ class PollerSimulationTest {
 
   /** A failing volume is called at least every eighth poll, which itself takes up to a minute. */
   private static final double PROMISED_WAIT_IN_BACKOFF = 9;
+
+  /** The timeouts per poll in a total outage, with one concurrent call. */
+  private static final int PROMISED_TIMEOUTS = 5;
+
+  /** The wait of a working volume while more than half fail, for which nothing is promised. */
+  private static final double WAIT_WHILE_MOST_FAIL = 4;
+
+  /** The failed calls per poll for the volumes of other nodes, for which nothing is promised. */
+  private static final int FAILURES_FOR_OTHER_NODES = 2 * PROMISED_FAILURES;
 
   /** The sidecar's intervals, with a tenth of a minute for the calls themselves. */
   private static final double ONE_LIST_INTERVAL = 5.1;
@@ -183,7 +192,7 @@ class PollerSimulationTest {
               .failing(code, (volume, minute) -> minute >= start && isDown.test(volume))
               .watching(isDown.negate())
               .measureWaitsBetween(start, start + 8)
-              .assertWaitAtMost(part.share > 0.5 ? 2 * PROMISED_WAIT : PROMISED_WAIT)
+              .assertWaitAtMost(part.share > 0.5 ? WAIT_WHILE_MOST_FAIL : PROMISED_WAIT)
               .fromMinute(start + 4)
               .assertFailuresPerPollAtMost(PROMISED_FAILURES);
         }
@@ -238,7 +247,7 @@ class PollerSimulationTest {
   void aFlakyArrayIsCheckedWhileTheOtherIsDown(Code code) {
     for (int size : sizes(200, 2000)) {
       IntPredicate isSecond = secondArrayOf(size);
-      var luck = new Random(Scenario.SEED);
+      var luck = new Random(Scenario.SEED); // The second array fails one call in 100.
       new Scenario(size)
           .labeled(code)
           .failing(
@@ -255,6 +264,7 @@ class PollerSimulationTest {
   @ParameterizedTest
   @FieldSource("PROMPT_ERRORS")
   void aVolumeThatReturnsAloneGetsItsTurn(Code code) {
+    double recovery = 12;
     for (int size : sizes(200, 2000)) {
       IntPredicate returns = volume -> volume % (size / 6) == 7; // A few scattered volumes.
       new Scenario(size)
@@ -262,21 +272,20 @@ class PollerSimulationTest {
           .failing(
               code,
               (volume, minute) ->
-                  volume < size / 2 && minute > ONSET && !(returns.test(volume) && minute > 12))
+                  volume < size / 2 && minute > ONSET && !(returns.test(volume) && minute > recovery))
           .watching(returns)
-          .measureWaitFrom(12)
+          .measureWaitFrom(recovery)
           .assertWaitAtMost(waitAmongFailing(size))
           .assertMeanFailuresAtMost(FAILURES_IN_PARTIAL_OUTAGE);
     }
   }
 
-  /**
-   * The outage lasts from call 50 to minute 8. Without lists, the first poll still calls each
-   * volume, unless it is throttled.
-   */
+  /** Without lists, the first poll still calls each volume, unless it is throttled. */
   @ParameterizedTest
   @FieldSource("PROMPT_ERRORS")
   void anOutageMayBeginAmongTheFirstCalls(Code code) {
+    int callsBeforeOutage = 50;
+    double recovery = 8;
     for (int size : sizes(200, 10_000)) {
       for (Rpcs rpcs : Rpcs.values()) {
         var calls = new AtomicInteger();
@@ -284,9 +293,9 @@ class PollerSimulationTest {
         new Scenario(size)
             .labeled(code)
             .offering(rpcs)
-            .lists(minute -> minute < 8 ? code : OK)
-            .failing(code, (volume, minute) -> calls.getAndIncrement() >= 50 && minute < 8)
-            .measureWaitFrom(8)
+            .lists(minute -> minute < recovery ? code : OK)
+            .failing(code, (volume, minute) -> calls.getAndIncrement() >= callsBeforeOutage && minute < recovery)
+            .measureWaitFrom(recovery)
             .assertWaitAtMost(LISTS.contains(rpcs) ? ONE_LIST_INTERVAL : waitAfter(code))
             .fromMinute(firstPollCallsAll ? 1 : 0)
             .assertFailuresPerPollAtMost(PROMISED_FAILURES);
@@ -299,6 +308,7 @@ class PollerSimulationTest {
   @ParameterizedTest
   @FieldSource("PROMPT_ERRORS")
   void deadVolumesDoNotSlowDownTheCallsInPlaceOfABrokenList(Code code) {
+    double fallbackHasSettled = 17; // The first polls after the onset may pause for a quota.
     for (int size : sizes(200, 2000)) {
       for (Rpcs rpcs : LISTS) {
         for (int dead : List.of(0, 1, size / 2)) {
@@ -308,9 +318,9 @@ class PollerSimulationTest {
               .lists(minute -> minute > ONSET ? code : OK)
               .failing(code, (volume, minute) -> volume < dead)
               .watching(volume -> volume >= dead)
-              .measureWaitsBetween(17, 23)
+              .measureWaitsBetween(fallbackHasSettled, fallbackHasSettled + 6)
               .assertWaitAtMost(PROMISED_WAIT)
-              .fromMinute(17)
+              .fromMinute(fallbackHasSettled)
               .assertFailuresPerPollAtMost(PROMISED_FAILURES);
         }
       }
@@ -319,21 +329,22 @@ class PollerSimulationTest {
 
   /**
    * All volumes have a stored fault that the lists omit, so each needs its own call. Only that of
-   * volume 0 succeeds, which is polled from minute 19 on.
+   * volume 0 succeeds, which gets its PVC later.
    */
   @ParameterizedTest
   @FieldSource("PROMPT_ERRORS")
   void aNewRecoveryIsConfirmedAmongFailingOnes(Code code) {
+    double arrival = 19;
     for (int size : sizes(200, 2000)) {
       for (Rpcs rpcs : LISTS) {
         new Scenario(size)
             .labeled(code)
             .offering(rpcs)
             .unhealthyButUnlisted(volume -> true)
-            .havingPvc((volume, minute) -> volume > 0 || minute > 19)
+            .havingPvc((volume, minute) -> volume > 0 || minute > arrival)
             .failing(code, (volume, minute) -> volume > 0)
             .watching(volume -> volume == 0)
-            .measureWaitFrom(19)
+            .measureWaitFrom(arrival)
             .assertWaitAtMost(PROMISED_WAIT)
             .assertFailuresPerPollAtMost(PROMISED_FAILURES);
       }
@@ -351,12 +362,13 @@ class PollerSimulationTest {
 
   /** NOT_FOUND is no sign of an outage, so it does not limit the calls. */
   private static int failuresOnANode(Code code, int size) {
-    return code == NOT_FOUND ? size : 2 * PROMISED_FAILURES;
+    return code == NOT_FOUND ? size : FAILURES_FOR_OTHER_NODES;
   }
 
   @ParameterizedTest
   @FieldSource("ERRORS_FOR_OTHER_NODES")
   void aNodeFindsItsOwnVolumesAtStartup(Code code) {
+    double endOfWarmUp = 8;
     for (int size : sizes(200, 50, 2000, 5000)) {
       IntPredicate isOwn = ownVolumesOf(size);
       new Scenario(size)
@@ -365,7 +377,7 @@ class PollerSimulationTest {
           .watching(isOwn)
           .measureWaitsBetween(0, 12)
           .assertWaitAtMost(6)
-          .fromMinute(8)
+          .fromMinute(endOfWarmUp)
           .assertFailuresPerPollAtMost(failuresOnANode(code, size));
     }
   }
@@ -373,23 +385,25 @@ class PollerSimulationTest {
   @ParameterizedTest
   @FieldSource("ERRORS_FOR_OTHER_NODES")
   void aNodeFindsItsOwnVolumesAgainAfterAnOutage(Code code) {
+    double endOfWarmUp = 8;
+    double recovery = 30;
     for (int size : sizes(200, 50, 2000, 5000)) {
       IntPredicate isOwn = ownVolumesOf(size);
-      for (double start : List.of(6.0, 27.0)) {
+      for (double start : List.of(6.0, 27.0)) { // A long outage, and a short one.
         new Scenario(size)
             .labeled(code, start)
             .havingPvc((volume, minute) -> isOwn.test(volume) || minute > ONSET)
             .gets(
                 (volume, minute) -> {
-                  if (isBetween(minute, start, 30)) {
+                  if (isBetween(minute, start, recovery)) {
                     return UNAVAILABLE;
                   }
                   return isOwn.test(volume) ? OK : code;
                 })
             .watching(isOwn)
-            .measureWaitsBetween(30, 33)
+            .measureWaitsBetween(recovery, recovery + 3)
             .assertWaitAtMost(PROMISED_WAIT)
-            .fromMinute(8)
+            .fromMinute(endOfWarmUp)
             .assertFailuresPerPollAtMost(failuresOnANode(code, size));
       }
     }
@@ -398,19 +412,23 @@ class PollerSimulationTest {
   @ParameterizedTest
   @FieldSource("ERRORS_FOR_OTHER_NODES")
   void aNodeFindsItsFirstVolume(Code code) {
+    double arrival = 10 + ONSET;
     for (int size : sizes(200, 50, 2000, 5000)) {
       new Scenario(size)
           .labeled(code)
-          .havingPvc((volume, minute) -> volume > 0 || minute > 10 + ONSET)
+          .havingPvc((volume, minute) -> volume > 0 || minute > arrival)
           .failing(code, (volume, minute) -> volume > 0)
           .watching(volume -> volume == 0)
-          .measureWaitFrom(10 + ONSET)
+          .measureWaitFrom(arrival)
           .assertWaitAtMost(PROMISED_WAIT)
           .assertMeanFailuresAtMost(failuresOnANode(code, size));
     }
   }
 
   // Rate limits
+
+  /** The last minute in which the tests of a quota measure waits. */
+  private static final double END_OF_QUOTA_RUN = 40;
 
   /** A cluster, the requests that its backend grants per minute, and those that a list takes. */
   private record Limit(int size, int perMinute, int perList) {}
@@ -437,6 +455,7 @@ class PollerSimulationTest {
   @ParameterizedTest
   @EnumSource
   void aQuotaIsSharedBetweenAllVolumes(Quota.Kind kind) {
+    double endOfWarmUp = 10;
     for (Limit limit : limits()) {
       for (Host host : List.of(Host.SIDECAR, Host.MONITOR)) {
         // How many times as many calls the poller needs as the quota allows.
@@ -444,9 +463,9 @@ class PollerSimulationTest {
         double maxWait = 10 + 6 * shortage; // Only a guard against regressions.
         throttled(limit, new Quota(kind, limit.perMinute), RESOURCE_EXHAUSTED)
             .polledBy(host)
-            .measureWaitsBetween(10, 40)
+            .measureWaitsBetween(endOfWarmUp, END_OF_QUOTA_RUN)
             .assertWaitAtMost(maxWait)
-            .fromMinute(10)
+            .fromMinute(endOfWarmUp)
             .assertMeanFailuresAtMost(350);
       }
     }
@@ -468,11 +487,12 @@ class PollerSimulationTest {
   @ParameterizedTest
   @EnumSource
   void aQuotaThatIsReportedAsAnotherErrorStillSlowsTheCalls(Quota.Kind kind) {
+    double endOfWarmUp = 10;
     for (Limit limit : limits()) {
       throttled(limit, new Quota(kind, limit.perMinute), INTERNAL)
           .watching(volume -> false)
-          .measureWaitsBetween(10, 40)
-          .fromMinute(10)
+          .measureWaitsBetween(endOfWarmUp, END_OF_QUOTA_RUN)
+          .fromMinute(endOfWarmUp)
           .assertMeanFailuresAtMost(0.4 * limit.size);
     }
   }
@@ -480,6 +500,9 @@ class PollerSimulationTest {
   @ParameterizedTest
   @EnumSource
   void listsWorkAgainOnceAnotherClientHasLeftTheQuota(Quota.Kind kind) {
+    double otherClientArrives = 9;
+    double otherClientLeaves = 16;
+    double maxWait = 11;
     for (Limit limit : limits()) {
       for (Host host : List.of(Host.SIDECAR, Host.MONITOR)) {
         for (Code code : List.of(RESOURCE_EXHAUSTED, INTERNAL)) {
@@ -490,14 +513,14 @@ class PollerSimulationTest {
                 .polledBy(host)
                 .lists(
                     minute -> {
-                      if (isBetween(minute, 9, 16)) {
+                      if (isBetween(minute, otherClientArrives, otherClientLeaves)) {
                         quota.exhaust(minute);
                       }
                       return quota.grants(limit.perList, minute) ? OK : code;
                     })
-                .measureWaitsBetween(16, 40)
-                .assertWaitAtMost(11)
-                .fromMinute(27)
+                .measureWaitsBetween(otherClientLeaves, END_OF_QUOTA_RUN)
+                .assertWaitAtMost(maxWait)
+                .fromMinute(otherClientLeaves + maxWait)
                 .assertOnlyLists();
           }
         }
@@ -523,6 +546,7 @@ class PollerSimulationTest {
   @ParameterizedTest
   @EnumSource
   void deadVolumesDoNotUseUpTheQuota(Quota.Kind kind) {
+    double endOfWarmUp = 20;
     for (int size : sizes(200, 1000)) {
       var quota = new Quota(kind, 0.3 * size);
       IntPredicate works = volume -> volume % 5 == 0;
@@ -535,9 +559,9 @@ class PollerSimulationTest {
                 return works.test(volume) ? OK : INTERNAL;
               })
           .watching(works)
-          .measureWaitsBetween(20, 40)
+          .measureWaitsBetween(endOfWarmUp, END_OF_QUOTA_RUN)
           .assertWaitAtMost(12)
-          .fromMinute(20)
+          .fromMinute(endOfWarmUp)
           .assertMeanFailuresAtMost(150)
           .assertFailuresPerPollAtMost(250);
     }
@@ -548,16 +572,17 @@ class PollerSimulationTest {
   @ParameterizedTest
   @CsvSource({
     // host, maxTimeouts
-    "SIDECAR_WITH_ONE_CALL, 5",
+    "SIDECAR_WITH_ONE_CALL, " + PROMISED_TIMEOUTS,
     "SIDECAR, 50",
     "MONITOR, 110"
   })
   void aSilentBackendCostsFewTimeouts(Host host, int maxTimeouts) {
+    double recovery = 30;
     for (int size : sizes(20, 200, 1000)) {
       new Scenario(size)
           .polledBy(host)
-          .failing(DEADLINE_EXCEEDED, (volume, minute) -> isBetween(minute, ONSET, 30))
-          .measureWaitFrom(30)
+          .failing(DEADLINE_EXCEEDED, (volume, minute) -> isBetween(minute, ONSET, recovery))
+          .measureWaitFrom(recovery)
           .assertWaitAtMost(PROMISED_WAIT)
           .assertFailuresPerPollAtMost(maxTimeouts);
     }
@@ -566,7 +591,7 @@ class PollerSimulationTest {
   @ParameterizedTest
   @CsvSource({
     // rpcs, host, maxTimeouts
-    "GET, SIDECAR_WITH_ONE_CALL, 5",
+    "GET, SIDECAR_WITH_ONE_CALL, " + PROMISED_TIMEOUTS,
     "GET, SIDECAR, 50",
     "NODE, MONITOR, 110"
   })
@@ -582,15 +607,15 @@ class PollerSimulationTest {
                 .failing(
                     DEADLINE_EXCEEDED, (volume, minute) -> minute > ONSET && isDown.test(volume))
                 .watching(isDown.negate());
-        double timeout = 0.25; // The default of 15 seconds.
-        double timeForAllTimeouts = size * part.share * timeout / host.maxCalls;
+        double timeoutMinutes = 0.25; // The default of 15 seconds.
+        double timeForAllTimeouts = size * part.share * timeoutMinutes / host.maxCalls;
         double waitAtOnset = PROMISED_WAIT + 2 * timeForAllTimeouts;
         scenario.measureWaitsBetween(ONSET, ONSET + 2).assertWaitAtMost(waitAtOnset);
-        double later = 10 + 2 * timeForAllTimeouts;
+        double afterFirstTimeouts = 10 + 2 * timeForAllTimeouts;
         scenario
-            .measureWaitsBetween(later, later + 20)
+            .measureWaitsBetween(afterFirstTimeouts, afterFirstTimeouts + 20)
             .assertWaitAtMost(3)
-            .fromMinute(later)
+            .fromMinute(afterFirstTimeouts)
             .assertFailuresPerPollAtMost(maxTimeouts);
       }
     }

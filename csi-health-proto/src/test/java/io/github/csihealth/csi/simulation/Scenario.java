@@ -28,9 +28,9 @@ final class Scenario {
   Host host = Host.SIDECAR;
   Backend gets = (volume, minute) -> OK;
   DoubleFunction<Code> lists = minute -> OK;
-  Volumes withPvc = (volume, minute) -> true;
+  private Volumes withPvc = (volume, minute) -> true;
   private IntPredicate isUnhealthyButUnlisted = volume -> false;
-  IntPredicate isWatched = volume -> true;
+  private IntPredicate isWatched = volume -> true;
 
   /** Creates a scenario with this many volumes, which are numbered from 0. */
   Scenario(int size) {
@@ -95,6 +95,14 @@ final class Scenario {
   /** Polls from minute 0, and measures the wait from this minute until each volume is checked. */
   Outcome measureWaitFrom(double minute) {
     return measureWaitsBetween(minute, minute);
+  }
+
+  boolean hasPvc(int volume, double minute) {
+    return withPvc.include(volume, minute);
+  }
+
+  boolean isWatched(int volume) {
+    return isWatched.test(volume);
   }
 
   /** Whether lists omit the volume although it has a stored fault, as they do after a recovery. */
