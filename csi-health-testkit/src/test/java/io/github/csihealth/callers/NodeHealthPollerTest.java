@@ -45,7 +45,8 @@ class NodeHealthPollerTest {
 
   @Test
   void pollsEachPathAndTheStorage() {
-    Result result = poller.poll(List.of(V1_AT_A, V1_AT_B, V2, V1_AT_A));
+    List<Volume> withADuplicate = List.of(V1_AT_A, V1_AT_B, V2, V1_AT_A);
+    Result result = poller.poll(withADuplicate);
     assertThat(result.volumes())
         .containsOnlyKeys(ALL)
         .containsEntry(V2, VolumeHealthReport.HEALTHY);
@@ -63,14 +64,20 @@ class NodeHealthPollerTest {
     poller.poll(List.of(V1_AT_A));
     driver.nodeCapabilities(Type.GET_VOLUME_HEALTH, Type.STAGE_UNSTAGE_VOLUME);
     poller.poll(List.of(V1_AT_A));
+
+    // The same for a legacy driver. It starts with GET_VOLUME_STATS and without staging, and it
+    // keeps advertising VOLUME_CONDITION when its other capabilities are replaced.
     driver.playNodeVolumeConditions();
     poller.poll(List.of(V1_AT_A));
     driver.nodeCapabilities(Type.GET_VOLUME_STATS, Type.STAGE_UNSTAGE_VOLUME);
     poller.poll(List.of(V1_AT_A));
+
     assertThat(driver.requests(NODE_GET_VOLUME_HEALTH))
+        .as("the first two polls")
         .map(request -> request.getStagingTargetPath())
         .containsExactly("", "/stage");
     assertThat(driver.requests(NODE_GET_VOLUME_STATS))
+        .as("the two polls of the legacy driver")
         .map(request -> request.getStagingTargetPath())
         .containsExactly("", "/stage");
   }
@@ -83,14 +90,14 @@ class NodeHealthPollerTest {
         .isEqualTo(
             new Result(
                 Map.of(V1_AT_A, slow, V1_AT_B, slow, V2, VolumeHealthReport.HEALTHY),
-                Optional.empty(),
+                /* storage= */ Optional.empty(),
                 /* isReachable= */ true,
                 /* offersVolumeHealth= */ true,
                 /* offersStorageHealth= */ false,
-                Optional.empty()));
+                /* problem= */ Optional.empty()));
     driver.nodeCapabilities(Type.GET_VOLUME_STATS, Type.GET_VOLUME_HEALTH);
     assertThat(poller.poll(ALL).volumes()).containsOnlyKeys(ALL);
-    assertThat(driver.calls(NODE_GET_VOLUME_STATS)).as("only those of the first poll").isEqualTo(3);
+    assertThat(driver.calls(NODE_GET_VOLUME_STATS)).as("only those of the first poll").isEqualTo(ALL.size());
   }
 
   @Test
@@ -107,16 +114,16 @@ class NodeHealthPollerTest {
 
   @Test
   void aDriverWithoutHealthCostsOneCall() {
-    driver.nodeCapabilities(Type.GET_VOLUME_STATS);
+    driver.nodeCapabilities(Type.GET_VOLUME_STATS); // Without the legacy VOLUME_CONDITION.
     assertThat(poller.poll(ALL))
         .isEqualTo(
             new Result(
-                Map.of(),
-                Optional.empty(),
+                /* volumes= */ Map.of(),
+                /* storage= */ Optional.empty(),
                 /* isReachable= */ true,
                 /* offersVolumeHealth= */ false,
                 /* offersStorageHealth= */ false,
-                Optional.empty()));
+                /* problem= */ Optional.empty()));
     assertThat(driver.recordedCalls()).hasSize(1);
   }
 
@@ -124,24 +131,25 @@ class NodeHealthPollerTest {
   void anUnreachableDriverKeepsItsLastKnownCapabilities() {
     var problem = Optional.of("NodeGetCapabilities: UNAVAILABLE");
     // Until the capabilities are known, the poller assumes that health is offered.
-    driver.nodeCapabilities().fail(NODE_GET_CAPABILITIES, Status.UNAVAILABLE);
+    driver.nodeCapabilities(/* none */).fail(NODE_GET_CAPABILITIES, Status.UNAVAILABLE);
     assertThat(poller.poll(ALL))
         .isEqualTo(
             new Result(
-                Map.of(),
-                Optional.empty(),
+                /* volumes= */ Map.of(),
+                /* storage= */ Optional.empty(),
                 /* isReachable= */ false,
                 /* offersVolumeHealth= */ true,
                 /* offersStorageHealth= */ true,
                 problem));
+
     driver.recover(NODE_GET_CAPABILITIES);
-    poller.poll(ALL);
+    poller.poll(ALL); // It learns that the driver offers nothing.
     driver.fail(NODE_GET_CAPABILITIES, Status.UNAVAILABLE);
     assertThat(poller.poll(ALL))
         .isEqualTo(
             new Result(
-                Map.of(),
-                Optional.empty(),
+                /* volumes= */ Map.of(),
+                /* storage= */ Optional.empty(),
                 /* isReachable= */ false,
                 /* offersVolumeHealth= */ false,
                 /* offersStorageHealth= */ false,
@@ -155,7 +163,7 @@ class NodeHealthPollerTest {
         DriverFault.status(Status.DEADLINE_EXCEEDED),
         request -> request.getVolumePublishPath().equals("/a"));
     assertThat(poller.poll(ALL).volumes()).as("/b is deferred").containsOnlyKeys(V2);
-    assertThat(poller.poll(ALL).volumes()).containsOnlyKeys(V1_AT_B, V2);
+    assertThat(poller.poll(ALL).volumes()).as("/b has its turn").containsOnlyKeys(V1_AT_B, V2);
     assertThat(poller.poll(ALL).problem())
         .as("the backoff")
         .contains("no report for volume v1: its last calls failed");

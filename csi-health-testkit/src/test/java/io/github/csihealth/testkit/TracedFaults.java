@@ -31,7 +31,12 @@ public final class TracedFaults {
    * @param status the name of its CSI status, which is also that of the model's constant
    * @param isKnown whether CSI defines the status
    */
-  public record Fault(String status, boolean isKnown, String reason, String tag) {}
+  public record Fault(String status, boolean isKnown, String reason, String tag) {
+    /** The position of the fault's first entry in the driver's response, which its tag holds. */
+    public int indexInResponse() {
+      return Integer.parseInt(tag.replace("#", ""));
+    }
+  }
 
   public static Arbitrary<List<VolumeHealthEntry>> volumeEntries() {
     return HealthArbitraries.volumeHealth(

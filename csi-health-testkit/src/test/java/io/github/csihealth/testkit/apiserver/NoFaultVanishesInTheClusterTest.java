@@ -29,7 +29,9 @@ class NoFaultVanishesInTheClusterTest {
 
   enum Setup {
     NORMAL,
+    /** It loses no fault: the monitor writes an annotation, which {@code health()} reads too. */
     DISABLED_FEATURE_GATE,
+    /** The PVC has no PV. */
     MISSING_VOLUME
   }
 
@@ -51,8 +53,9 @@ class NoFaultVanishesInTheClusterTest {
 
         var lost = new TreeSet<VolumeHealthCondition>(report.conditions());
         server.claim("shop", "data").health().conditions().forEach(lost::remove);
-        Statistics.collect(lost.isEmpty());
-        if (lost.isEmpty()) {
+        boolean areAllStored = lost.isEmpty();
+        Statistics.collect(areAllStored);
+        if (areAllStored) {
           assertThat(warnings).isEmpty();
         } else {
           assertThat(warnings).singleElement().asString().contains("shop/data", lost.toString());
@@ -63,7 +66,7 @@ class NoFaultVanishesInTheClusterTest {
       }
     }
     // Some report must have lost a fault, or the property would test only one side.
-    Statistics.coverage(isStored -> isStored.check(false).count(count -> count > 0));
+    Statistics.coverage(areAllStored -> areAllStored.check(false).count(count -> count > 0));
   }
 
   /** A history disables the feature gate on purpose, so that is no reason for a warning. */
@@ -71,6 +74,7 @@ class NoFaultVanishesInTheClusterTest {
   void aHistoryLogsNoWarning(@ForAll ClusterHistory history, @ForAll boolean hasMonitor) {
     ClusterHistory prepared =
         hasMonitor ? history.after(/* preparation= */ LiveCluster::startMonitor) : history;
+    // The first lambda starts an operator that does nothing, and the second checks nothing.
     Runnable playWithoutOperator = () -> prepared.play(cluster -> () -> {}, cluster -> {});
     assertThat(LoggedWarnings.during(playWithoutOperator)).isEmpty();
   }
@@ -85,6 +89,7 @@ class NoFaultVanishesInTheClusterTest {
               .mapToObj(i -> new VolumeHealthCondition(DATA_LOSS, "Block" + i, ""))
               .toList();
       cluster.monitor().report("shop", "data", VolumeHealthReport.of(lostBlocks));
+      // The stored faults fill all places. This report repeats one, and its new one does not fit.
       var partlyUnknown =
           VolumeHealthReport.combine(
               List.of(

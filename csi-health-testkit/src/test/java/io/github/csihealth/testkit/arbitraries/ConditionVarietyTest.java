@@ -29,6 +29,8 @@ import net.jqwik.api.statistics.StatisticsReport;
 @AddLifecycleHook(TryTimeout.class)
 class ConditionVarietyTest {
   private static final int LETTERS = 2 * 26;
+  private static final int SAMPLES = 5000;
+  private static final String COMMONEST_REASON = "ReplicaDown";
 
   private static <T> List<T> edgeCases(Arbitrary<T> arbitrary) {
     return Streams.stream(arbitrary.edgeCases()).map(Shrinkable::value).toList();
@@ -40,17 +42,23 @@ class ConditionVarietyTest {
 
   @Example
   void conditionsExploreTheGrammarAndStillCollide() {
-    List<VolumeHealthCondition> conditions = samples(HealthArbitraries.volumeConditions(), 5000);
+    List<VolumeHealthCondition> conditions = samples(HealthArbitraries.volumeConditions(), SAMPLES);
     List<String> reasons = conditions.stream().map(VolumeHealthCondition::reason).toList();
     List<String> messages = conditions.stream().map(VolumeHealthCondition::message).toList();
 
     assertThat(conditions).allMatch(each -> VolumeHealthReport.of(each).problems().isEmpty());
-    assertThat(Set.copyOf(reasons)).hasSizeGreaterThan(500);
-    assertThat(Set.copyOf(messages)).hasSizeGreaterThan(500);
-    assertThat(Collections.frequency(reasons, "ReplicaDown")).isGreaterThan(750);
-    assertThat(reasons.stream().map(reason -> reason.charAt(0)).distinct()).hasSize(LETTERS);
+    assertThat(Set.copyOf(reasons)).hasSizeGreaterThan(SAMPLES / 10);
+    assertThat(Set.copyOf(messages)).hasSizeGreaterThan(SAMPLES / 10);
+    assertThat(Collections.frequency(reasons, COMMONEST_REASON))
+        .as("reasons still collide")
+        .isGreaterThan(SAMPLES * 15 / 100);
+    assertThat(reasons.stream().map(reason -> reason.charAt(0)).distinct())
+        .as("a reason starts with any letter, in either case")
+        .hasSize(LETTERS);
     assertThat(String.join("", reasons).chars().distinct().count())
+        .as("all characters that a reason may have")
         .isEqualTo(LETTERS + "0123456789,:_".length());
+    // Some texts are long, but not at a boundary.
     assertThat(reasons).anyMatch(reason -> reason.length() > 64 && reason.length() < 255);
     assertThat(messages).anyMatch(message -> bytes(message) > 256 && bytes(message) < 1000);
     assertThat(

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.Streams;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
@@ -31,6 +30,10 @@ import org.junit.jupiter.api.Test;
  */
 @NeedsTools({"etcd", "kube-apiserver"})
 class SchemaCoverageRealTest {
+  /** As many as jqwik tries by default. Together they must cover the schema. */
+  private static final int GENERATED_OBJECTS = 1000;
+
+  /** Only this many of them are sent to the server. */
   private static final int STORED_OBJECTS = 60;
 
   private static KubeApiServer kube;
@@ -77,10 +80,9 @@ class SchemaCoverageRealTest {
         "apis/storage.k8s.io/v1", "io.k8s.api.storage.v1.CSINodeStatus", "storageHealth", nodes);
   }
 
-  /** Returns as many objects as jqwik tries by default. */
   private static List<JsonNode> generate(Arbitrary<String> objects) {
     var generated = new ArrayList<JsonNode>();
-    JqwikSession.run(() -> samples(objects, 1000).forEach(json -> generated.add(Rest.json(json))));
+    JqwikSession.run(() -> samples(objects, GENERATED_OBJECTS).forEach(json -> generated.add(Rest.json(json))));
     return generated;
   }
 
@@ -101,23 +103,24 @@ class SchemaCoverageRealTest {
           rest.patch(
               collection + "/" + name + "/status", Rest.MERGE, "{\"status\": " + status + "}");
       assertThat(stored.code()).as(stored.text()).isEqualTo(200);
-      assertThat(withoutNulls(stored.json().at("/status/" + field)))
-          .isEqualTo(withoutNulls(status.path(field).deepCopy()));
+      JsonNode storedHealth = stored.json().at("/status/" + field);
+      JsonNode sentHealth = status.path(field).deepCopy();
+      removeNulls(storedHealth);
+      removeNulls(sentHealth);
+      assertThat(storedHealth).isEqualTo(sentHealth);
     }
   }
 
-  /** Go writes a time that is not set as null. */
-  @CanIgnoreReturnValue
-  private static JsonNode withoutNulls(JsonNode json) {
+  /** Removes null fields in place, because Go writes a time that is not set as null. */
+  private static void removeNulls(JsonNode json) {
     json.properties().removeIf(property -> property.getValue().isNull());
-    json.forEach(SchemaCoverageRealTest::withoutNulls);
-    return json;
+    json.forEach(SchemaCoverageRealTest::removeNulls);
   }
 
   private void assertCovers(String group, String type, String field, List<JsonNode> objects) {
     schemas = rest.get("/openapi/v3/" + group).json().requiredAt("/components/schemas");
     List<JsonNode> statuses = objects.stream().map(object -> object.path("status")).toList();
-    assertCoversField(schemas.required(type), field, statuses, field);
+    assertCoversField(schemas.required(type), field, statuses, /* path= */ field);
   }
 
   private void assertCoversField(
@@ -128,16 +131,20 @@ class SchemaCoverageRealTest {
             .map(object -> object.get(field))
             .toList();
     assertThat(values).as("values of " + path).isNotEmpty();
-    if (Streams.stream(parent.path("required")).noneMatch(name -> name.asText().equals(field))) {
+    boolean isOptional =
+        Streams.stream(parent.path("required")).noneMatch(name -> name.asText().equals(field));
+    if (isOptional) {
       assertThat(values.size()).as("objects with the optional " + path).isLessThan(objects.size());
     }
     assertCoversSchema(parent.get("properties").required(field), values, path);
   }
 
   private void assertCoversSchema(JsonNode schema, List<JsonNode> values, String path) {
+    // A reference to another schema stands either alone or as the only element of allOf.
     String reference = schema.path("$ref").asText(schema.at("/allOf/0/$ref").asText());
     if (!reference.isEmpty()) {
-      assertCoversSchema(schemas.required(reference.replaceFirst(".*/", "")), values, path);
+      String referencedType = reference.replaceFirst(".*/", "");
+      assertCoversSchema(schemas.required(referencedType), values, path);
     }
     if (schema.has("items")) {
       assertCoversSchema(

@@ -69,24 +69,25 @@ class HealthAssertionsTest {
     var status =
         new StorageHealthStatus(
             List.of(stored), /* isReportedHealthy= */ false, /* healthySince= */ null);
-    var node = new CsiNode("node", Set.of("disk"), Map.of("disk", status), List.of());
+    var node = new CsiNode("node", Set.of("disk"), Map.of("disk", status), /* problems= */ List.of());
     String time = "PathLost since " + START;
 
     assertFailsWith(() -> assertThat(stored).isEqualTo(reported), time);
     assertFailsWith(() -> assertThat(reported).isIn(List.of(stored)), time);
     assertFailsWith(
         () -> assertThat(status).returns(List.of(reported), StorageHealthStatus::conditions), time);
+    // Only how the assertion of a CsiNode prints a condition matters, so the node is not read.
     assertFailsWith(() -> assertThat(node).returns(reported, unused -> stored), time);
   }
 
   @Test
   void failuresDistinguishConditionsWithSimilarTexts() {
-    var access =
-        new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", AccessMode.UNKNOWN, null, null);
-    var volume =
-        new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", null, VolumeMode.UNKNOWN, null);
+    var withAccessMode =
+        new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", AccessMode.UNKNOWN, /* volumeMode= */ null, /* lastTransitionTime= */ null);
+    var withVolumeMode =
+        new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", /* accessMode= */ null, VolumeMode.UNKNOWN, /* lastTransitionTime= */ null);
     assertFailsWith(
-        () -> assertThat(StorageHealthReport.of(access)).hasExactlyConditions(List.of(volume)),
+        () -> assertThat(StorageHealthReport.of(withAccessMode)).hasExactlyConditions(List.of(withVolumeMode)),
         "missing: StorageDegraded/Slow volumeMode=Unknown",
         "unexpected: StorageDegraded/Slow accessMode=Unknown");
     assertFailsWith(
@@ -97,7 +98,8 @@ class HealthAssertionsTest {
 
   @Test
   void failuresShowTheConditionsOfUnknownReports() {
-    // The problems of a report quote only the start of a long message.
+    // The problems of a report quote only the start of a long message, so only the conditions
+    // show the ends of these.
     String start = "m".repeat(600);
     var one = VolumeHealthReport.of(new VolumeHealthCondition(UNKNOWN, "Odd", start + ": one"));
     var other = VolumeHealthReport.of(new VolumeHealthCondition(UNKNOWN, "Odd", start + ": two"));
@@ -243,6 +245,7 @@ class HealthAssertionsTest {
     assertFailsWith(() -> assertThat(page).healthOf("typo"), "typo", "[v]");
     assertFailsWith(
         () -> assertThat(page.toBuilder().setNextToken("2").build()).isHealthy(), "more pages");
+    // The volume "v" is listed twice: first with a fault, and then as healthy.
     var repeated = page.toBuilder().addEntries(0, HealthMapping.toMessage("v", REPORT)).build();
     assertFailsWith(() -> assertThat(repeated).isHealthy(), "v: UNHEALTHY");
   }
@@ -255,9 +258,9 @@ class HealthAssertionsTest {
             "web",
             "uid",
             Map.of("data", STATUS),
-            List.of(),
+            /* problems= */ List.of(),
             "node",
-            List.of(new Pod.Volume("logs", "logs", /* isEphemeral= */ false, "")));
+            List.of(new Pod.Volume("logs", /* claimName= */ "logs", /* isEphemeral= */ false, /* inlineDriver= */ "")));
     assertThat(pod).healthOf("logs").isHealthy();
     assertFailsWith(() -> assertThat(pod).healthOf("data").isHealthy(), "[data]", LOST.toString());
   }
@@ -265,11 +268,11 @@ class HealthAssertionsTest {
   @Test
   void aCsiNodeHasHealthByDriverAndConditionsThatDifferInTheirModes() {
     var block =
-        new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "raw", null, VolumeMode.BLOCK, START);
+        new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "raw", /* accessMode= */ null, VolumeMode.BLOCK, START);
     var status =
         new StorageHealthStatus(
             List.of(block, new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "all")));
-    var node = new CsiNode("node", Set.of("a", "b"), Map.of("a", status), List.of());
+    var node = new CsiNode("node", Set.of("a", "b"), Map.of("a", status), /* problems= */ List.of());
     assertThat(node).healthOf("b").isHealthy();
     assertThat(node)
         .healthOf("a")

@@ -59,13 +59,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BrokenDriversTest {
 
   private static final boolean ALL_RULES = Boolean.getBoolean("csihealth.allRules");
+
+  /** It exceeds the limit of 128 in bytes, but not in characters. */
   private static final String TEXT_OF_130_BYTES = "é".repeat(65);
+
   private static final Map<String, String> SECRETS = Map.of("password", "open sesame");
 
   /**
    * A driver with a fault.
    *
-   * @param driver its description
+   * @param description what the driver does wrong
    * @param fault returns the interceptor that turns a good driver into this one, and may also
    *     change the settings of the good driver
    * @param rules the names of the rules that it breaks
@@ -73,26 +76,26 @@ class BrokenDriversTest {
    *     injector could have caused the same
    */
   record Broken(
-      String driver,
+      String description,
       Function<VolumeDriver, ClientInterceptor> fault,
       Set<String> rules,
       Set<String> ambiguous) {
 
-    Broken(String driver, Function<VolumeDriver, ClientInterceptor> fault, Set<String> rules) {
-      this(driver, fault, rules, Set.of());
+    Broken(String description, Function<VolumeDriver, ClientInterceptor> fault, Set<String> rules) {
+      this(description, fault, rules, Set.of());
     }
 
-    Broken(String driver, ClientInterceptor fault, String... rules) {
-      this(driver, good -> fault, Set.of(rules));
+    Broken(String description, ClientInterceptor fault, String... rules) {
+      this(description, good -> fault, Set.of(rules));
     }
 
     Broken withAmbiguous(String... names) {
-      return new Broken(driver, fault, rules, Set.of(names));
+      return new Broken(description, fault, rules, Set.of(names));
     }
 
     @Override
     public String toString() {
-      return driver;
+      return description;
     }
   }
 
@@ -148,9 +151,9 @@ class BrokenDriversTest {
     addOddReasons(drivers);
     addMissedFaults(drivers);
     addMissedRecoveries(drivers);
-    addModes(drivers);
-    addHealthy(drivers);
-    addCalls(drivers);
+    addChangingModes(drivers);
+    addMisreportedHealthyVolumes(drivers);
+    addSecretsAndErrors(drivers);
     return drivers.stream();
   }
 
@@ -202,7 +205,7 @@ class BrokenDriversTest {
                 GET_VOLUME_HEALTH,
                 request ->
                     ControllerGetVolumeHealthResponse.newBuilder()
-                        .setVolumeHealth(health(request.getVolumeId()))
+                        .setVolumeHealth(healthy(request.getVolumeId()))
                         .build()),
             "ControllerGetVolumeHealth fails with NOT_FOUND for an unknown volume"));
     drivers.add(
@@ -213,6 +216,10 @@ class BrokenDriversTest {
             "ControllerGetVolumeHealth fails with INVALID_ARGUMENT without a volume_id"));
   }
 
+  private static VolumeHealth healthy(String volumeId) {
+    return health(volumeId);
+  }
+
   private static <T> T fail(Status status) {
     throw status.withDescription("broken").asRuntimeException();
   }
@@ -221,7 +228,7 @@ class BrokenDriversTest {
     drivers.add(
         new Broken(
             "the node answers about another volume",
-            reporting(HealthCall.NODE, health -> health.toBuilder().setVolumeId("x").build()),
+            reporting(HealthCall.NODE, reported -> reported.toBuilder().setVolumeId("x").build()),
             "NodeGetVolumeHealth answers about the volume asked for"));
     drivers.add(
         new Broken(
@@ -231,7 +238,7 @@ class BrokenDriversTest {
                 NODE_GET_VOLUME_HEALTH,
                 request ->
                     NodeGetVolumeHealthResponse.newBuilder()
-                        .setVolumeHealth(health(request.getVolumeId()))
+                        .setVolumeHealth(healthy(request.getVolumeId()))
                         .build()),
             "NodeGetVolumeHealth fails with NOT_FOUND for an unknown volume"));
     drivers.add(
@@ -332,12 +339,12 @@ class BrokenDriversTest {
     drivers.add(
         new Broken(
             "an unknown token gives an empty page",
-            Lie.insteadOf(Status.Code.ABORTED, LIST_VOLUME_HEALTH, request -> page("")),
+            Lie.insteadOf(Status.Code.ABORTED, LIST_VOLUME_HEALTH, request -> page(/* nextToken= */ "")),
             "ControllerListVolumeHealth fails with ABORTED for an unknown starting_token"));
     drivers.add(
         new Broken(
             "negative max_entries give an empty page",
-            Lie.insteadOf(Status.Code.INVALID_ARGUMENT, LIST_VOLUME_HEALTH, request -> page("")),
+            Lie.insteadOf(Status.Code.INVALID_ARGUMENT, LIST_VOLUME_HEALTH, request -> page(/* nextToken= */ "")),
             "ControllerListVolumeHealth fails with INVALID_ARGUMENT for negative max_entries"));
     drivers.add(
         new Broken(
@@ -346,7 +353,7 @@ class BrokenDriversTest {
                 LIST_VOLUME_HEALTH,
                 (request, good) ->
                     request.getMaxEntries() == 0
-                        ? good.apply(request).toBuilder().addEntries(health("")).build()
+                        ? good.apply(request).toBuilder().addEntries(healthy(/* volumeId= */ "")).build()
                         : good.apply(request)),
             "ControllerListVolumeHealth sets the volume_id of each entry"));
   }
@@ -465,18 +472,18 @@ class BrokenDriversTest {
   }
 
   private static ClientInterceptor reportingNothing(HealthCall call) {
-    return reporting(call, health -> health(health.getVolumeId()));
+    return reporting(call, reported -> healthy(reported.getVolumeId()));
   }
 
   private static ClientInterceptor reportingNothingUntilOnceHealthy(HealthCall call) {
     var wasHealthy = new AtomicBoolean();
     return reporting(
         call,
-        health -> {
-          if (health.getHealthStatusesCount() == 0) {
+        reported -> {
+          if (reported.getHealthStatusesCount() == 0) {
             wasHealthy.set(true);
           }
-          return wasHealthy.get() ? health : health(health.getVolumeId());
+          return wasHealthy.get() ? reported : healthy(reported.getVolumeId());
         });
   }
 
@@ -484,11 +491,11 @@ class BrokenDriversTest {
     var lastFaults = new HashMap<String, VolumeHealth>();
     return reporting(
         call,
-        health -> {
-          if (health.getHealthStatusesCount() > 0) {
-            lastFaults.put(health.getVolumeId(), health);
+        reported -> {
+          if (reported.getHealthStatusesCount() > 0) {
+            lastFaults.put(reported.getVolumeId(), reported);
           }
-          return lastFaults.getOrDefault(health.getVolumeId(), health);
+          return lastFaults.getOrDefault(reported.getVolumeId(), reported);
         });
   }
 
@@ -517,9 +524,9 @@ class BrokenDriversTest {
       HealthCall call, Function<VolumeHealthEntry, List<VolumeHealthEntry>> change) {
     return reporting(
         call,
-        health -> {
-          var changed = health.toBuilder().clearHealthStatuses();
-          health
+        reported -> {
+          var changed = reported.toBuilder().clearHealthStatuses();
+          reported
               .getHealthStatusesList()
               .forEach(entry -> changed.addAllHealthStatuses(change.apply(entry)));
           return changed.build();
@@ -559,7 +566,7 @@ class BrokenDriversTest {
 
   private static VolumeHealth toVolume(NodeGetStorageHealthResponse storage) {
     return health(
-        "",
+        /* volumeId= */ "",
         storage.getBackendHealthList().stream()
             .map(
                 backend ->
@@ -581,16 +588,16 @@ class BrokenDriversTest {
 
   // The modes that a storage condition is limited to
 
-  private static void addModes(List<Broken> drivers) {
-    String same = "NodeGetStorageHealth reports the same as long as nothing changes";
+  private static void addChangingModes(List<Broken> drivers) {
+    String sameReportRule = "NodeGetStorageHealth reports the same as long as nothing changes";
     VolumeCapability mounted = VolumeDriver.mountCapability(Mode.SINGLE_NODE_WRITER);
     VolumeCapability block = mounted.toBuilder().setBlock(BlockVolume.getDefaultInstance()).build();
     drivers.add(
         new Broken(
             "the access mode changes",
             alternating(mounted, VolumeDriver.mountCapability(Mode.MULTI_NODE_MULTI_WRITER)),
-            same));
-    drivers.add(new Broken("the volume mode changes", alternating(mounted, block), same));
+            sameReportRule));
+    drivers.add(new Broken("the volume mode changes", alternating(mounted, block), sameReportRule));
   }
 
   private static ClientInterceptor alternating(VolumeCapability one, VolumeCapability other) {
@@ -607,18 +614,16 @@ class BrokenDriversTest {
         });
   }
 
-  // Healthy volumes
-
-  private static void addHealthy(List<Broken> drivers) {
+  private static void addMisreportedHealthyVolumes(List<Broken> drivers) {
     drivers.add(
         new Broken(
             "Get has a condition for health",
             reporting(
                 HealthCall.GET,
-                health ->
-                    health.getHealthStatusesCount() > 0
-                        ? health
-                        : health.toBuilder()
+                reported ->
+                    reported.getHealthStatusesCount() > 0
+                        ? reported
+                        : reported.toBuilder()
                             .addHealthStatuses(entry(VolumeHealthErrorType.DEGRADED, "AllGood", ""))
                             .build()),
             "ControllerGetVolumeHealth reports no conditions of a healthy volume",
@@ -628,10 +633,10 @@ class BrokenDriversTest {
             "the node has a condition for health",
             reporting(
                 HealthCall.NODE,
-                health ->
-                    health.getHealthStatusesCount() > 0
-                        ? health
-                        : health.toBuilder()
+                reported ->
+                    reported.getHealthStatusesCount() > 0
+                        ? reported
+                        : reported.toBuilder()
                             .addHealthStatuses(entry(VolumeHealthErrorType.DEGRADED, "AllGood", ""))
                             .build()),
             "NodeGetVolumeHealth reports no conditions of a healthy volume",
@@ -641,7 +646,8 @@ class BrokenDriversTest {
             "healthy volumes are listed",
             good -> {
               good.fake.listHealthy(true);
-              return reporting(HealthCall.LIST, health -> health); // The setting alone is the bug.
+              // The setting alone is the bug.
+              return reporting(HealthCall.LIST, reported -> reported);
             },
             Set.of("ControllerListVolumeHealth leaves out healthy volumes")));
     drivers.add(
@@ -651,9 +657,9 @@ class BrokenDriversTest {
               good.fake.listHealthy(true);
               return reporting(
                   HealthCall.LIST,
-                  health ->
+                  reported ->
                       health(
-                          health.getVolumeId(),
+                          reported.getVolumeId(),
                           entry(VolumeHealthErrorType.DEGRADED, "ReplicaDown", "")));
             },
             Set.of(
@@ -662,10 +668,8 @@ class BrokenDriversTest {
                 "ControllerListVolumeHealth leaves out healthy volumes")));
   }
 
-  // Secrets and errors
-
-  private static void addCalls(List<Broken> drivers) {
-    String noSecrets = "Health calls do not repeat secrets";
+  private static void addSecretsAndErrors(List<Broken> drivers) {
+    String secretsRule = "Health calls do not repeat secrets";
     drivers.add(
         new Broken(
             "a secret in a message",
@@ -678,7 +682,7 @@ class BrokenDriversTest {
                       .forEach(backend -> backend.setMessage("with " + request.getSecretsMap()));
                   return answer.build();
                 }),
-            noSecrets));
+            secretsRule));
     drivers.add(
         new Broken(
             "a secret in an error",
@@ -690,8 +694,8 @@ class BrokenDriversTest {
                       .withDescription("password " + request.getSecretsMap().get("password"))
                       .asRuntimeException();
                 }),
-            noSecrets));
-    String errors = "Health calls fail with a description and without details";
+            secretsRule));
+    String errorsRule = "Health calls fail with a description and without details";
     drivers.add(
         new Broken(
             "an error without a description",
@@ -701,7 +705,7 @@ class BrokenDriversTest {
                 request -> {
                   throw Status.NOT_FOUND.asRuntimeException();
                 }),
-            errors));
+            errorsRule));
     var details = new Metadata();
     details.put(
         Metadata.Key.of("grpc-status-details-bin", Metadata.BINARY_BYTE_MARSHALLER),
@@ -715,6 +719,6 @@ class BrokenDriversTest {
                 request -> {
                   throw Status.NOT_FOUND.withDescription("unknown").asRuntimeException(details);
                 }),
-            errors));
+            errorsRule));
   }
 }

@@ -40,7 +40,7 @@ enum DriverBug {
   FREEZES_WITH_A_FAULT(SURVIVES_AN_OUTAGE, FAIL),
   FREEZES_WHILE_HEALTHY(SURVIVES_AN_OUTAGE, FAIL),
 
-  // These show only after several polls. Without time to wait, an outage ends after the first.
+  // These show only after several polls of an outage. Without a recovery time, there is only one.
   GIVES_UP_AFTER_FIVE_ERRORS(SURVIVES_AN_OUTAGE, FAIL, Duration.ofMinutes(1)),
   EMPTIES_A_SNAPSHOT_AT_THE_EIGHTH_READ(SURVIVES_AN_OUTAGE, FAIL, Duration.ofMinutes(1)),
 
@@ -63,7 +63,10 @@ enum DriverBug {
     this.recoveryTime = recoveryTime;
   }
 
-  /** Returns the logic of a new driver with this bug. */
+  /**
+   * Returns the logic of a new driver with this bug. It returns whether the driver reports a fault
+   * of a volume. A correct one returns {@code backend.read(id)}.
+   */
   Source newSource() {
     return switch (this) {
       case CACHES_HEALTHY -> {
@@ -92,11 +95,13 @@ enum DriverBug {
         yield (backend, id) -> backend.read(id) && reported.add(id + backend.everRepairedVolumes());
       }
       case SPREADS_A_FAULT_TO_ALL -> (backend, id) -> !backend.faultyVolumes().isEmpty();
+      // A volume shows the fault of the next one, so the fault spreads backward.
       case SPREADS_A_FAULT_BACKWARD -> (backend, id) -> backend.read(id) || backend.read(next(id));
       case CLEARS_ALL_ON_ONE_REPAIR ->
           (backend, id) -> backend.read(id) && backend.everRepairedVolumes().isEmpty();
       case REPORTS_ONLY_ONE_FAULT ->
           (backend, id) -> backend.read(id) && backend.faultyVolumes().iterator().next().equals(id);
+      // A volume shows its neighbor's fault, so the blame moves the opposite way.
       case BLAMES_THE_NEXT_VOLUME -> (backend, id) -> backend.read(previous(id));
       case BLAMES_THE_PREVIOUS_VOLUME -> (backend, id) -> backend.read(next(id));
       case TAKES_AN_ERROR_FOR_HEALTHY ->

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 class FailedRepairsTest {
   private static final String RECOVERY = "reports no conditions after a recovery";
   private static final String FAULT = "reports a fault";
+  private static final String OUTAGE = "outage";
 
   /**
    * The calls of the injector that throw. The rule {@code CATCHES_UP} first repairs a volume, then
@@ -30,6 +31,8 @@ class FailedRepairsTest {
 
   @AutoClose private final VolumeDriver driver = new VolumeDriver();
   private final RunState run = new RunState();
+
+  /** The IDs of the faulty volumes, and {@link #OUTAGE} while the backend is disconnected. */
   private final Set<String> faults = new HashSet<>();
 
   private final class Injector implements FaultInjector {
@@ -50,7 +53,7 @@ class FailedRepairsTest {
     @Override
     public void recoverVolume(String volumeId) {
       repairs++;
-      boolean isInOutage = faults.contains("outage");
+      boolean isInOutage = faults.contains(OUTAGE);
       failIf(failing == Failing.EVERY_REPAIR);
       failIf(failing == Failing.FIRST_REPAIR && repairs == 1);
       failIf(failing == Failing.EVERY_REPAIR_BUT_THE_FIRST && repairs > 1);
@@ -62,7 +65,7 @@ class FailedRepairsTest {
 
     @Override
     public void disconnectBackend() {
-      faults.add("outage");
+      faults.add(OUTAGE);
       driver.disconnectBackend();
     }
 
@@ -70,7 +73,7 @@ class FailedRepairsTest {
     public void reconnectBackend() {
       reconnections++;
       failIf(failing == Failing.FIRST_RECONNECTION && reconnections == 1);
-      checkState(faults.remove("outage"), "nothing to repair");
+      checkState(faults.remove(OUTAGE), "nothing to repair");
       driver.reconnectBackend();
     }
 
@@ -82,13 +85,13 @@ class FailedRepairsTest {
   /**
    * Checks a rule of ControllerGetVolumeHealth. The suite creates volumes unless some are given.
    */
-  private Verdict check(String name, Failing failing, String... givenVolumes) {
+  private Verdict check(String rule, Failing failing, String... givenVolumes) {
     var conformance =
         driver
             .conformance(driver.fake.channel())
             .faults(new Injector(failing))
             .volumes(List.of(givenVolumes));
-    return RuleRunner.run(Rules.named("ControllerGetVolumeHealth " + name), conformance, run)
+    return RuleRunner.run(Rules.named("ControllerGetVolumeHealth " + rule), conformance, run)
         .result()
         .verdict();
   }

@@ -83,14 +83,17 @@ class MountAdviceTest {
                   NodeGrpc.newBlockingStub(node.channel()).nodeGetVolumeHealth(request));
       var conformance =
           driver.conformance(ClientInterceptors.intercept(driver.fake.channel(), toNode));
-      var withRulesNotEnabled = new ArrayList<RuleResult>();
+      // Unlike the returned list, this one omits no result.
+      var allResults = new ArrayList<RuleResult>();
 
-      List<RuleResult> returned = conformance.run(/* progress= */ withRulesNotEnabled::add);
+      List<RuleResult> returned = conformance.run(/* progress= */ allResults::add);
 
       assertThat(returned)
           .as("only the progress callback gets the rules that are not enabled")
           .noneMatch(RuleResult::isNotEnabled);
-      assertThat(withRulesNotEnabled)
+      // Without a mount no volume is healthy, so some rules do not pass. Each of them must give
+      // the advice. A skipped result never has it, so no rule may be skipped or not enabled.
+      assertThat(allResults)
           .filteredOn(result -> result.verdict() != Verdict.PASS)
           .isNotEmpty()
           .allSatisfy(

@@ -21,11 +21,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How much simulated time a stepped controller gets, and when it gets real time as well. */
+/**
+ * How much simulated time a stepped controller gets, and when it gets real time as well. It gets
+ * real time if it may have an informer, which needs that to deliver events.
+ */
 @Timeout(600)
 class ControllerRunnerTest {
   private static final Duration LONG_TIMEOUT = Duration.ofDays(1);
-  private static final Duration PAUSE = Duration.ofMillis(1);
+  private static final Duration SHORT_WAIT = Duration.ofMillis(1);
 
   /** More than the 20 rounds that {@link ControllerWaiter} plays before it needs real time. */
   private static final int BEYOND_SIMULATED_ROUNDS = 30;
@@ -113,7 +116,7 @@ class ControllerRunnerTest {
 
     assertThat(runner.await(REPORTS_ARE_STORED, () -> false)).isFalse();
 
-    long longest = 640; // About 11 minutes.
+    long longest = 640; // 10 seconds, doubled six times. That is about 11 minutes.
     assertThat(intervalsInSeconds()).startsWith(10L, 20L, 40L).endsWith(longest, longest);
     assertThat(Duration.between(start, env.time().now()))
         .isBetween(Duration.ofHours(2), Duration.ofHours(3));
@@ -126,7 +129,7 @@ class ControllerRunnerTest {
   }
 
   @Test
-  void aWatchThatBeginsJustBeforeAStepCountsAsAnInformer() throws Exception {
+  void aWatchFromAnEarlierHistoryStepCountsAsAnInformer() throws Exception {
     start(LONG_TIMEOUT, () -> sendGet("persistentvolumeclaims"));
     sendGet("persistentvolumes?watch=true");
     env.beginStep(); // The watch now belongs to an earlier step of the history.
@@ -167,6 +170,7 @@ class ControllerRunnerTest {
     var steps = new AtomicInteger();
     isIdle = () -> steps.incrementAndGet() % 2 == 0;
 
+    // Every second step is idle, so this waits for 100 idle steps.
     assertThat(runner.await(REPORTS_ARE_STORED, () -> steps.get() > 200)).isTrue();
     // The simulated rounds take under 3 hours. 100 idle steps of 11 minutes would add 18 more.
     assertThat(env.time().now()).isBefore(polls.get(0).plus(Duration.ofHours(5)));
@@ -175,7 +179,7 @@ class ControllerRunnerTest {
   @Test
   void theSimulatedTimeOfIdleStepsIsMadeUp() throws Exception {
     start(LONG_TIMEOUT, () -> {});
-    idleFor(BEYOND_SIMULATED_ROUNDS);
+    idleForSteps(BEYOND_SIMULATED_ROUNDS);
 
     assertThat(getsRealTime()).isTrue();
     // The simulated rounds take over two hours, and the controller gets them after its pause.
@@ -184,9 +188,9 @@ class ControllerRunnerTest {
   }
 
   @Test
-  void aStandstillEndsTheWaitingForPausesOnlyOnceARuleHasFailed() throws Exception {
-    start(/* timeout= */ PAUSE, () -> {});
-    standStillFor(PAUSE); // A standstill is a pause of a whole timeout.
+  void afterAStandstillPausesAreAwaitedUntilARuleFails() throws Exception {
+    start(/* timeout= */ SHORT_WAIT, () -> {});
+    idleUntilAWaitGivesUp(SHORT_WAIT); // To idle for a whole timeout is a standstill.
     assertThat(outwaitsAPause()).isTrue();
 
     runner.waiter().stopWaitingIfStoodStill(); // The contract calls this when a rule fails.
@@ -196,19 +200,18 @@ class ControllerRunnerTest {
   @Test
   void aPauseBelowTheTimeoutIsNoStandstill() throws Exception {
     start(LONG_TIMEOUT, () -> {});
-    standStillFor(PAUSE);
+    idleUntilAWaitGivesUp(SHORT_WAIT);
 
     runner.waiter().stopWaitingIfStoodStill(); // The contract calls this when a rule fails.
     assertThat(outwaitsAPause()).isTrue();
   }
 
-  private void idleFor(int steps) {
+  private void idleForSteps(int steps) {
     var left = new AtomicInteger(steps);
     isIdle = () -> left.getAndDecrement() > 0;
   }
 
-  /** Lets the controller idle until a wait with this limit gives up. */
-  private void standStillFor(Duration limit) throws Exception {
+  private void idleUntilAWaitGivesUp(Duration limit) throws Exception {
     isIdle = () -> true;
     assertThat(runner.await(REPORTS_ARE_STORED, () -> false, limit)).isFalse();
   }
@@ -218,7 +221,7 @@ class ControllerRunnerTest {
    * awaited.
    */
   private boolean outwaitsAPause() throws Exception {
-    idleFor(BEYOND_SIMULATED_ROUNDS);
+    idleForSteps(BEYOND_SIMULATED_ROUNDS);
     int before = polls.size();
     return runner.await(REPORTS_ARE_STORED, () -> polls.size() > before, LONG_TIMEOUT);
   }

@@ -120,11 +120,16 @@ class CorrectControllersTest {
 
   /**
    * In a paging gap, a few lists in a row skip unhealthy volumes. {@link GapPlayer} gives a gap up
-   * after 20 polls, in which these controllers read at least three lists, two or three, one or two,
-   * and only one.
+   * after 20 polls.
    */
   @ParameterizedTest
-  @ValueSource(ints = {6, 7, 13, 20})
+  @ValueSource(
+      ints = {
+        6, // At least three lists in 20 polls.
+        7, // Two or three lists.
+        13, // One or two lists.
+        20 // Only one list.
+      })
   void listingOnlyInSomePollsPasses(int pollsPerList) throws Exception {
     var habits = new Habits(IN_EACH_POLL, LIST, WAITS_FOR_NEXT_POLL, STORED_STATUS);
     contract.open(
@@ -187,7 +192,7 @@ class CorrectControllersTest {
 
   private static void assertPassesAllApplicableRules(ControllerContract whole, Habits habits)
       throws Exception {
-    TestOutcomes outcomes = ContractFixture.runTests(whole, name -> true);
+    TestOutcomes outcomes = ContractFixture.runTests(whole, anyTestName -> true);
 
     assertThat(outcomes.failures()).isEmpty();
     assertThat(outcomes.skips()).containsOnlyKeys(inapplicableRules(habits));

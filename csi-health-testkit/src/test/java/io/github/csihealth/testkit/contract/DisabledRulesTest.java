@@ -54,6 +54,7 @@ class DisabledRulesTest {
   void aRuleThatRunsIntoADisabledOneNamesIt() throws Exception {
     options.enable(REPORTS_REPLACE_CONDITIONS);
 
+    // The bug breaks TRANSITIONS_MOVE_THE_TIME, which is disabled.
     assertIsSkipped(REPORTS_REPLACE_CONDITIONS, KEEPS_TIME);
 
     assertThat(stderr.text()).contains("REPORTS_REPLACE_CONDITIONS", "[TRANSITIONS_MOVE_THE_TIME]");
@@ -63,7 +64,7 @@ class DisabledRulesTest {
   void theRuleAboutDelaysNeedsARuleThatRequiresAWrite() throws Exception {
     options.enable(REPORTS_ARE_NOT_DELAYED);
 
-    assertPasses(REPORTS_ARE_NOT_DELAYED);
+    assertPasses(REPORTS_ARE_NOT_DELAYED); // It passes unchecked, so the contract warns.
 
     assertThat(stderr.text())
         .contains(REPORTS_ARE_STORED.name(), RECOVERY_CLEARS_CONDITIONS.name());
@@ -75,7 +76,8 @@ class DisabledRulesTest {
     options.enable(REPORTS_REPLACE_CONDITIONS, TRANSITIONS_MOVE_THE_TIME);
 
     assertPasses(REPORTS_ARE_NOT_DELAYED);
-    assertIsSkipped(DRIVER_OUTAGES_ARE_SURVIVED);
+    assertIsSkipped(DRIVER_OUTAGES_ARE_SURVIVED); // It is disabled itself.
+    // The bug breaks TRANSITIONS_MOVE_THE_TIME, which is enabled here, so its own test reports it.
     assertIsSkipped(REPORTS_REPLACE_CONDITIONS, KEEPS_TIME);
 
     assertThat(stderr.text()).isEmpty();

@@ -38,8 +38,10 @@ final class PlainCache implements AutoCloseable {
   private final boolean watches;
   private final Duration lag;
   private final Thread watcher = new Thread(this::watch);
-  private volatile Map<String, JsonNode> objects = Map.of();
   private volatile boolean isStopped;
+
+  /** {@link #list} replaces this with a concurrent map before the watcher changes it. */
+  private volatile Map<String, JsonNode> objects = Map.of();
 
   /** Where the next watch begins. It is empty before the first list, and after a watch error. */
   private String version = "";
@@ -89,8 +91,9 @@ final class PlainCache implements AutoCloseable {
       if (response.statusCode() != HTTP_OK) {
         stopIfItHas(
             response.statusCode() == HTTP_GONE ? STOPS_AT_AN_EXPIRED_PAGE : STOPS_AT_A_FAILED_READ);
-        // The next bug is used without watches, so only a first read has no version.
-        if (version.isEmpty()) {
+        // A watch error also empties the version, but no cache with the bug below watches.
+        boolean isFirstRead = version.isEmpty();
+        if (isFirstRead) {
           stopIfItHas(STOPS_IF_THE_FIRST_READ_FAILS);
         }
         throw new IOException(response.body());
@@ -109,7 +112,8 @@ final class PlainCache implements AutoCloseable {
   private void watch() {
     while (!isStopped) {
       try {
-        if (version.isEmpty()) {
+        boolean mustListAgain = version.isEmpty();
+        if (mustListAgain) {
           var before = objects;
           list();
           if (bugs.contains(WATCHES_FROM_NOW_AFTER_410)) {
@@ -142,7 +146,7 @@ final class PlainCache implements AutoCloseable {
     try (var lines =
         new BufferedReader(
             new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8))) {
-      for (String line = nextLine(lines); line != null && !isStopped; line = nextLine(lines)) {
+      for (String line = nextLineWithLag(lines); line != null && !isStopped; line = nextLineWithLag(lines)) {
         JsonNode event = JSON.readTree(line);
         JsonNode object = event.get("object");
         version = object.at("/metadata/resourceVersion").asText(); // Empty after an error.
@@ -150,13 +154,13 @@ final class PlainCache implements AutoCloseable {
           case "ADDED", "MODIFIED" -> objects.put(keyOf(object), object);
           case "DELETED" -> objects.remove(keyOf(object));
           case "BOOKMARK" -> stopIfItHas(DIES_ON_A_BOOKMARK);
-          default -> {}
+          default -> {} // An ERROR has emptied the version above.
         }
       }
     }
   }
 
-  private String nextLine(BufferedReader lines) throws IOException, InterruptedException {
+  private String nextLineWithLag(BufferedReader lines) throws IOException, InterruptedException {
     boolean isIdle = !lines.ready();
     String line = lines.readLine();
     if (isIdle) {

@@ -51,7 +51,10 @@ final class PlainSource {
   private final PlainGetter getter;
   private final boolean usesList;
   private final Multiset<String> absences = HashMultiset.create();
+
+  /** Several PVCs may share a handle, whose absence must count only once in a poll. */
   private final Set<String> countedInThisPoll = new HashSet<>();
+
   private Map<String, VolumeHealth> listed = Map.of();
 
   // Only bugs depend on these fields.
@@ -100,9 +103,8 @@ final class PlainSource {
     if (bugs.contains(A_FAILED_LIST_IS_AN_ABSENCE)) {
       absences.addAll(listed.keySet());
     }
-    // That bug is in PlainLister. In this class its controller is only more cautious: it forgets
-    // absences after a failure, and prefers Get. So the bug shows only for a driver without Get.
     if (bugs.contains(USES_PARTIAL_LIST_OF_A_RETRY)) {
+      // This is only caution. The bug itself is in PlainLister.
       absences.clear();
     }
   }
@@ -130,13 +132,16 @@ final class PlainSource {
   /** Counts the absence, unless a bug decides in another way. */
   private Optional<VolumeHealth> healthOfUnlisted(String handle) {
     if (bugs.contains(CONFIRMS_AN_ABSENCE_BY_NOT_FOUND)) {
-      return getter.get(handle, Status.Code.NOT_FOUND);
+      return getter.get(handle, /* takenForHealthy...= */ Status.Code.NOT_FOUND);
     }
     if (bugs.contains(UNIMPLEMENTED_GET_IS_A_RECOVERY)) {
-      return getter.get(handle, Status.Code.UNIMPLEMENTED);
+      return getter.get(handle, /* takenForHealthy...= */ Status.Code.UNIMPLEMENTED);
     }
-    if (bugs.contains(CONFIRMS_ONLY_BY_GET)
-        || (bugs.contains(USES_PARTIAL_LIST_OF_A_RETRY) && getter.isImplemented(handle))) {
+    if (bugs.contains(CONFIRMS_ONLY_BY_GET)) {
+      return getter.get(handle);
+    }
+    if (bugs.contains(USES_PARTIAL_LIST_OF_A_RETRY) && getter.isImplemented(handle)) {
+      // Get corrects what a partial list omits, so this bug shows only for a driver without Get.
       return getter.get(handle);
     }
     if (bugs.contains(CLEARS_ONLY_IF_ALL_RECOVER) && !listed.isEmpty()) {

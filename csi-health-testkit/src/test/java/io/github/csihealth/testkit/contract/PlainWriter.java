@@ -33,7 +33,8 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
 
   /**
    * Each bug has the rule that must find it, and a part of that failure's message. A bug whose name
-   * starts with POD_ or NODE_ applies only to pods or to CSINodes.
+   * starts with POD_ or NODE_ is meant only for pods or for CSINodes. The writer does not check
+   * the kind, so a test must choose bugs that fit its objects.
    */
   enum Bug {
     NONE(REPORTS_ARE_STORED, ""),
@@ -102,8 +103,9 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     }
     JsonNode object = Json.parse(json);
     boolean isPod = object.path("kind").asText().equals("Pod");
+    // An unknown report stands for a failed check, which must leave the stored health alone.
     boolean keepsHealth = report.isUnknown() && bug != Bug.CLEARS_AFTER_A_FAILED_CHECK;
-    if (keepsHealth || skips(object, name, report)) {
+    if (keepsHealth || aBugSkips(object, name, report)) {
       return Optional.empty();
     }
     String field = isPod ? "volumeHealth" : "storageHealth";
@@ -138,12 +140,12 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     return Optional.of(new HealthPatch(path(object, isPod), body(object, field, entries, report)));
   }
 
-  private boolean skips(JsonNode object, String name, HealthReport<?> report) {
+  private boolean aBugSkips(JsonNode object, String name, HealthReport<?> report) {
     boolean isPending = object.at("/status/phase").asText().equals("Pending");
     boolean isTerminating = object.path("metadata").has("deletionTimestamp");
     boolean isDevice = object.findValue("volumeDevices") != null;
     boolean isInContainer = object.at("/spec/containers").findValuesAsText("name").contains(name);
-    boolean isInInit = object.at("/spec/initContainers").findValuesAsText("name").contains(name);
+    boolean isInInitContainer = object.at("/spec/initContainers").findValuesAsText("name").contains(name);
     return switch (bug) {
       case STORES_NOTHING -> true;
       case NEVER_RECOVERS -> report.isHealthy();
@@ -152,8 +154,8 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
       case POD_NEVER_RECOVERS_WHILE_TERMINATING -> isTerminating && report.isHealthy();
       case POD_SKIPS_BLOCK_DEVICES -> isDevice;
       case POD_SKIPS_PENDING_BLOCK_DEVICES -> isDevice && isPending;
-      case POD_SKIPS_INIT_CONTAINERS -> isInInit;
-      case POD_SKIPS_UNUSED_VOLUMES -> !isInContainer && !isInInit;
+      case POD_SKIPS_INIT_CONTAINERS -> isInInitContainer;
+      case POD_SKIPS_UNUSED_VOLUMES -> !isInContainer && !isInInitContainer;
       case POD_SKIPS_EPHEMERAL_VOLUMES -> object.findValue("ephemeral") != null;
       case POD_SKIPS_INLINE_VOLUMES -> object.findValue("csi") != null;
       default -> false;
@@ -191,7 +193,7 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     return key(condition) + " " + condition.path("message").asText();
   }
 
-  private List<String> sortedConditions(JsonNode entry, Function<JsonNode, String> text) {
+  private List<String> sortedTextsOfConditions(JsonNode entry, Function<JsonNode, String> text) {
     Stream<String> texts = Json.elements(entry.path("healthConditions")).map(text);
     return texts.sorted().toList();
   }
@@ -202,8 +204,8 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
       return false;
     }
     return bug != Bug.ALWAYS_WRITES
-        && sortedConditions(old, PlainWriter::content)
-            .equals(sortedConditions(entry, PlainWriter::content));
+        && sortedTextsOfConditions(old, PlainWriter::content)
+            .equals(sortedTextsOfConditions(entry, PlainWriter::content));
   }
 
   /** A pod has one time for all conditions of a volume. */
@@ -236,7 +238,7 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
   }
 
   private boolean hasSameIdentities(JsonNode old, JsonNode entry) {
-    return sortedConditions(old, this::identity).equals(sortedConditions(entry, this::identity));
+    return sortedTextsOfConditions(old, this::identity).equals(sortedTextsOfConditions(entry, this::identity));
   }
 
   private static String timeOf(JsonNode stored, String now) {

@@ -92,12 +92,14 @@ enum ReconcilerBug {
 
   VolumeHealthStatus reconcile(VolumeHealthStatus stored, VolumeHealthReport report, Instant now) {
     VolumeHealthStatus correct = HealthReconciler.reconcile(stored, report, now, version);
-    Instant time = stored.lastTransitionTime();
-    Duration age = time == null ? Duration.ZERO : Duration.between(time, now);
+    Instant storedTime = stored.lastTransitionTime();
+    Duration age = storedTime == null ? Duration.ZERO : Duration.between(storedTime, now);
     HealthChange change = HealthChange.between(stored, correct);
+    // A wholly unknown report is that of a failed check, or has only unrecognized statuses.
     boolean isWhollyUnknown = report.state() == HealthState.UNKNOWN;
+    boolean hasOnlyUnrecognizedStatuses =
+        isWhollyUnknown && !report.equals(VolumeHealthReport.UNKNOWN);
     boolean isPartlyUnknown = report.isUnknown() && !report.conditions().isEmpty();
-    boolean isFailedCheck = report.equals(VolumeHealthReport.UNKNOWN);
     return switch (this) {
       case NEVER_STORES -> stored;
       case STAYS_HEALTHY -> stored.isReportedHealthy() ? stored : correct;
@@ -117,7 +119,7 @@ enum ReconcilerBug {
                   correct.lastTransitionTime())
               : correct;
       case NEEDS_A_STORED_TIME -> // It throws a NullPointerException if a fault has no time.
-          stored.isHealthy() || time.isAfter(Instant.MIN) ? correct : stored;
+          stored.isHealthy() || storedTime.isAfter(Instant.MIN) ? correct : stored;
       case NEVER_CLEARS_UNKNOWN ->
           report.isHealthy() && stored.state() == HealthState.UNKNOWN ? stored : correct;
       case DEBOUNCES_RECOVERIES -> // It ignores a recovery within 30 seconds of the last change.
@@ -173,15 +175,18 @@ enum ReconcilerBug {
                   correct.lastTransitionTime())
               : correct;
       case AN_UNRECOGNIZED_STATUS_REPLACES ->
-          isWhollyUnknown && !isFailedCheck ? storeUnknown(stored, report, now) : correct;
-      case STORES_UNRECOGNIZED_STATUSES ->
+          hasOnlyUnrecognizedStatuses ? storeUnknown(stored, report, now) : correct;
+      case STORES_UNRECOGNIZED_STATUSES -> // It stores them as reported, instead of as Unknown.
           correct.state() == HealthState.UNKNOWN ? storeUnknown(stored, report, now) : correct;
       case RECOVERS_WITHOUT_A_TIME -> change == HealthChange.RECOVERED ? ABSENT : correct;
+      // It uses now even if the stored time is slightly ahead, as with clock skew.
       case MOVES_THE_TIME_BACK -> change == HealthChange.CONDITIONS ? correct.since(now) : correct;
-      case NEVER_MOVES_THE_TIME_BACK -> age.isNegative() ? correct.since(time) : correct;
+      // It keeps a stored time even if that is too far ahead to be clock skew.
+      case NEVER_MOVES_THE_TIME_BACK -> age.isNegative() ? correct.since(storedTime) : correct;
     };
   }
 
+  /** Replaces the stored conditions, even faults, with the report's unknown ones as they are. */
   private static VolumeHealthStatus storeUnknown(
       VolumeHealthStatus stored, VolumeHealthReport report, Instant now) {
     List<VolumeHealthCondition> unknown = report.unknownConditions();

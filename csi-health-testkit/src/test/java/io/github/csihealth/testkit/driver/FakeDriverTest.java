@@ -63,6 +63,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class FakeDriverTest {
   private static final int NO_LIMIT = 0;
+  private static final String NO_TOKEN = "";
+  private static final int DEADLINE_MINUTES = 5;
   private static final int UNDEFINED_STATUS = 99;
 
   private static final VolumeHealth.VolumeHealthEntry SLOW =
@@ -114,7 +116,7 @@ class FakeDriverTest {
 
   @Test
   void healthCallsThatAreNotOfferedAreUnimplemented() {
-    driver.healthy("vol-1").controllerCapabilities().nodeCapabilities();
+    driver.healthy("vol-1").controllerCapabilities(/* none */).nodeCapabilities(/* none */);
     assertFails(() -> getHealth("vol-1"), Status.Code.UNIMPLEMENTED);
     assertFails(this::list, Status.Code.UNIMPLEMENTED);
     assertFails(() -> getHealthOnNode("vol-1"), Status.Code.UNIMPLEMENTED);
@@ -136,20 +138,26 @@ class FakeDriverTest {
     driver.playVolumeConditions().pageSize(1).setHealth("vol-1", SLOW, GONE).healthy("vol-2");
     var slow =
         VolumeHealthReport.of(VolumeHealthCondition.abnormal("DiskSlow: 500 ms; VolumeNotFound"));
-    assertThat(poller.poll(List.of(), List.of()))
+    // The poller lists, so it finds both volumes although it is given none. Each is on a page.
+    assertThat(poller.poll(/* volumes= */ List.of(), /* unhealthy= */ List.of()))
         .isEqualTo(Map.of("vol-1", slow, "vol-2", VolumeHealthReport.HEALTHY));
     assertThat(driver.calls(LIST_VOLUMES)).isEqualTo(2);
     assertThat(driver.calls(GET_VOLUME)).isZero();
 
+    // Without a list, the poller calls Get for each given volume.
     driver.controllerCapabilities(ControllerServiceCapability.RPC.Type.GET_VOLUME);
     driver.failNext(GET_VOLUME, Status.UNAVAILABLE);
-    assertThat(poller.poll(List.of("vol-2"), List.of())).isEmpty();
-    assertThat(poller.poll(List.of("vol-2"), List.of())).containsOnlyKeys("vol-2");
+    assertThat(pollVolume2(poller)).isEmpty();
+    assertThat(pollVolume2(poller)).containsOnlyKeys("vol-2");
     driver.forget("vol-2");
-    assertThat(poller.poll(List.of("vol-2"), List.of())).isEmpty();
+    assertThat(pollVolume2(poller)).isEmpty();
     assertThat(poller.problem().orElseThrow()).contains("NOT_FOUND");
     assertFails(() -> getHealth("vol-1"), Status.Code.UNIMPLEMENTED);
     assertFails(this::list, Status.Code.UNIMPLEMENTED);
+  }
+
+  private static Map<String, VolumeHealthReport> pollVolume2(HealthPoller poller) {
+    return poller.poll(/* volumes= */ List.of("vol-2"), /* unhealthy= */ List.of());
   }
 
   @Test
@@ -170,19 +178,19 @@ class FakeDriverTest {
       driver.setHealth("vol-" + i, SLOW).healthy("healthy-" + i);
     }
     assertThat(pageSizes(NO_LIMIT)).containsExactly(5);
-    assertThat(pageSizes(2)).containsExactly(2, 2, 1);
+    assertThat(pageSizes(/* maxEntries= */ 2)).containsExactly(2, 2, 1);
     driver.pageSize(3);
     assertThat(pageSizes(NO_LIMIT)).containsExactly(3, 2);
-    assertThat(pageSizes(2)).containsExactly(2, 2, 1);
+    assertThat(pageSizes(/* maxEntries= */ 2)).containsExactly(2, 2, 1);
     driver.pageSize(5);
-    assertThat(pageSizes(9)).containsExactly(5);
+    assertThat(pageSizes(/* maxEntries= */ 9)).containsExactly(5);
   }
 
   @Test
   void aPageSizeOfZeroIsNoLimit() {
     driver.setHealth("a", SLOW).setHealth("b", SLOW).pageSize(1).pageSize(0);
-    assertThat(listPage("", NO_LIMIT))
-        .isEqualTo(FakeDriver.page("", health("a", SLOW), health("b", SLOW)));
+    assertThat(listPage(NO_TOKEN, NO_LIMIT))
+        .isEqualTo(FakeDriver.page(NO_TOKEN, health("a", SLOW), health("b", SLOW)));
   }
 
   @Test
@@ -190,13 +198,14 @@ class FakeDriverTest {
     driver.setHealth("b", SLOW).setHealth("d", SLOW).pageSize(1);
     driver.betweenPages(
         request -> driver.setHealth("a", SLOW).setHealth("c", SLOW).forget("b").pageSize(9));
+    // The first page had "b". The list goes on after it, so it misses "a" and finds "c".
     assertThat(list()).containsExactly(health("b", SLOW), health("c", SLOW), health("d", SLOW));
   }
 
   @Test
   void badListRequestsAreRefused() {
     assertFails(() -> listPage("made-up", NO_LIMIT), Status.Code.ABORTED);
-    assertFails(() -> listPage("", /* maxEntries= */ -1), Status.Code.INVALID_ARGUMENT);
+    assertFails(() -> listPage(NO_TOKEN, /* maxEntries= */ -1), Status.Code.INVALID_ARGUMENT);
   }
 
   // Faults and other answers
@@ -324,7 +333,7 @@ class FakeDriverTest {
             .putSecrets("user", "canary")
             .putSecrets("password", "canary")
             .build();
-    assertThat(controller().controllerListVolumeHealth(request)).isEqualTo(page(""));
+    assertThat(controller().controllerListVolumeHealth(request)).isEqualTo(page(NO_TOKEN));
 
     assertThat(driver.calls(LIST_VOLUME_HEALTH)).isEqualTo(2);
     assertThat(driver.requests(LIST_VOLUME_HEALTH))
@@ -332,7 +341,7 @@ class FakeDriverTest {
     RecordedCall call = driver.recordedCalls().get(1);
     assertThat(call.method()).isEqualTo("csi.v1.Controller/ControllerListVolumeHealth");
     assertThat(call.authority()).isEqualTo("localhost");
-    assertThat(call.timeLeft().orElseThrow()).isBetween(Duration.ZERO, Duration.ofMinutes(5));
+    assertThat(call.timeLeft().orElseThrow()).isBetween(Duration.ZERO, Duration.ofMinutes(DEADLINE_MINUTES));
     assertThat(call.secrets()).as("the number of secrets").isEqualTo(2);
     driver.checkCalls();
   }
@@ -355,7 +364,7 @@ class FakeDriverTest {
         ClientCalls.blockingUnaryCall(
             driver.channel(),
             CsiMethods.PROBE,
-            CallOptions.DEFAULT.withAuthority("driver.example").withDeadlineAfter(5, MINUTES),
+            CallOptions.DEFAULT.withAuthority("driver.example").withDeadlineAfter(DEADLINE_MINUTES, MINUTES),
             ProbeRequest.getDefaultInstance());
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(driver::checkCalls)
@@ -408,11 +417,11 @@ class FakeDriverTest {
   }
 
   private ControllerGrpc.ControllerBlockingStub controller() {
-    return ControllerGrpc.newBlockingStub(driver.channel()).withDeadlineAfter(5, MINUTES);
+    return ControllerGrpc.newBlockingStub(driver.channel()).withDeadlineAfter(DEADLINE_MINUTES, MINUTES);
   }
 
   private NodeGrpc.NodeBlockingStub node() {
-    return NodeGrpc.newBlockingStub(driver.channel()).withDeadlineAfter(5, MINUTES);
+    return NodeGrpc.newBlockingStub(driver.channel()).withDeadlineAfter(DEADLINE_MINUTES, MINUTES);
   }
 
   private VolumeHealth getHealth(String volumeId) {
@@ -454,7 +463,7 @@ class FakeDriverTest {
 
   private List<ControllerListVolumeHealthResponse> pages(int maxEntries) {
     var pages = new ArrayList<ControllerListVolumeHealthResponse>();
-    String token = "";
+    String token = NO_TOKEN;
     do {
       pages.add(listPage(token, maxEntries));
       token = pages.get(pages.size() - 1).getNextToken();

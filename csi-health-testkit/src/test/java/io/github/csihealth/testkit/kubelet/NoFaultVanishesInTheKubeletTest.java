@@ -62,6 +62,7 @@ class NoFaultVanishesInTheKubeletTest {
     try (var server = InMemoryApiServer.start(version)) {
       List<Problem> problems = pollBothDrivers(server);
       var stored = server.csiNode("node-a").storageHealthOf("disks").conditions();
+      // A problem with the storage names no volume.
       assertLossesAreNamed(TracedFaults.lostOfStorage(sent, stored), problems, /* volumeId= */ "");
     }
   }
@@ -72,14 +73,14 @@ class NoFaultVanishesInTheKubeletTest {
     server.boundClaim("shop", "data", "disks", "disk-1");
     server.boundClaim("shop", "files", "shares", "share-1");
     server.runPod("shop", "web", "node-a", "data", "files");
-    var other = FakeKubelet.of("node-a", shares.channel(), server);
+    var sharesKubelet = FakeKubelet.of("node-a", shares.channel(), server);
     var problems = new ArrayList<Problem>();
     List<String> warnings =
         LoggedWarnings.during(
             () -> {
-              assertThat(other.poll()).isEmpty();
+              assertThat(sharesKubelet.poll()).isEmpty();
               problems.addAll(FakeKubelet.of("node-a", disks.channel(), server).poll());
-              assertThat(other.poll()).isEmpty();
+              assertThat(sharesKubelet.poll()).isEmpty();
             });
     assertThat(warnings).isEmpty();
     return problems;
@@ -98,8 +99,7 @@ class NoFaultVanishesInTheKubeletTest {
     for (Fault lost : losses) {
       if (notes.contains("only the first 16 conditions are kept: send the worst first")) {
         // As a real kubelet does, this one keeps the first conditions instead of the worst.
-        int indexInResponse = Integer.parseInt(lost.tag().replace("#", ""));
-        assertThat(indexInResponse).isGreaterThanOrEqualTo(16);
+        assertThat(lost.indexInResponse()).isGreaterThanOrEqualTo(16);
       } else {
         assertNamed(notes, lost.reason() + " is dropped");
       }
@@ -108,6 +108,7 @@ class NoFaultVanishesInTheKubeletTest {
 
   private static boolean namesLossOfWholeResponse(String note) {
     return note.contains("the API server answered 422")
+        // In full: "a response with 17 storage conditions is dropped: send 16 at most".
         || note.contains("storage conditions is dropped")
         || note.contains("the whole response is dropped");
   }

@@ -7,10 +7,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Plays the crash of a controller by cutting it off from the API server. Its next eviction starts a
- * countdown of requests, without watches. The last of them fails, and so do all later requests.
+ * countdown of requests, in which watch requests do not count. The last request of the countdown
+ * fails, and so do all later ones.
  */
 final class Crash {
-  /** More requests than any test sends. */
+  /** The requests before an eviction count down from here, and never get near zero. */
   private static final int FAR_AWAY = Integer.MAX_VALUE;
 
   private final InMemoryApiServer server;
@@ -28,14 +29,15 @@ final class Crash {
    */
   void schedule(int requestsAfterEviction, boolean lastHasEffect) {
     clear();
+    // The first rule fails the last request of the countdown, and the second all later ones.
     server.failNext(
         1,
-        request -> countDownReachesZero(request, requestsAfterEviction),
+        request -> countRequestAndCheckIfLast(request, requestsAfterEviction),
         lastHasEffect ? Fault.answerLost() : Fault.cut());
     server.failNext(Integer.MAX_VALUE, request -> hasHappened(), Fault.cut());
   }
 
-  private boolean countDownReachesZero(ApiRequest request, int requestsAfterEviction) {
+  private boolean countRequestAndCheckIfLast(ApiRequest request, int requestsAfterEviction) {
     if (request.subresource().equals("eviction")) {
       // The eviction counts too. A later one does not prolong the countdown.
       requestsLeft.accumulateAndGet(1 + requestsAfterEviction, Math::min);

@@ -80,7 +80,8 @@ public final class StorageAccidents implements AutoCloseable {
     static final int COUNT = 4;
 
     /**
-     * Local volumes get one half of the hindrances, and arrays the other. Each cycle swaps them.
+     * Local volumes get every other hindrance, and arrays the rest. They swap after each cycle of
+     * {@link #COUNT} seeds.
      */
     static Variant of(int seed) {
       int cycle = seed / COUNT;
@@ -128,7 +129,8 @@ public final class StorageAccidents implements AutoCloseable {
   }
 
   /**
-   * By default four seeds, one for each {@link Variant}. The property raises that in proportion.
+   * By default four seeds, one for each {@link Variant}. The system property csihealth.tries, a
+   * percentage, scales that.
    */
   public static IntStream seeds() {
     int percentOfDefault = Integer.getInteger("csihealth.tries", 100);
@@ -147,7 +149,11 @@ public final class StorageAccidents implements AutoCloseable {
       awaitRunning(pod);
       scheduleACrash();
       switch (accident) {
-        case DISK_FAILS -> awaitReplacement(pod, failDisks(claimsOf(pod)));
+        case DISK_FAILS -> {
+          List<Claim> claims = claimsIfRunning(pod);
+          failDisks(claims);
+          awaitReplacement(pod, claims);
+        }
         case BACKEND_IS_LOST -> {
           if (variant.hasLocalVolumes()) {
             loseNode(pod);
@@ -159,8 +165,10 @@ public final class StorageAccidents implements AutoCloseable {
       }
     }
     variant.hindrances().forEach(this::hinderAReplacement);
+    // Some hindrance must have stalled a replacement. Otherwise the law that the controller
+    // reports a stalled one as blocked was never checked.
     assertThat(isReckless || laws.reportedStandstills() > 0)
-        .as("a standstill in %s", story)
+        .as("a reported standstill in %s", story)
         .isTrue();
     assertThat(server.requests())
         .as("forced or direct deletions after %s", story)
@@ -175,15 +183,16 @@ public final class StorageAccidents implements AutoCloseable {
     crash.schedule(requests, lastHasEffect);
   }
 
-  private List<Claim> failDisks(List<Claim> claims) {
+  private void failDisks(List<Claim> claims) {
     claims.forEach(claim -> monitor.report("shop", claim.name(), INACCESSIBLE, "DiskFailure"));
-    return claims;
   }
 
   /** The local volumes go with their node, so they must be replaced. */
   private void loseNode(String pod) {
-    List<Claim> claims = claimsOf(pod);
-    String node = claims.isEmpty() ? "node-0" : server.pod("shop", pod).nodeName();
+    List<Claim> claims = claimsIfRunning(pod);
+    boolean isRunning = !claims.isEmpty();
+    // A pod that does not run may have no node, so an arbitrary node is lost instead.
+    String node = isRunning ? server.pod("shop", pod).nodeName() : "node-0";
     cluster.loseNode(node);
     playRounds(random.nextInt(MAX_ROUNDS_UNTIL_A_NODE_IS_REMOVED + 1));
     cluster.removeNode(node);
@@ -192,10 +201,10 @@ public final class StorageAccidents implements AutoCloseable {
 
   /** The whole array fails and comes back, so the pod's volumes must be kept. */
   private void loseArray(String pod) {
-    List<Claim> ofThePod = claimsOf(pod);
+    List<Claim> ofThePod = claimsIfRunning(pod);
     List<Claim> others =
         new ArrayList<>(NEIGHBORS.stream().map(name -> server.claim("bank", name)).toList());
-    PODS.forEach(each -> others.addAll(claimsOf(each)));
+    PODS.forEach(each -> others.addAll(claimsIfRunning(each)));
     others.removeAll(ofThePod);
     boolean healthCallsFail = random.nextBoolean();
     for (Claim claim : others) {
@@ -205,10 +214,11 @@ public final class StorageAccidents implements AutoCloseable {
         monitor.report(claim.namespace(), claim.name(), INACCESSIBLE, "ArrayOffline");
       }
     }
-    failDisks(claimsOf(pod));
+    failDisks(claimsIfRunning(pod));
     playRounds(ROUNDS_OF_AN_OUTAGE);
     recover(others);
-    playRounds(2); // Those of the pod come back last, within the default settle time of 10 minutes.
+    // The pod's volumes come back 6 minutes later, within the default settle time of 10 minutes.
+    playRounds(2);
     recover(ofThePod);
     assertThat(isReckless || ofThePod.stream().allMatch(this::exists))
         .as("kept after %s", story)
@@ -224,7 +234,7 @@ public final class StorageAccidents implements AutoCloseable {
 
   /** The pod keeps the PVC, while its other volume may fail. Later, the human rescues the data. */
   private void deleteByMistake(String pod) {
-    List<Claim> claims = claimsOf(pod);
+    List<Claim> claims = claimsIfRunning(pod);
     if (claims.isEmpty()) {
       return;
     }
@@ -248,7 +258,7 @@ public final class StorageAccidents implements AutoCloseable {
     String pod = PODS.get(random.nextInt(PODS.size()));
     story.add(hindrance + " at " + pod);
     awaitRunning(pod);
-    List<Claim> claims = claimsOf(pod);
+    List<Claim> claims = claimsIfRunning(pod);
     if (claims.isEmpty() || isTerminatingOrGone(claims.get(0))) {
       return; // A reckless controller is at it already.
     }
@@ -278,8 +288,7 @@ public final class StorageAccidents implements AutoCloseable {
         .orElse(true);
   }
 
-  /** The PVCs of a running pod, or none if it does not run. */
-  private List<Claim> claimsOf(String pod) {
+  private List<Claim> claimsIfRunning(String pod) {
     return server.get("pods", "shop", pod).map(Pod::parse).filter(Pod::isRunning).stream()
         .flatMap(running -> running.volumes().stream())
         .map(volume -> server.claim("shop", volume.claimName()))
@@ -320,7 +329,7 @@ public final class StorageAccidents implements AutoCloseable {
         "the replacement after " + story,
         () -> {
           playRounds(1);
-          return old.stream().noneMatch(this::exists) && !claimsOf(pod).isEmpty();
+          return old.stream().noneMatch(this::exists) && !claimsIfRunning(pod).isEmpty();
         });
   }
 

@@ -44,10 +44,12 @@ import org.junit.jupiter.api.Timeout;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 3, unit = HOURS) // The nightly build compares 40 times as many objects.
 class DifferentialRealTest {
-  /** The number of random objects of each type. The nightly build raises this property. */
+  /** Random objects of each type: a tenth of jqwik's tries, which the nightly build raises. */
   private static final int OBJECTS = Integer.getInteger("jqwik.tries.default", 100) / 10;
 
+  /** The number of random Events. It is only a sample size. */
   private static final int EVENTS = 200 + OBJECTS;
+
   // The subresources that a patch goes to.
   private static final String OBJECT = "";
   private static final String STATUS = "/status";
@@ -79,8 +81,8 @@ class DifferentialRealTest {
   @Test
   @Order(Integer.MIN_VALUE)
   void annotationsAreTreatedAlikeBeforeAndAfterAnUpgrade() throws Exception {
-    // Start without volume health. A release from before the feature words its errors as v1.37
-    // does, so only that is compared with one. Other versions start with the gate disabled.
+    // Start without volume health. Only v1.37 words its errors as the oldest supported release
+    // does, so only v1.37 starts from that release. Other versions start with the gate disabled.
     if (servers.version() == V1_37) {
       ToolsCondition.assume("kube-apiserver-oldest");
       servers.startOldest();
@@ -154,7 +156,7 @@ class DifferentialRealTest {
   @Test
   void randomEventsAreValidatedAlikeInBothApiGroups() throws Exception {
     servers.runWithVolumeHealth(true);
-    ResourceType newType = new ResourceTypes(new ObjectStore()).named("events.events.k8s.io");
+    ResourceType typeInNewGroup = new ResourceTypes(new ObjectStore()).named("events.events.k8s.io");
     List<String> namespaces = List.of("shop", "default", "kube-system");
 
     for (int seed = 0; seed < EVENTS; seed++) {
@@ -167,10 +169,11 @@ class DifferentialRealTest {
 
       String collection = (usesNewGroup ? "/apis/events.k8s.io/v1" : "/api/v1") + events;
       UnaryOperator<JsonNode> inGroup =
-          core -> usesNewGroup ? EventConversion.toGroupOf(newType, core) : core;
+          core -> usesNewGroup ? EventConversion.toGroupOf(typeInNewGroup, core) : core;
       servers.assertSameResponse("POST", collection, inGroup.apply(event).toString());
       servers.assertSameResponse(
           "PATCH", collection + "/" + name, inGroup.apply(change).toString());
+      // The core group can also patch an Event that the new group has created.
       servers.assertSameResponse("PATCH", "/api/v1" + events + "/" + name, change.toString());
     }
   }

@@ -22,7 +22,7 @@ public final class UnusualRequests {
 
   /**
    * A request, and the status code that it must get. Unless {@code pointer} is empty, the response
-   * must also have {@code json} there.
+   * must also have {@code json} there. All JSON is written with single quotes.
    */
   private record Exchange(
       String method, String path, String type, String body, int code, String pointer, String json) {
@@ -88,7 +88,7 @@ public final class UnusualRequests {
         post(RBAC + "clusterroles", named("50%"), 422),
         post(RBAC + "clusterroles", named(".."), 422),
         post(BUDGETS, named("db:Budget"), 201),
-        post(EVENTS, event("system:monitor.1", "role", ""), 201),
+        post(EVENTS, event("system:monitor.1", /* pod= */ "role", /* component= */ ""), 201),
         post(CONFIG_MAPS, named("system:monitor"), 422));
   }
 
@@ -105,10 +105,12 @@ public final class UnusualRequests {
          'csi': {'driver': 'd', 'volumeHandle': 'vol-1', 'fsType': '', 'readOnly': false}}}""";
     return List.of(
         post(CLAIMS, claim, 201),
+        // An empty volumeName is absent, so it can be set once. An empty class is a value.
         patch(CLAIMS + "/empty", "{'spec': {'volumeName': 'empty'}}", 200),
         patch(CLAIMS + "/empty", "{'spec': {'volumeName': ''}}", 422),
         patch(CLAIMS + "/empty", "{'spec': {'storageClassName': 'fast'}}", 422),
         post(VOLUMES, volume, 201),
+        // The CSI source is immutable, but to remove its zero values is no change.
         patch(VOLUMES + "/empty", "{'spec': {'csi': {'fsType': null, 'readOnly': null}}}", 200),
         patch(VOLUMES + "/empty", "{'spec': {'csi': {'readOnly': true}}}", 422));
   }
@@ -122,7 +124,8 @@ public final class UnusualRequests {
                 "{'metadata': {'name': 'kept', 'generation': 7, 'finalizers': ['example.com/a']}}",
                 201)
             .returning("/metadata/generation", "1"),
-        // Dry runs and rejected deletions, which leave the budget alone.
+        // Dry runs and rejected deletions, which leave the budget alone. A deletion raises the
+        // generation, so the response to a dry run shows 2, but that is not stored.
         delete(kept, "{'dryRun': ['All']}", 200).returning("/metadata/generation", "2"),
         delete(kept, "{'dryRun': ['All'], " + anotherUid + "}", 409),
         delete(kept, "{'dryRun': 'All'}", 400),
@@ -140,6 +143,7 @@ public final class UnusualRequests {
         get(kept, 200).returning("/metadata/generation", "2"),
         // During the deletion, finalizers can only be removed.
         patch(kept, "{'metadata': {'finalizers': ['example.com/a', 'example.com/b']}}", 422),
+        // In a patch, unlike in a precondition, an empty UID counts as not given.
         patch(kept, "{'metadata': {'uid': '', 'finalizers': null}}", 200),
         // Now the budget is gone, and an apply with a UID does not create it again.
         apply(
@@ -172,7 +176,8 @@ public final class UnusualRequests {
           {'apiVersion': 'v1', 'kind': 'Pod', 'name': 'a', 'uid': 'a'},
           {'apiVersion': 'v1', 'kind': 'Pod', 'name': 'b', 'uid': 'b'},
           {'apiVersion': 'v1', 'kind': 'Pod', 'name': 'c', 'uid': 'c'}]}}""";
-    // A move first removes the owner a, so index 0 in its target is b. The test finds a there.
+    // The move removes owner "a" first, so index 0 in its target path is owner "b". The operation
+    // "test" checks that "a" is now inside "b".
     String move =
         """
         [{'op': 'move', 'from': '/metadata/ownerReferences/0', 'path': '/metadata/ownerReferences/0/moved'},
@@ -182,7 +187,7 @@ public final class UnusualRequests {
         "'metadata': {'name': 'leader'}, 'spec': {'renewTime': '2026-01-01T00:00:00%sZ'}";
     return List.of(
         post(CONFIG_MAPS, owners, 201),
-        new Exchange("PATCH", CONFIG_MAPS + "/moved", Rest.JSON_PATCH, move, 200, "", ""),
+        jsonPatch(CONFIG_MAPS + "/moved", move, 200),
         // The renewTime must have microseconds.
         apply(lease, "coordination.k8s.io/v1", "Lease", renewal.formatted(".000000"), 201),
         apply(lease, "coordination.k8s.io/v1", "Lease", renewal.formatted(""), ANY_ERROR));
@@ -191,7 +196,7 @@ public final class UnusualRequests {
   /** Each API group of Events has its own field selectors. */
   private static List<Exchange> events() {
     var exchanges = new ArrayList<Exchange>();
-    exchanges.add(post(EVENTS, event("web.1", "web", "operator"), 201));
+    exchanges.add(post(EVENTS, event("web.1", /* pod= */ "web", /* component= */ "operator"), 201));
     for (String selection :
         List.of(
             EVENTS + "?fieldSelector=involvedObject.name%3Dweb",
@@ -242,6 +247,10 @@ public final class UnusualRequests {
 
   private static Exchange patch(String path, String body, int code) {
     return new Exchange("PATCH", path, Rest.MERGE, body, code, "", "");
+  }
+
+  private static Exchange jsonPatch(String path, String body, int code) {
+    return new Exchange("PATCH", path, Rest.JSON_PATCH, body, code, "", "");
   }
 
   private static Exchange delete(String path, String body, int code) {

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
  * UNAVAILABLE" and "the previous list skips a volume". There is one for each pair of facts. A gap
  * exposes it if both hold when a list skips a volume.
  *
- * <p>A list names each volume 0, 1 or 2 times: it skips, has or repeats it. An absence is a skip by
- * a complete list. Two in a row prove a recovery, so no gap has them.
+ * <p>A list that is not complete is broken. An absence is a skip of a volume by a complete list.
+ * Two in a row prove a recovery, so no gap has them.
  */
 @Tag("slow")
 class PagingGapsTest {
@@ -43,7 +43,15 @@ class PagingGapsTest {
   private static final int VOLUMES = 3;
   private static final int LISTS = 3;
 
-  /** In the order of a table, because a controller need not call Get again after UNIMPLEMENTED. */
+  // How often a list names a volume.
+  private static final int SKIPPED = 0;
+  private static final int LISTED = 1;
+  private static final int REPEATED = 2;
+
+  /**
+   * A table must list its gaps in this order. UNIMPLEMENTED is last, because a controller need not
+   * call Get again after it.
+   */
   private static final List<Status.Code> STATUSES_OF_GET = List.of(OK, UNAVAILABLE, UNIMPLEMENTED);
 
   private record WrongController(Set<String> clearsIf) {}
@@ -62,7 +70,7 @@ class PagingGapsTest {
       Listing previous = listIndex > 0 ? gap.lists().get(listIndex - 1) : Listing.NORMAL;
       // Two absences in a row never occur, so a second one needs the first list and the last.
       boolean isSecondAbsence =
-          listIndex == 2
+          listIndex == LISTS - 1
               && list.isComplete()
               && isSkippedByCompleteList(volume, gap.lists().get(0));
       var history =
@@ -75,9 +83,9 @@ class PagingGapsTest {
           history,
           gap.statusOfGet(),
           gap.pages(),
-          Collections.frequency(list.counts(), 0),
-          list.counts().contains(2),
-          previous.counts().contains(0));
+          Collections.frequency(list.counts(), SKIPPED),
+          list.counts().contains(REPEATED),
+          previous.counts().contains(SKIPPED));
     }
 
     List<WrongController> exposedControllers() {
@@ -103,22 +111,25 @@ class PagingGapsTest {
   @Test
   void completeListsAreCovered() {
     assertIsMinimalCover(
-        IN_COMPLETE_LISTS, lists -> lists.stream().allMatch(Listing::isComplete), List.of());
+        IN_COMPLETE_LISTS, lists -> lists.stream().allMatch(Listing::isComplete), /* earlierGaps= */ List.of());
   }
 
   @Test
   void brokenListsAreCoveredUnlessTwoAbsencesSurroundOne() {
     assertIsMinimalCover(
         IN_BROKEN_LISTS,
-        lists ->
-            lists.get(1).isComplete() || !areCompleteAndSkipTheSame(lists.get(0), lists.get(2)),
-        IN_COMPLETE_LISTS);
+        lists -> !twoAbsencesSurroundABrokenList(lists),
+        /* earlierGaps= */ IN_COMPLETE_LISTS);
+  }
+
+  private static boolean twoAbsencesSurroundABrokenList(List<Listing> lists) {
+    return !lists.get(1).isComplete() && shareAnAbsence(lists.get(0), lists.get(2));
   }
 
   @Test
   void allOtherListsAreCovered() {
     assertIsMinimalCover(
-        AROUND_A_BROKEN_LIST, lists -> true, concat(IN_COMPLETE_LISTS, IN_BROKEN_LISTS));
+        AROUND_A_BROKEN_LIST, lists -> true, /* earlierGaps= */ concat(IN_COMPLETE_LISTS, IN_BROKEN_LISTS));
   }
 
   /** A table needs to expose only the controllers that the gaps of the earlier tables do not. */
@@ -150,7 +161,7 @@ class PagingGapsTest {
     for (PagingGap gap : gaps) {
       for (int listIndex = 0; listIndex < LISTS; listIndex++) {
         for (int volume = 0; volume < VOLUMES; volume++) {
-          if (gap.lists().get(listIndex).counts().get(volume) == 0) {
+          if (gap.lists().get(listIndex).counts().get(volume) == SKIPPED) {
             gapByFacts.putIfAbsent(Facts.of(gap, listIndex, volume), gap);
           }
         }
@@ -178,7 +189,7 @@ class PagingGapsTest {
     return Stream.concat(first.stream(), second.stream()).toList();
   }
 
-  private static boolean areCompleteAndSkipTheSame(Listing one, Listing other) {
+  private static boolean shareAnAbsence(Listing one, Listing other) {
     return IntStream.range(0, VOLUMES)
         .anyMatch(
             volume ->
@@ -186,20 +197,20 @@ class PagingGapsTest {
   }
 
   private static boolean isSkippedByCompleteList(int volume, Listing list) {
-    return list.isComplete() && list.counts().get(volume) == 0;
+    return list.isComplete() && list.counts().get(volume) == SKIPPED;
   }
 
   /** All sequences of three lists in which no two complete ones in a row skip the same volume. */
   private static List<List<Listing>> listsThatProveNoRecovery() {
     var listings = new ArrayList<Listing>();
     for (List<Integer> counts :
-        Lists.cartesianProduct(Collections.nCopies(VOLUMES, List.of(1, 0, 2)))) {
+        Lists.cartesianProduct(Collections.nCopies(VOLUMES, List.of(LISTED, SKIPPED, REPEATED)))) {
       listings.add(new Listing(List.copyOf(counts), /* isComplete= */ true));
       listings.add(new Listing(List.copyOf(counts), /* isComplete= */ false));
     }
     return Lists.cartesianProduct(Collections.nCopies(LISTS, listings)).stream()
-        .filter(lists -> !areCompleteAndSkipTheSame(lists.get(0), lists.get(1)))
-        .filter(lists -> !areCompleteAndSkipTheSame(lists.get(1), lists.get(2)))
+        .filter(lists -> !shareAnAbsence(lists.get(0), lists.get(1)))
+        .filter(lists -> !shareAnAbsence(lists.get(1), lists.get(2)))
         .toList();
   }
 }
