@@ -53,9 +53,9 @@ class KustomizeRealTest {
   @ValueSource(
       strings = {"deployment", "statefulset", "helm", "scraped", "many-ports", "older-chart"})
   void theDriverStaysAsItIsAndTheMonitorComesLast(String driver) throws Exception {
-    Built before = build(driver(driver));
+    Built before = build(manifestsOf(driver));
     assertThat(before.monitors()).isEmpty();
-    Built after = build(driver(driver), "sidecar", "non-root");
+    Built after = build(manifestsOf(driver), "sidecar", "non-root");
 
     assertThat(after.objects()).containsAllEntriesOf(before.objects());
     assertThat(after.monitors()).hasSize(1);
@@ -64,19 +64,19 @@ class KustomizeRealTest {
         .as("a Role and a ClusterRole, each with its binding")
         .hasSize(4)
         .allMatch(name -> name.matches("(Cluster)?Role(Binding)? health-monitor:.+:.+-controller"));
-    List<String> ports = new ArrayList<>();
+    List<String> driverPorts = new ArrayList<>();
     before
         .objects()
         .values()
-        .forEach(object -> ports.addAll(object.findValuesAsText("containerPort")));
-    assertThat(ports)
+        .forEach(object -> driverPorts.addAll(object.findValuesAsText("containerPort")));
+    assertThat(driverPorts)
         .doesNotContainAnyElementsOf(after.onlyMonitor().findValuesAsText("containerPort"));
   }
 
   @Test
   void kustomizeNamespaceAndPrefixApplyAndOtherDeploymentsAreUnchanged() throws Exception {
     String manifests =
-        driver("deployment").replaceAll(" *namespace: storage\n", "")
+        manifestsOf("deployment").replaceAll(" *namespace: storage\n", "")
             + """
             ---
             apiVersion: apps/v1
@@ -110,8 +110,10 @@ class KustomizeRealTest {
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
+      useHeadersInDisplayName = true,
       textBlock =
           """
+          fields of the pod                            | account
           serviceAccount: old                          | old
           serviceAccount: old, serviceAccountName: ""  | old
           serviceAccount: old, serviceAccountName: ~   | old
@@ -161,7 +163,7 @@ class KustomizeRealTest {
     Built before = build(manifest);
     Built after = build(manifest, "sidecar", "non-root");
     assertThat(after.objects()).containsAllEntriesOf(before.objects());
-    assertThat(inheritedSecurityContext(after)).isEqualTo(Yaml.parse(monitor));
+    assertThat(securityContextBeyondRestrictions(after)).isEqualTo(Yaml.parse(monitor));
   }
 
   @Test
@@ -170,7 +172,7 @@ class KustomizeRealTest {
         "{name: proxy, securityContext: {runAsUser: 7}},"
             + "{name: driver, volumeMounts: [{name: socket-dir}]}";
     Built after = build(controller("serviceAccountName: csi", containers), "sidecar", "non-root");
-    assertThat(inheritedSecurityContext(after)).isEmpty();
+    assertThat(securityContextBeyondRestrictions(after)).isEmpty();
   }
 
   /** OpenShift rejects a user outside the range of the namespace. */
@@ -178,20 +180,19 @@ class KustomizeRealTest {
   void theSidecarComponentAloneInventsNoUser() throws Exception {
     String pod = "serviceAccountName: csi, securityContext: {runAsNonRoot: true}";
     Built after = build(controller(pod, "{name: driver}"), "sidecar");
-    assertThat(inheritedSecurityContext(after)).isEmpty();
+    assertThat(securityContextBeyondRestrictions(after)).isEmpty();
   }
 
   @Test
   @NeedsHelm
   void helmAddsTheMonitorWithThePostRenderer() throws Exception {
     Path templates = Files.createDirectories(folder.resolve("chart/templates"));
-    Files.writeString(templates.resolve("driver.yaml"), driver("older-chart"));
+    Files.writeString(templates.resolve("driver.yaml"), manifestsOf("older-chart"));
     Files.writeString(
         templates.resolveSibling("Chart.yaml"), "{apiVersion: v2, name: csi, version: 1.0.0}");
-    Built expected = build(driver("older-chart"), "sidecar");
-    Path kustomization = folder.resolve("kustomization.yaml");
-    Files.writeString(
-        kustomization, Files.readString(kustomization).replace("driver.yaml", "helm-output.yaml"));
+    Built expected = build(manifestsOf("older-chart"), "sidecar");
+    // The post-renderer saves Helm's output under this name, and builds the kustomization.
+    replaceInLastKustomization("driver.yaml", "helm-output.yaml");
 
     String commands =
         """
@@ -214,7 +215,7 @@ class KustomizeRealTest {
             .replace("your-controller", "disk-csi-controller")
             .replace("your-driver", "disk-plugin");
     JsonNode monitor =
-        buildWith(images + "\n" + patch, driver("deployment"), "sidecar").onlyMonitor();
+        buildWith(images + "\n" + patch, manifestsOf("deployment"), "sidecar").onlyMonitor();
     assertThat(monitor.path("image").asText()).isEqualTo("<your image>");
     assertThat(monitor.path("env")).as("the component's variables, and no more").hasSize(5);
     assertThat(monitor.path("env").findValuesAsText("value"))
@@ -239,10 +240,10 @@ class KustomizeRealTest {
   void optionalComponentsSetAVariableAndAddAPermission(
       String driver, String base, String added, String variable, String resource, String verb)
       throws Exception {
-    Built before = build(driver(driver), base);
+    Built before = build(manifestsOf(driver), base);
     List<JsonNode> expected = Lists.newArrayList(before.onlyMonitor().path("env"));
     expected.add(Yaml.parse("{name: %s, value: 'true'}".formatted(variable)));
-    Built after = build(driver(driver), base, added);
+    Built after = build(manifestsOf(driver), base, added);
     assertThat(after.monitors()).hasSize(1);
     assertThat(after.isMonitorLast()).isTrue();
     assertThat(after.onlyMonitor().path("env")).containsExactlyInAnyOrderElementsOf(expected);
@@ -269,13 +270,10 @@ class KustomizeRealTest {
         copy.path("patches"), patch -> patch.at("/target/kind").asText().equals(advice.group(1)));
     Path narrow = Files.createDirectory(folder.resolve("narrow"));
     Files.writeString(narrow.resolve("kustomization.yaml"), copy.toString());
-    Built withoutSecrets = build(driver(driver), component);
+    Built withoutSecrets = build(manifestsOf(driver), component);
 
-    Path kustomization = folder.resolve("kustomization.yaml");
-    Files.writeString(
-        kustomization,
-        Files.readString(kustomization).replace(component + "]", component + ", narrow]"));
-
+    // Append the edited copy to the list "components: [...]".
+    replaceInLastKustomization(component + "]", component + ", narrow]");
     Built after = kustomize();
     assertThat(after.objects()).isEqualTo(withoutSecrets.objects());
     assertThat(after.isMonitorLast()).isTrue();
@@ -292,8 +290,8 @@ class KustomizeRealTest {
   })
   void thePodMonitorIsWhereTheMonitorIs(String driver, String component, String namespace)
       throws Exception {
-    Built before = build(driver(driver), component);
-    Built after = build(driver(driver), component, "pod-monitor");
+    Built before = build(manifestsOf(driver), component);
+    Built after = build(manifestsOf(driver), component, "pod-monitor");
     assertThat(after.objects())
         .containsAllEntriesOf(before.objects())
         .hasSize(before.objects().size() + 1);
@@ -311,8 +309,8 @@ class KustomizeRealTest {
   })
   void theFirstComponentAddsOnlyAnnotationsThatThePodDoesNotHave(
       String driver, String scrapedPort, String defaultContainer) throws Exception {
-    Built before = build(driver(driver));
-    Built after = build(driver(driver), "component");
+    Built before = build(manifestsOf(driver));
+    Built after = build(manifestsOf(driver), "component");
     assertThat(after.monitors()).hasSize(1);
     assertThat(after.onlyMonitor().findValuesAsText("containerPort")).containsExactly("8080");
     before
@@ -346,7 +344,7 @@ class KustomizeRealTest {
   }
 
   /** Asserts the restrictions that the monitor always has, and returns its other settings. */
-  private static JsonNode inheritedSecurityContext(Built built) {
+  private static JsonNode securityContextBeyondRestrictions(Built built) {
     var context = (ObjectNode) built.onlyMonitor().path("securityContext");
     assertThat(context.remove("allowPrivilegeEscalation")).hasToString("false");
     assertThat(context.remove("readOnlyRootFilesystem")).hasToString("true");
@@ -354,24 +352,30 @@ class KustomizeRealTest {
     return context;
   }
 
-  private static String driver(String name) throws Exception {
-    return Files.readString(Path.of("src/test/resources/drivers", name + ".yaml"));
+  private static String manifestsOf(String driver) throws Exception {
+    return Files.readString(Path.of("src/test/resources/drivers", driver + ".yaml"));
   }
 
   private Built build(String manifests, String... components) throws Exception {
     return buildWith("", manifests, components);
   }
 
-  /** Builds a kustomization of the manifests and components, with these additional lines. */
-  private Built buildWith(String kustomization, String manifests, String... components)
+  /** Writes a kustomization of the manifests and components to the folder, and builds it. */
+  private Built buildWith(String moreLines, String manifests, String... components)
       throws Exception {
     Path deploy = folder.toRealPath().relativize(Path.of("deploy").toRealPath());
     String paths = Stream.of(components).map(name -> deploy + "/" + name).collect(joining(", "));
     Files.writeString(folder.resolve("driver.yaml"), manifests);
     Files.writeString(
         folder.resolve("kustomization.yaml"),
-        "resources: [driver.yaml]\ncomponents: [%s]\n%s".formatted(paths, kustomization));
+        "resources: [driver.yaml]\ncomponents: [%s]\n%s".formatted(paths, moreLines));
     return kustomize();
+  }
+
+  /** Edits the kustomization that the last build has left in the folder. */
+  private void replaceInLastKustomization(String text, String replacement) throws Exception {
+    Path kustomization = folder.resolve("kustomization.yaml");
+    Files.writeString(kustomization, Files.readString(kustomization).replace(text, replacement));
   }
 
   private Built kustomize() throws Exception {

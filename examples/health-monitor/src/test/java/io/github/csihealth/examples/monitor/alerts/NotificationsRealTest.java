@@ -36,6 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 @NeedsTools({"prometheus", "alertmanager"})
 class NotificationsRealTest {
   private static final Duration MINUTE = Duration.ofSeconds(5);
+
+  // The minutes at which things happen.
   private static final int RESTART_OF_PROMETHEUS = 16;
   private static final Set<Integer> AGENT_IS_DOWN = Set.of(10, 11);
   private static final int REPAIR = 22;
@@ -65,7 +67,6 @@ class NotificationsRealTest {
   private static final List<Fault> NOTIFYING =
       List.of(
           // PVC, scrape target, pod, [status, reason,] from, until
-
           new Fault("both", "sidecar", "", 3, REPAIR),
           new Fault("both", "a", "db-0", 2, REPAIR - 2),
           new Fault("recreated", "a", "web-1", 2, 10),
@@ -92,14 +93,15 @@ class NotificationsRealTest {
 
   @Test
   void eachFaultNotifiesOnceAndResolvesAfterItsRepair(@TempDir Path folder) throws Exception {
+    // One server plays all scrape targets, and the receiver of the notifications.
     var peer = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     peer.createContext("/metrics/", this::scrape);
     peer.createContext("/notify", this::receive);
     peer.start();
-    String address = "127.0.0.1:" + peer.getAddress().getPort();
-    try (var alertmanager = startAlertmanager(folder.resolve("alertmanager"), address)) {
+    String peerAddress = "127.0.0.1:" + peer.getAddress().getPort();
+    try (var alertmanager = startAlertmanager(folder.resolve("alertmanager"), peerAddress)) {
       for (int until : List.of(RESTART_OF_PROMETHEUS, END)) {
-        try (var prometheus = startPrometheus(folder, address, alertmanager.address())) {
+        try (var prometheus = startPrometheus(folder, peerAddress, alertmanager.address())) {
           runClockUntil(until);
           assertThat(prometheus.get("/api/v1/rules").findValuesAsText("health")).containsOnly("ok");
         }
@@ -156,7 +158,7 @@ class NotificationsRealTest {
     }
   }
 
-  private static ToolServer startAlertmanager(Path folder, String receiver) throws IOException {
+  private static ToolServer startAlertmanager(Path folder, String peerAddress) throws IOException {
     Files.createDirectory(folder);
     writeWithShortMinutes(
         folder.resolve("config.yaml"),
@@ -164,18 +166,18 @@ class NotificationsRealTest {
         route: {receiver: test, group_by: ['...'], group_wait: 30s, group_interval: 1m, repeat_interval: 4h}
         receivers: [{name: test, webhook_configs: [{url: 'http://%s/notify', send_resolved: true}]}]
         """
-            .formatted(receiver));
+            .formatted(peerAddress));
     return new ToolServer("alertmanager", folder, "--cluster.listen-address=");
   }
 
-  private static ToolServer startPrometheus(Path folder, String targets, String alertmanager)
+  private static ToolServer startPrometheus(Path folder, String peerAddress, String alertmanager)
       throws IOException {
     String jobs =
         TARGETS.stream()
             .map(
                 name ->
                     "{job_name: %s, metrics_path: /metrics/%1$s, honor_labels: true, static_configs: [{targets: ['%s']}]}"
-                        .formatted(name, targets))
+                        .formatted(name, peerAddress))
             .collect(Collectors.joining(", "));
     writeWithShortMinutes(
         folder.resolve("rules.yaml"), Files.readString(Path.of("chart/volume-alerts.yaml")));
@@ -222,7 +224,7 @@ class NotificationsRealTest {
       String pvc = alert.at("/labels/persistentvolumeclaim").asText();
       String status = alert.path("status").asText();
       boolean isPremature = status.equals("resolved") && minute.getAsInt() < REPAIR;
-      // The other alerts say that these targets lack the metrics about the monitors themselves.
+      // Ignore alerts without a PVC. They fire because the fake targets export only faults.
       if (!pvc.isEmpty()) {
         notifications.put(pvc, isPremature ? "resolved before the repair" : status);
       }

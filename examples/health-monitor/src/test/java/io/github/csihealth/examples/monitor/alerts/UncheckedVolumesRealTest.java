@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UncheckedVolumesRealTest {
   private static final String UNCHECKED = "VolumeHealthUnchecked";
   private static final String PROBES_FAILING = "VolumeHealthProbesFailing";
-  private static final String ANY = ".+";
+  private static final String ANY_ALERT = ".+";
 
   /** Upper bounds, with slack. The alerts wait up to 20 minutes, and look back 30. */
   private static final int MINUTES_TO_FIRE = 35;
@@ -128,22 +128,22 @@ class UncheckedVolumesRealTest {
 
   @ParameterizedTest
   @MethodSource("outages")
-  void anAlertFiresUntilTheVolumesAreCheckedAgain(Source source, int failing, Failure failure)
+  void anAlertFiresUntilTheVolumesAreCheckedAgain(Source source, int failingVolumes, Failure failure)
       throws Exception {
     RecordedMonitor monitor = start(source);
     monitor.runUntil(10);
-    breakChecks(source, VOLUMES.subList(0, failing), failure);
+    breakChecks(source, VOLUMES.subList(0, failingVolumes), failure);
     monitor.runUntil(130);
     recover();
     monitor.runUntil(180);
 
-    history.expectQuiet(ANY, 0, 10);
+    history.expectQuiet(ANY_ALERT, 0, 10);
     history.expectFiring(
-        OTHER_ALERTS.getOrDefault(new Outage(source, failing, failure), UNCHECKED),
+        OTHER_ALERTS.getOrDefault(new Outage(source, failingVolumes, failure), UNCHECKED),
         10 + MINUTES_TO_FIRE,
         130);
-    history.expectQuiet(ANY, 130 + MINUTES_TO_RESOLVE, 180);
-    evaluate();
+    history.expectQuiet(ANY_ALERT, 130 + MINUTES_TO_RESOLVE, 180);
+    assertExpectedAlerts();
   }
 
   /** The volume has left the list, and only its own call can confirm the recovery. */
@@ -159,9 +159,10 @@ class UncheckedVolumesRealTest {
 
     history.expectFiring(PROBES_FAILING, 10 + MINUTES_TO_FIRE, 250);
     history.expectFiring(UNCHECKED, 10 + MINUTES_TO_FIRE, 250);
-    // The backoff delays the next check by up to eight polls, which are 40 minutes.
-    history.expectQuiet(ANY, 250 + 60, 330);
-    evaluate();
+    // The backoff delays the next check by up to eight polls, of five minutes each.
+    int nextCheck = 250 + 40;
+    history.expectQuiet(ANY_ALERT, nextCheck + 20, 330); // The alerts get 20 minutes to resolve.
+    assertExpectedAlerts();
   }
 
   @ParameterizedTest
@@ -170,14 +171,14 @@ class UncheckedVolumesRealTest {
     RecordedMonitor monitor = start(source);
     monitor.runUntil(10);
     breakChecks(source, VOLUMES, Failure.INTERNAL);
-    monitor.runUntil(21);
+    monitor.runUntil(21); // The end is exclusive, so the poll at minute 20 is the last to fail.
     recover();
     monitor.runUntil(70);
 
     history.expectQuiet(UNCHECKED, 0, 70);
     // Other alerts may fire, but must end within a quarter of an hour after the outage.
-    history.expectQuiet(ANY, 35, 70);
-    evaluate();
+    history.expectQuiet(ANY_ALERT, 35, 70);
+    assertExpectedAlerts();
   }
 
   @Test
@@ -186,8 +187,8 @@ class UncheckedVolumesRealTest {
     first.runUntil(20);
     first.stayDownUntil(60);
     startAt(30, Source.PER_VOLUME).runUntil(60);
-    history.expectQuiet(ANY, 0, 60);
-    evaluate();
+    history.expectQuiet(ANY_ALERT, 0, 60);
+    assertExpectedAlerts();
   }
 
   /** Each poll meets a new PVC whose volume the driver does not know, as if just deleted. */
@@ -202,8 +203,8 @@ class UncheckedVolumesRealTest {
       server.delete("persistentvolumeclaims", "shop", name);
       eventually("it is gone", () -> monitor.monitoredClaims() == VOLUMES.size());
     }
-    history.expectQuiet(ANY, 0, 40);
-    evaluate();
+    history.expectQuiet(ANY_ALERT, 0, 40);
+    assertExpectedAlerts();
   }
 
   @Test
@@ -213,23 +214,24 @@ class UncheckedVolumesRealTest {
     driver.forget("vol-0");
     monitor.runUntil(150);
 
-    // It needs 7 minutes after the poll that finds the deletion. The rest is slack.
+    // The alert needs 7 minutes after the poll that finds the deletion. The rest is slack.
     history.expectFiring("CsiVolumeInaccessible", 30, 150);
     history.expectQuiet(UNCHECKED, 0, 150);
     // The first failed calls may raise this alert, but it must not last.
     history.expectQuiet(PROBES_FAILING, 60, 150);
-    evaluate();
+    assertExpectedAlerts();
   }
 
   @Test
   void aSidecarOnEachNodeIsQuiet() throws Exception {
+    // Each sidecar's driver knows only the three volumes of its own node.
     for (List<String> ofOtherNode : List.of(VOLUMES.subList(0, 3), VOLUMES.subList(3, 6))) {
       recover();
       ofOtherNode.forEach(driver::forget);
       start(Source.PER_VOLUME).runUntil(60);
     }
-    history.expectQuiet(ANY, 0, 60);
-    evaluate();
+    history.expectQuiet(ANY_ALERT, 0, 60);
+    assertExpectedAlerts();
   }
 
   private RecordedMonitor start(Source source) throws Exception {
@@ -294,7 +296,7 @@ class UncheckedVolumesRealTest {
     customReports.putAll(Maps.toMap(VOLUMES, name -> VolumeHealthReport.HEALTHY));
   }
 
-  private void evaluate() throws Exception {
+  private void assertExpectedAlerts() throws Exception {
     monitors.forEach(monitor -> monitor.addTo(history));
     history.evaluate(folder);
   }

@@ -69,8 +69,8 @@ final class ReplicaFixture implements AutoCloseable {
     return this;
   }
 
-  /** Starts a released monitor. It skips the proxy, which cannot relay WebSocket watches. */
-  void startReleased(Launcher launcher, String... flags) throws IOException {
+  /** For released monitors, whose WebSocket watches the proxy cannot relay. */
+  void startWithoutProxy(Launcher launcher, String... flags) throws IOException {
     String config =
         KubeApiServer.kubeconfig(cluster.server.url(), cluster.token(RealCluster.ACCOUNT));
     process =

@@ -110,35 +110,35 @@ class TakeoverRealIT {
       RealCluster cluster, Launcher from, Launcher to, HealthPlace place, String... moreFlags)
       throws Exception {
     String[] flags = Stream.concat(ELECTION.stream(), Stream.of(moreFlags)).toArray(String[]::new);
-    try (var released = new ReplicaFixture(cluster);
-        var current = new ReplicaFixture(cluster, released.namespace)) {
-      released.bind("orders", UNHEALTHY);
-      released.bind("media", UNHEALTHY);
-      released.startReleased(from, flags);
-      Claim stored = awaitStoredFaults(released, place);
+    try (var old = new ReplicaFixture(cluster);
+        var successor = new ReplicaFixture(cluster, old.namespace)) {
+      old.bind("orders", UNHEALTHY);
+      old.bind("media", UNHEALTHY);
+      old.startWithoutProxy(from, flags);
+      Claim stored = awaitStoredFaults(old, place);
       LeaseSpec held = lease(cluster);
       if (writesHeartbeat(from)) {
-        released.until("the released heartbeat is read", () -> isFresh(released, "orders"));
+        old.until("the old heartbeat is read", () -> isFresh(cluster, old, "orders"));
       }
 
       // One volume recovers during the upgrade, so only the stored health shows that it failed.
-      current.driver.setHealth("orders", UNHEALTHY).healthy("media");
-      current.startAs(to, RealCluster.ACCOUNT, flags);
-      assertStandsBy(current, held);
+      successor.driver.setHealth("orders", UNHEALTHY).healthy("media");
+      successor.startAs(to, RealCluster.ACCOUNT, flags);
+      assertStandsBy(cluster, successor, held);
 
-      released.process().stop();
-      List<Event> events = current.events("orders");
-      awaitRecovery(current, "media");
-      current.awaitPolls(5);
+      old.process().stop();
+      List<Event> eventsBefore = successor.events("orders");
+      awaitAndAssertRecovery(successor, "media");
+      successor.awaitPolls(5); // Time for a needless write to "orders" to happen.
       assertThat(lease(cluster).getHolderIdentity()).isNotIn(null, held.getHolderIdentity());
       assertThat(lease(cluster).getLeaseTransitions()).isEqualTo(held.getLeaseTransitions() + 1);
-      assertOrdersIsUntouched(current, stored, events);
+      assertOrdersIsUntouched(successor, stored, eventsBefore);
 
-      current.until("the heartbeat vouches", () -> isFresh(current, "orders"));
+      successor.until("the new heartbeat is read", () -> isFresh(cluster, successor, "orders"));
       assertThat(heartbeats(cluster)).as("both versions use the same Lease").hasSize(1);
 
-      current.driver.healthy("orders");
-      awaitRecovery(current, "orders");
+      successor.driver.healthy("orders");
+      awaitAndAssertRecovery(successor, "orders");
     }
   }
 
@@ -162,11 +162,11 @@ class TakeoverRealIT {
     return stored;
   }
 
-  private static void assertStandsBy(ReplicaFixture monitor, LeaseSpec held) {
+  private static void assertStandsBy(RealCluster cluster, ReplicaFixture monitor, LeaseSpec held) {
     monitor.until(
         "it has tried for the Lease several times",
         () -> monitor.api.requests(Request::isOfLeaderLease).size() > 3);
-    assertThat(lease(monitor.cluster).getHolderIdentity()).isEqualTo(held.getHolderIdentity());
+    assertThat(lease(cluster).getHolderIdentity()).isEqualTo(held.getHolderIdentity());
     assertThat(monitor.api.requests(request -> request.method().equals("PATCH"))).isEmpty();
   }
 
@@ -181,7 +181,7 @@ class TakeoverRealIT {
         .hasSizeLessThanOrEqualTo(before.place() == HealthPlace.ANNOTATION ? 1 : 0);
   }
 
-  private static void awaitRecovery(ReplicaFixture monitor, String name) {
+  private static void awaitAndAssertRecovery(ReplicaFixture monitor, String name) {
     monitor.until(
         name + " recovers", () -> monitor.readClaim(name).health().conditions().isEmpty());
     assertThat(monitor.readClaim(name).annotations().keySet())
@@ -206,10 +206,10 @@ class TakeoverRealIT {
     new Shell(folder, cluster.server.kubeconfig()).run("kubectl apply -k '" + folder + "'");
   }
 
-  private static boolean isFresh(ReplicaFixture monitor, String name) {
-    List<Heartbeat> heartbeats = heartbeats(monitor.cluster);
+  private static boolean isFresh(RealCluster cluster, ReplicaFixture monitor, String name) {
+    List<Heartbeat> heartbeats = heartbeats(cluster);
     Claim claim = monitor.readClaim(name);
-    String volume = monitor.cluster.admin.raw("/api/v1/persistentvolumes/" + claim.volumeName());
+    String volume = cluster.admin.raw("/api/v1/persistentvolumes/" + claim.volumeName());
     Set<String> trusted = Set.of(RealCluster.DEPLOYED);
     return Freshness.of(claim, PersistentVolume.parse(volume), heartbeats, trusted, Instant.now())
         == Freshness.FRESH;

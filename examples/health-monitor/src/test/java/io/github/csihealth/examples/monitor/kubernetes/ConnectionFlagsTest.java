@@ -38,6 +38,7 @@ class ConnectionFlagsTest {
     url = fixture.serve();
   }
 
+  /** The current context has cluster c and user u. Context y has cluster d and user v. */
   @ParameterizedTest
   @CsvSource({
     // flags,              path of the cluster, token, namespace
@@ -48,17 +49,17 @@ class ConnectionFlagsTest {
   })
   void flagsSelectFromTheKubeconfig(String arguments, String path, String token, String namespace)
       throws Exception {
-    try (var connection = ApiConnection.open(writeTwoContexts("x"), flags(arguments))) {
+    try (var connection = ApiConnection.open(writeTwoContexts(/* current= */ "x"), flags(arguments))) {
       assertRequestSucceeds(connection);
       assertThat(URI.create(connection.server()).getPath()).isEqualTo(path);
-      assertThat(connection.leaseNamespace(null)).isEqualTo(namespace);
+      assertThat(connection.leaseNamespace(/* flagValue= */ null)).isEqualTo(namespace);
       assertThat(fixture.lastHeader("Authorization")).containsExactly("Bearer " + token);
     }
   }
 
   @Test
   void flagsImpersonate() throws Exception {
-    Path file = writeTwoContexts("x");
+    Path file = writeTwoContexts(/* current= */ "x");
     try (var connection = ApiConnection.open(file, flags("--as=me --as-group=a --as-group=b"))) {
       assertRequestSucceeds(connection);
     }
@@ -70,9 +71,9 @@ class ConnectionFlagsTest {
 
   @Test
   void aSwitchOfContextSendsNoOtherToken() throws Exception {
-    try (var connection = ApiConnection.open(writeTwoContexts("x"))) {
-      writeTwoContexts("y");
-      fixture.reject(exchange -> true);
+    try (var connection = ApiConnection.open(writeTwoContexts(/* current= */ "x"))) {
+      writeTwoContexts(/* current= */ "y");
+      fixture.reject(exchange -> true); // A 401 makes the client read its credentials again.
       assertThat(connection.api().send("GET", "/x", "", "").status()).isEqualTo(401);
       assertThat(fixture.lastHeader("Authorization")).containsExactly("Bearer u");
     }
@@ -82,10 +83,10 @@ class ConnectionFlagsTest {
   void theRequestTimeoutAppliesToRequestsAndStreams() throws Exception {
     var flags = new ConnectionFlags();
     flags.requestTimeout = new ConnectionFlags.RequestTimeout(Duration.ofMillis(100));
-    try (var silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+    try (var silent = new ServerSocket(/* port= */ 0, /* backlog= */ 5, InetAddress.getLoopbackAddress());
         var connection =
             ApiConnection.open(
-                fixture.write("{server: 'http://127.0.0.1:" + silent.getLocalPort() + "'}", "{}"),
+                fixture.write("{server: 'http://127.0.0.1:" + silent.getLocalPort() + "'}", /* user= */ "{}"),
                 flags)) {
       assertThatThrownBy(() -> connection.api().send("GET", "/x", "", ""))
           .hasMessage("no response within 100 ms");
@@ -101,7 +102,7 @@ class ConnectionFlagsTest {
         .contains("Default: 30s for lists and watches, 1m for a plugin, otherwise 10s.");
     assertThat(ApiConnection.DEFAULT_STREAM_START_TIMEOUT).hasSeconds(30);
     assertThat(CredentialPlugin.DEFAULT_TIMEOUT).hasMinutes(1);
-    Path file = fixture.write("{server: 'http://127.0.0.1:1'}", "{}");
+    Path file = fixture.write("{server: 'http://127.0.0.1:1'}", /* user= */ "{}");
     assertThat(
             new Kubeconfig(List.of(file), new ConnectionFlags()).loadConfig().getRequestTimeout())
         .isEqualTo(10_000);
@@ -112,13 +113,13 @@ class ConnectionFlagsTest {
   void theRequestTimeoutLimitsAPlugin() throws Exception {
     var flags = new ConnectionFlags();
     flags.requestTimeout = new ConnectionFlags.RequestTimeout(Duration.ofMillis(100));
-    Path file = fixture.write("{}", "{exec: {command: sleep, args: ['600']}}");
+    Path file = fixture.write(/* cluster= */ "{}", "{exec: {command: sleep, args: ['600']}}");
     assertThatThrownBy(() -> ApiConnection.open(file, flags))
         .hasMessageContaining("credential plugin 'sleep' timed out after 100 ms");
   }
 
+  /** Writes the kubeconfig. Each user's token is its name, and each cluster's path is its name. */
   private Path writeTwoContexts(String current) throws IOException {
-
     return Files.writeString(
         folder.resolve("config"),
         """

@@ -10,9 +10,11 @@ final class FakePlugin {
     SUCCEEDS,
     FAILS,
     PRINTS_FOREVER,
+    /** Saves the variable KUBERNETES_EXEC_INFO in the file {@code info}, and then succeeds. */
     RECORDS_ITS_INPUT,
     HANGS,
     HANGS_WITHOUT_STDOUT,
+    /** Starts a child that hangs, and saves its process ID in the file {@code pid}. */
     WAITS_FOR_A_CHILD
   }
 
@@ -46,6 +48,7 @@ final class FakePlugin {
         }
       }
       case RECORDS_ITS_INPUT -> {
+        // This hangs unless the caller closes standard input, and any input spoils the output.
         System.in.transferTo(System.out);
         Files.writeString(folder.resolve("info"), System.getenv("KUBERNETES_EXEC_INFO"));
         print(folder);
@@ -68,6 +71,7 @@ final class FakePlugin {
     var builder = new ProcessBuilder(JAVA);
     builder.command().addAll(javaArguments(Behavior.HANGS, folder));
     Process child = builder.start();
+    // The move keeps a test from reading a half-written file.
     Path pid = Files.writeString(folder.resolve("tmp"), Long.toString(child.pid()));
     Files.move(pid, folder.resolve("pid"));
     child.waitFor();

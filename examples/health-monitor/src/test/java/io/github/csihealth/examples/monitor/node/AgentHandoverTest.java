@@ -26,6 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @EnabledOnOs(OS.LINUX)
 class AgentHandoverTest {
+  private static final String DRIVER = "plain";
+
+  // A condition is given as its pod, status, reason and driver.
   private static final List<String> IN_USE = List.of("db Unknown VolumeInUse plain");
   private static final List<String> FAILED = List.of("db Inaccessible MountFailed plain");
 
@@ -34,9 +37,15 @@ class AgentHandoverTest {
   private final InMemoryApiServer server = agent.server();
 
   /**
-   * The new pod is on "node", and has waited for more than three minutes. It is a handover if a
-   * holder is found. A holder in another namespace cannot be looked up, and counts for 18 minutes
-   * (1,080 seconds). An Event about this PV with another cause ends a handover.
+   * The new pod is on "node", and has waited for more than three minutes. An empty cell means that
+   * there is no old pod, even if the Event names one. It is a handover if there is a holder:
+   *
+   * <ul>
+   *   <li>An old pod on another node is a holder, unless an Event about this PV has another cause.
+   *       An Event about the volume "config" says nothing about this PV.
+   *   <li>An old pod on the same node is one only if the Event reports a conflict over this PV.
+   *   <li>A pod in another namespace cannot be looked up, and counts for 18 minutes (1,080 s).
+   * </ul>
    */
   @ParameterizedTest
   @CsvSource(
@@ -47,7 +56,7 @@ class AgentHandoverTest {
           is a handover | node of the old pod | seconds waited | Event
           true          | other               | 600            | Multi-Attach error for volume "PV" Volume is already used by pod(s) old
           true          | other               | 9000           | Waiting for detach for volume "PV" Volume is already used by pod(s) old
-          true          | other               | 9000           | SetUp failed for volume "config" : the Event about the wait has expired
+          true          | other               | 9000           | SetUp failed for volume "config" : not found
           true          | node                | 600            | SetUp failed for volume "PV" : volume uses the ReadWriteOncePod access mode and is already in use by another pod
           false         |                     | 200            | Waiting for detach for volume "PV" Volume is already exclusively attached to one node
           false         |                     | 600            | Waiting for detach for volume "PV" Volume is already exclusively attached to one node
@@ -60,7 +69,7 @@ class AgentHandoverTest {
           """)
   void theEventAndTheOldPodDecide(boolean isHandover, String oldNode, int ageSeconds, String event)
       throws IOException {
-    String volume = pods.createClaim("plain");
+    String volume = pods.createClaim(DRIVER);
     if (oldNode != null) {
       pods.createHealthyMount(server.runPod("shop", "old", oldNode, "orders").uid(), volume);
     }
@@ -72,13 +81,13 @@ class AgentHandoverTest {
 
   @ParameterizedTest
   @CsvSource({
-    // seconds of grace left, is a handover
+    // seconds of grace left (negative once it has ended), is a handover
     "600,                     true",
     "-240,                    false",
     "-2400,                   false"
   })
   void aHandoverEndsThreeMinutesAfterTheGracePeriod(int secondsLeft, boolean isHandover) {
-    pods.createClaim("plain");
+    pods.createClaim(DRIVER);
     createTerminatingHolder(Instant.now().plusSeconds(secondsLeft));
     pods.createWaiting("db", Duration.ofMinutes(40));
     agent.startAndAwaitLease();
@@ -87,7 +96,7 @@ class AgentHandoverTest {
 
   @Test
   void statusSaysWhatToDoAboutALostNode() {
-    pods.createClaim("plain");
+    pods.createClaim(DRIVER);
     createTerminatingHolder(Instant.now().minusSeconds(2400));
     pods.createWaiting("db", Duration.ofMinutes(40));
     agent.startAndAwaitLease();
@@ -99,6 +108,7 @@ class AgentHandoverTest {
     assertThat(status.code()).isEqualTo(Code.UNHEALTHY.number);
   }
 
+  /** The only other pod is "twin", which waits for the same volume on another node. */
   @ParameterizedTest
   @CsvSource({
     // pods in the Event, is a handover
@@ -108,7 +118,7 @@ class AgentHandoverTest {
     "twin-2,              false"
   })
   void aPodThatWaitsItselfHoldsTheVolumeOnlyIfTheEventNamesIt(String users, boolean isHandover) {
-    String volume = pods.createClaim("plain");
+    String volume = pods.createClaim(DRIVER);
     server.create(
         """
         {"kind": "Pod", "metadata": {"namespace": "shop", "name": "twin"},
@@ -128,8 +138,8 @@ class AgentHandoverTest {
 
   @Test
   void aHandoverLastsUntilAnAttachFailsAndThenCostsNoRequest() {
-    String volume = pods.createClaim("plain");
-    String uid = startRollingUpdate();
+    String volume = pods.createClaim(DRIVER);
+    String uid = startAgentInARollingUpdate();
     Program status = agent.status("--fail-on=Inaccessible");
     assertThat(status.out()).contains("no storage fault").doesNotContain("repair the backend");
     assertThat(status.code()).isZero();
@@ -148,9 +158,9 @@ class AgentHandoverTest {
 
   @Test
   void aHandoverNeedsNoPermissionForEventsAndOutlastsErrors() {
-    pods.createClaim("plain");
+    pods.createClaim(DRIVER);
     forbid(server, "list", "events");
-    startRollingUpdate();
+    startAgentInARollingUpdate();
     assertThat(agent.conditions()).isEqualTo(IN_USE);
 
     forbid(server, "list", "pods");
@@ -163,16 +173,17 @@ class AgentHandoverTest {
     server.patch(
         "persistentvolumes",
         "",
-        pods.createClaim("plain"),
+        pods.createClaim(DRIVER),
         "{\"spec\": {\"accessModes\": [\"ReadWriteMany\"]}}");
-    startRollingUpdate();
+    startAgentInARollingUpdate();
     assertThat(agent.conditions()).isEqualTo(FAILED);
   }
 
   /**
-   * Returns the UID of the new pod. The old one is not among the first 50 pods, which fill a page.
+   * Creates the pod "old" on another node and the waiting pod "db", and returns the UID of "db".
    */
-  private String startRollingUpdate() {
+  private String startAgentInARollingUpdate() {
+    // These push "old" off the first page of the agent's list, which has 50 pods.
     for (int other = 0; other < 60; other++) {
       server.runPod("shop", "app-" + other, "other");
     }

@@ -57,18 +57,21 @@ class WaitingVolumesTest {
             agent.kubeletDirectory(),
             new Exclusions(Set.of(), Set.of()));
     var results = new RoundResults(controller, new LogThrottle(Duration.ZERO));
-    var host = new HeldMounts(Path.of("/proc"), agent.kubeletDirectory()).readHostMounts();
-    var waiting = WaitingVolumes.find(discovery.findAwaited(), host, discovery, results);
+    var mountTable = new HeldMounts(Path.of("/proc"), agent.kubeletDirectory()).readHostMounts();
+    var waiting = WaitingVolumes.find(discovery.findAwaited(), mountTable, discovery, results);
 
-    // The fake mount is a symbolic link, which is looked up on the disk, and not in "host".
+    // The fake mount is a symbolic link, so deleting it unmounts the volume. Links are looked up
+    // on the disk, so it does not matter that the mount table was read before.
     if (!staysMounted) {
       Files.delete(mount);
     }
     var checks = Map.of(mount, MountFault.MISSING.report(""));
 
-    assertThat(waiting.withoutLostMounts(host).mountedWithConditions(checks))
+    assertThat(waiting.withoutLostMounts(mountTable).mountedWithConditions(checks))
         .hasSize(staysMounted ? 1 : 0);
-    assertThat(waiting.withoutLostMounts(host).unmounted()).isEmpty();
+    assertThat(waiting.withoutLostMounts(mountTable).unmounted())
+        .as("a lost mount is dropped, and not passed on as one that may have failed")
+        .isEmpty();
   }
 
   @ParameterizedTest
@@ -83,11 +86,12 @@ class WaitingVolumesTest {
     List<NodeVolume> volumes =
         NodeVolumes.of(json, "disk", Path.of("/mount"), Path.of("/subpaths"));
     VolumeHealthReport fault = MountFault.SOURCE_DELETED.report("deleted");
+    int healthyIndex = 1 - brokenIndex;
     var reports =
         Map.of(
             volumes.get(brokenIndex),
             fault,
-            volumes.get(1 - brokenIndex),
+            volumes.get(healthyIndex),
             VolumeHealthReport.HEALTHY);
 
     assertThat(new WaitingVolumes(volumes, /* unmounted= */ List.of()).combineByPath(reports))

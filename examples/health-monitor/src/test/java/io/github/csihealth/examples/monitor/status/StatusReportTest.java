@@ -78,6 +78,8 @@ class StatusReportTest {
 
   /**
    * Plays three polls, the last at this time, of a sidecar with its heartbeat in this namespace.
+   * The heartbeat covers a patched PVC only once a later poll has observed it, and a write that
+   * covers more waits five seconds after the last. So the polls are six seconds apart.
    */
   private void runSidecar(String namespace, Instant end, VolumeHealthStatusType... statuses)
       throws Exception {
@@ -135,7 +137,7 @@ class StatusReportTest {
   }
 
   /** Saves these resources as they are now, and returns the flag that reads the file. */
-  private String dumpFlag(String... resources) throws IOException {
+  private String saveDumpAsFlag(String... resources) throws IOException {
     return "--filename="
         + Files.write(
             Files.createTempFile(folder, "dump", ".json"),
@@ -154,6 +156,7 @@ class StatusReportTest {
     assertThat(driverRow()).contains("PVCS=1 SIDECAR=running(storage) FRESH=1 NODE-AGENT=0");
     assertThat(table()).doesNotContain("gap");
     assertThat(status("--fail-on-gaps").code()).isZero();
+    // The sidecar confirms only the volume "vol".
     server.boundClaim("shop", "unpolled", DRIVER, "other");
     runSidecar();
     assertThat(table()).contains("1 of 2 PVCs is unknown", "has not confirmed");
@@ -161,10 +164,10 @@ class StatusReportTest {
 
   @Test
   void aTenantsHeartbeatHidesNoStoppedMonitor() throws Exception {
-    runSidecar("storage", Instant.now().minusSeconds(600));
+    runSidecar("storage", Instant.now().minusSeconds(600)); // Its heartbeat has expired since.
     assertThat(driverRow()).contains("SIDECAR=stopped(storage) FRESH=0");
     assertThat(table()).contains("no longer renews");
-    runSidecar("shop", Instant.now());
+    runSidecar("shop", Instant.now()); // "shop" is the namespace of the tenant.
     assertThat(driverRow()).contains("(shop,storage) FRESH=0");
     assertThat(table()).contains("incomplete");
     assertThat(driverRow("--heartbeat-namespace=storage"))
@@ -194,18 +197,22 @@ class StatusReportTest {
         {"kind": "Pod", "metadata": {"namespace": "storage", "name": "a"}, "status": {"phase": "Running"},
          "spec": {"containers": [{"name": "m", "image": "mirror.example/csi-external-health-monitor-controller:v0.19.0"}]}}
         """);
+    // With only its pod, nothing shows which driver it monitors.
     assertThat(table()).contains("runs in storage/a", "not-found").doesNotContain("Install");
 
+    // Its Lease names the driver.
     String leaseName = "external-health-monitor-leader-disk-example-com";
     createLease("storage", leaseName, Instant.now());
     assertThat(table())
         .contains("no-heartbeat(storage)", "csi-external-health-monitor-controller writes")
         .doesNotContain("Upgrade", "upgrade", "Install");
 
+    // So its pod is not taken for a possible sidecar of another driver.
     server.boundClaim("bank", "data", "other.example.com", "vol");
     assertThat(table()).doesNotContain("unattributed-sidecar");
     server.delete(CLAIMS, "bank", "data");
 
+    // Without its pod and its Lease, the field manager of its write still names it.
     server.delete("leases", "storage", leaseName);
     server.delete("pods", "storage", "a");
     try (var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()))) {
@@ -213,7 +220,8 @@ class StatusReportTest {
           .api()
           .send(
               "PATCH",
-              "/api/v1/namespaces/shop/persistentvolumeclaims/orders/status?fieldManager=csi-external-health-monitor-controller",
+              "/api/v1/namespaces/shop/persistentvolumeclaims/orders/status"
+                  + "?fieldManager=csi-external-health-monitor-controller",
               "application/merge-patch+json",
               """
               {"status": {"healthStatus": {"healthConditions": [{"status": "Degraded", "reason": "Slow"}]}}}""");
@@ -270,6 +278,7 @@ class StatusReportTest {
     assertThat(table("-o", "wide")).containsOnlyOnce(" web ");
   }
 
+  /** A volume's conditions share one lastTransitionTime. The table marks a lower bound with ">". */
   @Test
   void anAgeThatConditionsShareIsALowerBound() throws Exception {
     Instant time = Instant.parse("2020-01-01T00:00:00Z");
@@ -289,6 +298,7 @@ class StatusReportTest {
         .containsPattern("Claim .* Lost status \\d+d")
         .containsPattern("Pod .* Lost status >\\d+d");
     assertThat(JSON.readTree(status("-o", "json").out()).findValuesAsText("lastTransitionTime"))
+        .as("one condition of the PVC, and two of the pod")
         .hasSize(3)
         .containsOnly(time.toString());
   }
@@ -352,6 +362,7 @@ class StatusReportTest {
         .contains("No volume could be verified.");
   }
 
+  /** A grace period of 0 means that the kubelet is done, and only finalizers hold the pod. */
   @ParameterizedTest
   @CsvSource({
     // seconds past, deletionGracePeriodSeconds, is named
@@ -387,12 +398,14 @@ class StatusReportTest {
           """
               .formatted(message, server.pod("shop", "web").uid()));
     }
+    // The later Event only says that the kubelet has waited, so the earlier one is shown.
     assertThat(table())
         .containsPattern("Pod shop/web waits for a volume.* the superblock is damaged");
     assertThat(status("--fail-on-gaps").code()).isEqualTo(Code.HEALTH_UNKNOWN.number);
     server.patchStatus("pods", "shop", "web", "{\"status\": {\"phase\": \"Running\"}}");
     assertThat(status("--fail-on-gaps").code()).isZero();
 
+    // Without Events, a long time without a sandbox shows the wait.
     server.patchStatus(
         "pods",
         "shop",
@@ -400,7 +413,7 @@ class StatusReportTest {
         """
         {"status": {"conditions": [{"type": "PodReadyToStartContainers", "status": "False", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}}
         """);
-    assertThat(table(dumpFlag("pods"))).contains("no sandbox since 2020-01-01");
+    assertThat(table(saveDumpAsFlag("pods"))).contains("no sandbox since 2020-01-01");
   }
 
   @ParameterizedTest
@@ -442,7 +455,7 @@ class StatusReportTest {
       assertThat(StatusReport.of(cluster.takeSnapshot(), scope).gaps()).isEmpty();
 
       server.failNext(Integer.MAX_VALUE, request -> true, Fault.status(503, "ServiceUnavailable"));
-      clock.advance(Duration.ofMinutes(2));
+      clock.advance(Duration.ofMinutes(2)); // The heartbeat expires meanwhile.
       Snapshot snapshot = cluster.takeSnapshot();
       assertThat(StatusReport.of(snapshot, scope).gaps())
           .singleElement()
@@ -478,21 +491,22 @@ class StatusReportTest {
     var tables = new ArrayList<String>();
     try (var connection = ApiConnection.open(Config.fromKubeconfig(server.kubeconfig()))) {
       var api = connection.api();
-      Duration later = Duration.ZERO;
+      Duration sinceFirstRound = Duration.ZERO;
       for (VolumeHealthReport report : List.of(full, VolumeHealthReport.HEALTHY)) {
-        Instant now = Instant.now().plus(later);
-        later = later.plusMinutes(1);
+        Instant now = Instant.now().plus(sinceFirstRound);
+        sinceFirstRound = sinceFirstRound.plusMinutes(1);
         agent.report(pod.at("/metadata/uid").asText(), "data", Map.of("mount", report), now);
         agent.sendDue(r -> api.send(r.method(), r.path(), r.contentType(), r.body()), () -> now);
         tables.add(table());
       }
     }
     assertThat(tables.get(0))
+        .as("while the volume is full")
         .contains(
             "Pod shop web data Degraded VolumeFull event",
             "node-1 data orders <above> <above>",
             "conditions of pod shop/web");
-    assertThat(tables.get(1)).contains("0 conditions");
+    assertThat(tables.get(1)).as("after the recovery").contains("0 conditions");
   }
 
   @Test
@@ -514,7 +528,7 @@ class StatusReportTest {
     runSidecar(DEGRADED, DATA_LOSS);
     String row = "shop web-5d9-x Deployment/web node-1 data orders DataLoss DiskFault";
     assertThat(table()).contains(row).doesNotContain("finished");
-    assertThat(table(dumpFlag("pods", "events"))).contains(row, "were not read: shop/orders");
+    assertThat(table(saveDumpAsFlag("pods", "events"))).contains(row, "were not read: shop/orders");
   }
 
   @Test
@@ -606,22 +620,21 @@ class StatusReportTest {
   void freshnessInADumpIsAsOfItsTime() throws Exception {
     Instant then = Instant.now().minus(Duration.ofDays(3));
     runSidecar("storage", then);
-    assertThat(driverRow(dumpFlag("leases", CLAIMS, "persistentvolumes")))
+    assertThat(driverRow(saveDumpAsFlag("leases", CLAIMS, "persistentvolumes")))
         .contains("SIDECAR=stopped(storage) FRESH=0");
 
     // The Lease of a node shows when the dump was taken.
-
     createLease("kube-node-lease", "node-1", then);
-    Program status = status(dumpFlag("leases", CLAIMS, "persistentvolumes"));
+    Program status = status(saveDumpAsFlag("leases", CLAIMS, "persistentvolumes"));
     assertThat(status.rowOfDriver(DRIVER)).contains("SIDECAR=running(storage) FRESH=1");
     assertThat(status.table()).contains("The dump has no pods, csinodes.storage.k8s.io, events.");
   }
 
   @Test
   void theNewestCopyInDumpsCounts() throws Exception {
-    String healthy = dumpFlag(CLAIMS);
+    String healthy = saveDumpAsFlag(CLAIMS);
     runSidecar(DATA_LOSS);
-    String failed = dumpFlag(CLAIMS);
+    String failed = saveDumpAsFlag(CLAIMS);
     // An old client dumps the same resourceVersion without the health. That copy must not win.
     Path stripped =
         Files.writeString(
@@ -630,7 +643,7 @@ class StatusReportTest {
     assertThat(table(failed, healthy, "-f" + stripped))
         .contains("1 condition in 1 PersistentVolumeClaim");
     runSidecar();
-    assertThat(table(dumpFlag(CLAIMS), failed)).contains("0 conditions in 1 PersistentVolumeClaim");
+    assertThat(table(saveDumpAsFlag(CLAIMS), failed)).contains("0 conditions in 1 PersistentVolumeClaim");
   }
 
   @Test
@@ -638,7 +651,7 @@ class StatusReportTest {
     runSidecar(DEGRADED);
     Program status =
         status(
-            dumpFlag(CLAIMS),
+            saveDumpAsFlag(CLAIMS),
             "-f" + Files.writeString(folder.resolve("cut.json"), "{\"items\": ["));
     assertThat(status.code()).isEqualTo(Code.USAGE.number);
     assertThat(status.out()).contains("DiskFault", "incomplete");

@@ -31,7 +31,7 @@ class HeldMountsTest {
   private static final Mount NEW_FUSE = new Mount("0:51", "/", "fuse.juicefs");
   private static final Mount THIRD_FUSE = new Mount("0:52", "/", "fuse.juicefs");
   private static final String VOLUME_MOUNT = "/spec/containers/0/volumeMounts/0";
-  private static final String RESTART = "Inaccessible/PodRestartRequired";
+  private static final String NEEDS_RESTART = "Inaccessible/PodRestartRequired";
 
   private HeldMountsFixture node;
 
@@ -46,9 +46,9 @@ class HeldMountsTest {
     node.showProcesses(showsProcesses);
     node.startContainer(FUSE);
     assertThat(runRoundWithHostMount(FUSE)).isEmpty();
-    assertThat(runRoundWithHostMount(NEW_FUSE)).isEqualTo(RESTART);
+    assertThat(runRoundWithHostMount(NEW_FUSE)).isEqualTo(NEEDS_RESTART);
     node.restartAgent();
-    assertThat(runRoundWithHostMount(NEW_FUSE)).isEqualTo(RESTART);
+    assertThat(runRoundWithHostMount(NEW_FUSE)).isEqualTo(NEEDS_RESTART);
     node.startContainer(NEW_FUSE);
     assertThat(runRoundWithHostMount(NEW_FUSE)).isEmpty();
   }
@@ -63,7 +63,7 @@ class HeldMountsTest {
     assertThat(runRoundWithHostMount(FUSE)).isEqualTo("Inaccessible/MountDisconnected");
     node.restartAgent();
     node.setCheckOfVolume(VolumeHealthReport.HEALTHY);
-    assertThat(runRoundWithHostMount(NEW_FUSE)).isEqualTo(RESTART);
+    assertThat(runRoundWithHostMount(NEW_FUSE)).isEqualTo(NEEDS_RESTART);
   }
 
   @ParameterizedTest
@@ -74,15 +74,18 @@ class HeldMountsTest {
     assertThat(runRoundWithHostMount(DISK)).isEmpty();
     assertThat(runRoundWithoutHostMount()).isEqualTo("Degraded/HostMountMissing");
     assertThat(runRoundWithHostMount(DISK)).isEmpty();
+
+    // A restarted agent still knows that the container holds the lost disk.
     runRoundWithoutHostMount();
     node.restartAgent();
     assertThat(runRoundWithoutHostMount()).isEqualTo("Degraded/HostMountMissing");
     assertThat(runRoundWithHostMount(OTHER_DISK)).isEqualTo("Degraded/PodRestartRequired");
 
+    // A container that starts while the host has no mount gets only the bare directory.
     node.startContainerOnNodeDisk();
     assertThat(runRoundWithoutHostMount()).isEqualTo("Inaccessible/MountMissing");
     assertThat(node.storedHealth()).contains("writes to the node's disk");
-    assertThat(runRoundWithHostMount(DISK)).isEqualTo(RESTART);
+    assertThat(runRoundWithHostMount(DISK)).isEqualTo(NEEDS_RESTART);
   }
 
   @ParameterizedTest
@@ -101,6 +104,7 @@ class HeldMountsTest {
     runRoundWithHostMount(DISK);
     assertThat(runRoundWithoutHostMount()).isEqualTo("Degraded/HostMountMissing");
 
+    // As if a round ran after the container had started, but before the pod's status showed it.
     node.startContainerOnNodeDisk();
     node.dateStoredHealthAfterContainerStart();
     assertThat(runRoundWithoutHostMount()).isEqualTo("Inaccessible/MountMissing");
@@ -112,10 +116,11 @@ class HeldMountsTest {
     node.setInPod(VOLUME_MOUNT, "mountPropagation", "HostToContainer");
     node.startContainer(FUSE);
     runRoundWithHostMount(FUSE);
-    assertThat(runRoundWithHostMount(FUSE, NEW_FUSE)).isEmpty();
-    assertThat(runRoundWithHostMount(THIRD_FUSE)).isEqualTo(RESTART);
+    assertThat(runRoundWithHostMount(FUSE, NEW_FUSE)).as("stacked on top").isEmpty();
+    assertThat(runRoundWithHostMount(THIRD_FUSE)).as("both replaced").isEqualTo(NEEDS_RESTART);
   }
 
+  /** The container's mount is writable, which the agent knows only if it sees processes. */
   @ParameterizedTest
   @CsvSource({
     // shows processes, option on the host, conditions
@@ -140,21 +145,22 @@ class HeldMountsTest {
     assertThat(runRoundWithHostMount(onDisk("/renamed"))).isEmpty();
     // This is how the kernel shows a mount whose source directory was deleted.
     runRoundWithHostMount(onDisk("/renamed//deleted"));
-    assertThat(runRoundWithHostMount(onDisk("/renamed"))).isEqualTo(RESTART);
+    assertThat(runRoundWithHostMount(onDisk("/renamed"))).isEqualTo(NEEDS_RESTART);
   }
 
   @Test
   void aSubPathHasItsOwnFaultsAndOutlivesItsVolume() throws IOException {
     node.setInPod(VOLUME_MOUNT, "subPathExpr", "$(POD)");
-    node.mountSubPathOnHost(0, onDisk("/tables"));
+    node.mountSubPathOnHost(/* index= */ 0, onDisk("/tables"));
     node.startContainer(onDisk("/tables"));
     assertThat(runRoundWithHostMount(DISK)).isEmpty();
     assertThat(runRoundWithHostMount(OTHER_DISK)).isEqualTo("Degraded/PodRestartRequired");
-    node.setCheckOfSubPath(0, MountFault.SOURCE_DELETED.report("deleted"));
+    node.setCheckOfSubPath(/* index= */ 0, MountFault.SOURCE_DELETED.report("deleted"));
     assertThat(runRoundWithHostMount(DISK)).isEqualTo("Inaccessible/MountSourceDeleted");
     assertThat(node.storedHealth()).contains("subPath at /data in container app: deleted");
   }
 
+  /** Kata runs a pod in a VM, the guest. A container that the agent sees on the host is in none. */
   @ParameterizedTest
   @CsvSource({
     // RuntimeClass,       shows processes, conditions
@@ -171,6 +177,10 @@ class HeldMountsTest {
     assertThat(runRoundWithoutHostMount()).isEqualTo(conditions);
   }
 
+  /**
+   * The daemon that serves a FUSE mount may be another container of the pod, here the init
+   * container "sidecar". Until that has started for the first time, the mount hangs without fault.
+   */
   @Test
   void aFuseMountThatNeverRespondedIsUnknownWhileAnotherContainerStarts() throws IOException {
     String hung = "Inaccessible/MountHung";
@@ -192,9 +202,9 @@ class HeldMountsTest {
     node.setCheckOfVolume(VolumeHealthReport.HEALTHY);
     assertThat(runRoundWithHostMount(FUSE)).isEmpty();
     node.setCheckOfVolume(MountFault.HUNG.report(""));
-    assertThat(runRoundWithHostMount(FUSE)).as("it has been served").isEqualTo(hung);
+    assertThat(runRoundWithHostMount(FUSE)).as("the mount has responded before").isEqualTo(hung);
     node.restartAgent();
-    assertThat(runRoundWithHostMount(DISK)).as("no container serves a disk").isEqualTo(hung);
+    assertThat(runRoundWithHostMount(DISK)).as("only FUSE has a daemon").isEqualTo(hung);
   }
 
   @Test
@@ -206,7 +216,11 @@ class HeldMountsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 1", "1, 0"})
+  @CsvSource({
+    // index of the broken volume, of the healthy one
+    "0, 1",
+    "1, 0"
+  })
   void eachVolumeOfOnePvcHasTheFaultsOfItsOwnSubPath(int broken, int healthy) throws IOException {
     node.setInPod(
         "/spec",
@@ -217,8 +231,8 @@ class HeldMountsTest {
         "volumeMounts",
         "[{name: data, mountPath: /data, subPath: data}, {name: logs, mountPath: /logs, subPath: logs}]");
     node.mountOnHost(DISK);
-    node.mountSubPathOnHost(0, onDisk("/data"));
-    node.mountSubPathOnHost(1, onDisk("/logs"));
+    node.mountSubPathOnHost(/* index= */ 0, onDisk("/data"));
+    node.mountSubPathOnHost(/* index= */ 1, onDisk("/logs"));
     node.setCheckOfSubPath(broken, MountFault.SOURCE_DELETED.report("deleted"));
 
     List<VolumeHealthReport> reports = node.checkVolumes();

@@ -16,6 +16,9 @@ import org.junit.jupiter.api.Test;
 /**
  * The agent's reads on a simulated clock. While the API server is down, an object named "silent"
  * times out, and one named "refused" gets a 503. One named "slow" always uses up the round.
+ *
+ * <p>After a round that has run out of time, the reads that failed in it are skipped, so that the
+ * others get their turn. They are retried after a round that had time left, or had no failure.
  */
 class ApiReadsTest {
   private static final String OBJECT = "{\"metadata\": {\"name\": \"data\"}}";
@@ -82,9 +85,9 @@ class ApiReadsTest {
   @Test
   void silentObjectsDoNotKeepLaterOnesFromBeingRead() throws InterruptedException {
     String[] names = {"silent-1", "silent-2", "working"};
-    assertThat(runRound(names)).isEmpty();
-    assertThat(runRound(names)).isEmpty();
-    assertThat(runRound(names)).containsExactly("working");
+    assertThat(runRound(names)).as("silent-1 uses up the round").isEmpty();
+    assertThat(runRound(names)).as("silent-2 uses up the round").isEmpty();
+    assertThat(runRound(names)).as("both are skipped").containsExactly("working");
     isDown = false;
     assertThat(runRound(names)).containsExactly(names);
   }
@@ -101,14 +104,15 @@ class ApiReadsTest {
     String[] names = {"refused", "slow", "last"};
     assertThat(runRound(names)).containsExactly("slow");
     isDown = false;
-    assertThat(runRound(names)).containsExactly("slow");
+    assertThat(runRound(names)).as("the failed read is skipped once").containsExactly("slow");
     assertThat(runRound(names)).containsExactly("refused", "slow");
   }
 
   @Test
   void anHourOfSilenceCostsOneTimeoutInEachRound() throws InterruptedException {
     String[] names = {"silent-1", "silent-2", "silent-3", "silent-4", "silent-5", "silent-6"};
-    for (int round = 1; round <= 120; round++) {
+    int roundsPerHour = 120; // At an interval of 30 seconds.
+    for (int round = 1; round <= roundsPerHour; round++) {
       assertThat(runRound(names)).isEmpty();
       assertThat(requests).isEqualTo(round);
     }

@@ -69,6 +69,8 @@ class DumpsTest {
       """;
   private static final String HEALTHY_YAML =
       "apiVersion: v1\nkind: PersistentVolumeClaim\nmetadata:\n  name: ledger\n";
+
+  /** Container logs, with a PVC that is only logged, and must not be found. */
   private static final String LOGS =
       """
       ==== START logs for container db of pod shop/db-0 ====
@@ -76,7 +78,9 @@ class DumpsTest {
       no final line break==== END logs for container db of pod shop/db-0 ====
       """
           .formatted(LOST.replace("orders", "logged"));
-  private static final String TRUNCATED_LOGS = LOGS.substring(0, 80);
+
+  private static final String TRUNCATED_LOGS = LOGS.substring(0, 80); // START, but no END.
+  private static final int MAX_OBJECT_SIZE = 16 * 1024 * 1024;
   private static final char LINE_SEPARATOR = 0x2028;
   private static final String TABLE = "NAME     STATUS   VOLUME\norders   Bound    pv-1\n";
 
@@ -167,6 +171,7 @@ class DumpsTest {
         argumentSet("the escapes of YAML 1.1", LOST_YAML + "spec:\n  a: \"one\\Ltwo\\P\"\n"),
         argumentSet(
             "a block that ends with a line separator",
+            // In YAML 1.1, U+2028 ends the line, so "status:" begins the next one.
             """
             apiVersion: v1
             kind: PersistentVolumeClaim
@@ -199,26 +204,26 @@ class DumpsTest {
   @ParameterizedTest
   @MethodSource("forms")
   void eachFormOfKubectlOutputIsRead(String text) throws IOException {
-    assertFound(status(write("dump", text)));
+    assertOnlyOrdersIsFound(status(write("dump", text)));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE", "x-UTF-16LE-BOM"})
   void utf16IsRead(String charset) throws IOException {
-    assertFound(status(write("dump", (HEALTHY + LOST).getBytes(Charset.forName(charset)))));
+    assertOnlyOrdersIsFound(status(write("dump", (HEALTHY + LOST).getBytes(Charset.forName(charset)))));
   }
 
   @Test
   void severalFilesAreReadTogether() throws IOException {
     Path lost = write("lost", LOST);
     Path healthy = write("healthy", HEALTHY);
-    assertFound(status(lost, healthy));
-    assertFound(Program.run("status", "-o", "json", "-f", healthy.toString(), lost.toString()));
+    assertOnlyOrdersIsFound(status(lost, healthy));
+    assertOnlyOrdersIsFound(Program.run("status", "-o", "json", "-f", healthy.toString(), lost.toString()));
   }
 
   @Test
   void allMembersOfAGzipFileAreRead() throws IOException {
-    assertFound(
+    assertOnlyOrdersIsFound(
         status(
             write(
                 "dump", Bytes.concat(gzip(HEALTHY.getBytes(UTF_8)), gzip(LOST.getBytes(UTF_8))))));
@@ -276,7 +281,7 @@ class DumpsTest {
             write("bundle.tgz", gzip(tar(files))),
             write("bundle.zip", zip(files)))) {
       Program status = status(bundle);
-      assertFound(status);
+      assertOnlyOrdersIsFound(status);
       assertThat(status.err() + status.out()).contains(named);
     }
   }
@@ -325,6 +330,7 @@ class DumpsTest {
     return "[".repeat(150) + value + "]".repeat(150);
   }
 
+  /** Each anchor holds the one before it twice, so the size doubles with each line. */
   private static String aliasBomb() {
     var text = new StringBuilder("spec:\n  a0: &a0 x\n");
     for (int i = 1; i < 40; i++) {
@@ -333,6 +339,7 @@ class DumpsTest {
     return text.toString();
   }
 
+  /** "hunter2" stands for a secret in the file, which no message may quote. */
   @ParameterizedTest
   @MethodSource("damagedFiles")
   @Tag("slow")
@@ -362,7 +369,7 @@ class DumpsTest {
   void truncatedLogsWithoutObjectsAreSkippedInAFolder() throws IOException {
     write("output.txt", TRUNCATED_LOGS);
     write("pvc.json", LOST);
-    assertFound(status(folder));
+    assertOnlyOrdersIsFound(status(folder));
   }
 
   @Test
@@ -375,6 +382,7 @@ class DumpsTest {
   @Test
   void aTruncatedArchiveIsAnError() throws IOException {
     byte[] whole = gzip(tar(Map.of("pvc.json", HEALTHY)));
+    // Only the last field of gzip's trailer is cut off.
     Program status = status(write("bundle.tgz", Arrays.copyOf(whole, whole.length - 4)));
     assertThat(status.code()).isEqualTo(Code.USAGE.number);
     assertThat(status.err()).contains("bundle.tgz: truncated");
@@ -408,11 +416,7 @@ class DumpsTest {
   @Test
   void aZipEntryThatWasShrunkIsRead() throws IOException {
     byte[] text = LOST.getBytes(UTF_8);
-    var codes = new BitSet(); // The method allows each byte as a code of nine bits.
-    for (int bit = 0; bit < 8 * text.length; bit++) {
-      codes.set(bit / 8 * 9 + bit % 8, ((text[bit / 8] >> (bit % 8)) & 1) == 1);
-    }
-    byte[] shrunk = Arrays.copyOf(codes.toByteArray(), (9 * text.length + 7) / 8);
+    byte[] shrunk = shrink(text);
     var entry = new ZipArchiveEntry("pvc.json");
     entry.setMethod(ZipMethod.UNSHRINKING.getCode());
     entry.setSize(text.length);
@@ -422,7 +426,19 @@ class DumpsTest {
     try (var zip = new ZipArchiveOutputStream(archive)) {
       zip.addRawArchiveEntry(entry, new ByteArrayInputStream(shrunk));
     }
-    assertFound(status(write("old.zip", archive.toByteArray())));
+    assertOnlyOrdersIsFound(status(write("old.zip", archive.toByteArray())));
+  }
+
+  /**
+   * ZIP's Shrink is LZW, which accepts each byte as a literal code of nine bits. This packs such
+   * codes, lowest bit first, and rounds up to whole bytes.
+   */
+  private static byte[] shrink(byte[] text) {
+    var codes = new BitSet();
+    for (int bit = 0; bit < 8 * text.length; bit++) {
+      codes.set(bit / 8 * 9 + bit % 8, ((text[bit / 8] >> (bit % 8)) & 1) == 1);
+    }
+    return Arrays.copyOf(codes.toByteArray(), (9 * text.length + 7) / 8);
   }
 
   @Test
@@ -484,6 +500,7 @@ class DumpsTest {
         .hasMessageContaining(error);
   }
 
+  /** Content between 200 and 20,000 levels deep is skipped, and is no error. */
   @Test
   void aDeepObjectInYamlKeepsItsHealth() throws IOException {
     String deep = "spec: " + "{a: ".repeat(3000) + "[]" + "}".repeat(3000) + "\nstatus:";
@@ -494,12 +511,13 @@ class DumpsTest {
 
   @Test
   void anObjectWithinTheSizeLimitIsRead() throws IOException {
-    assertFound(status(write("dump.json", lostWithPadding((16 << 20) - 1000))));
+    int padding = MAX_OBJECT_SIZE - 1000; // This leaves room for the PVC's own fields.
+    assertOnlyOrdersIsFound(status(write("dump.json", lostWithPadding(padding))));
   }
 
   @Test
   void anObjectOverTheSizeLimitIsRejected() throws IOException {
-    assertThat(status(write("dump.json", lostWithPadding(16 << 20))).err())
+    assertThat(status(write("dump.json", lostWithPadding(MAX_OBJECT_SIZE))).err())
         .contains("an object is larger than 16 MiB");
   }
 
@@ -547,7 +565,7 @@ class DumpsTest {
   }
 
   /** Asserts success, and that the PVC "orders" is the only finding. */
-  private static void assertFound(Program status) throws IOException {
+  private static void assertOnlyOrdersIsFound(Program status) throws IOException {
     assertThat(status.code()).as(status.err()).isZero();
     JsonNode items = new JsonMapper().readTree(status.out()).path("items");
     assertThat(items.findValuesAsText("name")).containsExactly("orders");
