@@ -68,7 +68,8 @@ class HealthReconcilerTest {
 
   @Test
   void recoveryIsATransition() {
-    assertThat(reconcile(statusOf(degraded("A"), T0), HEALTHY, T1)).isEqualTo(statusOf(HEALTHY, T1));
+    assertThat(reconcile(statusOf(degraded("A"), T0), HEALTHY, T1))
+        .isEqualTo(statusOf(HEALTHY, T1));
   }
 
   @Test
@@ -92,7 +93,9 @@ class HealthReconcilerTest {
         .isEqualTo(new VolumeHealthStatus(UNRECOGNIZED.unknownConditions(), T1));
   }
 
-  /** The columns list stored reasons; see {@link #volumeStatus}. The report has Denied and Timeout. */
+  /**
+   * The columns list stored reasons; see {@link #volumeStatus}. The report has Denied and Timeout.
+   */
   @ParameterizedTest
   @CsvSource({
     // before, version, after
@@ -113,8 +116,10 @@ class HealthReconcilerTest {
     var storageReport = StorageHealthReport.of(storageStatus("Denied Timeout").conditions());
 
     // Unlike that of storage, a volume's status has a time of its own, which is ignored here.
-    assertThat(reconcile(volumeStatus(before), volumeReport, T0, version).since(T0)).isEqualTo(volumeStatus(after));
-    assertThat(reconcile(storageStatus(before), storageReport, T0, version)).isEqualTo(storageStatus(after));
+    assertThat(reconcile(volumeStatus(before), volumeReport, T0, version).since(T0))
+        .isEqualTo(volumeStatus(after));
+    assertThat(reconcile(storageStatus(before), storageReport, T0, version))
+        .isEqualTo(storageStatus(after));
   }
 
   @ParameterizedTest
@@ -135,8 +140,10 @@ class HealthReconcilerTest {
                 StorageHealthReport.of(storageStatus("Fault").conditions()),
                 StorageHealthReport.UNKNOWN));
 
-    assertThat(reconcile(volumeStatus(before), volumeReport, T0, version)).isEqualTo(volumeStatus("Fault"));
-    assertThat(reconcile(storageStatus(before), storageReport, T0, version)).isEqualTo(storageStatus("Fault"));
+    assertThat(reconcile(volumeStatus(before), volumeReport, T0, version))
+        .isEqualTo(volumeStatus("Fault"));
+    assertThat(reconcile(storageStatus(before), storageReport, T0, version))
+        .isEqualTo(storageStatus("Fault"));
   }
 
   /**
@@ -366,7 +373,9 @@ class HealthReconcilerTest {
       AccessMode access, VolumeMode mode, AccessMode storedAccess, VolumeMode storedMode) {
     var unknown = StorageHealthStatusType.UNKNOWN;
     var report =
-        StorageHealthReport.of(new StorageHealthCondition(unknown, "New", "m", access, mode, /* lastTransitionTime= */ null));
+        StorageHealthReport.of(
+            new StorageHealthCondition(
+                unknown, "New", "m", access, mode, /* lastTransitionTime= */ null));
     assertThat(reconcile(StorageHealthStatus.ABSENT, report, T0, V1_38).conditions())
         .containsExactly(
             new StorageHealthCondition(unknown, "New", "m", storedAccess, storedMode, T0));

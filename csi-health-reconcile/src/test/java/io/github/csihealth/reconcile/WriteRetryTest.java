@@ -434,7 +434,8 @@ class WriteRetryTest {
   @Test
   void aRejectionWithRetryAfterHoldsBackOtherContentToo() {
     respond(fixture.planAt(0, degraded("Slow")), 403, Map.of("Retry-After", List.of("30")), "{}");
-    assertThat(fixture.planAt(10, degraded("Down"))).isEqualTo(waitSeconds(30 - 10, Reason.FORBIDDEN));
+    assertThat(fixture.planAt(10, degraded("Down")))
+        .isEqualTo(waitSeconds(30 - 10, Reason.FORBIDDEN));
   }
 
   @Test

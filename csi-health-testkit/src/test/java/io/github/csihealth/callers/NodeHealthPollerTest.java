@@ -97,7 +97,9 @@ class NodeHealthPollerTest {
                 /* problem= */ Optional.empty()));
     driver.nodeCapabilities(Type.GET_VOLUME_STATS, Type.GET_VOLUME_HEALTH);
     assertThat(poller.poll(ALL).volumes()).containsOnlyKeys(ALL);
-    assertThat(driver.calls(NODE_GET_VOLUME_STATS)).as("only those of the first poll").isEqualTo(ALL.size());
+    assertThat(driver.calls(NODE_GET_VOLUME_STATS))
+        .as("only those of the first poll")
+        .isEqualTo(ALL.size());
   }
 
   @Test
@@ -131,7 +133,7 @@ class NodeHealthPollerTest {
   void anUnreachableDriverKeepsItsLastKnownCapabilities() {
     var problem = Optional.of("NodeGetCapabilities: UNAVAILABLE");
     // Until the capabilities are known, the poller assumes that health is offered.
-    driver.nodeCapabilities(/* none */).fail(NODE_GET_CAPABILITIES, Status.UNAVAILABLE);
+    driver.nodeCapabilities(/* none */ ).fail(NODE_GET_CAPABILITIES, Status.UNAVAILABLE);
     assertThat(poller.poll(ALL))
         .isEqualTo(
             new Result(

@@ -77,7 +77,9 @@ class CombinedSourceExecutorTest {
   @EnumSource
   void theCheckHasTheSessionOfTheExecutor(Pool pool) throws Exception {
     startPool(pool);
-    assertThat(callWithSession(withMountReport(HEALTHY, request -> Optional.of(SESSION.get())), NO_TIMEOUT))
+    assertThat(
+            callWithSession(
+                withMountReport(HEALTHY, request -> Optional.of(SESSION.get())), NO_TIMEOUT))
         .isEqualTo(CALLERS_SESSION);
   }
 
@@ -130,8 +132,7 @@ class CombinedSourceExecutorTest {
               Uninterruptibles.awaitUninterruptibly(hungChecksMayEnd);
               return Optional.of(HEALTHY);
             });
-    assertThat(callWithSession(source, SHORT_TIMEOUT).conditions())
-        .isEqualTo(LOST.conditions());
+    assertThat(callWithSession(source, SHORT_TIMEOUT).conditions()).isEqualTo(LOST.conditions());
   }
 
   @Test
@@ -154,8 +155,7 @@ class CombinedSourceExecutorTest {
             new SourceThreads(
                 task -> new Thread(task).start(), (timer, delay) -> timers.add(timer)));
     while (ranOnPool.size() < poolSize) {
-      assertThat(callWithSession(source, SHORT_TIMEOUT).conditions())
-          .isEqualTo(LOST.conditions());
+      assertThat(callWithSession(source, SHORT_TIMEOUT).conditions()).isEqualTo(LOST.conditions());
       hungChecks.acquire();
       timers.take().completeExceptionally(new TimeoutException()); // The check times out.
       timers.take().completeExceptionally(new TimeoutException()); // Its backoff ends.

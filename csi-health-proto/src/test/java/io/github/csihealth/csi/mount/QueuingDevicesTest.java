@@ -183,8 +183,8 @@ class QueuingDevicesTest {
     "soon, ON_REQUEST",
     "'', ON_REQUEST"
   })
-  void aStackedDeviceIsNotReadUnlessEachDiskHasAShortTimeout(
-      String timeoutMillis, Read expected) throws IOException {
+  void aStackedDeviceIsNotReadUnlessEachDiskHasAShortTimeout(String timeoutMillis, Read expected)
+      throws IOException {
     addDisk("dm-0/slaves/sda");
     addDisk("dm-0/slaves/sdb");
     node.change("sdb/queue/io_timeout=" + timeoutMillis);

@@ -272,7 +272,9 @@ class PollerSimulationTest {
           .failing(
               code,
               (volume, minute) ->
-                  volume < size / 2 && minute > ONSET && !(returns.test(volume) && minute > recovery))
+                  volume < size / 2
+                      && minute > ONSET
+                      && !(returns.test(volume) && minute > recovery))
           .watching(returns)
           .measureWaitFrom(recovery)
           .assertWaitAtMost(waitAmongFailing(size))
@@ -294,7 +296,10 @@ class PollerSimulationTest {
             .labeled(code)
             .offering(rpcs)
             .lists(minute -> minute < recovery ? code : OK)
-            .failing(code, (volume, minute) -> calls.getAndIncrement() >= callsBeforeOutage && minute < recovery)
+            .failing(
+                code,
+                (volume, minute) ->
+                    calls.getAndIncrement() >= callsBeforeOutage && minute < recovery)
             .measureWaitFrom(recovery)
             .assertWaitAtMost(LISTS.contains(rpcs) ? ONE_LIST_INTERVAL : waitAfter(code))
             .fromMinute(firstPollCallsAll ? 1 : 0)

@@ -806,7 +806,13 @@ class ActionGuardTest {
       guard.forget(claim, at(1));
       guard.observe(
           new PersistentVolume(
-              "pv", "a", "", claim.uid(), /* isBound= */ !isReleased, Set.of(), VolumeMode.FILESYSTEM));
+              "pv",
+              "a",
+              "",
+              claim.uid(),
+              /* isBound= */ !isReleased,
+              Set.of(),
+              VolumeMode.FILESYSTEM));
     }
     assertThat(Reachable.strings(guard)).hasSizeLessThan(REMEMBERED_DELETIONS + OTHER_STRINGS);
   }

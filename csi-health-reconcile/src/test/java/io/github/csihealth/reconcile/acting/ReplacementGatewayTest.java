@@ -275,7 +275,8 @@ class ReplacementGatewayTest {
 
   @Test
   void a403ForAnAnonymousUserSkipsNoCheck() {
-    fixture.stepThrough(respondingAlways(LIST_OF_STATEFUL_SETS, FORBIDDEN_AS_ANONYMOUS), Kind.FAILED);
+    fixture.stepThrough(
+        respondingAlways(LIST_OF_STATEFUL_SETS, FORBIDDEN_AS_ANONYMOUS), Kind.FAILED);
   }
 
   @Test
@@ -337,7 +338,9 @@ class ReplacementGatewayTest {
   @ValueSource(ints = {403, 429})
   void aMockMayRejectAnEvictionWithoutABody(int status) {
     assertThat(
-            fixture.reconcile(respondingAlways(EVICTION_OR_DRY_RUN, Gateways.of(status, ""))).reason())
+            fixture
+                .reconcile(respondingAlways(EVICTION_OR_DRY_RUN, Gateways.of(status, "")))
+                .reason())
         .isEqualTo(Reason.DISRUPTION_BUDGET);
   }
 
@@ -477,7 +480,9 @@ class ReplacementGatewayTest {
   @ValueSource(strings = {"{'message': 'no'}", "{'reason': 'No'}", "{'details': {}}"})
   void oneFieldOfAStatusIsEnoughToRejectAnEviction(String body) {
     assertThat(
-            fixture.reconcile(respondingAlways(EVICTION_OR_DRY_RUN, Gateways.of(500, body))).reason())
+            fixture
+                .reconcile(respondingAlways(EVICTION_OR_DRY_RUN, Gateways.of(500, body)))
+                .reason())
         .isEqualTo(Reason.DISRUPTION_BUDGET);
   }
 }

@@ -38,7 +38,11 @@ class AdmissionTest {
     "legacy.0,   legacy,     1,  legacy.other, true"
   })
   void pvcsThatAWebhookDoesNotSelectAreWrittenAtOnce(
-      String selected, String namespaces, int pvcsPerNamespace, String unselectedPvc, boolean annotates) {
+      String selected,
+      String namespaces,
+      int pvcsPerNamespace,
+      String unselectedPvc,
+      boolean annotates) {
     fixture.options.annotations(annotates);
     fixture.restart();
     fixture.api.stripped.addAll(List.of(selected.split(" ")));
@@ -54,7 +58,8 @@ class AdmissionTest {
         .isEqualTo(SLOW.conditions());
 
     fixture.runSeconds(3600);
-    assertThat(fixture.api.claim(unselectedPvc).healthByPlace()).containsOnlyKeys(HealthPlace.STATUS);
+    assertThat(fixture.api.claim(unselectedPvc).healthByPlace())
+        .containsOnlyKeys(HealthPlace.STATUS);
     assertThat(fixture.warnings).anyMatch(line -> line.contains("mutating admission webhook"));
     int selectedPvcs = fixture.api.claims.size() - 1; // All but unselectedPvc.
     assertThat(fixture.controller.snapshot().pendingWrites())

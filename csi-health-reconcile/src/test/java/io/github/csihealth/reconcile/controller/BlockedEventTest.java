@@ -28,10 +28,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * An Event that keeps failing is overtaken by the next one, and an outage loses no Event.
  *
- * <p>A state is <em>missed</em> if it ends before its Event is stored. The controller keeps the worst
- * missed state, and sends its Event first. If that has failed three times, the Event of the current
- * state <em>overtakes</em> it. The missed Event then gets three more attempts, and is given up. From
- * bad to worst, the states are Slow, Offline and Lost.
+ * <p>A state is <em>missed</em> if it ends before its Event is stored. The controller keeps the
+ * worst missed state, and sends its Event first. If that has failed three times, the Event of the
+ * current state <em>overtakes</em> it. The missed Event then gets three more attempts, and is given
+ * up. From bad to worst, the states are Slow, Offline and Lost.
  */
 class BlockedEventTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
@@ -160,8 +160,8 @@ class BlockedEventTest {
   }
 
   /**
-   * Each length is tried, so one outage ends just before the recovery would overtake the Warning. If
-   * it has overtaken, it is repeated, and has the count 2.
+   * Each length is tried, so one outage ends just before the recovery would overtake the Warning.
+   * If it has overtaken, it is repeated, and has the count 2.
    */
   @ParameterizedTest
   @ValueSource(ints = {403, 503})

@@ -217,7 +217,8 @@ class ControllerGatewayTest {
 
   @Test
   void aGatewaysRetryAfterDelaysAFaultNoLongerThanTheLongestBackoff() {
-    fixture.respondTo(ALL_REQUESTS, new ApiAnswer(429, Map.of("Retry-After", List.of("3600")), "<html>"));
+    fixture.respondTo(
+        ALL_REQUESTS, new ApiAnswer(429, Map.of("Retry-After", List.of("3600")), "<html>"));
     fixture.report("data", SLOW);
     fixture.runNow();
     fixture.healNetwork();

@@ -75,8 +75,8 @@ class EventHistoryTest {
   }
 
   /**
-   * The 200 is a failure too, because its body is no list. Without the list, the controller does not
-   * know of the Warning, and announces no recovery.
+   * The 200 is a failure too, because its body is no list. Without the list, the controller does
+   * not know of the Warning, and announces no recovery.
    */
   @ParameterizedTest
   @CsvSource({"200, Recovered 1", "500, Recovered 1", "403, Abnormal 1"})

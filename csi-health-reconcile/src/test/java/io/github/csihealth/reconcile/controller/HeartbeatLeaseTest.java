@@ -170,7 +170,9 @@ class HeartbeatLeaseTest {
       fixture.runSeconds(2);
       assertThat(leaseMethods()).containsExactly("PUT", "GET", "PUT");
     }
-    assertThat(fixture.onlyWarning()).as("one for all three").contains("cannot publish the heartbeat");
+    assertThat(fixture.onlyWarning())
+        .as("one for all three")
+        .contains("cannot publish the heartbeat");
   }
 
   @Test

@@ -49,8 +49,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * What the node controller stores and announces about the pod web and its node. The helpers that
  * end with "AndRun" run the controller for one second, and those that report act on the volume
- * "data" or the driver "disk". A report has the result of each check, which is "mount" unless a test
- * names it. {@code events()} lists each Event's reason and count.
+ * "data" or the driver "disk". A report has the result of each check, which is "mount" unless a
+ * test names it. {@code events()} lists each Event's reason and count.
  */
 class NodeHealthControllerTest {
   private static final int RENEWAL_SECONDS = 25 * 60;
@@ -126,7 +126,10 @@ class NodeHealthControllerTest {
     fixture.report("web", "data", Map.of("mount", degraded("Full:no space")));
     fixture.runSeconds(RENEWAL_SECONDS + 100);
     assertThat(events()).containsExactly("VolumeHealthAbnormal 2");
-    assertThat(Iterables.getOnlyElement(fixture.api.events.values()).at(sinceAnnotation).isMissingNode())
+    assertThat(
+            Iterables.getOnlyElement(fixture.api.events.values())
+                .at(sinceAnnotation)
+                .isMissingNode())
         .isTrue();
 
     fixture.report("web", "data", Map.of("mount", VolumeHealthReport.HEALTHY));
@@ -181,7 +184,10 @@ class NodeHealthControllerTest {
     List.of("disk", "file")
         .forEach(driver -> fixture.controller.reportStorage(driver, PATH_LOST, fixture.now));
     fixture.runSeconds(RENEWAL_SECONDS - 1);
-    assertThat(events()).as("two volumes and two backends").hasSize(4).allMatch(event -> event.endsWith("Abnormal 1"));
+    assertThat(events())
+        .as("two volumes and two backends")
+        .hasSize(4)
+        .allMatch(event -> event.endsWith("Abnormal 1"));
     fixture.runSeconds(1);
     assertThat(events()).hasSize(4).allMatch(event -> event.endsWith("Abnormal 2"));
   }
@@ -192,7 +198,10 @@ class NodeHealthControllerTest {
       List.of(degraded("Slow:a\nb"), HEALTHY).forEach(this::reportAndRun);
       List.of(pathLost("a\nb"), StorageHealthReport.HEALTHY).forEach(this::reportStorageAndRun);
     }
-    assertThat(infos).as("four transitions in each round").hasSize(10 * 4).noneMatch(line -> line.contains("\n"));
+    assertThat(infos)
+        .as("four transitions in each round")
+        .hasSize(10 * 4)
+        .noneMatch(line -> line.contains("\n"));
   }
 
   @Test

@@ -28,6 +28,7 @@ import java.util.function.Predicate;
 final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   /** The PVCs. A namespace comes before the dot; the others are in shop. */
   private static final List<String> NAMES = List.of("a", "b", "c", "bank.d", "lab.e");
+
   private static final List<String> OUTSIDE_SHOP = List.of("bank.d", "lab.e");
 
   /** The PVCs and namespaces that a webhook may select. */
@@ -59,7 +60,12 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
         .rateLimit(/* qps= */ pick(List.of(0.2, 5.0)), /* burst= */ 1)
         .heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
     steps.add(
-        "annotations " + annotates + ", lists " + listsUnhealthy + ", gate " + fixture.api.gateEnabled);
+        "annotations "
+            + annotates
+            + ", lists "
+            + listsUnhealthy
+            + ", gate "
+            + fixture.api.gateEnabled);
     NAMES.forEach(name -> truth.put(name, HEALTHY));
     fixture.network = this::unreliably;
     fixture.restart();
@@ -191,7 +197,8 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     Predicate<String> isListed = name -> listsUnhealthy && !truth.get(name).isHealthy();
     Map<String, VolumeHealthReport> reports =
         Maps.filterKeys(
-            truth, name -> responding.contains(name) && (asked.contains(name) || isListed.test(name)));
+            truth,
+            name -> responding.contains(name) && (asked.contains(name) || isListed.test(name)));
     fixture.controller.report(reports, fixture.now);
     reports.keySet().forEach(name -> reportedAt.put(name, fixture.now));
     fixture.controller.confirm(responding::contains, fixture.now);

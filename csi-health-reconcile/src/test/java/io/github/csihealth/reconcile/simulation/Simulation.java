@@ -91,8 +91,8 @@ abstract class Simulation<R extends ControllerFixture> {
   abstract boolean isOfFailingHalf(ControllerRequest request);
 
   /**
-   * Reports new health for all objects. Returns assertions about those outside the failing half,
-   * to be run once the controller has had time.
+   * Reports new health for all objects. Returns assertions about those outside the failing half, to
+   * be run once the controller has had time.
    */
   abstract Runnable reportAll();
 
@@ -179,8 +179,10 @@ abstract class Simulation<R extends ControllerFixture> {
     switch (random.nextInt(3)) {
       case 0 -> logAndRun("the source is down for an hour", this::sourceIsDownForAnHour);
       case 1 ->
-          logAndRun("the API server is " + trouble + " for an hour", () -> checkOutageOfAnHour(trouble));
-      default -> logAndRun("the API server is " + trouble + " for half", () -> checkOutageOfHalf(trouble));
+          logAndRun(
+              "the API server is " + trouble + " for an hour", () -> checkOutageOfAnHour(trouble));
+      default ->
+          logAndRun("the API server is " + trouble + " for half", () -> checkOutageOfHalf(trouble));
     }
     fixture.network = this::unreliably;
   }

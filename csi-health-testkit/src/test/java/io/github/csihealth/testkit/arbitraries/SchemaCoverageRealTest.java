@@ -82,7 +82,8 @@ class SchemaCoverageRealTest {
 
   private static List<JsonNode> generate(Arbitrary<String> objects) {
     var generated = new ArrayList<JsonNode>();
-    JqwikSession.run(() -> samples(objects, GENERATED_OBJECTS).forEach(json -> generated.add(Rest.json(json))));
+    JqwikSession.run(
+        () -> samples(objects, GENERATED_OBJECTS).forEach(json -> generated.add(Rest.json(json))));
     return generated;
   }
 

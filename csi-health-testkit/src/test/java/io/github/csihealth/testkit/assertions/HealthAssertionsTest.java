@@ -69,7 +69,8 @@ class HealthAssertionsTest {
     var status =
         new StorageHealthStatus(
             List.of(stored), /* isReportedHealthy= */ false, /* healthySince= */ null);
-    var node = new CsiNode("node", Set.of("disk"), Map.of("disk", status), /* problems= */ List.of());
+    var node =
+        new CsiNode("node", Set.of("disk"), Map.of("disk", status), /* problems= */ List.of());
     String time = "PathLost since " + START;
 
     assertFailsWith(() -> assertThat(stored).isEqualTo(reported), time);
@@ -83,11 +84,25 @@ class HealthAssertionsTest {
   @Test
   void failuresDistinguishConditionsWithSimilarTexts() {
     var withAccessMode =
-        new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", AccessMode.UNKNOWN, /* volumeMode= */ null, /* lastTransitionTime= */ null);
+        new StorageHealthCondition(
+            STORAGE_DEGRADED,
+            "Slow",
+            "",
+            AccessMode.UNKNOWN,
+            /* volumeMode= */ null,
+            /* lastTransitionTime= */ null);
     var withVolumeMode =
-        new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "", /* accessMode= */ null, VolumeMode.UNKNOWN, /* lastTransitionTime= */ null);
+        new StorageHealthCondition(
+            STORAGE_DEGRADED,
+            "Slow",
+            "",
+            /* accessMode= */ null,
+            VolumeMode.UNKNOWN,
+            /* lastTransitionTime= */ null);
     assertFailsWith(
-        () -> assertThat(StorageHealthReport.of(withAccessMode)).hasExactlyConditions(List.of(withVolumeMode)),
+        () ->
+            assertThat(StorageHealthReport.of(withAccessMode))
+                .hasExactlyConditions(List.of(withVolumeMode)),
         "missing: StorageDegraded/Slow volumeMode=Unknown",
         "unexpected: StorageDegraded/Slow accessMode=Unknown");
     assertFailsWith(
@@ -260,7 +275,12 @@ class HealthAssertionsTest {
             Map.of("data", STATUS),
             /* problems= */ List.of(),
             "node",
-            List.of(new Pod.Volume("logs", /* claimName= */ "logs", /* isEphemeral= */ false, /* inlineDriver= */ "")));
+            List.of(
+                new Pod.Volume(
+                    "logs",
+                    /* claimName= */ "logs",
+                    /* isEphemeral= */ false,
+                    /* inlineDriver= */ "")));
     assertThat(pod).healthOf("logs").isHealthy();
     assertFailsWith(() -> assertThat(pod).healthOf("data").isHealthy(), "[data]", LOST.toString());
   }
@@ -268,11 +288,13 @@ class HealthAssertionsTest {
   @Test
   void aCsiNodeHasHealthByDriverAndConditionsThatDifferInTheirModes() {
     var block =
-        new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "raw", /* accessMode= */ null, VolumeMode.BLOCK, START);
+        new StorageHealthCondition(
+            STORAGE_DEGRADED, "Slow", "raw", /* accessMode= */ null, VolumeMode.BLOCK, START);
     var status =
         new StorageHealthStatus(
             List.of(block, new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "all")));
-    var node = new CsiNode("node", Set.of("a", "b"), Map.of("a", status), /* problems= */ List.of());
+    var node =
+        new CsiNode("node", Set.of("a", "b"), Map.of("a", status), /* problems= */ List.of());
     assertThat(node).healthOf("b").isHealthy();
     assertThat(node)
         .healthOf("a")

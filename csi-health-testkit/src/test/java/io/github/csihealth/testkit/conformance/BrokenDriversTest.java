@@ -339,12 +339,16 @@ class BrokenDriversTest {
     drivers.add(
         new Broken(
             "an unknown token gives an empty page",
-            Lie.insteadOf(Status.Code.ABORTED, LIST_VOLUME_HEALTH, request -> page(/* nextToken= */ "")),
+            Lie.insteadOf(
+                Status.Code.ABORTED, LIST_VOLUME_HEALTH, request -> page(/* nextToken= */ "")),
             "ControllerListVolumeHealth fails with ABORTED for an unknown starting_token"));
     drivers.add(
         new Broken(
             "negative max_entries give an empty page",
-            Lie.insteadOf(Status.Code.INVALID_ARGUMENT, LIST_VOLUME_HEALTH, request -> page(/* nextToken= */ "")),
+            Lie.insteadOf(
+                Status.Code.INVALID_ARGUMENT,
+                LIST_VOLUME_HEALTH,
+                request -> page(/* nextToken= */ "")),
             "ControllerListVolumeHealth fails with INVALID_ARGUMENT for negative max_entries"));
     drivers.add(
         new Broken(
@@ -353,7 +357,9 @@ class BrokenDriversTest {
                 LIST_VOLUME_HEALTH,
                 (request, good) ->
                     request.getMaxEntries() == 0
-                        ? good.apply(request).toBuilder().addEntries(healthy(/* volumeId= */ "")).build()
+                        ? good.apply(request).toBuilder()
+                            .addEntries(healthy(/* volumeId= */ ""))
+                            .build()
                         : good.apply(request)),
             "ControllerListVolumeHealth sets the volume_id of each entry"));
   }

@@ -146,7 +146,9 @@ final class PlainCache implements AutoCloseable {
     try (var lines =
         new BufferedReader(
             new InputStreamReader(connection.getInputStream(), StandardCharsets.UTF_8))) {
-      for (String line = nextLineWithLag(lines); line != null && !isStopped; line = nextLineWithLag(lines)) {
+      for (String line = nextLineWithLag(lines);
+          line != null && !isStopped;
+          line = nextLineWithLag(lines)) {
         JsonNode event = JSON.readTree(line);
         JsonNode object = event.get("object");
         version = object.at("/metadata/resourceVersion").asText(); // Empty after an error.

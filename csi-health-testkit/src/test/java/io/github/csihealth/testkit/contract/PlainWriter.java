@@ -33,8 +33,8 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
 
   /**
    * Each bug has the rule that must find it, and a part of that failure's message. A bug whose name
-   * starts with POD_ or NODE_ is meant only for pods or for CSINodes. The writer does not check
-   * the kind, so a test must choose bugs that fit its objects.
+   * starts with POD_ or NODE_ is meant only for pods or for CSINodes. The writer does not check the
+   * kind, so a test must choose bugs that fit its objects.
    */
   enum Bug {
     NONE(REPORTS_ARE_STORED, ""),
@@ -145,7 +145,8 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
     boolean isTerminating = object.path("metadata").has("deletionTimestamp");
     boolean isDevice = object.findValue("volumeDevices") != null;
     boolean isInContainer = object.at("/spec/containers").findValuesAsText("name").contains(name);
-    boolean isInInitContainer = object.at("/spec/initContainers").findValuesAsText("name").contains(name);
+    boolean isInInitContainer =
+        object.at("/spec/initContainers").findValuesAsText("name").contains(name);
     return switch (bug) {
       case STORES_NOTHING -> true;
       case NEVER_RECOVERS -> report.isHealthy();
@@ -238,7 +239,8 @@ record PlainWriter(Bug bug, boolean usesJsonPatch) {
   }
 
   private boolean hasSameIdentities(JsonNode old, JsonNode entry) {
-    return sortedTextsOfConditions(old, this::identity).equals(sortedTextsOfConditions(entry, this::identity));
+    return sortedTextsOfConditions(old, this::identity)
+        .equals(sortedTextsOfConditions(entry, this::identity));
   }
 
   private static String timeOf(JsonNode stored, String now) {

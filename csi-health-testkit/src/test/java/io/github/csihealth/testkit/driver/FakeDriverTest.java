@@ -116,7 +116,7 @@ class FakeDriverTest {
 
   @Test
   void healthCallsThatAreNotOfferedAreUnimplemented() {
-    driver.healthy("vol-1").controllerCapabilities(/* none */).nodeCapabilities(/* none */);
+    driver.healthy("vol-1").controllerCapabilities(/* none */ ).nodeCapabilities(/* none */ );
     assertFails(() -> getHealth("vol-1"), Status.Code.UNIMPLEMENTED);
     assertFails(this::list, Status.Code.UNIMPLEMENTED);
     assertFails(() -> getHealthOnNode("vol-1"), Status.Code.UNIMPLEMENTED);
@@ -341,7 +341,8 @@ class FakeDriverTest {
     RecordedCall call = driver.recordedCalls().get(1);
     assertThat(call.method()).isEqualTo("csi.v1.Controller/ControllerListVolumeHealth");
     assertThat(call.authority()).isEqualTo("localhost");
-    assertThat(call.timeLeft().orElseThrow()).isBetween(Duration.ZERO, Duration.ofMinutes(DEADLINE_MINUTES));
+    assertThat(call.timeLeft().orElseThrow())
+        .isBetween(Duration.ZERO, Duration.ofMinutes(DEADLINE_MINUTES));
     assertThat(call.secrets()).as("the number of secrets").isEqualTo(2);
     driver.checkCalls();
   }
@@ -364,7 +365,9 @@ class FakeDriverTest {
         ClientCalls.blockingUnaryCall(
             driver.channel(),
             CsiMethods.PROBE,
-            CallOptions.DEFAULT.withAuthority("driver.example").withDeadlineAfter(DEADLINE_MINUTES, MINUTES),
+            CallOptions.DEFAULT
+                .withAuthority("driver.example")
+                .withDeadlineAfter(DEADLINE_MINUTES, MINUTES),
             ProbeRequest.getDefaultInstance());
     assertThatExceptionOfType(AssertionError.class)
         .isThrownBy(driver::checkCalls)
@@ -417,7 +420,8 @@ class FakeDriverTest {
   }
 
   private ControllerGrpc.ControllerBlockingStub controller() {
-    return ControllerGrpc.newBlockingStub(driver.channel()).withDeadlineAfter(DEADLINE_MINUTES, MINUTES);
+    return ControllerGrpc.newBlockingStub(driver.channel())
+        .withDeadlineAfter(DEADLINE_MINUTES, MINUTES);
   }
 
   private NodeGrpc.NodeBlockingStub node() {

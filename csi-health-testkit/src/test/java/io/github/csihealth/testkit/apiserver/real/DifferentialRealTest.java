@@ -156,7 +156,8 @@ class DifferentialRealTest {
   @Test
   void randomEventsAreValidatedAlikeInBothApiGroups() throws Exception {
     servers.runWithVolumeHealth(true);
-    ResourceType typeInNewGroup = new ResourceTypes(new ObjectStore()).named("events.events.k8s.io");
+    ResourceType typeInNewGroup =
+        new ResourceTypes(new ObjectStore()).named("events.events.k8s.io");
     List<String> namespaces = List.of("shop", "default", "kube-system");
 
     for (int seed = 0; seed < EVENTS; seed++) {

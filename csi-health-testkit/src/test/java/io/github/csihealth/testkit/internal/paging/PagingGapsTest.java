@@ -111,7 +111,9 @@ class PagingGapsTest {
   @Test
   void completeListsAreCovered() {
     assertIsMinimalCover(
-        IN_COMPLETE_LISTS, lists -> lists.stream().allMatch(Listing::isComplete), /* earlierGaps= */ List.of());
+        IN_COMPLETE_LISTS,
+        lists -> lists.stream().allMatch(Listing::isComplete),
+        /* earlierGaps= */ List.of());
   }
 
   @Test
@@ -129,7 +131,9 @@ class PagingGapsTest {
   @Test
   void allOtherListsAreCovered() {
     assertIsMinimalCover(
-        AROUND_A_BROKEN_LIST, lists -> true, /* earlierGaps= */ concat(IN_COMPLETE_LISTS, IN_BROKEN_LISTS));
+        AROUND_A_BROKEN_LIST,
+        lists -> true,
+        /* earlierGaps= */ concat(IN_COMPLETE_LISTS, IN_BROKEN_LISTS));
   }
 
   /** A table needs to expose only the controllers that the gaps of the earlier tables do not. */

@@ -128,8 +128,8 @@ class UncheckedVolumesRealTest {
 
   @ParameterizedTest
   @MethodSource("outages")
-  void anAlertFiresUntilTheVolumesAreCheckedAgain(Source source, int failingVolumes, Failure failure)
-      throws Exception {
+  void anAlertFiresUntilTheVolumesAreCheckedAgain(
+      Source source, int failingVolumes, Failure failure) throws Exception {
     RecordedMonitor monitor = start(source);
     monitor.runUntil(10);
     breakChecks(source, VOLUMES.subList(0, failingVolumes), failure);

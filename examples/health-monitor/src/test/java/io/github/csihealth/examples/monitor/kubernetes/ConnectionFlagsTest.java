@@ -49,7 +49,8 @@ class ConnectionFlagsTest {
   })
   void flagsSelectFromTheKubeconfig(String arguments, String path, String token, String namespace)
       throws Exception {
-    try (var connection = ApiConnection.open(writeTwoContexts(/* current= */ "x"), flags(arguments))) {
+    try (var connection =
+        ApiConnection.open(writeTwoContexts(/* current= */ "x"), flags(arguments))) {
       assertRequestSucceeds(connection);
       assertThat(URI.create(connection.server()).getPath()).isEqualTo(path);
       assertThat(connection.leaseNamespace(/* flagValue= */ null)).isEqualTo(namespace);
@@ -83,10 +84,12 @@ class ConnectionFlagsTest {
   void theRequestTimeoutAppliesToRequestsAndStreams() throws Exception {
     var flags = new ConnectionFlags();
     flags.requestTimeout = new ConnectionFlags.RequestTimeout(Duration.ofMillis(100));
-    try (var silent = new ServerSocket(/* port= */ 0, /* backlog= */ 5, InetAddress.getLoopbackAddress());
+    try (var silent =
+            new ServerSocket(/* port= */ 0, /* backlog= */ 5, InetAddress.getLoopbackAddress());
         var connection =
             ApiConnection.open(
-                fixture.write("{server: 'http://127.0.0.1:" + silent.getLocalPort() + "'}", /* user= */ "{}"),
+                fixture.write(
+                    "{server: 'http://127.0.0.1:" + silent.getLocalPort() + "'}", /* user= */ "{}"),
                 flags)) {
       assertThatThrownBy(() -> connection.api().send("GET", "/x", "", ""))
           .hasMessage("no response within 100 ms");

@@ -89,10 +89,7 @@ class WaitingVolumesTest {
     int healthyIndex = 1 - brokenIndex;
     var reports =
         Map.of(
-            volumes.get(brokenIndex),
-            fault,
-            volumes.get(healthyIndex),
-            VolumeHealthReport.HEALTHY);
+            volumes.get(brokenIndex), fault, volumes.get(healthyIndex), VolumeHealthReport.HEALTHY);
 
     assertThat(new WaitingVolumes(volumes, /* unmounted= */ List.of()).combineByPath(reports))
         .isEqualTo(Map.of(Path.of("/mount"), fault));

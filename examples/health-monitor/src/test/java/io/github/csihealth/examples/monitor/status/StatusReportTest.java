@@ -643,7 +643,8 @@ class StatusReportTest {
     assertThat(table(failed, healthy, "-f" + stripped))
         .contains("1 condition in 1 PersistentVolumeClaim");
     runSidecar();
-    assertThat(table(saveDumpAsFlag(CLAIMS), failed)).contains("0 conditions in 1 PersistentVolumeClaim");
+    assertThat(table(saveDumpAsFlag(CLAIMS), failed))
+        .contains("0 conditions in 1 PersistentVolumeClaim");
   }
 
   @Test

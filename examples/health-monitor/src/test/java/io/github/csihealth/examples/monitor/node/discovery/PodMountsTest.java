@@ -29,7 +29,9 @@ class PodMountsTest {
          "status": {"initContainerStatuses": [{"name": "copy", "state": {"terminated": {"exitCode": 0}}}]}}
         """
             .formatted(isReadOnly);
-    assertThat(PodMounts.of(new JsonMapper().readTree(json)).accessTo("v", /* claimAccess= */ VolumeAccess.READ_WRITE))
+    assertThat(
+            PodMounts.of(new JsonMapper().readTree(json))
+                .accessTo("v", /* claimAccess= */ VolumeAccess.READ_WRITE))
         .isEqualTo(expected);
   }
 

@@ -210,7 +210,8 @@ class DumpsTest {
   @ParameterizedTest
   @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE", "x-UTF-16LE-BOM"})
   void utf16IsRead(String charset) throws IOException {
-    assertOnlyOrdersIsFound(status(write("dump", (HEALTHY + LOST).getBytes(Charset.forName(charset)))));
+    assertOnlyOrdersIsFound(
+        status(write("dump", (HEALTHY + LOST).getBytes(Charset.forName(charset)))));
   }
 
   @Test
@@ -218,7 +219,8 @@ class DumpsTest {
     Path lost = write("lost", LOST);
     Path healthy = write("healthy", HEALTHY);
     assertOnlyOrdersIsFound(status(lost, healthy));
-    assertOnlyOrdersIsFound(Program.run("status", "-o", "json", "-f", healthy.toString(), lost.toString()));
+    assertOnlyOrdersIsFound(
+        Program.run("status", "-o", "json", "-f", healthy.toString(), lost.toString()));
   }
 
   @Test
