@@ -118,9 +118,7 @@ final class OutagePlayer {
   /** Lets the controller store what each volume reports before the outage. */
   private void prepare() throws Exception {
     if (outage.cause().needsDriverWithoutList()) {
-      context.controller().lifecycle().stop();
-      context.environment().backend().removeList(); // The driver no longer offers the list RPC.
-      context.controller().start(context.rule());
+      context.restart(/* whileStopped= */ context.environment().backend()::removeList);
     }
     report(Course::before);
     context.convergence().awaitStoredHealth();
