@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * How {@link ClaimHealthWriter} reads the response to a write, and when it retries. The backoff
  * doubles from 1 to 256 seconds, so attempts come at seconds 0, 1, 3, 7, 15 and 31. Content that
  * the API server itself rejects waits for an hour instead, and a new fault or a recovery waits for
- * at most two seconds. In {@code degraded("Slow:1")}, Slow is the reason and 1 the message.
+ * at most two seconds, unless the response has Retry-After. In {@code degraded("Slow:1")}, Slow is
+ * the reason and 1 the message.
  *
  * <p>The body <code>{}</code> counts as the API server's own Status, because users' tests pass it
  * as a stub. Any other body needs a field of a Status, or it may be from a gateway.

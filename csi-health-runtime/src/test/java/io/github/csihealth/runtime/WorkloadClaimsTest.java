@@ -66,7 +66,7 @@ class WorkloadClaimsTest {
     HealthWatcher watcher = fixture.watcher();
     watcher.onOwnerChange(
         owner -> {
-          // Only a callback counts that can already see the fault.
+          // Count a callback only if it can already see the fault.
           if (watcher.ofPods("shop", "app=db").pods().containsKey("pvc/data-db-1")) {
             owners.add(owner);
           }

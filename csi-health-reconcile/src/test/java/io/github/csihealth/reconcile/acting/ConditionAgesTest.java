@@ -25,7 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Times are minutes after 10:00. Conditions are written as "Status/Reason/message". */
+/**
+ * {@code at} and {@code since} count minutes from 10:00, and {@code Pvcs} counts from midnight.
+ * Conditions are written as "Status/Reason/message".
+ */
 class ConditionAgesTest {
 
   private static final Instant T0 = Instant.parse("2026-12-01T10:00:00Z");

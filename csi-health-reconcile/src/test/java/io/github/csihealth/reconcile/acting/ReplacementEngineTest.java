@@ -39,8 +39,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The steps of a replacement. The clock stands still, so the engine skips its wait after it sets
- * Retain.
+ * The steps of a replacement. Except in {@code runUntilReplaced}, the clock stands still, so the
+ * engine skips its wait after it sets Retain.
  *
  * <p>A replacement keeps its <em>record</em> in annotations of the old PV. When it deletes the PVC,
  * it also gives that PV <em>the label</em> csihealth.github.io/replaced, by which users find it.

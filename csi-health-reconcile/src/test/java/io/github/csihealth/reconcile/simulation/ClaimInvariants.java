@@ -19,8 +19,8 @@ import java.util.Map;
 /** What must hold once the PVC controller of a {@link ClaimSimulation} has caught up. */
 final class ClaimInvariants {
   /**
-   * In ten minutes. A rejected write is retried every four to five minutes, and a <em>trial</em>
-   * tests every five minutes whether dropped health is stored again.
+   * The limit for ten minutes. A write that a webhook denies with 403 is retried every four to five
+   * minutes, and a <em>trial</em> tests every five minutes whether dropped health is stored again.
    */
   private static final int MAX_PATCHES_PER_PVC = 3;
 

@@ -60,7 +60,6 @@ final class AgentChart {
   AgentPod start(String flags, Consumer<PodSpec> change) throws Exception {
     int port = Ports.free();
     // The pod uses the host network, so sed limits its HTTP endpoint to loopback.
-
     shell.run(
         """
         "$HELM" template %1$s chart -n %2$s --set image.repository=%3$s,image.pullPolicy=Never \\

@@ -171,7 +171,7 @@ class ArchitectureTest {
   /** The proxy of a bean, as in Quarkus or Spring, forwards calls, but its own fields are null. */
   @Test
   void noClassReadsTheFieldsOfAPossibleBean() {
-    // Neither can be a bean of an application.
+    // A class that matches either pattern cannot be a bean of an application.
     String internalOrForTests = ".*\\.(internal|contract|conformance)\\..*";
     String withoutPublicConstructor = ".*(ClaimWrite|ControllerRequest|Heartbeat)";
     assertThat(

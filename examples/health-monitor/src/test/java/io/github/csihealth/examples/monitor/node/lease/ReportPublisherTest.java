@@ -128,7 +128,7 @@ class ReportPublisherTest {
     ReportPublisher old = startAndPublish("old");
     startAndPublish("new");
     String ofSuccessor = lease();
-    // The agent may not get its Lease, so it reads it with an empty patch.
+    // The agent has no permission to get Leases, so it reads it with an empty patch.
     Predicate<ApiRequest> isRead = request -> request.body().equals("{}");
     server.failNext(1, isRead, Fault.status(500, "InternalError"));
     old.publish(report("second of old"));
