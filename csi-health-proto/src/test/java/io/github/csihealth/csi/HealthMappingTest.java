@@ -1,6 +1,5 @@
 package io.github.csihealth.csi;
 
-import static io.github.csihealth.csi.CsiMessages.FUTURE_STATUS;
 import static io.github.csihealth.csi.CsiMessages.NO_STATUS;
 import static io.github.csihealth.csi.CsiMessages.entry;
 import static io.github.csihealth.csi.CsiMessages.health;
@@ -30,6 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The reports that {@link HealthMapping} makes of messages. */
 class HealthMappingTest {
+  /** The first number that CSI defines neither for a volume nor for storage. */
+  private static final int FIRST_UNDEFINED_STATUS = 4;
 
   /** The bytes are an entry: {@code 08} and its status, then {@code 1201 58} for the reason "X". */
   @ParameterizedTest
@@ -54,6 +55,11 @@ class HealthMappingTest {
     assertThat(report.problems().get(0)).contains("NewThing");
     assertThat(storageReport(status, blockCapability(Mode.SINGLE_NODE_WRITER)).isUnknown())
         .isTrue();
+  }
+
+  @Test
+  void theStatusAfterTheTwoOfStorageIsUnknown() {
+    assertThat(storageReport(3, blockCapability(Mode.SINGLE_NODE_WRITER)).isUnknown()).isTrue();
   }
 
   @ParameterizedTest
@@ -179,13 +185,13 @@ class HealthMappingTest {
             entry(DEGRADED_VALUE, "Slow", ""),
             // The marker that ends the repeated conditions.
             entry(NO_STATUS, "LastKnownHealth", ""),
-            entry(FUTURE_STATUS, "New", ""),
+            entry(FIRST_UNDEFINED_STATUS, "New", ""),
             // The marker of a failed check, which is a problem of its own.
             entry(NO_STATUS, "HealthUnknown", ""));
 
     assertThat(HealthMapping.toReport(message).problems())
         .containsExactly(
-            "unknown status or mode, not written: 99/New",
+            "unknown status or mode, not written: 4/New",
             "health could not be determined: Unknown/HealthUnknown");
   }
 
@@ -193,12 +199,12 @@ class HealthMappingTest {
   void anUnrecognizedStorageStatusIsNamedBesideAFailedCheck() {
     var response = NodeGetStorageHealthResponse.newBuilder();
     response.addBackendHealthBuilder().setStatusValue(STORAGE_DEGRADED_VALUE).setReason("Slow");
-    response.addBackendHealthBuilder().setStatusValue(FUTURE_STATUS).setReason("New");
+    response.addBackendHealthBuilder().setStatusValue(FIRST_UNDEFINED_STATUS).setReason("New");
     response.addBackendHealthBuilder().setReason("HealthUnknown");
 
     assertThat(HealthMapping.toReport(response.build()).problems())
         .containsExactly(
-            "unknown status or mode, not written: 99/New",
+            "unknown status or mode, not written: 4/New",
             "health could not be determined: StorageHealthUnknown/HealthUnknown");
   }
 

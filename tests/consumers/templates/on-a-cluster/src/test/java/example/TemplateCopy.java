@@ -65,15 +65,11 @@ final class TemplateCopy {
     unusedCommands = new ArrayList<>(blocks("sh"));
   }
 
-  /** Takes the README's first unused block of shell commands that contains this text. */
+  /** Takes the README's next block of shell commands, which must contain this text. */
   String takeCommand(String text) {
-    for (String command : unusedCommands) {
-      if (command.contains(text)) {
-        unusedCommands.remove(command);
-        return command;
-      }
-    }
-    throw new AssertionError("no unused block of the README contains: " + text);
+    String command = unusedCommands.remove(0);
+    assertThat(command).as("the next block of the README").contains(text);
+    return command;
   }
 
   void assertAllCommandsWereTaken() {

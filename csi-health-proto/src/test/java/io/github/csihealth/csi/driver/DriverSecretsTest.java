@@ -64,6 +64,8 @@ class DriverSecretsTest {
             new VolumeHealthCondition(DEGRADED, text, "first line\n" + text + "\nlast line"),
             // The limit of 128 bytes falls into the text.
             new VolumeHealthCondition(DEGRADED, "Cut", "x".repeat(120) + text),
+            // So does the model's limit of 1,024 bytes.
+            new VolumeHealthCondition(DEGRADED, "CutByModel", "x".repeat(1019) + text),
             // These two have the same status and reason, so they cannot both be sent.
             new VolumeHealthCondition(INACCESSIBLE, "Duplicate", SECRET),
             new VolumeHealthCondition(INACCESSIBLE, "Duplicate", "no secret"));

@@ -166,6 +166,13 @@ class ControllerLimitsTest {
   }
 
   @Test
+  void aDegradedPvcIsNotStarvedByWorseFaults() {
+    fixture.createAndReportMany(200, LOST);
+    fixture.reportAndSettle("data", SLOW);
+    assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
+  }
+
+  @Test
   void aWaitingPriorityGetsATurnAfterTenOthers() {
     fixture.restartAndStoreFirstHealth("data");
     List.of("a", "b").forEach(name -> fixture.createAndReport(name, SLOW));

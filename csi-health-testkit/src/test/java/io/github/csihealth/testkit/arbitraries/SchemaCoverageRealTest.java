@@ -14,6 +14,7 @@ import com.google.common.collect.Streams;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.apiserver.Rest;
+import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.support.NeedsTools;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,16 +107,10 @@ class SchemaCoverageRealTest {
       assertThat(stored.code()).as(stored.text()).isEqualTo(200);
       JsonNode storedHealth = stored.json().at("/status/" + field);
       JsonNode sentHealth = status.path(field).deepCopy();
-      removeNulls(storedHealth);
-      removeNulls(sentHealth);
+      Json.removeNulls(storedHealth); // Go writes a time that is not set as null.
+      Json.removeNulls(sentHealth);
       assertThat(storedHealth).isEqualTo(sentHealth);
     }
-  }
-
-  /** Removes null fields in place, because Go writes a time that is not set as null. */
-  private static void removeNulls(JsonNode json) {
-    json.properties().removeIf(property -> property.getValue().isNull());
-    json.forEach(SchemaCoverageRealTest::removeNulls);
   }
 
   private void assertCovers(String group, String type, String field, List<JsonNode> objects) {

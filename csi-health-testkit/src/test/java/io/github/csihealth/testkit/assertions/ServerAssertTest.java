@@ -91,6 +91,15 @@ class ServerAssertTest {
     assertIsDeleted(request.deletes);
   }
 
+  @Test
+  void theDryRunOfAnEvictionSucceedsAndDoesNotCount() {
+    String eviction =
+        "{\"metadata\": {\"name\": \"db\"}, \"deleteOptions\": {\"dryRun\": [ \"All\"]}}";
+
+    assertThat(rest.send("POST", PODS + "/db/eviction", JSON, eviction).code()).isEqualTo(201);
+    assertIsDeleted(false);
+  }
+
   @ParameterizedTest
   @MethodSource("requests")
   void aDeletionCountsEvenIfItsResponseIsLost(Request request) {

@@ -102,7 +102,7 @@ class LiveClusterTest {
               }
             });
     while (!steps.isDone()) {
-      assertThat(cluster.server().list(CLAIMS)).hasSameSizeAs(LiveCluster.KEYS);
+      assertThat(cluster.server().list(CLAIMS)).hasSize(4);
     }
     steps.join();
   }

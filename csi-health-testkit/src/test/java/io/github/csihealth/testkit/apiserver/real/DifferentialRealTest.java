@@ -42,7 +42,6 @@ import org.junit.jupiter.api.Timeout;
  */
 @NeedsTools({"etcd", "kube-apiserver"})
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Timeout(value = 3, unit = HOURS) // The nightly build compares 40 times as many objects.
 class DifferentialRealTest {
   /** Random objects of each type: a tenth of jqwik's tries, which the nightly build raises. */
   private static final int OBJECTS = Integer.getInteger("jqwik.tries.default", 100) / 10;
@@ -154,6 +153,7 @@ class DifferentialRealTest {
   }
 
   @Test
+  @Timeout(value = 3, unit = HOURS) // The nightly build raises OBJECTS 40 times.
   void randomEventsAreValidatedAlikeInBothApiGroups() throws Exception {
     servers.runWithVolumeHealth(true);
     ResourceType typeInNewGroup =
@@ -207,6 +207,7 @@ class DifferentialRealTest {
   }
 
   @Test
+  @Timeout(value = 3, unit = HOURS) // The nightly build raises OBJECTS 40 times.
   void randomLifecyclesLeaveTheSameObjectsAndWatchEvents() throws Exception {
     servers.runWithVolumeHealth(true);
     for (Rest server : List.of(servers.real(), servers.fake())) {
@@ -268,6 +269,7 @@ class DifferentialRealTest {
 
   @Test
   @Order(Integer.MAX_VALUE)
+  @Timeout(value = 3, unit = HOURS) // The nightly build raises OBJECTS 40 times.
   void writesOfHealthHaveTheSameOutcomeBeforeAndAfterTheGateIsDisabled() throws Exception {
     servers.runWithVolumeHealth(true);
     List<RandomWriter> writers = new ArrayList<>();

@@ -44,10 +44,19 @@ class HealthFilesTest {
 
   @Test
   void aMalformedFileIsNoRecoveryAndHidesNoOtherVolume() throws IOException {
+    Path file = writeHealth("vol-1", LINE);
+    assertThat(poller.poll(/* volumes= */ List.of(), /* unhealthy= */ List.of()))
+        .isEqualTo(Map.of("vol-1", REPLICA_DOWN));
+
     writeHealth("vol-1", "ReplicaDown");
-    writeHealth("vol-2", LINE);
+    Path otherFile = writeHealth("vol-2", LINE);
     assertThat(poller.poll(/* volumes= */ List.of(), /* unhealthy= */ List.of("vol-1")))
         .isEqualTo(Map.of("vol-1", VolumeHealthReport.UNKNOWN, "vol-2", REPLICA_DOWN));
+
+    Files.delete(file);
+    Files.delete(otherFile);
+    assertThat(poller.poll(/* volumes= */ List.of(), /* unhealthy= */ List.of("vol-1")))
+        .isEqualTo(Map.of("vol-1", VolumeHealthReport.HEALTHY));
   }
 
   private Path writeHealth(String volumeId, String text) throws IOException {

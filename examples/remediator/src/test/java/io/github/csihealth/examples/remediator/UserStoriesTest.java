@@ -78,6 +78,17 @@ class UserStoriesTest {
   }
 
   @Test
+  void story3ADatabaseOperatorLearnsThatALocalVolumeIsInaccessible() {
+    cluster.boundClaim("shop", "data", driver.name(), "vol-1");
+    cluster.runPod("shop", "db-0", "node-1", "data");
+
+    driver.setHealth("vol-1", entry(INACCESSIBLE, "ThinPoolOutOfDataSpace", ""));
+    kubeletPolls("node-1");
+
+    assertThat(operatorReadsPod("db-0")).containsExactly("Inaccessible/ThinPoolOutOfDataSpace");
+  }
+
+  @Test
   void story4OneDashboardShowsTheVolumesOfAllDrivers() {
     cluster.boundClaim("shop", "orders", driver.name(), "vol-1");
     cluster.boundClaim("shop", "pictures", otherDriver.name(), "share-1");

@@ -15,6 +15,7 @@ import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
 import io.github.csihealth.runtime.ProbeResult;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.io.IOException;
@@ -53,6 +54,24 @@ class AgentCoverageTest {
     copy.withObject("/spec").put("holderIdentity", "tenant");
     server.create(copy.toString());
     assertThat(table()).as("a tenant's copy hides nothing").contains("no longer renews");
+  }
+
+  @Test
+  void theLeaseOfAnEarlierPodIsTakenOverWhereItsOwnerCannotBeChanged() throws Exception {
+    server.create(
+        """
+        {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"namespace": "storage", "name": "csi-health-node.node"}, "spec": {}}
+        """);
+    server.failNext(
+        Integer.MAX_VALUE,
+        request -> request.verb().equals("patch") && request.body().contains("ownerReferences"),
+        Fault.status(403, "Forbidden")
+            .withMessage("cannot set an ownerRef on a resource you can't delete"));
+    agent.runPodWithHealthyMount("web", "plain");
+
+    agent.startWithLease();
+
+    eventually("an all-clear", () -> statusFailingOnGaps().code() == 0);
   }
 
   @Test

@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.testkit.apiserver.ApiRequest;
+import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -92,6 +95,26 @@ class AgentHandoverTest {
     pods.createWaiting("db", Duration.ofMinutes(40));
     agent.startAndAwaitLease();
     assertThat(agent.conditions()).isEqualTo(isHandover ? IN_USE : FAILED);
+  }
+
+  @Test
+  void aHandoverAlsoEndsWhileListsOfEventsFail() {
+    pods.createClaim(DRIVER);
+    createTerminatingHolder(Instant.now().minusSeconds(175)); // The handover ends in five seconds.
+    pods.createWaiting("db", Duration.ofMinutes(10));
+    // Only the first list of the pod's Events succeeds.
+    var lists = new AtomicInteger();
+    server.failNext(
+        Integer.MAX_VALUE,
+        ApiRequest.matching("list", "events", "")
+            .and(
+                request ->
+                    request.query().contains("involvedObject.uid") && lists.incrementAndGet() > 1),
+        Fault.status(503, "ServiceUnavailable"));
+
+    agent.startWithLease();
+
+    eventually("it fails", () -> agent.conditions().equals(FAILED));
   }
 
   @Test
