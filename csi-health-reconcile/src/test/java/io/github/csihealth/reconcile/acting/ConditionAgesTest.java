@@ -221,6 +221,7 @@ class ConditionAgesTest {
   void aPvcWithoutTheConditionHasNoAge() {
     watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
     assertThat(ages.since(claim(since(1), "DataLoss/DiskFailure"), INACCESSIBLE)).isEmpty();
+    // Nor has its new condition an age, until the watch shows it.
     assertThat(ages.since(claim(since(1), "DataLoss/DiskFailure"), DATA_LOSS)).isEmpty();
   }
 

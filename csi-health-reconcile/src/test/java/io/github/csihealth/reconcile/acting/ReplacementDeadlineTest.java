@@ -114,7 +114,7 @@ class ReplacementDeadlineTest {
     shop.set(CLAIMS, DATA, "/metadata", "{'finalizers': ['example.com/backup']}");
     api.claimsEnd = false;
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    shop.passSeconds(300);
+    shop.passSeconds(300); // This does not count, because the eviction is progress.
     fixture.step(Kind.EVICTING_POD);
     assertStallsAfterTenMinutes(api, Kind.IN_PROGRESS, "example.com/backup");
 
@@ -134,7 +134,7 @@ class ReplacementDeadlineTest {
   void aNewPvcThatStaysPendingStalls() {
     fixture.runUntil(Stage.POD_EVICTED);
     api.settle();
-    shop.passSeconds(300);
+    shop.passSeconds(300); // This does not count, because the new PVC is progress.
     createClaim("{}");
     fixture.step(Kind.REPLACED);
     assertStallsAfterTenMinutes(api, Kind.IN_PROGRESS, "the new PVC is Pending", "awaiting-ready");
@@ -285,8 +285,8 @@ class ReplacementDeadlineTest {
           VOLUMES,
           Shop.json(
               """
-              {'metadata': {'name': '%s', 'annotations': {'csihealth.github.io/awaiting-ready': 'true'}},
-               'spec': {'claimRef': {'namespace': '%s', 'name': 'data-db-0', 'uid': '%1$s'}}}
+              {'metadata': {'name': '%1$s', 'annotations': {'csihealth.github.io/awaiting-ready': 'true'}},
+               'spec': {'claimRef': {'namespace': '%2$s', 'name': 'data-db-0', 'uid': '%1$s'}}}
               """,
               name, namespace));
     }

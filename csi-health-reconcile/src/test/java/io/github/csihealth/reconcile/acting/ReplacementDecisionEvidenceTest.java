@@ -425,7 +425,7 @@ class ReplacementDecisionEvidenceTest {
         CLAIMS,
         DATA,
         "/metadata/annotations",
-        "{'%s': 'inaccessible', '%1$s-timestamp': 'Sun Mar  1 00:00:00 UTC 2026'}",
+        "{'%1$s': 'inaccessible', '%1$s-timestamp': 'Sun Mar  1 00:00:00 UTC 2026'}",
         "volumehealth.storage.kubernetes.io/health");
     shop.pollAndPassMinutes(20);
     fixture.pollAndExpect(Reason.NO_HEARTBEAT);
@@ -580,7 +580,7 @@ class ReplacementDecisionEvidenceTest {
     "CSI_NODES, true",
     "PODS, false"
   })
-  void onlyTheListOfCsiNodesCanBeWaived(Resource resource, boolean namesTheOption) {
+  void onlyAForbiddenListOfCsiNodesNamesItsWaiver(Resource resource, boolean namesTheOption) {
     fixture.failVolumeForTenMinutes();
     shop.forbid(resource);
     assertThat(

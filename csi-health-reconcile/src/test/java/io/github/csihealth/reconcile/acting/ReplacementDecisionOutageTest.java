@@ -43,8 +43,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * more than half of all. Two that began less than a day apart are an outage too, unless those that
  * failed with them and have recovered outnumber those that are left.
  *
- * <p>A volume is <em>stale</em> if the monitor cannot check it. It counts as failed if it turned
- * stale within an hour of the failure.
+ * <p>A volume is <em>stale</em> if no heartbeat confirms its health. The heartbeat lists a
+ * <em>gap</em> for each volume that the monitor fails to check, and such a volume counts as failed
+ * if it turned stale within an hour of the failure. A deselected volume is stale too, but has no
+ * open gap, so its staleness is no failure.
  */
 class ReplacementDecisionOutageTest {
   /** Failures that begin at least a day apart are unrelated. */
@@ -270,7 +272,7 @@ class ReplacementDecisionOutageTest {
     List.of("t0", "t1", "t2", "t3").forEach(name -> shop.storeHealthAndPoll(name, INACCESSIBLE));
     fixture.failVolumeForTenMinutes();
     List.of("t0", "t1", "t2").forEach(shop::recoverAndPoll);
-    shop.pollAndPassMinutes(20);
+    shop.pollAndPassMinutes(20); // Past the settle time.
     fixture.pollAndExpect(Reason.OUTAGE);
   }
 
@@ -407,7 +409,7 @@ class ReplacementDecisionOutageTest {
         .forEach(name -> shop.storeHealthAndPoll(name, INACCESSIBLE));
     shop.pollAndPassMinutes(1);
     List.of("t1", "t2", "log-db-0").forEach(shop::recoverAndPoll);
-    shop.pollAndPassMinutes(20);
+    shop.pollAndPassMinutes(20); // Past the settle time.
     fixture.pollAndExpect(Reason.OUTAGE);
   }
 
@@ -511,7 +513,8 @@ class ReplacementDecisionOutageTest {
     shard.withObject("/metadata").put("name", "shard");
     shop.put(HEARTBEATS, shard);
 
-    // The running monitor gives up t0, and its own heartbeat forgets t0 after an hour.
+    // The running monitor gives up t0. Its next poll ends the gap of t0, and a poll over an hour
+    // later forgets it. Then only the copy says when t0 turned stale.
     shop.monitor.deselect("t0");
     shop.pollAndPassMinutes(5);
     shop.monitor.poll();
@@ -566,8 +569,7 @@ class ReplacementDecisionOutageTest {
   }
 
   /**
-   * A gap is a time in which a volume was not checked. t39 is stale and not listed, so it would
-   * count as failed if the heartbeat might have omitted it.
+   * t39 is stale and has no gap. It would count as failed if the heartbeat might have omitted one.
    */
   @Test
   void aHeartbeatThatIsFullOfEndedGapsOmitsNoStaleVolume() {
@@ -897,7 +899,7 @@ class ReplacementDecisionOutageTest {
   }
 
   @Test
-  void aVolumeThatWasCheckedAgainStartsTheSettleTimeEvenIfItIsStaleNow() {
+  void deselectingAVolumeWhoseChecksFailStartsTheSettleTime() {
     fixture.addWorkingMajority();
     shop.monitor.failCheckOf("t0");
     fixture.failVolumeForTenMinutes();

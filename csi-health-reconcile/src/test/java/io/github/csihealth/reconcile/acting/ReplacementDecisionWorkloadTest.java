@@ -730,6 +730,7 @@ class ReplacementDecisionWorkloadTest {
               return true;
             });
     fixture.pollAndExpect(Reason.SAFE);
+    // Of the two checks, the first waits for a heartbeat, before it gets to the predicate.
     assertThat(heldLock).containsExactly(false);
   }
 

@@ -51,7 +51,7 @@ class ReplacementEvictionTest {
   void aSharedVolumeGetsOnlyTwoMoreEvictionsThanItHadPods() {
     shop.putPod("reader", STATEFUL_SET, DATA);
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    for (int i = 0; i < 4; i++) {
+    for (int i = 0; i < 4; i++) { // Two evictions for the pods, and two to spare.
       fixture.step(Kind.EVICTING_POD);
       shop.putPod("next-" + i, STATEFUL_SET, DATA);
     }
@@ -85,7 +85,7 @@ class ReplacementEvictionTest {
   void allPodsOfASharedVolumeAreEvicted() {
     IntStream.range(0, 9).forEach(i -> shop.putPod("web-" + i, STATEFUL_SET, DATA));
     fixture.runUntil(Stage.CLAIM_DELETED);
-    IntStream.range(0, 10).forEach(pod -> fixture.step(Kind.EVICTING_POD));
+    IntStream.range(0, 1 + 9).forEach(pod -> fixture.step(Kind.EVICTING_POD)); // With db-0.
     fixture.step(Kind.CREATING_CLAIM);
   }
 
@@ -126,7 +126,7 @@ class ReplacementEvictionTest {
     shop.putPod("reader", STATEFUL_SET, DATA, LOG);
     fixture.failLocalVolumes(DATA, LOG);
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    shop.passSeconds(600);
+    shop.passSeconds(600); // The longest wait for the other volume.
     fixture.step(Kind.EVICTING_POD, Kind.EVICTING_POD);
   }
 
@@ -201,7 +201,7 @@ class ReplacementEvictionTest {
     shop.addClaim("shop", "cache");
     shop.putPod("reader", STATEFUL_SET, DATA, "cache");
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
-    shop.putPod("db-0", STATEFUL_SET, DATA);
+    shop.putPod("db-0", STATEFUL_SET, DATA); // It returns, and is listed before reader.
     shop.terminate(CLAIMS, "cache");
     fixture.step(DATA, Kind.BLOCKED, Reason.NOT_REVERSIBLE, "its PVC cache");
   }

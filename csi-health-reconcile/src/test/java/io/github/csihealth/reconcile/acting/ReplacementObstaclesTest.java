@@ -620,7 +620,7 @@ class ReplacementObstaclesTest {
   @Test
   void aPvcWithoutAClassWhoseVolumeNamedItIsNotCopied() {
     useStaticVolumeInDeployment("");
-    markClaimAsBoundByKubernetes();
+    markClaimAsBoundByKubernetes(); // The PV has named the PVC, and not the other way round.
     markVolumeAsReservedByHand();
     assertCannotFinish("chosen by hand");
   }
@@ -686,10 +686,10 @@ class ReplacementObstaclesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "local"})
-  void aVolumeFromAPoolIsReplaced(String storageClass) {
+  void aStaticVolumeThatKubernetesChoseIsReplacedWithTheSameSelector(String storageClass) {
     addStorageClass("local", "kubernetes.io/no-provisioner");
     useStaticVolumeInDeployment(storageClass);
-    markClaimAsBoundByKubernetes();
+    markClaimAsBoundByKubernetes(); // So no user has named the PV after all.
     shop.set(CLAIMS, DATA, "/spec", "{'selector': {'matchLabels': {'pool': 'ssd'}}}");
     fixture.runUntilReplaced();
     assertThat(shop.get(CLAIMS, DATA).at("/spec/selector/matchLabels/pool").asText())
@@ -836,7 +836,7 @@ class ReplacementObstaclesTest {
   @Test
   void aReservedPvIsFollowedByAFreeOneOnlyIfItIsLocal() {
     useNamedVolumeInStatefulSet("{'storageClassName': 'local'}");
-    markClaimAsBoundByKubernetes();
+    markClaimAsBoundByKubernetes(); // The PV has named the PVC, and not the other way round.
     markVolumeAsReservedByHand();
     addFreeVolume("local");
     assertCannotFinish("chosen by hand");

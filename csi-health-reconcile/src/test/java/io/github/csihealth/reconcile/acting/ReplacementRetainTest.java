@@ -20,8 +20,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The old PV must stay Retain for a while before each step that could destroy it. */
+/**
+ * The old PV must stay Retain for a while, the <em>hold</em>, before each step that could destroy
+ * it.
+ */
 class ReplacementRetainTest {
+  /** The hold with the shop's settle time of ten minutes, if the PVC stores no failure. */
+  private static final int LONGEST_HOLD_SECONDS = 30;
 
   @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
   private final Shop shop = fixture.shop;
@@ -65,8 +70,9 @@ class ReplacementRetainTest {
     }
     fixture.setReclaimPolicy("Retain");
     fixture.step(DATA, Kind.IN_PROGRESS, Reason.SAFE, "stays Retain");
+    // Now even a paused watch shows Retain.
     shop.view.observe(VOLUMES, shop.get(VOLUMES, fixture.volume), shop.now());
-    shop.passSeconds(29);
+    shop.passSeconds(LONGEST_HOLD_SECONDS - 1);
     fixture.step(Kind.IN_PROGRESS);
     shop.passSeconds(1);
     fixture.step(Kind.DELETING_CLAIM);
@@ -77,7 +83,7 @@ class ReplacementRetainTest {
     fixture.runUntilReplaced();
     fixture.failNewClaim();
     fixture.step(Kind.RETAINING_VOLUME);
-    shop.passSeconds(30);
+    shop.passSeconds(LONGEST_HOLD_SECONDS);
     for (String policy : List.of("Delete", "Retain")) {
       shop.set(
           VOLUMES, shop.volumeOf(DATA), "/spec", "{'persistentVolumeReclaimPolicy': '%s'}", policy);
@@ -90,7 +96,7 @@ class ReplacementRetainTest {
   void retainMustLastEvenIfTheViewHasNotSeenItSet(boolean restarts) {
     shop.pauseWatch();
     fixture.step(Kind.RETAINING_VOLUME);
-    shop.passSeconds(29);
+    shop.passSeconds(LONGEST_HOLD_SECONDS - 1);
     if (restarts) {
       fixture.restart();
     }
@@ -103,12 +109,12 @@ class ReplacementRetainTest {
   void retainMustLastAgainBeforeEachEviction() {
     shop.putPod("reader", STATEFUL_SET, DATA);
     fixture.step(Kind.RETAINING_VOLUME);
-    shop.passSeconds(30);
+    shop.passSeconds(LONGEST_HOLD_SECONDS);
     fixture.step(Kind.DELETING_CLAIM);
-    for (int i = 0; i < 2; i++) {
+    for (int i = 0; i < 2; i++) { // For db-0 and reader.
       fixture.setReclaimPolicy("Delete");
       fixture.step(Kind.RETAINING_VOLUME, Kind.IN_PROGRESS);
-      shop.passSeconds(29);
+      shop.passSeconds(LONGEST_HOLD_SECONDS - 1);
       fixture.step(Kind.IN_PROGRESS);
       shop.passSeconds(1);
       fixture.step(Kind.EVICTING_POD);
@@ -140,7 +146,7 @@ class ReplacementRetainTest {
     assertThat(fixture.step(DATA, Kind.BLOCKED).message())
         .contains("changed back", "Stop whatever does that")
         .doesNotContain("remove the annotation");
-    shop.passSeconds(30);
+    shop.passSeconds(LONGEST_HOLD_SECONDS);
     fixture.step(Kind.EVICTING_POD);
   }
 

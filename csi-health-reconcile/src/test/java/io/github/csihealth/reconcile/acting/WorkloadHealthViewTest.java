@@ -73,10 +73,10 @@ class WorkloadHealthViewTest {
     shop.set(CLAIMS, claim, "/metadata", "{'labels': {'app': '%s'}}", app);
   }
 
-  private void stopMonitor() {
+  private void stopMonitorAndRemoveItsHeartbeat() {
     shop.monitor.stop();
-    shop.remove(HEARTBEATS, Heartbeat.leaseName(Shop.DRIVER, ""));
-    shop.pollAndPassMinutes(1);
+    shop.remove(HEARTBEATS, Heartbeat.leaseName(Shop.DRIVER, /* shard= */ ""));
+    shop.pollAndPassMinutes(1); // Past the grace period of 30 seconds.
   }
 
   @Test
@@ -126,7 +126,7 @@ class WorkloadHealthViewTest {
 
   @Test
   void withoutAHeartbeatOnlyATrustedDriverIsHealthy() {
-    stopMonitor();
+    stopMonitorAndRemoveItsHeartbeat();
     assertThat(reasonOfDatabase()).isEqualTo("NoHeartbeat");
     shop.view.setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
     assertThat(reasonOfDatabase()).isEqualTo("Healthy");
@@ -134,7 +134,7 @@ class WorkloadHealthViewTest {
 
   @Test
   void aMissingHeartbeatNamesItsCure() {
-    stopMonitor();
+    stopMonitorAndRemoveItsHeartbeat();
     assertThat(
             ofPods("app=db")
                 .toCondition("StorageHealthy", /* generation= */ 1, /* previous= */ null)

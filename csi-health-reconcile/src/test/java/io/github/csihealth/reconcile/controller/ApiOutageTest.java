@@ -109,6 +109,10 @@ class ApiOutageTest {
     assertThat(fixture.sent(PATCHES)).as("half of the ten slots").hasSize(5);
   }
 
+  /**
+   * The first patch is a trial of the feature gate. The others wait for it for five seconds, and
+   * then none waits for another trial.
+   */
   @Test
   void trialsOfTheFeatureGateThatHangDoNotHoldUpOtherPvcsOneAfterAnother() {
     List<String> down = createPvcs("down", 30);
@@ -117,7 +121,7 @@ class ApiOutageTest {
     failRequests("/down/", SILENT);
     down.forEach(name -> fixture.report(name, LOST));
     fixture.report("data", SLOW);
-    fixture.runSeconds(45);
+    fixture.runSeconds(45); // The first patches that hang free their slots after 30 seconds.
     assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
   }
 

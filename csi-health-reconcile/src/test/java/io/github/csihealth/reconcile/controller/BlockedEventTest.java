@@ -47,6 +47,7 @@ class BlockedEventTest {
     fixture.runSeconds(seconds);
   }
 
+  /** Lost has failed far more than three times when Slow begins. Only later attempts count. */
   @Test
   void anEventIsTriedOnceBeforeItIsOvertakenAndThreeTimesAfterwards() {
     blockEventsThatContain("Lost");
@@ -64,7 +65,8 @@ class BlockedEventTest {
 
   /**
    * The first attempts of the Event Lost fail. After three failures the Event Slow overtakes it,
-   * and then it gets three more attempts. If one succeeds, Slow is repeated, to be the last Event.
+   * and then it gets three more attempts. Slow is then repeated, to be the last Event. That happens
+   * even if all three fail, because the API server may have stored one of them.
    */
   @ParameterizedTest
   @CsvSource({
@@ -74,7 +76,7 @@ class BlockedEventTest {
     "5, 2, Lost Lost Lost Slow Lost Lost Lost Slow",
     "6, 1, Lost Lost Lost Slow Lost Lost Lost Slow"
   })
-  void theCurrentStateIsRepeatedIfTheOvertakenEventSucceedsInTime(
+  void theCurrentStateIsRepeatedAfterTheOvertakenEvent(
       int failures, int storedEvents, String attempts) {
     var attemptsOfLost = new AtomicInteger();
     fixture.respondIf(

@@ -58,7 +58,7 @@ class ControllerEventsTest {
     fixture.createAndReportMany(2000, OFFLINE);
     assertThat(fixture.controller.snapshot().pendingEvents()).isEqualTo(2000);
     fixture.runSeconds(40);
-    assertThat(fixture.api.events).hasSize(2001);
+    assertThat(fixture.api.events).hasSize(1 + 2000);
     assertThat(fixture.sent(PATCHES))
         .as("the first, and ten in each 30 seconds")
         .hasSize(1 + 2 * 10);
@@ -99,7 +99,7 @@ class ControllerEventsTest {
   @Test
   void aWarningIsRenewedBeforeItExpires() {
     fixture.reportAndSettle("data", SLOW);
-    fixture.runSeconds(3600);
+    fixture.runSeconds(3600); // Two renewals.
     assertThat(fixture.events("data")).containsExactly("Abnormal 3");
     fixture.reportAndSettle("data", HEALTHY);
     assertThat(fixture.controller.nextWakeUp()).isEmpty();
@@ -115,7 +115,7 @@ class ControllerEventsTest {
     }
     assertThat(fixture.sent(EVENTS))
         .extracting(sent -> Duration.between(T0, sent.time()).toSeconds())
-        .containsExactly(0L, 1500L, 3000L);
+        .containsExactly(0L, (long) RENEWAL_SECONDS, 2L * RENEWAL_SECONDS);
   }
 
   @Test
@@ -167,7 +167,7 @@ class ControllerEventsTest {
   @Test
   void unknownHealthIsCountedOnce() {
     fixture.reportAndSettle("data", UNRECOGNIZED);
-    fixture.controller.report(Map.of(), fixture.now);
+    fixture.reportFailedPoll();
     fixture.reportAndSettle("data", VolumeHealthReport.UNKNOWN);
     assertThat(fixture.controller.snapshot().unknownReportsTotal()).isOne();
     assertThat(fixture.events("data")).containsExactly("UnknownCondition 1");

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The order, rate and concurrency of a controller's requests. */
+/**
+ * The order, rate and concurrency of a controller's requests. Most PVCs are named after their
+ * change. {@code restartAndStoreFirstHealth} makes the PVC data Degraded.
+ */
 class ControllerLimitsTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
@@ -46,7 +49,7 @@ class ControllerLimitsTest {
     fixture.createAndReport("healthy", HEALTHY);
     fixture.report("message", degraded("Slow:new"));
     fixture.createAndReport("degraded", SLOW);
-    fixture.report("data", HEALTHY);
+    fixture.report("data", HEALTHY); // A recovery.
     fixture.createAndReport("inaccessible", OFFLINE);
     fixture.createAndReport("lost", LOST);
     fixture.runSeconds(60);
@@ -58,7 +61,7 @@ class ControllerLimitsTest {
   void eventsAreSentInOrderOfSeverity() {
     fixture.restartAndStoreFirstHealth("data");
     fixture.createAndReport("degraded", SLOW);
-    fixture.report("data", HEALTHY);
+    fixture.report("data", HEALTHY); // A recovery.
     fixture.createAndReport("inaccessible", OFFLINE);
     fixture.createAndReport("lost", LOST);
 
@@ -83,7 +86,7 @@ class ControllerLimitsTest {
   void anUrgentEventTakesTheRecoveryThatPrecedesItAheadOfABacklog() {
     fixture.restartAndStoreFirstHealth("data");
     fixture.createAndReportMany(3, OFFLINE);
-    fixture.report("data", HEALTHY);
+    fixture.report("data", HEALTHY); // A recovery.
     fixture.report("data", LOST);
     fixture.runNow();
     assertThat(eventBodies().get(0)).contains("VolumeHealthRecovered");
@@ -95,7 +98,7 @@ class ControllerLimitsTest {
     fixture.restartAndStoreFirstHealth("data");
     fixture.createAndReport("unknown", UNRECOGNIZED);
     fixture.createAndReport("degraded", SLOW);
-    fixture.report("data", HEALTHY);
+    fixture.report("data", HEALTHY); // A recovery.
     fixture.create("missing");
     fixture.controller.reportMissing(List.of("missing"), fixture.now);
     fixture.createAndReport("lost", LOST);
@@ -110,7 +113,7 @@ class ControllerLimitsTest {
     fixture.report("data", LOST);
     fixture.runSeconds(60);
     fixture.sent.clear();
-    fixture.now = fixture.now.plus(Duration.ofMinutes(25));
+    fixture.now = fixture.now.plus(Duration.ofMinutes(25)); // The renewal is due.
     fixture.createAndReport("degraded", SLOW);
     fixture.runNow();
     assertThat(eventBodies())
@@ -145,7 +148,7 @@ class ControllerLimitsTest {
     fixture.healNetwork();
     fixture.sent.clear();
     fixture.now = fixture.now.plusSeconds(10);
-    fixture.touch("rejected");
+    fixture.touch("rejected"); // A change makes the retry due at once.
     fixture.createAndReport("degraded", SLOW);
     fixture.runNow();
     assertThat(patchedPvcs()).containsExactly("degraded", "rejected");
@@ -191,6 +194,7 @@ class ControllerLimitsTest {
     fixture.createAndReportMany(25, LOST);
     fixture.runSeconds(60);
     assertThat(patchedPvcs().subList(10, 13))
+        .as("after ten patches of DataLoss")
         .containsExactlyInAnyOrder("inaccessible", "degraded", "data");
   }
 
@@ -245,9 +249,10 @@ class ControllerLimitsTest {
     fixture.runSeconds(2);
     for (String path : List.of(PATCHES, EVENTS)) {
       assertThat(fixture.sent(path).stream().map(ControllerFixture.Sent::time).distinct())
+          .as("most of the 20 retries have a time of their own")
           .hasSizeGreaterThan(15);
     }
-    assertThat(fixture.warnings).hasSize(2);
+    assertThat(fixture.warnings).as("one for patches, and one for Events").hasSize(2);
   }
 
   @Test

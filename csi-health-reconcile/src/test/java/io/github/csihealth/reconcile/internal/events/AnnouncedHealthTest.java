@@ -70,16 +70,17 @@ class AnnouncedHealthTest {
 
   @Test
   void anEventWithoutARecognizedConditionIsReadAsUnknown() {
-    assertThat(emitted(HealthEvent.unknown(health(SLOW))).conditions())
+    VolumeHealthStatus lastKnown = health(SLOW);
+    assertThat(emitted(HealthEvent.unknown(lastKnown)).conditions())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Degraded", "Unknown");
     assertThat(emitted(HealthEvent.NOT_FOUND).conditions())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Unknown");
-    assertThat(HealthEventParser.parse("VolumeHealthAbnormal", "other words", "").orElseThrow())
+    assertThat(HealthEventParser.parse("VolumeHealthAbnormal", /* message= */ "other words", /* conditionKeys= */ "").orElseThrow())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Unknown");
-    assertThat(HealthEventParser.parse("Provisioning", "", "")).isEmpty();
+    assertThat(HealthEventParser.parse("Provisioning", /* message= */ "", /* conditionKeys= */ "")).isEmpty();
   }
 
   @Test
