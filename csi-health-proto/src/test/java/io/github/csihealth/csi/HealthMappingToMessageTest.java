@@ -80,7 +80,7 @@ class HealthMappingToMessageTest {
 
   @Test
   void aConditionOfAllBlockVolumesNamesEachAccessMode() {
-    var message = HealthMapping.toMessage(StorageHealthReport.of(pathLost(null, VolumeMode.BLOCK)));
+    var message = HealthMapping.toMessage(StorageHealthReport.of(pathLost(/* accessMode= */ null, VolumeMode.BLOCK)));
 
     assertThat(HealthMapping.toReport(message).conditions())
         .containsExactly(
@@ -115,9 +115,7 @@ class HealthMappingToMessageTest {
   private static StorageHealthReport reportWith21Entries() {
     var conditions = new ArrayList<StorageHealthCondition>();
     for (int i = 0; i < 5; i++) {
-      conditions.add(
-          new StorageHealthCondition(
-              STORAGE_DEGRADED, "Slow" + i, "", null, VolumeMode.BLOCK, null));
+      conditions.add(degraded("Slow" + i, "", /* accessMode= */ null, VolumeMode.BLOCK));
     }
     conditions.add(new StorageHealthCondition(STORAGE_UNREACHABLE, "NoPath", ""));
     return StorageHealthReport.of(conditions);
@@ -127,8 +125,8 @@ class HealthMappingToMessageTest {
   void aConditionOfAllVolumesIsSentBeforeNarrowerOnes() {
     var ofAllVolumes = new StorageHealthCondition(STORAGE_DEGRADED, "Slow", "");
     var conditions = new ArrayList<>(List.of(ofAllVolumes));
-    for (int i = 0; i < 4; i++) {
-      conditions.add(pathLost(null, VolumeMode.BLOCK).with("PathLost" + i, ""));
+    for (int i = 0; i < 4; i++) { // With four entries each, these alone fill the 16.
+      conditions.add(pathLost(/* accessMode= */ null, VolumeMode.BLOCK).with("PathLost" + i, ""));
     }
 
     var message = HealthMapping.toMessage(StorageHealthReport.of(conditions));
@@ -151,14 +149,11 @@ class HealthMappingToMessageTest {
    */
   @Test
   void conditionsWhoseModesOverlapGiveEachEntryOnce() {
-    var degraded = StorageHealthStatusType.STORAGE_DEGRADED;
     StorageHealthReport report =
         StorageHealthReport.of(
-            new StorageHealthCondition(
-                degraded, "Slow", "a", AccessMode.READ_WRITE_MANY, null, null),
-            new StorageHealthCondition(degraded, "Slow", "b", null, VolumeMode.BLOCK, null),
-            new StorageHealthCondition(
-                degraded, "Slow", "c", AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK, null));
+            degraded("Slow", "a", AccessMode.READ_WRITE_MANY, /* volumeMode= */ null),
+            degraded("Slow", "b", /* accessMode= */ null, VolumeMode.BLOCK),
+            degraded("Slow", "c", AccessMode.READ_WRITE_MANY, VolumeMode.BLOCK));
 
     assertThat(HealthMapping.toMessage(report).getBackendHealthList())
         .extracting(StorageBackendHealth::getVolumeCapability)
@@ -178,9 +173,14 @@ class HealthMappingToMessageTest {
     assertThat(received.conditions()).isEqualTo(partial.conditions());
   }
 
-  /** Returns a condition for the volumes with these modes. Null stands for all modes. */
   private static StorageHealthCondition pathLost(AccessMode accessMode, VolumeMode volumeMode) {
+    return degraded("PathLost", "", accessMode, volumeMode);
+  }
+
+  /** Returns a condition for the volumes with these modes. Null stands for all modes. */
+  private static StorageHealthCondition degraded(
+      String reason, String message, AccessMode accessMode, VolumeMode volumeMode) {
     return new StorageHealthCondition(
-        STORAGE_DEGRADED, "PathLost", "", accessMode, volumeMode, null);
+        STORAGE_DEGRADED, reason, message, accessMode, volumeMode, /* lastTransitionTime= */ null);
   }
 }

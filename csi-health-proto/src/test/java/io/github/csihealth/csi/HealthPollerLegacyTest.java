@@ -64,12 +64,20 @@ class HealthPollerLegacyTest {
     assertThat(poller.lists()).isTrue();
   }
 
-  /** The bytes follow the specification v1.12. Each entry has a volume, and then its status. */
+  /**
+   * The bytes follow the specification v1.12. A string or a message starts with its tag (0a for
+   * field 1, 12 for field 2) and its length.
+   */
   @Test
   void aLegacyListIsParsedFromItsWireFormat() {
-    String v1 = "0a06 0801 12027631  120e 0a026e31 1208 0801 1204736c6f77"; // Abnormal: "slow".
-    String v2 = "0a04 12027632  1202 1200"; // An empty condition.
-    String page = "0a18" + v1 + "0a0a" + v2;
+    String page =
+        "0a18" // An entry of 24 bytes.
+            + "0a06 0801 12027631" // Its volume: the capacity 1 and the ID "v1".
+            + "120e 0a026e31" // Its status: published on the node "n1",
+            + "1208 0801 1204736c6f77" // with the condition abnormal, "slow".
+            + "0a0a" // An entry of 10 bytes.
+            + "0a04 12027632" // Its volume: the ID "v2".
+            + "1202 1200"; // Its status: an empty condition.
     byte[] bytes = HexFormat.of().parseHex(page.replace(" ", ""));
     driver.scriptPages(parse(ListVolumesResponse.parser(), ByteString.copyFrom(bytes)));
     assertThat(poller.poll(volumes, NONE_UNHEALTHY)).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY));
@@ -156,8 +164,10 @@ class HealthPollerLegacyTest {
     poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
     poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
     assertThat(poller.problem()).isEmpty();
+    // Poll 1 restarts its list after TOO_LARGE and after ABORTED. Poll 2 makes the last request.
     assertThat(driver.tokens()).containsExactly("", "", "t1", "", "");
-    // A size of 0 leaves the choice to the driver.
+    // An oversized page halves the size of 1,000, and the next poll doubles it again. The full size
+    // is sent as 0, which leaves the choice to the driver.
     assertThat(driver.pageSizes()).containsExactly(0, 500, 500, 500, 0);
   }
 

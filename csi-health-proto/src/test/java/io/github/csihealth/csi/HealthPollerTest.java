@@ -145,6 +145,7 @@ class HealthPollerTest {
       driver.scriptPages(Status.UNAVAILABLE);
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
+      // The last list of the first poll, and one list in each later poll.
       assertThat(driver.pageSizes()).endsWith(125, 250, 500);
     }
 
@@ -279,7 +280,10 @@ class HealthPollerTest {
       assertThat(withCollisions).isLessThan(withoutCollisions.multipliedBy(20));
     }
 
-    /** Polls 65,536 volumes, whose IDs, reasons and messages are all made of two pieces of text. */
+    /**
+     * Polls 65,536 volumes. The ID, reason and message of each spell its number in 16 bits, with
+     * these two texts as the digits.
+     */
     @CanIgnoreReturnValue
     private Duration cpuTimeOfPoll(String zero, String one) {
       var entries = new ArrayList<VolumeHealth>();

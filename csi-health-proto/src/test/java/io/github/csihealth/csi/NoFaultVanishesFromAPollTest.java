@@ -144,7 +144,8 @@ class NoFaultVanishesFromAPollTest {
     int maxProblems = 20; // The limit of HealthReport.
     boolean hasNoRoomForMoreProblems = report.problems().size() == maxProblems;
     if (extras.hasNewStatus() && !hasNoRoomForMoreProblems) {
-      assertThat(report.problems()).contains("unknown status or mode, not written: 99/New");
+      assertThat(report.problems())
+          .contains("unknown status or mode, not written: " + FUTURE_STATUS + "/New");
     }
     assertThat(report.isUnknown())
         .as("unknown, so that stored faults are kept")
@@ -169,8 +170,8 @@ class NoFaultVanishesFromAPollTest {
   /** Returns two parts of a message, of which the second has a fault and all of the extras. */
   private static List<VolumeHealth> split(VolumeHealth health) {
     var entries = health.getHealthStatusesList();
-    // The extras, at most two, come last. Three quarters, rounded up, include the last three
-    // entries, or all entries if there are fewer.
+    // Cuts after the first quarter, so that the second part keeps the extras (at most two, at the
+    // end) and at least one fault.
     int cut = entries.size() / 4;
     var empty = healthy(ID);
     return List.of(

@@ -151,7 +151,13 @@ class RedactedTextSearchTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"a, one replica failed", "a1, slot A-1", "sesame, OPENSESAME", "pin, pinned"})
+  @CsvSource({
+    // secret, text
+    "a, one replica failed",
+    "a1, slot A-1",
+    "sesame, OPENSESAME",
+    "pin, pinned"
+  })
   void aSecretWithinOtherWordsIsKeptIfItCouldBeThereByChance(String secret, String text) {
     assertThat(RedactedText.of(text, List.of(secret))).isEqualTo(text);
   }

@@ -61,7 +61,7 @@ class ListPagesTest {
 
   @Test
   void volumesAreListedOnceWhateverComesAndGoes() {
-    for (int i = 10; i < 20; i++) {
+    for (int i = 10; i < 20; i++) { // With two digits each, the IDs sort like their numbers.
       volumes.put("vol-" + i, SLOW);
     }
     var listed = new ArrayList<String>();
@@ -80,11 +80,13 @@ class ListPagesTest {
 
   @Test
   void aPageFitsIntoAMessageOfGrpc() {
+    // Each volume has 16 conditions, whose messages are truncated to 128 bytes: over 6 MB in all.
+    int volumeCount = 3000;
     var conditions =
-        IntStream.range(10, 26)
+        IntStream.range(10, 10 + 16)
             .mapToObj(i -> new VolumeHealthCondition(DEGRADED, "R" + i, "m".repeat(1024)))
             .toList();
-    for (int i = 0; i < 3000; i++) {
+    for (int i = 0; i < volumeCount; i++) {
       volumes.put("vol-" + i, VolumeHealthReport.of(conditions));
     }
     int listed = 0;
@@ -96,7 +98,7 @@ class ListPagesTest {
       token = page.getNextToken();
     } while (!token.isEmpty());
 
-    assertThat(listed).isEqualTo(3000);
+    assertThat(listed).isEqualTo(volumeCount);
   }
 
   /** A valid token is the key of its list, a slash and a position. KEY stands for that key. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.csi.FakeTicker;
+import io.github.csihealth.csi.internal.calls.SharedCalls.Completion;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.github.csihealth.model.VolumeHealthReport;
 import java.time.Duration;
@@ -11,16 +12,16 @@ import org.junit.jupiter.api.Test;
 
 class SharedScanTest {
   @Test
-  void aPageThatIsRequestedAMinuteLaterGetsANewScan() {
+  void aPageThatIsRequestedMoreThanAMinuteLaterGetsANewScan() {
     var ticker = new FakeTicker();
     var source =
         new SourceCalls<ImmutableMap<String, VolumeHealthReport>>(
             "list",
-            request -> ImmutableMap::of,
+            request -> Completion.of(ImmutableMap.of()),
             new SourceThreads(Runnable::run),
             Duration.ofDays(1));
     var scan = new SharedScan(source, ticker);
-    var ofFirstPage = scan.startOrReuse("");
+    var ofFirstPage = scan.startOrReuse(/* startingToken= */ "");
 
     ticker.advance(Duration.ofSeconds(60));
     assertThat(scan.startOrReuse("next")).isSameAs(ofFirstPage);

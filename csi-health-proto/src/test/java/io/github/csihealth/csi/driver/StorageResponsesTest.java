@@ -80,7 +80,7 @@ class StorageResponsesTest {
         .endsWith("[StorageDegraded/E volumeMode=Block]");
   }
 
-  /** The marker of the failed check takes one of the 16 entries. */
+  /** While a check fails, the service repeats B, C and D, and a marker takes one entry. */
   @Test
   void aRepeatedConditionThatDoesNotFitIsLogged() {
     callWith(ofBlockVolumes("A", "B", "C", "D"));
@@ -96,7 +96,12 @@ class StorageResponsesTest {
   void conditionsThatShareAnEntryAreNotLogged() {
     var ofOneAccessMode =
         new StorageHealthCondition(
-            STORAGE_DEGRADED, "A", "other", AccessMode.READ_WRITE_ONCE, null, null);
+            STORAGE_DEGRADED,
+            "A",
+            "other",
+            AccessMode.READ_WRITE_ONCE,
+            /* volumeMode= */ null, // Both modes, so it shares the entry for Block.
+            /* lastTransitionTime= */ null);
     callWith(
         StorageHealthReport.combine(
             List.of(ofBlockVolumes("A"), StorageHealthReport.of(ofOneAccessMode))));
@@ -117,7 +122,12 @@ class StorageResponsesTest {
             .map(
                 reason ->
                     new StorageHealthCondition(
-                        STORAGE_DEGRADED, reason, "call " + calls, null, VolumeMode.BLOCK, null))
+                        STORAGE_DEGRADED,
+                        reason,
+                        "call " + calls,
+                        /* accessMode= */ null,
+                        VolumeMode.BLOCK,
+                        /* lastTransitionTime= */ null))
             .toList());
   }
 }

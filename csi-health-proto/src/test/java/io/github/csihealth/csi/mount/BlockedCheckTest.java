@@ -43,6 +43,7 @@ class BlockedCheckTest {
   @Test
   void aFailedStatfsOnADiskIsReported() throws Exception {
     var report = CompletableFuture.supplyAsync(() -> node.checks().check(volume));
+    // Opening the pipe blocks until the check opens it too. The check then waits for the count.
     try (var toTheCheck = Files.newOutputStream(counter)) {
       Files.delete(volume);
       toTheCheck.write('0');
@@ -63,6 +64,8 @@ class BlockedCheckTest {
     clock.advanceSeconds(59);
     assertThat(reasons(impatient.check(volume))).isEqualTo("MountUnresponsive");
     clock.advanceSeconds(2);
+    // A check that times out in an earlier step is only unresponsive, so repeat until one gets as
+    // far as the hung call.
     while (!MountFault.HUNG.isIn(impatient.check(volume))) {
       Thread.sleep(1);
     }

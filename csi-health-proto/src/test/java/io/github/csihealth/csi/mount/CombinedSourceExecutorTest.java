@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The driver's check on each kind of executor that a service may have. A {@link CombinedSource}
- * takes that check first, and the mount checks second.
+ * The driver's check on each kind of executor that a service may have. In {@code new
+ * CombinedSource(...)}, the first argument is that check, and the second is the mount checks.
  */
 @Timeout(600)
 class CombinedSourceExecutorTest {

@@ -74,7 +74,7 @@ class LoopOfCausesTest {
           }
         };
     HealthPoller poller = HealthPoller.on(failing);
-    assertThat(poller.poll(List.of("v1"), List.of())).isEmpty();
+    assertThat(poller.poll(List.of("v1"), /* unhealthy= */ List.of())).isEmpty();
     assertThat(poller.problem()).hasValue("ControllerGetCapabilities: UNAVAILABLE: inner");
   }
 
@@ -90,7 +90,7 @@ class LoopOfCausesTest {
   @Test
   void aMountCheckIsUnknown(@TempDir Path folder) throws IOException {
     MountTable table = MountTable.read(Files.createFile(folder.resolve("mountinfo")));
-    var step = new Watchdog.Step(Watchdog.Kind.READ, "scope", "subject", null);
+    var step = new Watchdog.Step(Watchdog.Kind.READ, "scope", "subject", /* path= */ null);
     var finding =
         new Watchdog(NEVER, Ticker.systemTicker())
             .run(

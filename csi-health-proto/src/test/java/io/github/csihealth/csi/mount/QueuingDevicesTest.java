@@ -39,7 +39,7 @@ class QueuingDevicesTest {
   }
 
   /** A device with this number accepts a directory or a pipe as its device file. */
-  private static final String NUMBER_OF_ORDINARY_FILES = "0:0";
+  private static final String DEVICE_NUMBER_OF_A_PLAIN_FILE = "0:0";
 
   /** An arbitrary device number for the volume that a test checks. */
   private static final String NUMBER = "9:9";
@@ -78,7 +78,7 @@ class QueuingDevicesTest {
    */
   private void assertIsRead(Path volume, String number, Read expected) throws IOException {
     Path sysfsDir = node.root.resolve("sys/dev/block/" + number).toRealPath();
-    Files.writeString(sysfsDir.resolve("dev"), NUMBER_OF_ORDINARY_FILES);
+    Files.writeString(sysfsDir.resolve("dev"), DEVICE_NUMBER_OF_A_PLAIN_FILE);
     Files.createDirectories(node.root.resolve("dev/" + sysfsDir.getFileName()));
     String failedRead = "MountCheckFailed: reading .* failed";
     assertThat(text(mounts.withReadsOfAllDevices().check(volume))).containsPattern(failedRead);
@@ -133,7 +133,8 @@ class QueuingDevicesTest {
   void aMultipathDeviceIsNotReadEvenUnderLvm() throws IOException {
     Path volume = node.stage("driver", "multipath-under-lvm");
     node.change("0:0:0:0/state=running; session20/state=LOGGED_IN"); // Repairs the path sda.
-    assertIsRead(volume, "253:1", Read.ON_REQUEST);
+    String recordedNumber = "253:1"; // That of the logical volume.
+    assertIsRead(volume, recordedNumber, Read.ON_REQUEST);
   }
 
   /**
@@ -144,7 +145,7 @@ class QueuingDevicesTest {
   void aDeviceThatIsSuspendedAgainAfterProgressIsNotRead() throws IOException {
     addDisk("dm-0/slaves/sda");
     node.write("sys/devices/dm-0/dm/suspended", "1");
-    node.write("sys/devices/dm-0/dev", NUMBER_OF_ORDINARY_FILES);
+    node.write("sys/devices/dm-0/dev", DEVICE_NUMBER_OF_A_PLAIN_FILE);
     Files.createDirectories(node.root.resolve("dev/dm-0"));
     clock.inEachWait(() -> node.write("sys/devices/dm-0/stat", "1")); // One completed read.
     assertThat(text(mounts.check(mountNewDisk(NUMBER, "dm-0")))).isEqualTo("Healthy");
@@ -171,7 +172,8 @@ class QueuingDevicesTest {
     node.change("state=live; transport=" + transport);
     node.write(
         "sys/devices/virtual/nvme-fabrics/ctl/nvme1/nvme1c1n1/queue/io_timeout", timeoutMillis);
-    assertIsRead(volume, "259:2", expected);
+    String recordedNumber = "259:2"; // That of the namespace nvme1n1.
+    assertIsRead(volume, recordedNumber, expected);
   }
 
   @ParameterizedTest
@@ -258,7 +260,7 @@ class QueuingDevicesTest {
   @Test
   void aDiskOfUnknownStateIsNotRead() throws IOException {
     Path volume = mountNewDisk(NUMBER, "sda");
-    node.write("sys/devices/sda/dev", NUMBER_OF_ORDINARY_FILES);
+    node.write("sys/devices/sda/dev", DEVICE_NUMBER_OF_A_PLAIN_FILE);
     Files.createDirectories(node.root.resolve("dev/sda"));
     // The state is unknown, because a directory cannot be read as a file.
     Files.createDirectories(node.root.resolve("sys/devices/sda/device/state"));
@@ -305,20 +307,20 @@ class QueuingDevicesTest {
   /** Opening a named pipe blocks, as a read does in a long queue. */
   @ParameterizedTest
   @CsvSource({
-    // completionsPerStep, result
+    // completionsPerClockRead, result
     "0, MountUnresponsive",
     "1, Healthy"
   })
-  void aReadThatWaitsIsNoFaultWhileOtherRequestsComplete(int completionsPerStep, String result)
+  void aReadThatWaitsIsNoFaultWhileOtherRequestsComplete(int completionsPerClockRead, String result)
       throws Exception {
     Path volume = mountNewDisk(NUMBER, "sda");
-    node.write("sys/devices/sda/dev", NUMBER_OF_ORDINARY_FILES);
+    node.write("sys/devices/sda/dev", DEVICE_NUMBER_OF_A_PLAIN_FILE);
     Path pipe = Files.createDirectories(node.root.resolve("dev")).resolve("sda");
     createNamedPipe(pipe);
     var completed = new AtomicInteger();
     // The counter of completed requests grows whenever the check reads the clock.
     clock.atEachReadOfTheClock(
-        () -> node.replace("sys/devices/sda/stat", "" + completed.addAndGet(completionsPerStep)));
+        () -> node.replace("sys/devices/sda/stat", "" + completed.addAndGet(completionsPerClockRead)));
     clock.timeOutAtOnce(Watchdog.Kind.DEVICE);
     try {
       assertThat(text(mounts.check(volume))).contains(result);

@@ -17,6 +17,7 @@ final class ServiceCalls {
       Executor executor, CombinedSource source, Duration serviceTimeout) throws Exception {
     var calls =
         new SharedCalls<HealthRequest, VolumeHealthReport>(
+            // Calls the source now, and returns a Completion that unwraps its report later.
             request -> source.get(request)::orElseThrow,
             request -> new SourceThreads.Subject("nodeVolumes", ""),
             new SourceThreads(executor, (future, delay) -> {}));

@@ -47,9 +47,11 @@ class VolumeAccessTest {
     "ro - tmpfs a rw, READ_WRITE, true, false",
     "rw - tmpfs a ro, AS_MOUNTED, true, false",
     "rw - tmpfs a ro, READ_ONLY, false, false",
+    // The FUSE mount of an object store is not probed, because each write is an upload.
     "rw - fuse blobfuse2 rw, READ_WRITE, false, false",
     "rw - fuse mountpoint-s3 rw, AS_MOUNTED, false, false",
     "rw - fuse.s3fs bucket rw, AS_MOUNTED, false, false",
+    // CephFS is no object store, and the name of such a client counts only for FUSE.
     "rw - fuse.ceph-fuse ceph-fuse rw, AS_MOUNTED, false, true",
     "rw - tmpfs rclone rw, AS_MOUNTED, false, true"
   })
@@ -79,7 +81,9 @@ class VolumeAccessTest {
     assertThat(mounts.check(volume)).matches(MountFault.READ_ONLY::isIn);
     node.unmount(volume);
     Path next = node.mount("pods/b/volumes/v", "0:9 / @ rw - tmpfs a ro");
-    assertThat(mounts.check(next)).as("another volume may have the number now").isEqualTo(HEALTHY);
+    assertThat(mounts.check(next))
+        .as("another volume may have the device number 0:9 now")
+        .isEqualTo(HEALTHY);
   }
 
   @Test

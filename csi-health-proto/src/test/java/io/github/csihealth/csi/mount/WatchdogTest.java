@@ -100,7 +100,7 @@ class WatchdogTest {
   void theTimerOfACallIsSetToTheTimeout() {
     var delays = new ArrayList<Duration>();
     Watchdog.Timer timer = (delay, kind, result) -> delays.add(delay);
-    var step = new Watchdog.Step(Kind.READ, "mount", "directory", null);
+    var step = stepOnTheMount(Kind.READ, /* subject= */ "directory");
 
     new Watchdog(Duration.ofSeconds(7), Ticker.systemTicker(), timer)
         .run(step, table, () -> completedFuture(Finding.NOTHING))
@@ -121,7 +121,7 @@ class WatchdogTest {
   @Test
   void aCallBehindAHungCallTimesOutWithoutStarting() {
     runUntilTimeout(Kind.READ, VolumeHealthReport.HEALTHY);
-    var other = new Watchdog.Step(Kind.READ, "mount", "other directory", null);
+    var other = stepOnTheMount(Kind.READ, /* subject= */ "other directory");
     Finding found = watchdog.run(other, table, () -> completedFuture(Finding.NOTHING)).join();
     assertThat(found.report()).matches(MountFault.UNRESPONSIVE::isIn);
     assertThat(found.isStuck()).isTrue();
@@ -133,7 +133,7 @@ class WatchdogTest {
     Finding failure = Finding.of(MountFault.STALE.report(""));
     var first =
         patient.run(
-            new Watchdog.Step(Kind.READ, "mount", "first", null),
+            stepOnTheMount(Kind.READ, /* subject= */ "first"),
             table,
             () -> {
               returns.acquireUninterruptibly();
@@ -141,7 +141,7 @@ class WatchdogTest {
             });
     var second =
         patient.run(
-            new Watchdog.Step(Kind.READ, "mount", "second", null),
+            stepOnTheMount(Kind.READ, /* subject= */ "second"),
             table,
             () -> completedFuture(Finding.NOTHING));
     assertThat(second).isNotDone();
@@ -168,7 +168,7 @@ class WatchdogTest {
   private Finding runUntilTimeout(Kind kind, VolumeHealthReport result) {
     return watchdog
         .run(
-            new Watchdog.Step(kind, "mount", "directory", null),
+            stepOnTheMount(kind, /* subject= */ "directory"),
             table,
             () -> {
               calls.incrementAndGet();
@@ -176,5 +176,10 @@ class WatchdogTest {
               return completedFuture(Finding.of(result));
             })
         .join();
+  }
+
+  /** Steps of one kind run one at a time, and those with the same subject share a call. */
+  private static Watchdog.Step stepOnTheMount(Kind kind, String subject) {
+    return new Watchdog.Step(kind, /* scope= */ "mount", subject, /* path= */ null);
   }
 }

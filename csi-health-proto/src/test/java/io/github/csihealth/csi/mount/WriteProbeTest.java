@@ -44,7 +44,10 @@ class WriteProbeTest {
     return new WriteProbe(directory, mount, history, VolumeAccess.AS_MOUNTED);
   }
 
-  /** The name is spelled out here, because it must stay the same from release to release. */
+  /**
+   * The name is spelled out here, because it must stay the same from release to release. That
+   * includes the double slash, of the mount's root "/" and the subdirectory "/data".
+   */
   @Test
   void aProbeBelowTheMountPointRemovesTheFileOfAnEarlierRelease() throws IOException {
     Path directory = Files.createDirectory(point.resolve("data"));
@@ -86,17 +89,18 @@ class WriteProbeTest {
 
   @Test
   void aWriteThatKeepsGettingEagainFailsAfterASecond() {
+    int farMoreThanTheRetries = 1000;
     var sleptMillis = new AtomicLong();
     assertThatIOException()
         .isThrownBy(
             () ->
                 WriteProbe.writeFully(
-                    new BusyFile(/* rejections= */ 1000),
+                    new BusyFile(/* rejections= */ farMoreThanTheRetries),
                     ByteBuffer.allocate(100),
                     sleptMillis::addAndGet))
         .extracting(SystemError::of)
         .isEqualTo(SystemError.AMBIGUOUS);
-    assertThat(sleptMillis).hasValue(1000);
+    assertThat(sleptMillis).as("ten retries, each after 100 ms").hasValue(1000);
   }
 
   @Test

@@ -79,7 +79,7 @@ final class PollerSimulation {
 
   /** A copy of the pause of the runtime's {@code DriverSource}, which this module cannot use. */
   private double pauseAfterPoll(double start) {
-    if (controllerPoller.lists()) {
+    if (controllerPoller.lists()) { // Always false for a node, where this poller never polls.
       return host.listInterval;
     }
     if (polls.size() == 1 && scenario.rpcs != Rpcs.NODE) {

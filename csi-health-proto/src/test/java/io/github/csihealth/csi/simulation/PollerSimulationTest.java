@@ -110,7 +110,8 @@ class PollerSimulationTest {
    * number.
    */
   private static double waitAmongFailing(int size) {
-    return Math.max(PROMISED_WAIT_IN_BACKOFF, size / 30);
+    int volumesPerMinuteOfWait = 30; // Only a guard against regressions.
+    return Math.max(PROMISED_WAIT_IN_BACKOFF, size / volumesPerMinuteOfWait);
   }
 
   @ParameterizedTest
@@ -229,12 +230,13 @@ class PollerSimulationTest {
   @ParameterizedTest
   @FieldSource("PROMPT_ERRORS")
   void anArrayThatFlapsDoesNotHideTheOther(Code code) {
+    double minutesUp = ONSET; // So the first outage begins at the onset.
     for (int size : sizes(200, 2000)) {
       IntPredicate isSecond = secondArrayOf(size);
       new Scenario(size)
           .labeled(code)
-          // The first array is down for the later part of every five minutes.
-          .failing(code, (volume, minute) -> !isSecond.test(volume) && minute % 5 > ONSET)
+          // The first array is up at the start of every five minutes, and down for the rest.
+          .failing(code, (volume, minute) -> !isSecond.test(volume) && minute % 5 > minutesUp)
           .watching(isSecond)
           .measureWaitsBetween(ONSET, 14)
           .assertWaitAtMost(3)
@@ -266,16 +268,18 @@ class PollerSimulationTest {
   void aVolumeThatReturnsAloneGetsItsTurn(Code code) {
     double recovery = 12;
     for (int size : sizes(200, 2000)) {
-      IntPredicate returns = volume -> volume % (size / 6) == 7; // A few scattered volumes.
+      IntPredicate isDown = volume -> volume < size / 2;
+      // Six evenly spaced volumes. Three of them are down and return, and the others never fail.
+      IntPredicate isWatched = volume -> volume % (size / 6) == 7;
       new Scenario(size)
           .labeled(code)
           .failing(
               code,
               (volume, minute) ->
-                  volume < size / 2
+                  isDown.test(volume)
                       && minute > ONSET
-                      && !(returns.test(volume) && minute > recovery))
-          .watching(returns)
+                      && !(isWatched.test(volume) && minute > recovery))
+          .watching(isWatched)
           .measureWaitFrom(recovery)
           .assertWaitAtMost(waitAmongFailing(size))
           .assertMeanFailuresAtMost(FAILURES_IN_PARTIAL_OUTAGE);

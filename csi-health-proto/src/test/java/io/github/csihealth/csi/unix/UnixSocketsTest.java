@@ -138,9 +138,11 @@ class UnixSocketsTest {
   void theFirstCallWorksOnceTheDriverIsBack() throws Exception {
     try (UnixChannel channel = UnixChannel.dial(endpoint)) {
       assertThat(statusOfCall(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-      var hasFailed = new CountDownLatch(1);
-      channel.channel().notifyWhenStateChanged(ConnectivityState.CONNECTING, hasFailed::countDown);
-      hasFailed.await();
+      // The call can fail just before the channel's state shows that. The next call reconnects only
+      // from TRANSIENT_FAILURE, so wait until the channel has left CONNECTING.
+      var leftConnecting = new CountDownLatch(1);
+      channel.channel().notifyWhenStateChanged(ConnectivityState.CONNECTING, leftConnecting::countDown);
+      leftConnecting.await();
       try (UnixServer server = startPlugin("back")) {
         assertThat(statusOfCall(channel).getCode()).isEqualTo(Status.Code.OK);
       }

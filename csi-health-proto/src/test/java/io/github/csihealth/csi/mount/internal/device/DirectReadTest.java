@@ -36,9 +36,11 @@ class DirectReadTest {
   @ValueSource(booleans = {false, true})
   void aHungReadDoesNotShareItsBuffer(boolean hangsInItsRetry) throws Exception {
     var hungReads = new ArrayList<Future<?>>();
-    for (byte disk = 1; disk <= 20; disk++) {
+    int disks = 20;
+    for (byte disk = 1; disk <= disks; disk++) {
       hungReads.add(startHungRead(disk, hangsInItsRetry));
-      DirectRead.readBlock((buffer, position) -> buffer.put(blockOf((byte) 0)), 0);
+      // If this read got the buffer of a hung one, its zeros would overwrite that disk's data.
+      DirectRead.readBlock((buffer, position) -> buffer.put(blockOf((byte) 0)), /* position= */ 0);
     }
 
     devicesRespond.countDown();
@@ -58,10 +60,13 @@ class DirectReadTest {
                       buffer.put((byte) 1);
                       throw new IOException("Input/output error");
                     },
-                    0));
+                    /* position= */ 0));
   }
 
-  /** Like the kernel, the read verifies the data in its buffer when the device responds. */
+  /**
+   * The read fills its buffer with the number of the disk. Like the kernel, it verifies that data
+   * when the device responds.
+   */
   private Future<?> startHungRead(byte disk, boolean failsOnce) throws InterruptedException {
     var hangs = new CountDownLatch(1);
     var fails = new AtomicBoolean(failsOnce);
@@ -78,7 +83,7 @@ class DirectReadTest {
     Future<?> read =
         threads.submit(
             () -> {
-              DirectRead.readBlock(device, 0);
+              DirectRead.readBlock(device, /* position= */ 0);
               return null;
             });
     assertThat(hangs.await(1, MINUTES)).isTrue();

@@ -179,7 +179,8 @@ class HeldMountsTest {
 
   /**
    * The daemon that serves a FUSE mount may be another container of the pod, here the init
-   * container "sidecar". Until that has started for the first time, the mount hangs without fault.
+   * container "sidecar". Until a minute after its first start, a mount that has always hung counts
+   * as starting, not as a fault.
    */
   @Test
   void aFuseMountThatNeverRespondedIsUnknownWhileAnotherContainerStarts() throws IOException {
