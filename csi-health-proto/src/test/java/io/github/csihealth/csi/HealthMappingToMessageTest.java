@@ -80,7 +80,9 @@ class HealthMappingToMessageTest {
 
   @Test
   void aConditionOfAllBlockVolumesNamesEachAccessMode() {
-    var message = HealthMapping.toMessage(StorageHealthReport.of(pathLost(/* accessMode= */ null, VolumeMode.BLOCK)));
+    var message =
+        HealthMapping.toMessage(
+            StorageHealthReport.of(pathLost(/* accessMode= */ null, VolumeMode.BLOCK)));
 
     assertThat(HealthMapping.toReport(message).conditions())
         .containsExactly(

@@ -320,7 +320,9 @@ class QueuingDevicesTest {
     var completed = new AtomicInteger();
     // The counter of completed requests grows whenever the check reads the clock.
     clock.atEachReadOfTheClock(
-        () -> node.replace("sys/devices/sda/stat", "" + completed.addAndGet(completionsPerClockRead)));
+        () ->
+            node.replace(
+                "sys/devices/sda/stat", "" + completed.addAndGet(completionsPerClockRead)));
     clock.timeOutAtOnce(Watchdog.Kind.DEVICE);
     try {
       assertThat(text(mounts.check(volume))).contains(result);

@@ -141,7 +141,9 @@ class UnixSocketsTest {
       // The call can fail just before the channel's state shows that. The next call reconnects only
       // from TRANSIENT_FAILURE, so wait until the channel has left CONNECTING.
       var leftConnecting = new CountDownLatch(1);
-      channel.channel().notifyWhenStateChanged(ConnectivityState.CONNECTING, leftConnecting::countDown);
+      channel
+          .channel()
+          .notifyWhenStateChanged(ConnectivityState.CONNECTING, leftConnecting::countDown);
       leftConnecting.await();
       try (UnixServer server = startPlugin("back")) {
         assertThat(statusOfCall(channel).getCode()).isEqualTo(Status.Code.OK);

@@ -77,10 +77,14 @@ class AnnouncedHealthTest {
     assertThat(emitted(HealthEvent.NOT_FOUND).conditions())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Unknown");
-    assertThat(HealthEventParser.parse("VolumeHealthAbnormal", /* message= */ "other words", /* conditionKeys= */ "").orElseThrow())
+    assertThat(
+            HealthEventParser.parse(
+                    "VolumeHealthAbnormal", /* message= */ "other words", /* conditionKeys= */ "")
+                .orElseThrow())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Unknown");
-    assertThat(HealthEventParser.parse("Provisioning", /* message= */ "", /* conditionKeys= */ "")).isEmpty();
+    assertThat(HealthEventParser.parse("Provisioning", /* message= */ "", /* conditionKeys= */ ""))
+        .isEmpty();
   }
 
   @Test
