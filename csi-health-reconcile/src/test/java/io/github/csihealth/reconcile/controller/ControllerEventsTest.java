@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.controller;
 
+import static com.google.common.collect.Iterables.getOnlyElement;
 import static io.github.csihealth.reconcile.fixtures.ClaimControllerFixture.SETTLE_SECONDS;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.LOST;
@@ -85,6 +86,54 @@ class ControllerEventsTest {
     fixture.runSeconds(60);
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
     assertThat(fixture.controller.snapshot().pendingEvents()).isZero();
+
+    fixture.runSeconds(RENEWAL_SECONDS - 120);
+    assertThat(fixture.events("data")).as("no early renewal").containsExactly("Abnormal 1");
+  }
+
+  @Test
+  void aMessageThatChangesAfterALostResponseIsStoredWithinFiveMinutes() {
+    applyRequestsButLoseResponses();
+    fixture.reportAndSettle("data", degraded("Slow:old"));
+    fixture.report("data", degraded("Slow:new"));
+    fixture.healNetwork();
+
+    fixture.runSeconds(5 * 60);
+
+    assertThat(messageOfOnlyEvent()).endsWith("new");
+  }
+
+  @Test
+  void aMessageThatReturnsReplacesOneWhoseResponseWasLost() {
+    fixture.respondTo(EVENTS, FakeApiServer.status(500));
+    fixture.reportAndSettle("data", degraded("Slow:first"));
+    applyRequestsButLoseResponses();
+    fixture.report("data", degraded("Slow:second"));
+    fixture.runSeconds(30);
+    assertThat(messageOfOnlyEvent()).endsWith("second");
+    fixture.report("data", degraded("Slow:first"));
+    fixture.healNetwork();
+
+    fixture.runSeconds(5 * 60);
+
+    assertThat(messageOfOnlyEvent()).endsWith("first");
+  }
+
+  @Test
+  void aRetryThatStoresTheNewMessageIsNotRenewedEarly() {
+    fixture.respondTo(EVENTS, FakeApiServer.status(500));
+    fixture.reportAndSettle("data", degraded("Slow:old"));
+    fixture.report("data", degraded("Slow:new"));
+    fixture.healNetwork();
+
+    fixture.runSeconds(RENEWAL_SECONDS - 60);
+
+    assertThat(messageOfOnlyEvent()).endsWith("new");
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1");
+  }
+
+  private String messageOfOnlyEvent() {
+    return getOnlyElement(fixture.api.events.values()).path("message").asText();
   }
 
   @Test

@@ -107,6 +107,9 @@ final class Announcer implements RequestQueue.Task {
   /** Whether {@link #announced} may be wrong, so that an Event is needed even without a change. */
   private boolean isInDoubt;
 
+  /** Whether the last Event may have another message than {@link #announced}. */
+  private boolean isMessageInDoubt;
+
   private boolean isSuspended = true;
 
   /**
@@ -254,9 +257,9 @@ final class Announcer implements RequestQueue.Task {
     return Comparators.min(wanted.priority(), nextEvent().priority());
   }
 
-  /** Returns when to repeat the announced Warning, which is sooner if its message has changed. */
+  /** Returns when to repeat the announced Warning, which is sooner if its message may be old. */
   private Instant renewalTime() {
-    boolean isSameMessage = wanted.message().equals(announced.message());
+    boolean isSameMessage = !isMessageInDoubt && wanted.message().equals(announced.message());
     return announcedAt.plus(isSameMessage ? RENEWAL : RateLimit.BETWEEN_MESSAGES);
   }
 
@@ -278,9 +281,12 @@ final class Announcer implements RequestQueue.Task {
   /** Returns the unconfirmed occurrence of this state, with its latest message, or a new one. */
   private EventOccurrence occurrenceOf(HealthEvent event) {
     unconfirmed.removeIf(earlier -> !isWantedOrMissed(earlier.event()));
-    for (EventOccurrence earlier : unconfirmed) {
+    for (int i = 0; i < unconfirmed.size(); i++) {
+      EventOccurrence earlier = unconfirmed.get(i);
       if (earlier.event().isSameState(event)) {
-        return earlier.withEvent(event);
+        EventOccurrence retried = earlier.withEvent(event);
+        unconfirmed.set(i, retried);
+        return retried;
       }
     }
     EventOccurrence created = newOccurrence(event);
@@ -323,7 +329,7 @@ final class Announcer implements RequestQueue.Task {
     boolean isCreation = sent.isFirst();
     wasCreateRejected = isCreation && response.isVerdict();
     if (sent.isAcceptedBy(response)) {
-      onAccepted(sent);
+      onAccepted(sent, response);
     } else if (!isCreation && response.isRejection()) {
       onUpdateRejected(sent, response);
     } else if (wasCreateRejected) {
@@ -334,12 +340,14 @@ final class Announcer implements RequestQueue.Task {
     schedule();
   }
 
-  private void onAccepted(EventOccurrence sent) {
+  private void onAccepted(EventOccurrence sent, Response response) {
     sender.recordAccepted(subject, sent.event());
     boolean isOvertaking = keepsFailing();
     retry.reset();
     nextAttempt = NextAttempt.RETRY;
     isInDoubt = false;
+    // AlreadyExists does not say which attempt was stored.
+    isMessageInDoubt = sent.isReworded() && !response.isSuccess();
     setAnnounced(sent);
     settle(sent);
     isMissedOvertaken = isOvertaking && missed != null;

@@ -22,8 +22,10 @@ import java.util.function.Consumer;
  * @param name the name of the Event object
  * @param time the time of the first attempt to send this occurrence, on the {@link Timeline}
  * @param isReturn whether the state comes back after another one, as opposed to being renewed
+ * @param isReworded whether an earlier attempt to send this occurrence had another message
  */
-record EventOccurrence(HealthEvent event, String name, int count, Instant time, boolean isReturn) {
+record EventOccurrence(
+    HealthEvent event, String name, int count, Instant time, boolean isReturn, boolean isReworded) {
   /**
    * The annotation with the time at which an Event's state began, if that was after its {@code
    * firstTimestamp}.
@@ -37,7 +39,7 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time, 
   private static final int MAX_NAME_PREFIX = 200;
 
   EventOccurrence(HealthEvent event, String name, int count, Instant time) {
-    this(event, name, count, time, /* isReturn= */ false);
+    this(event, name, count, time, /* isReturn= */ false, /* isReworded= */ false);
   }
 
   /**
@@ -68,12 +70,13 @@ record EventOccurrence(HealthEvent event, String name, int count, Instant time, 
    */
   EventOccurrence repeated(HealthEvent current, HealthEvent lastAnnounced, Instant now) {
     boolean hasReturned = !current.isSameState(lastAnnounced);
-    return new EventOccurrence(current, name, count + 1, now, hasReturned);
+    return new EventOccurrence(current, name, count + 1, now, hasReturned, /* isReworded= */ false);
   }
 
   /** Returns this occurrence with the message of another Event for the same state. */
   EventOccurrence withEvent(HealthEvent current) {
-    return new EventOccurrence(current, name, count, time, isReturn);
+    boolean hasOtherMessage = !current.message().equals(event.message());
+    return new EventOccurrence(current, name, count, time, isReturn, isReworded || hasOtherMessage);
   }
 
   boolean hasSameName(EventOccurrence other) {
