@@ -16,8 +16,11 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * A health list omits healthy and deleted volumes alike. So the poller of a central controller
- * audits them: each poll calls a sample of the unlisted volumes. A volume is missing after two
- * {@code NOT_FOUND} responses, unless they look like an outage.
+ * audits them: each poll calls a sample of the unlisted volumes, in alphabetical order. A sample
+ * has only one volume until a call has returned health or {@code NOT_FOUND}.
+ *
+ * <p>A volume is missing after two {@code NOT_FOUND} responses, unless they look like an outage, in
+ * which no volume is found.
  */
 @Timeout(600)
 class AuditTest {
@@ -38,7 +41,7 @@ class AuditTest {
 
   @Test
   void unlistedVolumesAreAuditedInTurn() {
-    fixture.restartWithEmptyHealthList();
+    fixture.restartAsCentralWithEmptyList();
     List<String> volumes = IntStream.range(100, 200).mapToObj(i -> "v" + i).toList();
     driver.scriptGets(volumes, CsiMessages::healthy);
     fixture.bind(volumes);
@@ -65,7 +68,8 @@ class AuditTest {
 
   @Test
   void listedAndUnhealthyVolumesTakeNoTurnInTheAudit() {
-    fixture.pollThreeHealthyVolumes(/* canList= */ true);
+    // After a poll whose call succeeds, samples have their full size.
+    fixture.restartAsCentralAndPollThreeHealthyVolumes(/* canList= */ true);
     List<String> volumes = IntStream.range(200, 240).mapToObj(i -> "v" + i).toList();
     driver.scriptGets(volumes, CsiMessages::healthy);
     driver.scriptPages(lastPage(degraded("v200", "A")));
@@ -86,25 +90,27 @@ class AuditTest {
     assertThat(fixture.poller().poll(VOLUMES, /* unhealthy= */ List.of()).get("v1").conditions())
         .hasSize(1);
     assertThat(fixture.reported()).containsExactly("v1");
-    assertThat(fixture.poller().isConfirmed("v2")).isFalse();
+    assertThat(fixture.poller().isConfirmed("v2"))
+        .as("a list that omits the faulty v1 does not show that v2 is healthy")
+        .isFalse();
     assertThat(fixture.poller().problem().orElseThrow()).contains("omits an unhealthy volume");
   }
 
   @Test
   void anAuditWhoseCallsAllFailBacksOff() {
-    fixture.restartWithEmptyHealthList();
+    fixture.restartAsCentralWithEmptyList();
     driver.scriptGet("v1", Status.UNAUTHENTICATED);
     driver.scriptGet("v2", Status.UNAUTHENTICATED);
     // Poll 1 audits one volume, 60 polls skip the audit, and poll 62 audits the other.
     assertThat(fixture.missingAfterPolls(62)).isEmpty();
     assertThat(driver.gets).containsExactly("v1", "v2");
-    assertThat(VOLUMES).allMatch(fixture.poller()::isConfirmed);
+    assertThat(VOLUMES).as("confirmed by the list alone").allMatch(fixture.poller()::isConfirmed);
   }
 
   @Test
   void anAuditGoesOnIfItsFirstVolumeIsDeleted() {
+    fixture.restartPoller(/* isCentral= */ true);
     driver.scriptGet("v1", Status.NOT_FOUND);
-    fixture.restartWithEmptyHealthList();
     driver.scriptGet("v2", Status.NOT_FOUND);
     driver.scriptPages(lastPage(healthy("v3")));
     // Poll 1 audits only v1, so v2 gets its two NOT_FOUND responses in polls 2 and 3.
@@ -113,18 +119,22 @@ class AuditTest {
 
   @Test
   void anAuditGoesOnAfterOnePollOfFailedCalls() {
-    fixture.pollThreeHealthyVolumes(/* canList= */ true);
+    fixture.restartAsCentralAndPollThreeHealthyVolumes(/* canList= */ true);
     driver.scriptGets(List.of("v1", "v2", "v3"), volume -> Status.UNAVAILABLE);
     fixture.pollTimes(1);
     driver.scriptGets(List.of("v1", "v2", "v3"), volume -> healthy(volume));
     driver.scriptGet("v1", Status.NOT_FOUND);
+    // One poll audits only v2, which shows that calls work again. Two more call v1.
     assertThat(fixture.missingAfterPolls(3)).containsExactly("v1");
   }
 
+  /**
+   * A driver whose backend is down may still list volumes, with a fault that reports the outage.
+   */
   @Test
   void onlyAHealthyListEntryRulesOutAnOutage() {
+    fixture.restartPoller(/* isCentral= */ true);
     driver.scriptGet("v1", Status.NOT_FOUND);
-    fixture.restartWithEmptyHealthList();
     driver.scriptGet("v2", Status.NOT_FOUND);
     driver.scriptPages(lastPage(degraded("v3", "ArrayDown")));
     assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();

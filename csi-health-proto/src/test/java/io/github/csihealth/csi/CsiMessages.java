@@ -18,7 +18,10 @@ import io.grpc.stub.StreamObserver;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** Builds the responses of a driver. "Legacy" ones are those from before CSI v1.13. */
+/**
+ * Builds the responses of a driver. "Legacy" ones are those from before CSI v1.13. They are built
+ * with the classes in {@link Csi}, which are generated from CSI v1.5.
+ */
 final class CsiMessages {
   /** The status of a marker entry, such as that of a failed check. */
   static final int NO_STATUS = 0;
@@ -86,6 +89,10 @@ final class CsiMessages {
     return legacyPage(/* nextToken= */ "", entries);
   }
 
+  /**
+   * Builds a page with the classes of CSI v1.5, and parses it with the current ones, as a poller
+   * does. Those have no field for the condition, and keep it as an unknown field.
+   */
   static ListVolumesResponse legacyPage(String nextToken, Entry... entries) {
     return parse(
         ListVolumesResponse.parser(),

@@ -52,17 +52,18 @@ final class DeletionFixture {
   }
 
   /** Restarts the poller for a central controller whose health list is empty. */
-  void restartWithEmptyHealthList() {
+  void restartAsCentralWithEmptyList() {
     restartPoller(/* isCentral= */ true);
     driver.offer(GET, LIST);
     driver.scriptPages(lastPage());
   }
 
   /**
-   * Polls a central controller once, while v1, v2 and v3 are healthy. Its list, if any, is empty.
+   * Restarts the poller for a central controller, binds the healthy volumes v1, v2 and v3, and
+   * polls once. The list, if any, is empty.
    */
-  void pollThreeHealthyVolumes(boolean canList) {
-    restartWithEmptyHealthList();
+  void restartAsCentralAndPollThreeHealthyVolumes(boolean canList) {
+    restartAsCentralWithEmptyList();
     if (!canList) {
       driver.offer(GET);
     }

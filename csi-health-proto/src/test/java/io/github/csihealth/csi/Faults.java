@@ -57,10 +57,11 @@ public final class Faults {
             .as(
                 (status, reason, message, accessMode, volumeMode) ->
                     new StorageHealthCondition(
-                        status, reason, message, accessMode, volumeMode, null));
+                        status, reason, message, accessMode, volumeMode, /* lastTransitionTime= */ null));
     return lists(conditions, maxSize);
   }
 
+  /** Returns texts that are empty, valid, invalid in a reason, overlong, or have the password. */
   private static Arbitrary<String> texts() {
     return Arbitraries.of("", "Slow", " is \u20ac", "g".repeat(200), "_" + PASSWORD);
   }
@@ -107,18 +108,18 @@ public final class Faults {
 
   private static boolean isCovered(
       HealthCondition<?> fault, List<? extends HealthCondition<?>> out) {
-    Set<String> uncovered = volumesOf(fault);
+    Set<String> uncovered = modesOf(fault);
     for (HealthCondition<?> condition : out) {
       if (label(condition).equals(label(fault)) && rank(condition) == rank(fault)) {
-        uncovered.removeAll(volumesOf(condition));
+        uncovered.removeAll(modesOf(condition));
       }
     }
     return uncovered.isEmpty();
   }
 
   /** Returns the pairs of an access mode and a volume mode that a condition concerns. */
-  private static Set<String> volumesOf(HealthCondition<?> condition) {
-    var volumes = new HashSet<String>();
+  private static Set<String> modesOf(HealthCondition<?> condition) {
+    var modes = new HashSet<String>();
     for (AccessMode accessMode : EnumSet.complementOf(EnumSet.of(AccessMode.UNKNOWN))) {
       for (VolumeMode volumeMode : List.of(VolumeMode.BLOCK, VolumeMode.FILESYSTEM)) {
         // Of the volume, only the two modes matter to mayAffect.
@@ -132,16 +133,16 @@ public final class Faults {
                 Set.of(accessMode),
                 volumeMode);
         if (!(condition instanceof StorageHealthCondition storage) || storage.mayAffect(volume)) {
-          volumes.add(accessMode + " " + volumeMode);
+          modes.add(accessMode + " " + volumeMode);
         }
       }
     }
-    return volumes;
+    return modes;
   }
 
   /**
-   * Asserts that no fault is lost while a milder one stays, or while the response has room. It has
-   * 16 entries, of which one may mark a failed check.
+   * Asserts that no fault is lost while a milder one stays, or while the response has room. A full
+   * response has 16 faults, or 15 and the marker of a failed check.
    */
   public static <C extends HealthCondition<C>> void assertNoMilderStays(List<C> in, List<C> out) {
     for (C lost : lost(in, out)) {
@@ -153,7 +154,8 @@ public final class Faults {
   }
 
   /**
-   * Asserts that no fault is lost while an equally severe one of only some of its volumes stays.
+   * Asserts that, among equally severe faults, none is lost while a narrower one stays. A fault is
+   * narrower if it concerns only a subset of the other's volumes.
    */
   public static <C extends HealthCondition<C>> void assertNoNarrowerStays(List<C> in, List<C> out) {
     List<C> lost = lost(in, out);
@@ -165,7 +167,7 @@ public final class Faults {
   }
 
   private static boolean isWider(HealthCondition<?> one, HealthCondition<?> other) {
-    return volumesOf(one).containsAll(volumesOf(other)) && !volumesOf(one).equals(volumesOf(other));
+    return modesOf(one).containsAll(modesOf(other)) && !modesOf(one).equals(modesOf(other));
   }
 
   /** Records whether this try lost a fault. The property fails unless at least five tries do. */

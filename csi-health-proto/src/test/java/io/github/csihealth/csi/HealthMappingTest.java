@@ -59,9 +59,11 @@ class HealthMappingTest {
 
   @Test
   void theStatusAfterTheTwoOfStorageIsUnknown() {
-    assertThat(storageReport(3, blockCapability(Mode.SINGLE_NODE_WRITER)).isUnknown()).isTrue();
+    int onlyDefinedForVolumes = 3;
+    assertThat(storageReport(onlyDefinedForVolumes, blockCapability(Mode.SINGLE_NODE_WRITER)).isUnknown()).isTrue();
   }
 
+  /** The status 0 means that none is set, so it gets a name instead of its number. */
   @ParameterizedTest
   @CsvSource({
     // status, volumeText, storageText
@@ -140,7 +142,7 @@ class HealthMappingTest {
                 "m",
                 expected,
                 VolumeMode.FILESYSTEM,
-                null));
+                /* lastTransitionTime= */ null));
 
     assertThat(storageReport(STORAGE_UNREACHABLE_VALUE, blockCapability(mode)).conditions())
         .containsExactly(
@@ -150,7 +152,7 @@ class HealthMappingTest {
                 "m",
                 expected,
                 VolumeMode.BLOCK,
-                null));
+                /* lastTransitionTime= */ null));
   }
 
   @Test
@@ -208,6 +210,7 @@ class HealthMappingTest {
             "health could not be determined: StorageHealthUnknown/HealthUnknown");
   }
 
+  /** Maps a response with one entry, whose reason is "Slow" and whose message is "m". */
   private static StorageHealthReport storageReport(
       int status, VolumeCapability.Builder capability) {
     var backend =

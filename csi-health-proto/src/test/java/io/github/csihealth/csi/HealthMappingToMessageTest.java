@@ -21,7 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The messages that {@link HealthMapping} makes of reports. */
+/**
+ * The messages that {@link HealthMapping} makes of reports. A storage entry names either no mode,
+ * or both an access mode and a volume mode. So a condition with only one of them takes an entry for
+ * each of the four access modes, or of the two volume modes.
+ */
 class HealthMappingToMessageTest {
 
   @Test
@@ -43,6 +47,7 @@ class HealthMappingToMessageTest {
     assertThat(HealthMapping.toReport(HealthMapping.toMessage(storage))).isEqualTo(storage);
   }
 
+  /** The limit is 128 bytes. A truncated reason ends with a hash, so that it stays distinct. */
   @Test
   void reasonsAndMessagesAreTruncatedToTheCsiLimit() {
     String reason = "R".repeat(200);
@@ -113,7 +118,9 @@ class HealthMappingToMessageTest {
         .endsWith("HealthUnknown");
   }
 
-  /** A condition with only a volume mode takes four entries. */
+  /**
+   * Returns five conditions of four entries each, and the more severe "NoPath", which takes one.
+   */
   private static StorageHealthReport reportWith21Entries() {
     var conditions = new ArrayList<StorageHealthCondition>();
     for (int i = 0; i < 5; i++) {

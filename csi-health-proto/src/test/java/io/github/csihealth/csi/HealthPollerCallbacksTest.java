@@ -50,13 +50,15 @@ class HealthPollerCallbacksTest {
     poller = poller.onReport((volume, report) -> reported.add(Map.entry(volume, report)));
     driver.scriptPages(lastPage(degraded("listed", "A")));
     List<String> unhealthy = List.of("got", "absent", "listed");
+    // The call for "absent" is UNIMPLEMENTED, so it counts as healthy once two lists omit it.
     for (int i = 0; i < 2; i++) {
       reported.clear();
       var reports = poller.poll(NO_VOLUMES, unhealthy);
       assertThat(reported).containsExactlyInAnyOrderElementsOf(reports.entrySet());
     }
-    // Two lists have omitted it, and the driver has no call for it.
     assertThat(reported).contains(Map.entry("absent", VolumeHealthReport.HEALTHY));
+
+    // The same holds if the list fails after one page, and the call for "listed" fails too.
     driver.scriptGet("listed", Status.INTERNAL);
     driver.scriptPages(page("t1", degraded("listed", "B")), Status.INTERNAL);
     reported.clear();
@@ -78,10 +80,9 @@ class HealthPollerCallbacksTest {
 
   @Test
   void onFailureIsCalledForEachKindOfFailedCall() {
-    driver.offer(GET);
     driver.scriptGet("good", healthy("good"));
     driver.scriptGet("error", Status.INTERNAL);
-    driver.scriptGet("wrong", healthy("another"));
+    driver.scriptGet("wrong", healthy("another")); // The response names another volume.
     var failed = new ArrayList<String>();
     poller
         .withSecrets(

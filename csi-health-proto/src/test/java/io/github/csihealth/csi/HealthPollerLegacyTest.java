@@ -57,7 +57,7 @@ class HealthPollerLegacyTest {
   void legacyConditionsAreReadFromListVolumes() {
     driver.scriptPages(
         legacyPage("t1", legacyAbnormal("v1", "slow")), lastLegacyPage(legacyHealthy("v2")));
-    assertThat(poller.poll(volumes, volumes)).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY));
+    assertThat(poller.poll(volumes, /* unhealthy= */ volumes)).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY));
     assertThat(driver.tokens()).containsExactly("", "t1");
     assertThat(driver.gets).isEmpty();
     assertThat(poller.problem()).isEmpty();
@@ -89,6 +89,8 @@ class HealthPollerLegacyTest {
     driver.scriptGet("v1", degraded("v1", "A"));
     assertThat(poller.poll(List.of("v1"), NONE_UNHEALTHY))
         .isEqualTo(Map.of("v1", HealthMapping.toReport(degraded("v1", "A"))));
+
+    // CSI forbids LIST without GET, so nothing is polled. It still rules out the legacy RPCs.
     driver.offer(LEGACY_CONDITION, LEGACY_LIST, LEGACY_GET, LIST);
     assertThat(poller.poll(List.of("v1"), NONE_UNHEALTHY)).isEmpty();
     assertThat(driver.listRequests).isEmpty();
@@ -97,10 +99,10 @@ class HealthPollerLegacyTest {
   @Test
   void legacyPollingNeedsBothTheConditionCapabilityAndAnRpc() {
     driver.offer(LEGACY_CONDITION);
-    assertThat(poller.poll(volumes, volumes)).isEmpty();
+    assertThat(poller.poll(volumes, /* unhealthy= */ volumes)).isEmpty();
     assertThat(poller.problem()).hasValue("the driver does not offer GET_VOLUME_HEALTH");
     driver.offer(LEGACY_LIST, LEGACY_GET);
-    assertThat(poller.poll(volumes, volumes)).isEmpty();
+    assertThat(poller.poll(volumes, /* unhealthy= */ volumes)).isEmpty();
     assertThat(poller.problem()).hasValue("the driver does not offer GET_VOLUME_HEALTH");
   }
 
@@ -112,24 +114,30 @@ class HealthPollerLegacyTest {
     assertThat(poller.poll(volumes, NONE_UNHEALTHY)).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY));
     assertThat(poller.lists()).isFalse();
     assertThat(poller.problem()).isEmpty();
+
+    // Neither a response without a condition nor an error gives a report.
     driver.scriptGet("v1", legacyResponse(withoutCondition("v1")));
     driver.scriptGet("v2", Status.NOT_FOUND);
-    assertThat(poller.poll(volumes, volumes)).isEmpty();
+    assertThat(poller.poll(volumes, /* unhealthy= */ volumes)).isEmpty();
   }
 
+  /**
+   * The list omits the condition of v1, and all of v2. Two health lists would prove a recovery if
+   * the call is {@code UNIMPLEMENTED}, but a legacy list should include healthy volumes.
+   */
   @Test
   void omissionFromLegacyListsNeverProvesARecovery() {
     driver.offer(LEGACY_CONDITION, LEGACY_LIST);
     driver.scriptPages(lastLegacyPage(withoutCondition("v1"), legacyHealthy("v3")));
     for (int i = 0; i < 3; i++) {
-      assertThat(poller.poll(volumes, volumes)).isEqualTo(Map.of("v3", HEALTHY));
+      assertThat(poller.poll(volumes, /* unhealthy= */ volumes)).isEqualTo(Map.of("v3", HEALTHY));
       assertThat(poller.problem()).hasValue("no report for volume v1, v2: the driver lists none");
     }
     driver.offer(LEGACY_CONDITION, LEGACY_LIST, LEGACY_GET);
     driver.scriptGet("v1", Status.UNIMPLEMENTED);
     driver.scriptGet("v2", Status.NOT_FOUND);
     for (int i = 0; i < 3; i++) {
-      assertThat(poller.poll(volumes, volumes)).isEqualTo(Map.of("v3", HEALTHY));
+      assertThat(poller.poll(volumes, /* unhealthy= */ volumes)).isEqualTo(Map.of("v3", HEALTHY));
       assertThat(poller.problem().orElseThrow()).contains(" for volume v2: ");
     }
   }
@@ -140,10 +148,10 @@ class HealthPollerLegacyTest {
         lastLegacyPage(withoutCondition("v1"), withoutCondition("v2"), legacyHealthy("v3")));
     driver.scriptGet("v1", legacyResponse(legacyAbnormal("v1", "slow")));
     driver.scriptGet("v2", legacyResponse(legacyHealthy("v2")));
-    var first = poller.poll(volumes, List.of("v2"));
+    var first = poller.poll(volumes, /* unhealthy= */ List.of("v2"));
     assertThat(first).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY, "v3", HEALTHY));
-    assertThat(poller.lists()).as("one call for each volume").isFalse();
-    assertThat(poller.poll(volumes, List.of("v1"))).isSameAs(first);
+    assertThat(poller.lists()).as("the calls gave more reports than the list").isFalse();
+    assertThat(poller.poll(volumes, /* unhealthy= */ List.of("v1"))).isSameAs(first);
   }
 
   @Test
@@ -154,7 +162,7 @@ class HealthPollerLegacyTest {
     driver.scriptGet("v2", Status.INTERNAL);
     driver.scriptPages(
         legacyPage("t1", legacyHealthy("v1"), legacyAbnormal("v2", "full")), Status.UNAVAILABLE);
-    assertThat(poller.poll(volumes, volumes)).isEqualTo(Map.of("v1", SLOW, "v2", abnormal("full")));
+    assertThat(poller.poll(volumes, /* unhealthy= */ volumes)).isEqualTo(Map.of("v1", SLOW, "v2", abnormal("full")));
     assertThat(poller.problem().orElseThrow()).startsWith("ListVolumes: ").contains("UNAVAILABLE");
   }
 

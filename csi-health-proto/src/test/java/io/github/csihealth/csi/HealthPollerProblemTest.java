@@ -21,6 +21,7 @@ class HealthPollerProblemTest {
   @AutoClose private final FakeControllerPlugin driver = new FakeControllerPlugin();
   private final HealthPoller poller = HealthPoller.on(driver.channel);
 
+  /** The IDs are so long that the problem names only the first, to leave room for the cause. */
   @Test
   void theProblemIsOneShortLine() {
     driver.offer(GET);
@@ -38,7 +39,9 @@ class HealthPollerProblemTest {
 
   @Test
   void aDriverCannotBreakTheLineOfTheProblem() {
+    // Three line breaks of Unicode, an escape and a backspace.
     driver.scriptPages(Status.INTERNAL.withDescription("a\u0085b\u2028c\u2029d\033e\bf"));
+    // The poll falls back to a call for v1, which must add no problem of its own.
     driver.scriptGet("v1", healthy("v1"));
     poller.poll(List.of("v1"), NONE_UNHEALTHY);
     assertThat(poller.problem()).hasValue("ControllerListVolumeHealth: INTERNAL: a b c d e f");
@@ -51,6 +54,7 @@ class HealthPollerProblemTest {
     poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
     var first = poller.problemCodes();
     driver.offer(LIST, GET);
+    // A throttled list is not retried in the same poll, so the page is for the last poll below.
     driver.scriptPages(Status.RESOURCE_EXHAUSTED, lastPage());
     poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
     assertThat(first).containsExactly(Status.Code.PERMISSION_DENIED);
@@ -76,6 +80,7 @@ class HealthPollerProblemTest {
     assertThat(poller.problemCodes()).containsExactly(Status.Code.INTERNAL);
   }
 
+  /** Unless a failed list was throttled, the same poll retries it. */
   @Test
   void aListThatSucceedsWhenRetriedLeavesNoCode() {
     driver.scriptPages(Status.INTERNAL, lastPage());

@@ -33,7 +33,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Which secrets the poller sends, and that it redacts them from all that a driver returns. An
- * unhealthy volume that the list omits gets a call of its own.
+ * unhealthy volume that the list omits gets a call of its own, as does each volume if lists fail.
+ *
+ * <p>A plain word under a key such as "pool" is a name, which is redacted only as a separate word.
+ * Any other value is a credential, which is redacted within words too.
  */
 class HealthPollerSecretsTest {
 
@@ -154,7 +157,7 @@ class HealthPollerSecretsTest {
   void secretsAreNotLookedUpForLegacyDrivers() {
     driver.offer(LEGACY_CONDITION, LEGACY_LIST, LEGACY_GET);
     driver.scriptPages(lastLegacyPage(legacyHealthy("v1")));
-    driver.scriptGet("v2", Status.NOT_FOUND);
+    driver.scriptGet("v2", Status.NOT_FOUND); // The list omits v2, so it gets a call.
     poller =
         poller
             .withSecrets(
@@ -223,6 +226,7 @@ class HealthPollerSecretsTest {
 
   @Test
   void theSecretsOfAllCallsAreRedactedFromTheProblemEvenIfTheirKeysAreTheSame() {
+    // The codes differ, because the problem quotes only one error for each RPC and code.
     driver.scriptPages(Status.INTERNAL.withDescription("got Xq7rT2mZ"));
     driver.scriptGet("v1", Status.ABORTED.withDescription("got kL9wB4nC"));
     driver.scriptGet("v2", Status.UNKNOWN.withDescription("got Hs3pV8dY"));

@@ -36,11 +36,19 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+/**
+ * The reports of a poll, for a driver with the health RPCs of CSI v1.13. Such a list may omit
+ * healthy volumes, so an omitted volume gets its own call only if it is passed as unhealthy.
+ *
+ * <p>A poll retries a failed list once, unless it was throttled, and then calls each volume
+ * instead. The fake driver repeats the last response that a test has scripted for a page.
+ */
 class HealthPollerTest {
 
   private static final List<String> NO_VOLUMES = List.of();
   private static final List<String> NONE_UNHEALTHY = List.of();
   private static final VolumeHealthReport HEALTHY = VolumeHealthReport.HEALTHY;
+  private static final Status TOKEN_EXPIRED = Status.ABORTED;
   private static final Status TOO_LARGE =
       Status.RESOURCE_EXHAUSTED.withDescription(
           "grpc: trying to send message larger than max (5000000 vs. 4194304)");
@@ -77,6 +85,8 @@ class HealthPollerTest {
       var volumes = List.of("listed", "omitted", "unproven");
       var first = poller.poll(volumes, /* unhealthy= */ List.of("unproven"));
       assertThat(volumes).filteredOn(poller::isConfirmed).containsExactly("listed", "omitted");
+
+      // The second list is throttled, so that poll only repeats the earlier reports.
       assertThat(poller.poll(volumes, NONE_UNHEALTHY)).isEqualTo(first);
       assertThat(volumes).noneMatch(poller::isConfirmed);
     }
@@ -105,7 +115,7 @@ class HealthPollerTest {
     @Test
     void aListRestartsIfItsTokenExpires() {
       driver.scriptPages(
-          page("t1", degraded("v1", "A")), Status.ABORTED, lastPage(degraded("v2", "B")));
+          page("t1", degraded("v1", "A")), TOKEN_EXPIRED, lastPage(degraded("v2", "B")));
       assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isEqualTo(Map.of("v2", B));
       assertThat(driver.tokens()).containsExactly("", "t1", "");
       assertThat(poller.problem()).isEmpty();
@@ -113,7 +123,7 @@ class HealthPollerTest {
 
     @Test
     void aListFailsIfItsTokenExpiresTwice() {
-      driver.scriptPages(page("t1"), Status.ABORTED, page("t1"), Status.ABORTED);
+      driver.scriptPages(page("t1"), TOKEN_EXPIRED, page("t1"), TOKEN_EXPIRED);
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       assertThat(driver.tokens())
           .as("the list, and its retry in the same poll")
@@ -163,8 +173,8 @@ class HealthPollerTest {
     @Test
     void aListEntryOfUnknownHealthDoesNotAffectTheOthers() {
       var unknown = health("v1", entry(FUTURE_STATUS, "NewThing", ""));
-      driver.scriptPages(
-          lastPage(unknown, health("", entry(DEGRADED_VALUE, "A", "")), degraded("v2", "B")));
+      var withoutId = health("", entry(DEGRADED_VALUE, "A", ""));
+      driver.scriptPages(lastPage(unknown, withoutId, degraded("v2", "B")));
       var reports = poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1", "v2"));
       assertThat(reports).containsEntry("v2", B);
       assertThat(reports.get("v1").isUnknown()).isTrue();
@@ -177,6 +187,7 @@ class HealthPollerTest {
       driver.scriptGet("healthy", healthy("healthy"));
       driver.scriptGet("faulty", degraded("faulty", "B"));
       driver.scriptGet("deleted", Status.NOT_FOUND);
+      // "healthy" is passed twice, and must get only one call.
       var unhealthy = List.of("v1", "healthy", "faulty", "deleted", "healthy");
       assertThat(poller.poll(unhealthy, unhealthy))
           .isEqualTo(Map.of("v1", A, "healthy", HEALTHY, "faulty", B));
@@ -200,7 +211,7 @@ class HealthPollerTest {
       driver.scriptPages(lastPage(), Status.UNAVAILABLE, lastPage());
       assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1"))).isEmpty();
       assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1")))
-          .as("after a failed list and its retry")
+          .as("a failed list restarts the count, so its retry is the first list")
           .isEmpty();
       assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1")))
           .isEqualTo(Map.of("v1", HEALTHY));
@@ -224,7 +235,7 @@ class HealthPollerTest {
 
     @Test
     void unchangedHealthReturnsTheSameMapInAnyListOrder() {
-      // The reason of v3 is not valid, and v2 has two entries.
+      // v1 has two conditions, v2 is listed twice, and the reason of v3 is not valid.
       var v1 = health("v1", entry(DEGRADED_VALUE, "A", "m"), entry(DATA_LOSS_VALUE, "B", "n"));
       var v1OtherOrder =
           health("v1", entry(DATA_LOSS_VALUE, "B", "n"), entry(DEGRADED_VALUE, "A", "m"));
@@ -370,7 +381,7 @@ class HealthPollerTest {
       assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isSameAs(first);
       assertThat(poller.isConfirmed("v1")).isFalse();
       assertThat(poller.problem().orElseThrow()).contains("GetCapabilities", "UNAVAILABLE");
-      assertThat(poller.lists()).isTrue();
+      assertThat(poller.lists()).as("unchanged since the first poll").isTrue();
       driver.offer(GET);
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       assertThat(poller.lists()).isFalse();
@@ -389,6 +400,7 @@ class HealthPollerTest {
         HealthPoller.on(driver.channel, forever)
             .withMaxCalls(Integer.MAX_VALUE)
             .spreadOver(forever);
+    // pollNow does not spread its calls. In poll, the call for a second volume would never be due.
     assertThat(extreme.pollNow(volumes, NONE_UNHEALTHY)).containsOnlyKeys(volumes);
     assertThat(extreme.poll(List.of("v1"), NONE_UNHEALTHY)).containsOnlyKeys("v1");
   }

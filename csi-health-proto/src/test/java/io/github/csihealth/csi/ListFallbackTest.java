@@ -58,18 +58,18 @@ class ListFallbackTest {
     driver.scriptGet("v2", healthy("v2"));
   }
 
-  private void poll(int times) {
+  private void pollTimes(int times) {
     for (int i = 0; i < times; i++) {
       poller.poll(VOLUMES, /* unhealthy= */ List.of());
     }
   }
 
-  /** Polls, and returns the poll of each list request. Each call numbers its polls from 1. */
+  /** Polls this many times. Returns for each list request which of these polls made it, from 1. */
   private List<Integer> pollAndRecordLists(int times) {
     var pollOfEachList = new ArrayList<Integer>();
     for (int poll = 1; poll <= times; poll++) {
       driver.listRequests.clear();
-      poll(1);
+      pollTimes(1);
       pollOfEachList.addAll(Collections.nCopies(driver.listRequests.size(), poll));
     }
     return pollOfEachList;
@@ -91,7 +91,7 @@ class ListFallbackTest {
   void listsThatTimeOutBackOffAndResume() {
     driver.scriptPages(Status.DEADLINE_EXCEEDED);
     int pollsOfOutage = 23; // The next list is due in poll 24.
-    assertThat(pollAndRecordLists(pollsOfOutage)).containsExactly(1, 1, 2, 4, 8, 16);
+    assertThat(pollAndRecordLists(pollsOfOutage)).as("poll 1 retries").containsExactly(1, 1, 2, 4, 8, 16);
     assertThat(driver.gets).hasSize(pollsOfOutage * VOLUMES.size());
     driver.scriptPages(lastPage());
     assertThat(pollAndRecordLists(3)).containsExactly(1, 2, 3);
@@ -103,7 +103,7 @@ class ListFallbackTest {
   void aRecoveryIsFoundInTheFirstPollAfterAnOutage() {
     driver.scriptPages(Status.UNAVAILABLE);
     driver.scriptGets(VOLUMES, id -> Status.UNAVAILABLE);
-    poll(9); // Longer than any backoff.
+    pollTimes(9); // Longer than any backoff.
     assertThat(poller.lists()).as("a pause, because all calls fail too").isTrue();
     driver.scriptPages(lastPage());
     driver.scriptGet("v1", healthy("v1"));
@@ -122,6 +122,7 @@ class ListFallbackTest {
     assertThat(driver.gets).as("calls in polls 1 to 61").hasSize(61 * VOLUMES.size());
   }
 
+  /** The listed volumes are not bound, so the next failed list drops their reports. */
   @ParameterizedTest
   @ValueSource(strings = {"INTERNAL", "RESOURCE_EXHAUSTED"})
   void entriesOfFailedListsDoNotAccumulate(Status.Code code) {
@@ -134,7 +135,7 @@ class ListFallbackTest {
   @Test
   void aCompleteListRestartsTheCountOfFailedLists() {
     driver.scriptPages(Status.RESOURCE_EXHAUSTED, lastPage(), Status.RESOURCE_EXHAUSTED);
-    poll(3); // One list each, because a throttled list is not retried.
+    pollTimes(3); // One list each, because a throttled list is not retried.
     assertThat(driver.gets).isEmpty();
     assertThat(poller.lists()).isTrue();
   }
@@ -149,7 +150,7 @@ class ListFallbackTest {
   void twoListsThatFailInDifferentWaysCauseTheFallback(
       Status.Code first, Status.Code second, int polls) {
     driver.scriptPages(first.toStatus(), second.toStatus());
-    poll(polls);
+    pollTimes(polls);
     assertThat(driver.listRequests).hasSize(2);
     assertThat(driver.gets).containsExactly("v1", "v2");
   }
@@ -160,25 +161,25 @@ class ListFallbackTest {
       names = {"OK", "DEADLINE_EXCEEDED"})
   void eachPollTriesOneListUnlessListsTimeOut(Status.Code code) {
     driver.scriptPages(code.toStatus());
-    poll(2); // By now, the poller has fallen back.
+    pollTimes(2); // By now, the poller has fallen back.
     assertThat(pollAndRecordLists(5)).containsExactly(1, 2, 3, 4, 5);
   }
 
   @Test
   void aCompleteListResetsTheBackoffOfLists() {
     driver.scriptPages(Status.DEADLINE_EXCEEDED);
-    poll(7); // The next list is due in poll 8.
+    pollTimes(7); // The next list is due in poll 8.
     driver.scriptPages(lastPage(), Status.DEADLINE_EXCEEDED);
-    poll(1);
+    pollTimes(1); // Gets the complete list.
     assertThat(pollAndRecordLists(2)).as("a new backoff, with a retry").containsExactly(1, 1, 2);
   }
 
   @Test
   void listsThatTimeOutDoNotBackOffWhileAllCallsFail() {
     driver.scriptPages(Status.DEADLINE_EXCEEDED);
-    poll(4); // The next list would be due in poll 8.
+    pollTimes(4); // The next list would be due in poll 8.
     driver.scriptGets(VOLUMES, id -> Status.UNAVAILABLE);
-    poll(1);
+    pollTimes(1); // Skips the list, and finds that all calls fail.
     assertThat(pollAndRecordLists(3)).containsExactly(1, 2, 3);
   }
 
@@ -193,20 +194,20 @@ class ListFallbackTest {
   })
   void aNewFailureDuringTheFallbackCausesOnePause(Status.Code code, boolean pauses) {
     driver.scriptPages(Status.INTERNAL);
-    poll(1);
+    pollTimes(1);
     driver.scriptGet("v1", code.toStatus());
-    poll(1);
+    pollTimes(1);
     assertThat(poller.lists()).isEqualTo(pauses);
     assertThat(VOLUMES).filteredOn(poller::isConfirmed).containsExactly("v2");
-    poll(1);
-    assertThat(poller.lists()).isFalse();
+    pollTimes(1);
+    assertThat(poller.lists()).as("the failure of v1 is no longer new").isFalse();
   }
 
   @Test
   void onlyTheFirstCompleteListAfterAnOutageResetsTheBackoffOfVolumes() {
     driver.scriptPages(Status.INTERNAL);
     driver.scriptGet("v1", Status.INTERNAL);
-    poll(8); // Brings v1 to its longest backoff.
+    pollTimes(8); // Brings v1 to its longest backoff.
     driver.scriptPages(lastPage());
 
     var pollsWithACall = new ArrayList<Integer>();
@@ -245,7 +246,7 @@ class ListFallbackTest {
         lastLegacyPage(legacyAbnormal("v1", "slow"), legacyHealthy("v2")),
         legacyPage("t1", legacyHealthy("v1"), legacyAbnormal("v2", "full")),
         Status.INTERNAL);
-    poll(1);
+    pollTimes(1);
     assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of("v1")).values())
         .hasSize(2)
         .noneMatch(VolumeHealthReport::isHealthy);

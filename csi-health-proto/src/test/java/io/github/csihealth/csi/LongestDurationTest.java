@@ -59,10 +59,10 @@ class LongestDurationTest {
   private static final VolumeHealthReport LOST = MountFault.MISSING.report("");
 
   /** What the mount checks, which need Linux, report for a directory that is no mount point. */
-  private static final MountFault OF_UNMOUNTED_PATH =
+  private static final MountFault FAULT_OF_UNMOUNTED_PATH =
       OS.LINUX.isCurrentOs() ? MountFault.MISSING : MountFault.CHECK_FAILED;
 
-  /** Returns a check for each of those methods, by its name. */
+  /** Returns a check for each public method that takes a duration, by the name of the method. */
   private Map<String, Executable> table() {
     return Map.of(
         "HealthPoller.on", () -> assertPolls(channel -> HealthPoller.on(channel, FOREVER)),
@@ -112,7 +112,7 @@ class LongestDurationTest {
     var service =
         HealthService.on(Runnable::run, TEN_MINUTES).nodeVolumes(request -> Optional.of(LOST));
     try (var driver = new Driver(service.addTo(emptyNode()))) {
-      var volume = new NodeHealthPoller.Volume("v1", "", "");
+      var volume = new NodeHealthPoller.Volume("v1", /* publishPath= */ "", /* stagingPath= */ "");
       assertThat(NodeHealthPoller.on(driver.channel(), FOREVER).poll(List.of(volume)).volumes())
           .isEqualTo(Map.of(volume, LOST));
     }
@@ -129,26 +129,26 @@ class LongestDurationTest {
             .and(request -> Optional.of(MountFault.STALE.report("")));
     var service = HealthService.on(task -> new Thread(task).start(), FOREVER).nodeVolumes(source);
     try (var driver = new Driver(service.addTo(emptyNode()))) {
-      var volume = new NodeHealthPoller.Volume("v1", driver.directory.toString(), "");
+      var volume = new NodeHealthPoller.Volume("v1", driver.directory.toString(), /* stagingPath= */ "");
       assertThat(NodeHealthPoller.on(driver.channel(), TEN_MINUTES).poll(List.of(volume)).volumes())
           .hasEntrySatisfying(
               volume,
               report ->
                   assertThat(report)
                       .matches(MountFault.STALE::isIn)
-                      .matches(OF_UNMOUNTED_PATH::isIn));
+                      .matches(FAULT_OF_UNMOUNTED_PATH::isIn));
     }
   }
 
   private void mountChecksRunBesideTheDriversCheck() throws Exception {
-    Path unmounted = Path.of("src").toAbsolutePath();
+    Path unmounted = Path.of("src").toAbsolutePath(); // Exists, and is no mount point.
     var source =
         MountHealth.defaults()
             .withTimeout(FOREVER)
             .and(request -> Optional.of(VolumeHealthReport.HEALTHY));
 
-    assertThat(source.get(new HealthRequest("v1", unmounted.toString(), "", Map.of())).get())
-        .matches(OF_UNMOUNTED_PATH::isIn);
+    assertThat(source.get(new HealthRequest("v1", unmounted.toString(), /* stagingTargetPath= */ "", /* secrets= */ Map.of())).get())
+        .matches(FAULT_OF_UNMOUNTED_PATH::isIn);
   }
 
   private void serverWaitsForARunningCall() throws Exception {
@@ -171,7 +171,9 @@ class LongestDurationTest {
       var stop = new FutureTask<Void>(() -> driver.server.stop(FOREVER), /* result= */ null);
       new Thread(stop).start();
       try {
-        assertThatThrownBy(() -> stop.get(100, MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        assertThatThrownBy(() -> stop.get(100, MILLISECONDS))
+            .as("stop() waits while the call runs")
+            .isInstanceOf(TimeoutException.class);
       } finally {
         mayReturn.countDown();
       }

@@ -22,18 +22,25 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * When a deleted volume counts as missing, for a driver from before CSI v1.13. It takes two {@code
- * NOT_FOUND} responses and a list that omits the volume.
+ * NOT_FOUND} responses and a list that omits the volume. An earlier list must have included the
+ * volume, unless the controller is <i>central</i>, and so knows every polled volume. A poll that
+ * finds no volume while several seem deleted looks like an outage, and proves nothing.
  *
  * <p>A volume that is not found backs off: it is called in polls 1, 2, 4 and 8, and then in every
- * eighth. After a list without health, 60 polls skip the list, unless a proof needs one.
+ * eighth. After a list without health, 60 polls skip the list, unless a volume gets its second
+ * {@code NOT_FOUND} and needs a list to confirm its deletion.
  *
- * <p>Each test starts with a driver whose calls <b>do not find v1</b>, and find v2 healthy.
+ * <p>Each test starts with a driver whose calls <b>do not find v1</b>, and find v2 healthy. Some
+ * drivers list these volumes under the other IDs "1" and "2".
  */
 @Timeout(600)
 class MissingLegacyVolumesTest {
   private static final List<String> VOLUMES = List.of("v1", "v2");
 
-  /** Outlasts the longest backoff of a volume or a list. The exact number does not matter. */
+  /**
+   * Outlasts the backoff after failed calls or lists. Only {@code MANY_POLLS} also outlasts the 60
+   * polls after a list without health.
+   */
   private static final int SEVERAL_POLLS = 10;
 
   @AutoClose private final FakeControllerPlugin driver = new FakeControllerPlugin();
@@ -58,13 +65,14 @@ class MissingLegacyVolumesTest {
     assertThat(fixture.missingAfterPolls(2)).as("a list with v1, and one NOT_FOUND").isEmpty();
     assertThat(fixture.missingAfterPolls(1)).containsExactly("v1");
     driver.scriptPages(Status.RESOURCE_EXHAUSTED);
-    assertThat(fixture.missingAfterPolls(SEVERAL_POLLS)).containsExactly("v1");
+    assertThat(fixture.missingAfterPolls(SEVERAL_POLLS)).as("as lists fail").containsExactly("v1");
     scriptBothListedOnceThen(Status.INTERNAL);
-    assertThat(fixture.missingAfterPolls(1)).isEmpty();
+    assertThat(fixture.missingAfterPolls(1)).as("after a list with v1").isEmpty();
   }
 
   @Test
   void theOnlyVolumeOfADriverIsMissingUntilItIsUnbound() {
+    // v2 is never listed, so it may be on another node, and its NOT_FOUND suggests no outage.
     driver.scriptGet("v2", Status.NOT_FOUND);
     driver.scriptPages(lastLegacyPage(legacyHealthy("v1")), lastLegacyPage());
     assertThat(fixture.missingAfterPolls(3)).containsExactly("v1");
@@ -199,7 +207,7 @@ class MissingLegacyVolumesTest {
     fixture.restartPoller(/* isCentral= */ true);
     driver.scriptPages(lastLegacyPage(legacyHealthy("1"), legacyHealthy("v2")));
     driver.scriptGet("v1", legacyResponse(legacyHealthy("1")));
-    fixture.pollTimes(1);
+    fixture.pollTimes(1); // Finds v1, which shows that the list omits handles that exist.
     driver.scriptGet("v1", Status.NOT_FOUND);
     assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();
   }
@@ -223,7 +231,7 @@ class MissingLegacyVolumesTest {
   @Test
   void aVolumeThatReturnsToTheListWithoutHealthIsNotMissing() {
     scriptBothListedOnceThen(lastLegacyPage(legacyHealthy("v2")));
-    fixture.pollTimes(2);
+    fixture.pollTimes(2); // A list with v1, and one NOT_FOUND.
     driver.scriptPages(lastLegacyPage(withoutCondition("v1"), legacyHealthy("v2")));
     assertThat(fixture.missingAfterPolls(SEVERAL_POLLS)).isEmpty();
   }
@@ -232,7 +240,7 @@ class MissingLegacyVolumesTest {
   void anyEntryOfALegacyListEndsAnOutage() {
     scriptBothListedOnceThen(lastLegacyPage());
     driver.scriptGet("v2", Status.NOT_FOUND);
-    fixture.pollTimes(2);
+    fixture.pollTimes(2); // The second looks like an outage, but its NOT_FOUND responses count.
     driver.scriptPages(lastLegacyPage(withoutCondition("v3")));
     assertThat(fixture.missingAfterPolls(1)).containsExactlyInAnyOrder("v1", "v2");
   }
@@ -274,9 +282,9 @@ class MissingLegacyVolumesTest {
 
   @Test
   void aCentralControllerRevealsThatItsOnlyVolumeWasDeletedBeforeStartup() {
+    fixture.restartPoller(/* isCentral= */ true);
     fixture.bind(List.of("v1"));
     driver.scriptPages(lastLegacyPage());
-    fixture.restartPoller(/* isCentral= */ true);
     assertThat(fixture.missingAfterPolls(2)).containsExactly("v1");
   }
 

@@ -52,7 +52,7 @@ class NoFaultVanishesFromAPollTest {
   }
 
   /** What a response has besides its faults, and whether the poller has secrets. */
-  private record Extras(boolean hasNewStatus, boolean hasFailedCheck, boolean hasSecrets) {
+  private record Extras(boolean hasFutureStatus, boolean hasFailedCheck, boolean hasSecrets) {
     Map<String, String> secrets() {
       return hasSecrets ? Faults.SECRETS : Map.of();
     }
@@ -85,7 +85,7 @@ class NoFaultVanishesFromAPollTest {
       int status = EntryFields.toErrorType(fault.status()).getNumber();
       health.addHealthStatuses(entry(status, fault.reason(), fault.message()));
     }
-    if (extras.hasNewStatus()) {
+    if (extras.hasFutureStatus()) {
       health.addHealthStatuses(entry(FUTURE_STATUS, "New", ""));
     }
     if (extras.hasFailedCheck()) {
@@ -104,7 +104,7 @@ class NoFaultVanishesFromAPollTest {
     for (StorageHealthCondition fault : faults) {
       response.mergeFrom(HealthMapping.toMessage(StorageHealthReport.of(fault)));
     }
-    if (extras.hasNewStatus()) {
+    if (extras.hasFutureStatus()) {
       response.addBackendHealthBuilder().setStatusValue(FUTURE_STATUS).setReason("New");
     }
     if (extras.hasFailedCheck()) {
@@ -134,6 +134,10 @@ class NoFaultVanishesFromAPollTest {
     }
   }
 
+  /**
+   * Asserts that a report loses only its mildest faults, and names that loss among its problems. It
+   * must also name a future status, and be unknown exactly if a check has failed.
+   */
   private static <C extends HealthCondition<C>> void assertKeptOrNamed(
       List<C> faults, Extras extras, HealthReport<C> report) {
     Faults.assertNoMilderStays(faults, report.conditions());
@@ -143,7 +147,7 @@ class NoFaultVanishesFromAPollTest {
     assertThat(namesALoss).isEqualTo(!lost.isEmpty());
     int maxProblems = 20; // The limit of HealthReport.
     boolean hasNoRoomForMoreProblems = report.problems().size() == maxProblems;
-    if (extras.hasNewStatus() && !hasNoRoomForMoreProblems) {
+    if (extras.hasFutureStatus() && !hasNoRoomForMoreProblems) {
       assertThat(report.problems())
           .contains("unknown status or mode, not written: " + FUTURE_STATUS + "/New");
     }
@@ -205,7 +209,7 @@ class NoFaultVanishesFromAPollTest {
         DriverServer.onCallingThread(new FakeNodePlugin(nodeResponse(health), storage))) {
       return NodeHealthPoller.on(driver.channel)
           .withSecrets(() -> secrets)
-          .poll(List.of(new NodeHealthPoller.Volume(ID, "/publish", "")));
+          .poll(List.of(new NodeHealthPoller.Volume(ID, "/publish", /* stagingPath= */ "")));
     }
   }
 }

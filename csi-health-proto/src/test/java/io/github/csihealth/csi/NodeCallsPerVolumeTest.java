@@ -32,7 +32,7 @@ class NodeCallsPerVolumeTest {
   /** After a timeout or a broken connection, the driver may still be working on the first call. */
   @ParameterizedTest
   @CsvSource({
-    // code, paths
+    // code of the first call, paths that are called
     "INTERNAL, /first /other /second",
     "DEADLINE_EXCEEDED, /first /other",
     "UNAVAILABLE, /first /other"
@@ -43,9 +43,9 @@ class NodeCallsPerVolumeTest {
     NodeHealthPoller.on(driver.channel, Duration.ofDays(1))
         .poll(
             List.of(
-                new Volume("v1", "/first", ""),
-                new Volume("v1", "/second", ""),
-                new Volume("v2", "/other", "")));
+                new Volume("v1", "/first", /* stagingPath= */ ""),
+                new Volume("v1", "/second", /* stagingPath= */ ""),
+                new Volume("v2", "/other", /* stagingPath= */ "")));
 
     assertThat(String.join(" ", calledPaths)).isEqualTo(paths);
   }

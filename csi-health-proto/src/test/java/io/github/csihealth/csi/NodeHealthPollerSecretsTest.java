@@ -24,20 +24,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Only the storage call has secrets, but a node plugin may repeat them in any response. */
 class NodeHealthPollerSecretsTest {
-  private static final Volume VOLUME = new Volume("v1", "/publish", "");
+  private static final String PASSWORD = "Xq7rT2mZ";
+  private static final Volume VOLUME = new Volume("v1", "/publish", /* stagingPath= */ "");
 
   /** A response, or the status with which the call fails. */
   private Object storageResponse = NodeGetStorageHealthResponse.getDefaultInstance();
 
   private Object volumeResponse =
-      nodeResponse(health("v1", entry(DEGRADED_VALUE, "A", "got Xq7rT2mZ")));
+      nodeResponse(health("v1", entry(DEGRADED_VALUE, "A", "got " + PASSWORD)));
 
   private Result poll(List<Volume> volumes) {
     try (var driver =
         new DriverServer(new FakeNodePlugin(volumeResponse, storageResponse).bindService())) {
       return NodeHealthPoller.on(driver.channel, Duration.ofDays(1))
-          .withSecrets(() -> Map.of("password", "Xq7rT2mZ"))
-          .withMaxCalls(1)
+          .withSecrets(() -> Map.of("password", PASSWORD))
+          .withMaxCalls(1) // Returns a new poller, which must keep the secrets.
           .poll(volumes);
     }
   }
@@ -61,13 +62,13 @@ class NodeHealthPollerSecretsTest {
   @ParameterizedTest
   @ValueSource(ints = {NO_STATUS, STORAGE_DEGRADED_VALUE, STORAGE_UNREACHABLE_VALUE, FUTURE_STATUS})
   void eachStorageBackendIsRedacted(int status) {
-    storageResponse = storage(status, "Xq7rT2mZ");
+    storageResponse = storage(status, PASSWORD);
     assertThat(poll(List.of()).storage()).hasValue(HealthMapping.toReport(storage(status, "***")));
   }
 
   @Test
   void theErrorOfTheStorageCallIsRedactedOnANodeWithoutVolumes() {
-    storageResponse = Status.INTERNAL.withDescription("got Xq7rT2mZ");
+    storageResponse = Status.INTERNAL.withDescription("got " + PASSWORD);
     assertThat(poll(List.of()).problem()).hasValue("NodeGetStorageHealth: INTERNAL: got ***");
   }
 
@@ -83,7 +84,7 @@ class NodeHealthPollerSecretsTest {
 
   @Test
   void theErrorOfAVolumeIsRedacted() {
-    volumeResponse = Status.INTERNAL.withDescription("got Xq7rT2mZ");
+    volumeResponse = Status.INTERNAL.withDescription("got " + PASSWORD);
     assertThat(poll(List.of(VOLUME)).problem())
         .hasValue("NodeGetVolumeHealth for volume v1: INTERNAL: got ***");
   }

@@ -37,6 +37,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Lets outages begin and end at each call of a poll. During an outage, the driver lists nothing and
  * returns {@code NOT_FOUND}.
+ *
+ * <p>Two {@code NOT_FOUND} responses prove a deletion, but not in a poll that finds no volume, and
+ * so looks like an outage. Nor do they in the next poll, unless its list finds volumes. If the
+ * driver has a list, the responses of those polls still count toward a later proof.
  */
 @Timeout(600)
 class OutageTimingTest {
@@ -86,7 +90,7 @@ class OutageTimingTest {
       callsInOutage = forCalls;
     }
 
-    /** Returns the volumes that were missing after any of these polls. */
+    /** Polls this many times, and returns the volumes that were missing after any of the polls. */
     Set<String> pollTimes(int times) {
       var missing = new HashSet<String>();
       for (int i = 0; i < times; i++) {
@@ -141,12 +145,15 @@ class OutageTimingTest {
   @ParameterizedTest
   @EnumSource
   void noOutageProvesADeletion(Rpcs rpcs) {
+    // Enough for five calls per volume, in polls 1, 2, 4, 8 and 16 of its failures. Without lists,
+    // the longest outages have not ended by then.
+    int polls = 20;
     for (boolean isCentral : List.of(false, true)) {
       for (int start = 0; start <= 2 * VOLUMES.size(); start++) {
         for (int length = 1; length <= LONGEST_OUTAGE; length++) {
           var fixture = new OutageFixture(rpcs, isCentral);
           fixture.scheduleOutage(start, length);
-          assertThat(fixture.pollTimes(20))
+          assertThat(fixture.pollTimes(polls))
               .as("central: %s, outage of %s calls after %s calls", isCentral, length, start)
               .isEmpty();
         }
@@ -181,11 +188,11 @@ class OutageTimingTest {
   @EnumSource(names = {"LIST_OF_ALL_VOLUMES", "LEGACY"})
   void aListThatFindsVolumesEndsAnOutageAtOnce(Rpcs rpcs) {
     var fixture = new OutageFixture(rpcs, /* isCentral= */ true);
-    fixture.pollTimes(1);
+    fixture.pollTimes(1); // Finds all volumes.
     fixture.deleted.addAll(VOLUMES); // Looks like an outage.
-    assertThat(fixture.pollTimes(1)).isEmpty();
+    assertThat(fixture.pollTimes(1)).as("the first NOT_FOUND of v1").isEmpty();
     fixture.deleted.retainAll(Set.of("v1"));
-    assertThat(fixture.pollTimes(1)).containsExactly("v1");
+    assertThat(fixture.pollTimes(1)).as("the second NOT_FOUND of v1").containsExactly("v1");
   }
 
   /**
@@ -212,14 +219,15 @@ class OutageTimingTest {
     var fixture = new OutageFixture(Rpcs.LIST_WITHOUT_HEALTHY_VOLUMES, /* isCentral= */ true);
     fixture.pollTimes(2); // Finds all volumes.
     fixture.deleted.add("v1");
-    fixture.pollTimes(1);
+    fixture.pollTimes(1); // The first NOT_FOUND of v1.
     fixture.deleted.addAll(VOLUMES); // Looks like an outage.
-    fixture.pollTimes(1);
+    fixture.pollTimes(1); // The second NOT_FOUND of v1, which proves nothing in an outage.
     fixture.deleted.retainAll(Set.of("v1"));
     assertThat(fixture.pollTimes(1)).as("v1 is backing off, so no call gets NOT_FOUND").isEmpty();
-    assertThat(fixture.pollTimes(1)).containsExactly("v1");
+    assertThat(fixture.pollTimes(1)).as("the third NOT_FOUND of v1").containsExactly("v1");
   }
 
+  /** A volume that is found again delays a proof only if it has had a {@code NOT_FOUND}. */
   @Test
   void aVolumeThatLeavesAHealthListDoesNotDelayTheProofOfADeletion() {
     var poller = HealthPoller.on(driver.channel);

@@ -36,11 +36,11 @@ class PollerDeadlinesTest {
       driver.scriptPages(lastPage());
       driver.scriptGet("v1", healthy("v1"));
       Channel channel = recordingDeadlines(driver.channel);
-      List<String> volumes = List.of("v1");
+      List<String> volumes = List.of("v1"); // Unhealthy and unlisted, so it gets a call.
 
-      assertDeadlinesInSeconds(15, () -> HealthPoller.on(channel).poll(volumes, volumes));
+      assertDeadlinesInSeconds(15, () -> HealthPoller.on(channel).poll(volumes, /* unhealthy= */ volumes));
       assertDeadlinesInSeconds(
-          40, () -> HealthPoller.on(channel, Duration.ofSeconds(40)).poll(volumes, volumes));
+          40, () -> HealthPoller.on(channel, Duration.ofSeconds(40)).poll(volumes, /* unhealthy= */ volumes));
     }
     assertThat(deadlines)
         .containsOnlyKeys(
@@ -56,7 +56,7 @@ class PollerDeadlinesTest {
             .addTo(emptyNode());
     try (var driver = new DriverServer(plugin)) {
       Channel channel = recordingDeadlines(driver.channel);
-      var volumes = List.of(new NodeHealthPoller.Volume("v1", "", ""));
+      var volumes = List.of(new NodeHealthPoller.Volume("v1", /* publishPath= */ "", /* stagingPath= */ ""));
 
       assertDeadlinesInSeconds(15, () -> NodeHealthPoller.on(channel).poll(volumes));
       assertDeadlinesInSeconds(
@@ -66,7 +66,10 @@ class PollerDeadlinesTest {
         .containsOnlyKeys("NodeGetCapabilities", "NodeGetStorageHealth", "NodeGetVolumeHealth");
   }
 
-  /** Each call starts between the start and the end of the poll, however long the poll takes. */
+  /**
+   * Runs a poll, and asserts that its calls had this timeout. Each call starts between the start
+   * and the end of the poll, which bounds its deadline however long the poll takes.
+   */
   private void assertDeadlinesInSeconds(int seconds, Runnable poll) {
     Deadline earliest = Deadline.after(seconds, SECONDS);
     poll.run();

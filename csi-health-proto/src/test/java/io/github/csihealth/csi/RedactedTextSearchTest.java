@@ -14,6 +14,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * How {@link RedactedText} finds known secrets in free text. A text of at least 125 bytes may have
  * been truncated to CSI's limit of 128, so the mere start of a secret is redacted at its end.
+ *
+ * <p>An entry of a Secret is a <i>name</i> if both its key and its value look like one, as in
+ * {@code pool: replicated}. A name is redacted only unchanged and as a separate word. Any other
+ * entry is a <i>credential</i>, whose parts and altered forms are redacted too.
  */
 class RedactedTextSearchTest {
   /** A key of several lines, a value from a file, and a password. */
@@ -33,6 +37,7 @@ class RedactedTextSearchTest {
         // text | redacted
         "no user with s3cret-Pw!       | no user with ***",
         "loginFailedForS3cretPw        | loginFailedFor***",
+        // This text is too short to have been truncated within the secret.
         "it ends with s3cret           | it ends with s3cret",
         "'hunter22' is refused         | '***' is refused",
         "line 2 is MIIEvQIBADANBg, odd | line 2 is ***, odd",
@@ -44,7 +49,7 @@ class RedactedTextSearchTest {
 
   @Test
   void theStartOfASecretIsRemovedFromTheEndOfALongText() {
-    String start = "x".repeat(120) + " ";
+    String start = "x".repeat(120) + " "; // Makes the text long enough to have been truncated.
     assertThat(RedactedText.of(start + "s3cr...", SECRETS)).isEqualTo(start + "***...");
     // A lone surrogate has no UTF-8 form, which must not break the count of bytes.
     assertThat(RedactedText.of(start + "\ud800 s3cret", SECRETS)).isEqualTo(start + "\ud800 ***");
@@ -84,6 +89,7 @@ class RedactedTextSearchTest {
     String text = "UnderReplicated in replicated";
     assertThat(RedactedText.withoutValues(Map.of("pool", "replicated\n")).apply(text))
         .isEqualTo("UnderReplicated in ***");
+    // Under any of these keys, the same value is a credential.
     for (String key : List.of("password", "password-of-admin", "anything")) {
       assertThat(RedactedText.withoutValues(Map.of(key, "replicated")).apply(text))
           .isEqualTo("Under*** in ***");
@@ -201,7 +207,7 @@ class RedactedTextSearchTest {
 
   @ParameterizedTest
   @CsvSource({
-    // key, value, form
+    // key, value, the form in which the text has the value
     "pool, fast, fast",
     "password, a1, a1",
     "password, s3c-Pw, S3CPW",
@@ -219,8 +225,8 @@ class RedactedTextSearchTest {
   }
 
   /**
-   * Under the key "pool", 24 characters and a number of three digits are still plain. One more is
-   * not.
+   * The value of a name has at most 24 characters, at most three digits, and no space. Its key ends
+   * with a word such as "pool" or "user", and an optional "ID".
    */
   @ParameterizedTest
   @CsvSource({
@@ -272,7 +278,7 @@ class RedactedTextSearchTest {
 
   @Test
   void aTruncatedPassphraseIsRemoved() {
-    String start = "x".repeat(120);
+    String start = "x".repeat(120); // Makes the text long enough to have been truncated.
     assertThat(RedactedText.of(start + "correct hors", List.of("correct horse battery")))
         .isEqualTo(start + "***");
   }
@@ -294,6 +300,7 @@ class RedactedTextSearchTest {
   @ParameterizedTest
   @CsvSource({
     // key, text, redacted
+    // These two keys may be the name of the user whose password is the value.
     "admin, BadHunter2 for HUNTER2, Bad*** for ***",
     "account, BadHunter2 for HUNTER2, Bad*** for ***",
     // These two keys hold a name, which is redacted only unchanged and as a separate word.
@@ -301,6 +308,7 @@ class RedactedTextSearchTest {
     "accountName, BadHunter2, BadHunter2",
     // The argument of a short option counts as a separate word.
     "admin, -phunter2, -p***",
+    // So it is redacted even under "user", which holds a name. In "head-s", "-s" is no option.
     "user, -phunter2, -p***",
     "user, login -phunter2 as head-shunter2, login -p*** as head-shunter2"
   })

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * How {@link RedactedText} prints a message. Only the field option csi_secret decides which fields
- * are secret.
+ * are secret. {@link Login} and {@link Hint} are from secrets.proto, and the "s3cret" texts of
+ * {@link #LOGIN} are in fields with that option.
  */
 class RedactedTextTest {
 
@@ -70,6 +71,7 @@ class RedactedTextTest {
         if (field.getContainingOneof() == null) {
           assertThat(ofAllFields).contains(expected);
         } else {
+          // A message has only one field of a oneof, so each of those needs its own message.
           assertThat(RedactedText.of(withFields(type, List.of(field)))).contains(expected);
         }
       }
@@ -84,6 +86,7 @@ class RedactedTextTest {
     return message.build();
   }
 
+  /** Returns an arbitrary value that is not the default, which a message would leave out. */
   private static Object valueOf(FieldDescriptor field) {
     return switch (field.getJavaType()) {
       case INT -> Integer.valueOf(7);
@@ -96,6 +99,7 @@ class RedactedTextTest {
     };
   }
 
+  /** Returns how the printed form of the field's value from {@link #valueOf} must begin. */
   private static String startOfValue(FieldDescriptor field) {
     if (field.getOptions().getExtension(CsiProto.csiSecret)) {
       return "***";
@@ -119,7 +123,7 @@ class RedactedTextTest {
   void aMessageIsOneLineWithoutTheContentOfUnknownFields() {
     var unknown =
         UnknownFieldSet.newBuilder()
-            .mergeLengthDelimitedField(99, ByteString.copyFromUtf8("s3cret"));
+            .mergeLengthDelimitedField(/* number= */ 99, ByteString.copyFromUtf8("s3cret"));
     Login login =
         Login.newBuilder().setVolumeId("a\r\nb").setUnknownFields(unknown.build()).build();
 

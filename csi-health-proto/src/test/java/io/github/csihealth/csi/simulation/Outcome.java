@@ -11,6 +11,7 @@ import java.util.List;
  * @param longestWait how many minutes a new fault of a watched volume could go unnoticed
  */
 record Outcome(Scenario scenario, double longestWait, List<Poll> polls) {
+  /** A poll that began at minute {@code start}. Its calls and failures include lists. */
   record Poll(double start, int calls, int failures, boolean hasListed) {}
 
   @CanIgnoreReturnValue
@@ -19,8 +20,8 @@ record Outcome(Scenario scenario, double longestWait, List<Poll> polls) {
     return this;
   }
 
-  /** Leaves out the polls that began before this minute. */
-  Outcome fromMinute(double minute) {
+  /** Leaves out the polls that began before this minute. The longest wait stays as it is. */
+  Outcome pollsFromMinute(double minute) {
     return new Outcome(
         scenario, longestWait, polls.stream().filter(poll -> poll.start >= minute).toList());
   }
@@ -39,6 +40,7 @@ record Outcome(Scenario scenario, double longestWait, List<Poll> polls) {
     return this;
   }
 
+  /** Asserts that the only call of each poll was a successful list. */
   void assertOnlyLists() {
     assertThat(polls)
         .as("polls with %s", scenario)

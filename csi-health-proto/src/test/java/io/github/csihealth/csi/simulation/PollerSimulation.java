@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 
 /** Runs a real poller through a scenario, and checks after each poll what must always hold. */
 final class PollerSimulation {
-  /** A volume that has waited this many minutes after the measured time counts as never checked. */
+  /** A volume that waits this many minutes beyond {@link #measuredTo} counts as never checked. */
   private static final double MAX_WAIT = 500;
 
   /**
@@ -28,8 +28,8 @@ final class PollerSimulation {
   private final Host host;
 
   // The waits are measured for faults that begin between these minutes.
-  private final double from;
-  private final double to;
+  private final double measuredFrom;
+  private final double measuredTo;
 
   private final SimulatedDriver driver;
   private final HealthPoller controllerPoller;
@@ -45,12 +45,12 @@ final class PollerSimulation {
 
   private double longestWait;
 
-  PollerSimulation(Scenario scenario, double from, double to) {
+  PollerSimulation(Scenario scenario, double measuredFrom, double measuredTo) {
     this.scenario = scenario;
-    this.from = from;
-    this.to = to;
-    host = scenario.host;
-    lastChecks = new double[scenario.size];
+    this.measuredFrom = measuredFrom;
+    this.measuredTo = measuredTo;
+    host = scenario.host();
+    lastChecks = new double[scenario.size()];
     driver = new SimulatedDriver(scenario, time);
     nodePoller = VirtualPollers.ofNode(driver, time).withMaxCalls(host.maxCalls);
     controllerPoller =
@@ -61,34 +61,35 @@ final class PollerSimulation {
   }
 
   Outcome run() {
-    while (time.minute() <= to || isAnyVolumeWaiting()) {
+    while (time.minute() <= measuredTo || isAnyVolumeWaiting()) {
       double start = time.minute();
-      verify(start < to + MAX_WAIT, "%s: a volume is never checked", scenario);
+      boolean isFirstPoll = polls.isEmpty();
+      verify(start < measuredTo + MAX_WAIT, "%s: a volume is never checked", scenario);
       traffic = driver.beginPoll();
       IntPredicate hasPvc = volume -> scenario.hasPvc(volume, start);
-      if (scenario.rpcs == Rpcs.NODE) {
+      if (scenario.isNode()) {
         pollNode(hasPvc);
       } else {
-        pollController(hasPvc);
+        pollController(hasPvc, isFirstPoll);
       }
       polls.add(new Outcome.Poll(start, traffic.calls, traffic.failures, traffic.hasListed));
-      time.pass(pauseAfterPoll(start));
+      time.pass(pauseAfterPoll(start, isFirstPoll));
     }
     return new Outcome(scenario, longestWait, polls);
   }
 
   /** A copy of the pause of the runtime's {@code DriverSource}, which this module cannot use. */
-  private double pauseAfterPoll(double start) {
-    if (controllerPoller.lists()) { // Always false for a node, where this poller never polls.
+  private double pauseAfterPoll(double start, boolean isFirstPoll) {
+    if (!scenario.isNode() && controllerPoller.lists()) {
       return host.listInterval;
     }
-    if (polls.size() == 1 && scenario.rpcs != Rpcs.NODE) {
+    if (!scenario.isNode() && isFirstPoll) {
       return 0; // The first poll was not spread, and the first spread one follows at once.
     }
     return Math.max(0, start + host.perVolumeInterval - time.minute());
   }
 
-  private void pollController(IntPredicate hasPvc) {
+  private void pollController(IntPredicate hasPvc, boolean isFirstPoll) {
     List<String> handles = scenario.handles(hasPvc);
     List<String> unhealthy =
         scenario.handles(
@@ -96,16 +97,17 @@ final class PollerSimulation {
                 volume ->
                     scenario.isUnhealthyButUnlisted(volume) || SimulatedDriver.hasFault(volume)));
     Map<String, VolumeHealthReport> reports =
-        polls.isEmpty()
+        isFirstPoll
             ? controllerPoller.pollNow(handles, unhealthy)
             : controllerPoller.poll(handles, unhealthy);
     for (String handle : handles) {
       int volume = Integer.parseInt(handle);
-      boolean isListed = traffic.hasListed && !scenario.isUnhealthyButUnlisted(volume);
-      if (isListed) {
+      // A list checks even the volumes that it omits, unless they have a stored fault.
+      boolean isCheckedByList = traffic.hasListed && !scenario.isUnhealthyButUnlisted(volume);
+      if (isCheckedByList) {
         recordCheck(volume);
       }
-      boolean isChecked = isListed || traffic.hasSucceeded(volume);
+      boolean isChecked = isCheckedByList || traffic.hasSucceeded(volume);
       verifyResult(volume, isChecked, controllerPoller.isConfirmed(handle), reports.get(handle));
     }
   }
@@ -124,7 +126,10 @@ final class PollerSimulation {
     traffic.succeededVolumes().forEach(this::recordCheck);
   }
 
-  /** Only a checked volume is confirmed, and only a response can make a volume healthy. */
+  /**
+   * Exactly the checked volumes are confirmed. A healthy report needs a check, now or earlier, of a
+   * volume without a fault.
+   */
   private void verifyResult(
       int volume, boolean isChecked, boolean isConfirmed, VolumeHealthReport report) {
     verify(isConfirmed == isChecked, "%s: volume %s has the wrong confirmation", scenario, volume);
@@ -145,20 +150,22 @@ final class PollerSimulation {
     }
   }
 
-  /** At worst, a fault has begun just after the volume's last check. */
+  /**
+   * Records a check, and the wait that it ends: at worst, a fault began just after the last check.
+   */
   private void recordCheck(int volume) {
     if (isWaiting(volume)) {
-      longestWait = Math.max(longestWait, time.minute() - Math.max(from, lastChecks[volume]));
+      longestWait = Math.max(longestWait, time.minute() - Math.max(measuredFrom, lastChecks[volume]));
     }
     lastChecks[volume] = time.minute();
   }
 
   private boolean isAnyVolumeWaiting() {
-    return IntStream.range(0, scenario.size).anyMatch(this::isWaiting);
+    return IntStream.range(0, scenario.size()).anyMatch(this::isWaiting);
   }
 
-  /** A watched volume waits until its first check after the measured time. */
+  /** A watched volume waits until its first check after {@link #measuredTo}. */
   private boolean isWaiting(int volume) {
-    return scenario.isWatched(volume) && lastChecks[volume] <= to;
+    return scenario.isWatched(volume) && lastChecks[volume] <= measuredTo;
   }
 }

@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.FieldSource;
  * minutes. A volume's <i>wait</i> is how long a new fault of it could go unnoticed.
  *
  * <p>The bounds named {@code PROMISED_...} are promises of docs/behavior.md, and similar scenarios
- * are held to them too. The other bounds only guard against regressions, and a change of the
- * schedule may raise them.
+ * are held to them too. The other bounds, including the bare numbers in assertions, only guard
+ * against regressions, and a change of the schedule may raise them.
  *
  * <p>By default, each family has only small clusters. {@code -Dcsihealth.allScenarios} adds the
  * large ones, and {@code -Dcsihealth.pollerSeed} varies the latencies, the times and the failing
@@ -68,7 +68,9 @@ class PollerSimulationTest {
   /** The mean of failed calls per poll while many volumes fail and others work. */
   private static final int FAILURES_IN_PARTIAL_OUTAGE = 300;
 
+  /** Errors that arrive at once, unlike a timeout. */
   static final List<Code> PROMPT_ERRORS = List.of(INTERNAL, UNAVAILABLE, RESOURCE_EXHAUSTED);
+
   static final List<Rpcs> LISTS = List.of(Rpcs.HEALTH_LIST, Rpcs.LIST_VOLUMES);
 
   /** A part of the volumes, which are either the first or scattered. */
@@ -100,7 +102,10 @@ class PollerSimulationTest {
     return minute >= from && minute < to;
   }
 
-  /** The wait after a recovery, which includes a backoff unless the code describes the backend. */
+  /**
+   * The wait after a recovery. The poller blames INTERNAL on the volume, which backs off. It blames
+   * UNAVAILABLE and RESOURCE_EXHAUSTED on the whole backend, so they cause no backoff.
+   */
   private static double waitAfter(Code code) {
     return code == INTERNAL ? PROMISED_WAIT_IN_BACKOFF : PROMISED_WAIT;
   }
@@ -130,6 +135,10 @@ class PollerSimulationTest {
 
   // Outages
 
+  /**
+   * A poll stops after 180 failed per-volume calls. It stops sooner if the failures add to an
+   * overload, can lock an account, or take long. The bounds here also count failed lists.
+   */
   @ParameterizedTest
   @CsvSource({
     // code, maxFailures
@@ -145,10 +154,9 @@ class PollerSimulationTest {
         new Scenario(size)
             .labeled(code)
             .offering(rpcs)
-            .lists(minute -> code)
-            .gets((volume, minute) -> code)
-            .watching(volume -> false)
-            .measureWaitsBetween(0, 16)
+            .endingListsWith(minute -> code)
+            .endingGetsWith((volume, minute) -> code)
+            .countCallsUntil(16)
             .assertFailuresPerPollAtMost(maxFailures);
       }
     }
@@ -168,6 +176,7 @@ class PollerSimulationTest {
               .assertWaitAtMost(waitAfter(code))
               .assertFailuresPerPollAtMost(PROMISED_FAILURES);
         }
+        // The same outage, but of only half of the volumes.
         IntPredicate isDown = new Part(0.5, /* isScattered= */ true).of(size);
         new Scenario(size)
             .labeled(code, end, "half")
@@ -175,7 +184,7 @@ class PollerSimulationTest {
             .watching(isDown)
             .measureWaitFrom(end)
             .assertWaitAtMost(waitAfter(code))
-            .fromMinute(ONSET + 1)
+            .pollsFromMinute(ONSET + 1)
             .assertFailuresPerPollAtMost(PROMISED_FAILURES);
       }
     }
@@ -194,7 +203,7 @@ class PollerSimulationTest {
               .watching(isDown.negate())
               .measureWaitsBetween(start, start + 8)
               .assertWaitAtMost(part.share > 0.5 ? WAIT_WHILE_MOST_FAIL : PROMISED_WAIT)
-              .fromMinute(start + 4)
+              .pollsFromMinute(start + 4)
               .assertFailuresPerPollAtMost(PROMISED_FAILURES);
         }
       }
@@ -212,7 +221,9 @@ class PollerSimulationTest {
     for (int size : sizes(200, 2000)) {
       IntPredicate isSecond = secondArrayOf(size);
       double recovery = 13;
-      for (double start : List.of(ONSET, 10.0)) {
+      // Arrays that fail together share a limit on throttled retries, which the dead one uses up.
+      double maxWait = code == RESOURCE_EXHAUSTED ? waitAmongFailing(size) : waitAfter(code);
+      for (double start : List.of(ONSET, 10.0)) { // With the first array, or after it.
         new Scenario(size)
             .labeled(code, start)
             .failing(
@@ -221,7 +232,7 @@ class PollerSimulationTest {
                     isSecond.test(volume) ? isBetween(minute, start, recovery) : minute > ONSET)
             .watching(isSecond)
             .measureWaitFrom(recovery)
-            .assertWaitAtMost(code == RESOURCE_EXHAUSTED ? waitAmongFailing(size) : waitAfter(code))
+            .assertWaitAtMost(maxWait)
             .assertMeanFailuresAtMost(FAILURES_IN_PARTIAL_OUTAGE);
       }
     }
@@ -269,8 +280,9 @@ class PollerSimulationTest {
     double recovery = 12;
     for (int size : sizes(200, 2000)) {
       IntPredicate isDown = volume -> volume < size / 2;
+      int firstWatched = 7; // The poller's order is random, so the number does not matter.
       // Six evenly spaced volumes. Three of them are down and return, and the others never fail.
-      IntPredicate isWatched = volume -> volume % (size / 6) == 7;
+      IntPredicate isWatched = volume -> volume % (size / 6) == firstWatched;
       new Scenario(size)
           .labeled(code)
           .failing(
@@ -286,7 +298,10 @@ class PollerSimulationTest {
     }
   }
 
-  /** Without lists, the first poll still calls each volume, unless it is throttled. */
+  /**
+   * Without lists, the first poll still calls each volume, unless it is throttled. The bound on
+   * failures then applies only to the later polls.
+   */
   @ParameterizedTest
   @FieldSource("PROMPT_ERRORS")
   void anOutageMayBeginAmongTheFirstCalls(Code code) {
@@ -299,14 +314,14 @@ class PollerSimulationTest {
         new Scenario(size)
             .labeled(code)
             .offering(rpcs)
-            .lists(minute -> minute < recovery ? code : OK)
+            .endingListsWith(minute -> minute < recovery ? code : OK)
             .failing(
                 code,
                 (volume, minute) ->
                     calls.getAndIncrement() >= callsBeforeOutage && minute < recovery)
             .measureWaitFrom(recovery)
             .assertWaitAtMost(LISTS.contains(rpcs) ? ONE_LIST_INTERVAL : waitAfter(code))
-            .fromMinute(firstPollCallsAll ? 1 : 0)
+            .pollsFromMinute(firstPollCallsAll ? 1 : 0)
             .assertFailuresPerPollAtMost(PROMISED_FAILURES);
       }
     }
@@ -317,19 +332,21 @@ class PollerSimulationTest {
   @ParameterizedTest
   @FieldSource("PROMPT_ERRORS")
   void deadVolumesDoNotSlowDownTheCallsInPlaceOfABrokenList(Code code) {
-    double fallbackHasSettled = 17; // The first polls after the onset may pause for a quota.
+    // The first failures after the onset look like a used-up quota, so the poller pauses for its
+    // list interval. Those pauses are over by this minute.
+    double fallbackHasSettled = 17;
     for (int size : sizes(200, 2000)) {
       for (Rpcs rpcs : LISTS) {
         for (int dead : List.of(0, 1, size / 2)) {
           new Scenario(size)
               .labeled(code, dead)
               .offering(rpcs)
-              .lists(minute -> minute > ONSET ? code : OK)
+              .endingListsWith(minute -> minute > ONSET ? code : OK)
               .failing(code, (volume, minute) -> volume < dead)
               .watching(volume -> volume >= dead)
               .measureWaitsBetween(fallbackHasSettled, fallbackHasSettled + 6)
               .assertWaitAtMost(PROMISED_WAIT)
-              .fromMinute(fallbackHasSettled)
+              .pollsFromMinute(fallbackHasSettled)
               .assertFailuresPerPollAtMost(PROMISED_FAILURES);
         }
       }
@@ -386,7 +403,7 @@ class PollerSimulationTest {
           .watching(isOwn)
           .measureWaitsBetween(0, 12)
           .assertWaitAtMost(6)
-          .fromMinute(endOfWarmUp)
+          .pollsFromMinute(endOfWarmUp)
           .assertFailuresPerPollAtMost(failuresOnANode(code, size));
     }
   }
@@ -401,8 +418,9 @@ class PollerSimulationTest {
       for (double start : List.of(6.0, 27.0)) { // A long outage, and a short one.
         new Scenario(size)
             .labeled(code, start)
+            // The volumes of other nodes come later, when the poller has already found its own.
             .havingPvc((volume, minute) -> isOwn.test(volume) || minute > ONSET)
-            .gets(
+            .endingGetsWith(
                 (volume, minute) -> {
                   if (isBetween(minute, start, recovery)) {
                     return UNAVAILABLE;
@@ -412,7 +430,7 @@ class PollerSimulationTest {
             .watching(isOwn)
             .measureWaitsBetween(recovery, recovery + 3)
             .assertWaitAtMost(PROMISED_WAIT)
-            .fromMinute(endOfWarmUp)
+            .pollsFromMinute(endOfWarmUp)
             .assertFailuresPerPollAtMost(failuresOnANode(code, size));
       }
     }
@@ -444,6 +462,7 @@ class PollerSimulationTest {
 
   private static List<Limit> limits() {
     return Stream.of(
+            // size, perMinute, perList
             new Limit(20, 12, 3),
             new Limit(50, 15, 3),
             new Limit(200, 120, 2),
@@ -458,7 +477,7 @@ class PollerSimulationTest {
   private static Scenario throttled(Limit limit, Quota quota, Code code) {
     return new Scenario(limit.size)
         .labeled(limit, code)
-        .failing(code, (volume, minute) -> !quota.grants(1, minute));
+        .failing(code, (volume, minute) -> !quota.tryAcquire(minute));
   }
 
   @ParameterizedTest
@@ -474,7 +493,7 @@ class PollerSimulationTest {
             .polledBy(host)
             .measureWaitsBetween(endOfWarmUp, END_OF_QUOTA_RUN)
             .assertWaitAtMost(maxWait)
-            .fromMinute(endOfWarmUp)
+            .pollsFromMinute(endOfWarmUp)
             .assertMeanFailuresAtMost(350);
       }
     }
@@ -484,9 +503,8 @@ class PollerSimulationTest {
   void throttledRetriesSlowAPollDownToAboutHalfItsSpeed() {
     List<Outcome.Poll> polls =
         new Scenario(50)
-            .gets((volume, minute) -> RESOURCE_EXHAUSTED)
-            .watching(volume -> false)
-            .measureWaitsBetween(0, 5)
+            .endingGetsWith((volume, minute) -> RESOURCE_EXHAUSTED)
+            .countCallsUntil(5)
             .polls();
     // The poll would take one minute without throttling.
     assertThat(polls.get(2).start() - polls.get(1).start()).isBetween(1.5, 2.0);
@@ -499,9 +517,8 @@ class PollerSimulationTest {
     double endOfWarmUp = 10;
     for (Limit limit : limits()) {
       throttled(limit, new Quota(kind, limit.perMinute), INTERNAL)
-          .watching(volume -> false)
-          .measureWaitsBetween(endOfWarmUp, END_OF_QUOTA_RUN)
-          .fromMinute(endOfWarmUp)
+          .countCallsUntil(END_OF_QUOTA_RUN)
+          .pollsFromMinute(endOfWarmUp)
           .assertMeanFailuresAtMost(0.4 * limit.size);
     }
   }
@@ -520,16 +537,16 @@ class PollerSimulationTest {
             throttled(limit, quota, code)
                 .offering(rpcs)
                 .polledBy(host)
-                .lists(
+                .endingListsWith(
                     minute -> {
                       if (isBetween(minute, otherClientArrives, otherClientLeaves)) {
                         quota.exhaust(minute);
                       }
-                      return quota.grants(limit.perList, minute) ? OK : code;
+                      return quota.tryAcquire(limit.perList, minute) ? OK : code;
                     })
                 .measureWaitsBetween(otherClientLeaves, END_OF_QUOTA_RUN)
                 .assertWaitAtMost(maxWait)
-                .fromMinute(otherClientLeaves + maxWait)
+                .pollsFromMinute(otherClientLeaves + maxWait)
                 .assertOnlyLists();
           }
         }
@@ -541,10 +558,10 @@ class PollerSimulationTest {
   @EnumSource
   void aThrottledArrayDoesNotHideAnother(Quota.Kind kind) {
     for (int size : sizes(200, 1000)) {
-      var quota = new Quota(kind, size / 8.0);
+      var quota = new Quota(kind, size / 8.0); // A quarter of what the first array needs.
       new Scenario(size)
           .failing(
-              RESOURCE_EXHAUSTED, (volume, minute) -> volume < size / 2 && !quota.grants(1, minute))
+              RESOURCE_EXHAUSTED, (volume, minute) -> volume < size / 2 && !quota.tryAcquire(minute))
           .watching(volume -> volume >= size / 2)
           .measureWaitsBetween(0, 20)
           .assertWaitAtMost(3)
@@ -557,12 +574,12 @@ class PollerSimulationTest {
   void deadVolumesDoNotUseUpTheQuota(Quota.Kind kind) {
     double endOfWarmUp = 20;
     for (int size : sizes(200, 1000)) {
-      var quota = new Quota(kind, 0.3 * size);
+      var quota = new Quota(kind, 0.3 * size); // Enough for the fifth that works, but not for all.
       IntPredicate works = volume -> volume % 5 == 0;
       new Scenario(size)
-          .gets(
+          .endingGetsWith(
               (volume, minute) -> {
-                if (!quota.grants(1, minute)) {
+                if (!quota.tryAcquire(minute)) {
                   return RESOURCE_EXHAUSTED;
                 }
                 return works.test(volume) ? OK : INTERNAL;
@@ -570,7 +587,7 @@ class PollerSimulationTest {
           .watching(works)
           .measureWaitsBetween(endOfWarmUp, END_OF_QUOTA_RUN)
           .assertWaitAtMost(12)
-          .fromMinute(endOfWarmUp)
+          .pollsFromMinute(endOfWarmUp)
           .assertMeanFailuresAtMost(150)
           .assertFailuresPerPollAtMost(250);
     }
@@ -624,7 +641,7 @@ class PollerSimulationTest {
         scenario
             .measureWaitsBetween(afterFirstTimeouts, afterFirstTimeouts + 20)
             .assertWaitAtMost(3)
-            .fromMinute(afterFirstTimeouts)
+            .pollsFromMinute(afterFirstTimeouts)
             .assertFailuresPerPollAtMost(maxTimeouts);
       }
     }

@@ -38,8 +38,13 @@ final class Quota {
     tokens = capacity;
   }
 
-  /** Makes these requests until one is rejected, and returns whether all were granted. */
-  boolean grants(int requests, double minute) {
+  /** Takes a token for one request, and returns whether there was one. */
+  boolean tryAcquire(double minute) {
+    return tryAcquire(/* requests= */ 1, minute);
+  }
+
+  /** Takes a token for each request until none is left, and returns whether all got one. */
+  boolean tryAcquire(int requests, double minute) {
     refill(minute);
     int granted = Math.min(requests, (int) tokens);
     tokens -= granted;

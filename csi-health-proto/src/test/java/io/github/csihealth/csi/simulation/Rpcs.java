@@ -13,6 +13,7 @@ enum Rpcs {
       RPC.Type.GET_VOLUME_VALUE,
       RPC.Type.LIST_VOLUMES_VALUE,
       Csi.ControllerServiceCapability.RPC.Type.VOLUME_CONDITION_VALUE),
+  /** A node plugin, which has none of a controller's capabilities. */
   NODE;
 
   final ControllerGetCapabilitiesResponse capabilities;

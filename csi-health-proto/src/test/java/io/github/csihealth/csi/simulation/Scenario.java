@@ -2,6 +2,7 @@ package io.github.csihealth.csi.simulation;
 
 import static io.grpc.Status.Code.OK;
 
+import io.github.csihealth.csi.v1.ControllerGetCapabilitiesResponse;
 import io.grpc.Status.Code;
 import java.util.List;
 import java.util.function.DoubleFunction;
@@ -23,11 +24,11 @@ final class Scenario {
   }
 
   private List<Object> label = List.of();
-  final int size;
-  Rpcs rpcs = Rpcs.GET;
-  Host host = Host.SIDECAR;
-  Backend gets = (volume, minute) -> OK;
-  DoubleFunction<Code> lists = minute -> OK;
+  private final int size;
+  private Rpcs rpcs = Rpcs.GET;
+  private Host host = Host.SIDECAR;
+  private Backend backend = (volume, minute) -> OK;
+  private DoubleFunction<Code> listCode = minute -> OK;
   private Volumes withPvc = (volume, minute) -> true;
   private IntPredicate isUnhealthyButUnlisted = volume -> false;
   private IntPredicate isWatched = volume -> true;
@@ -53,19 +54,19 @@ final class Scenario {
     return this;
   }
 
-  Scenario gets(Backend value) {
-    gets = value;
+  Scenario endingGetsWith(Backend value) {
+    backend = value;
     return this;
   }
 
   /** Fails the calls for these volumes, and lets all others succeed. */
   Scenario failing(Code code, Volumes down) {
-    return gets((volume, minute) -> down.include(volume, minute) ? code : OK);
+    return endingGetsWith((volume, minute) -> down.include(volume, minute) ? code : OK);
   }
 
   /** Sets how a list ends at each minute. */
-  Scenario lists(DoubleFunction<Code> value) {
-    lists = value;
+  Scenario endingListsWith(DoubleFunction<Code> value) {
+    listCode = value;
     return this;
   }
 
@@ -95,6 +96,35 @@ final class Scenario {
   /** Polls from minute 0, and measures the wait from this minute until each volume is checked. */
   Outcome measureWaitFrom(double minute) {
     return measureWaitsBetween(minute, minute);
+  }
+
+  /** Stops watching all volumes, and polls from minute 0 to this one, to count only the calls. */
+  Outcome countCallsUntil(double minute) {
+    return watching(volume -> false).measureWaitsBetween(0, minute);
+  }
+
+  int size() {
+    return size;
+  }
+
+  Host host() {
+    return host;
+  }
+
+  boolean isNode() {
+    return rpcs == Rpcs.NODE;
+  }
+
+  ControllerGetCapabilitiesResponse controllerCapabilities() {
+    return rpcs.capabilities;
+  }
+
+  Code codeOfGet(int volume, double minute) {
+    return backend.respond(volume, minute);
+  }
+
+  Code codeOfList(double minute) {
+    return listCode.apply(minute);
   }
 
   boolean hasPvc(int volume, double minute) {

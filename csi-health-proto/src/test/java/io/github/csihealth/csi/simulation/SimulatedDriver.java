@@ -42,6 +42,8 @@ final class SimulatedDriver extends Channel {
 
     int calls;
     int failures;
+
+    /** Whether a list has succeeded. */
     boolean hasListed;
 
     boolean hasSucceeded(int volume) {
@@ -129,7 +131,7 @@ final class SimulatedDriver extends Channel {
     @Override
     public void sendMessage(Q request) {
       switch (method) {
-        case "ControllerGetCapabilities" -> end(OK, scenario.rpcs.capabilities);
+        case "ControllerGetCapabilities" -> end(OK, scenario.controllerCapabilities());
         case "NodeGetCapabilities" -> {
           var response = NodeGetCapabilitiesResponse.newBuilder();
           response
@@ -142,7 +144,7 @@ final class SimulatedDriver extends Channel {
         case "ListVolumes" -> list(volumeList());
         case "ControllerGetVolumeHealth" -> {
           String handle = ((ControllerGetVolumeHealthRequest) request).getVolumeId();
-          get(
+          startGet(
               handle,
               ControllerGetVolumeHealthResponse.newBuilder()
                   .setVolumeHealth(healthOf(handle))
@@ -154,11 +156,11 @@ final class SimulatedDriver extends Channel {
           response
               .getStatusBuilder()
               .setUnknownFields(HealthMapping.toVolumeCondition(healthOf(handle)));
-          get(handle, response.build());
+          startGet(handle, response.build());
         }
         case "NodeGetVolumeHealth" -> {
           String handle = ((NodeGetVolumeHealthRequest) request).getVolumeId();
-          get(
+          startGet(
               handle,
               NodeGetVolumeHealthResponse.newBuilder().setVolumeHealth(healthOf(handle)).build());
         }
@@ -167,18 +169,22 @@ final class SimulatedDriver extends Channel {
     }
 
     private void list(Object response) {
-      Code code = scenario.lists.apply(time.minute());
+      Code code = scenario.codeOfList(time.minute());
       traffic.calls++;
       traffic.hasListed |= code == OK;
       time.pass(latency(code)); // The poller blocks during a list.
       end(code, response);
     }
 
-    private void get(String handle, Object response) {
+    /**
+     * Schedules the end of a per-volume call. Fails the test if the poll has already called the
+     * volume.
+     */
+    private void startGet(String handle, Object response) {
       int volume = Integer.parseInt(handle);
       verify(
           !traffic.called.get(volume), "%s: volume %s got two calls in a poll", scenario, volume);
-      Code code = scenario.gets.respond(volume, time.minute());
+      Code code = scenario.codeOfGet(volume, time.minute());
       traffic.calls++;
       traffic.called.set(volume);
       traffic.succeeded.set(volume, code == OK);

@@ -12,12 +12,13 @@ import java.util.concurrent.TimeUnit;
 final class VirtualTime extends Deadline.Ticker implements PollTime {
   private static final double NANOS_PER_MINUTE = 60e9;
 
-  private record Event(long nanos, long number, Runnable action) {}
+  /** Events of the same time run in the order of their sequence numbers. */
+  private record Event(long nanos, long sequence, Runnable action) {}
 
   private final PriorityQueue<Event> events =
-      new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::number));
+      new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::sequence));
   private long nanos;
-  private long scheduled;
+  private long nextSequence;
 
   double minute() {
     return nanos / NANOS_PER_MINUTE;
@@ -28,7 +29,7 @@ final class VirtualTime extends Deadline.Ticker implements PollTime {
   }
 
   void schedule(double delay, Runnable action) {
-    events.add(new Event(nanos + (long) (delay * NANOS_PER_MINUTE), scheduled++, action));
+    events.add(new Event(nanos + (long) (delay * NANOS_PER_MINUTE), nextSequence++, action));
   }
 
   @Override
@@ -41,6 +42,9 @@ final class VirtualTime extends Deadline.Ticker implements PollTime {
     return Deadline.after(0, TimeUnit.NANOSECONDS, this);
   }
 
+  /**
+   * Returns a queue that, instead of blocking, advances the time and runs the events that are due.
+   */
   @Override
   public <T> BlockingQueue<T> newQueue() {
     return new LinkedBlockingQueue<>() {

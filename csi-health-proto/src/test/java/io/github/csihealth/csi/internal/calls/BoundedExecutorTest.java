@@ -12,20 +12,21 @@ class BoundedExecutorTest {
 
   private static final int ONE_THREAD = 1;
 
-  private final List<Runnable> started = new ArrayList<>();
+  /** The work of each thread that the executor has requested. A test runs it on its own thread. */
+  private final List<Runnable> requestedThreads = new ArrayList<>();
 
   @Test
   void queuedTasksRunUninterruptedAndFreeTheThread() {
-    var executor = new BoundedExecutor(started::add, ONE_THREAD);
+    var executor = new BoundedExecutor(requestedThreads::add, ONE_THREAD);
     var interrupted = new ArrayList<Boolean>();
     executor.execute(() -> Thread.currentThread().interrupt());
     executor.execute(() -> interrupted.add(Thread.interrupted()));
-    assertThat(started).hasSize(1);
+    assertThat(requestedThreads).hasSize(1);
 
-    started.get(0).run();
+    requestedThreads.get(0).run();
     assertThat(interrupted).containsExactly(false);
     executor.execute(() -> {});
-    assertThat(started).hasSize(2);
+    assertThat(requestedThreads).hasSize(2);
   }
 
   @Test
@@ -36,6 +37,7 @@ class BoundedExecutorTest {
               throw new RejectedExecutionException("full");
             },
             ONE_THREAD);
+    // If the first task still held the only thread, the second would be queued, not rejected.
     for (int i = 0; i < 2; i++) {
       assertThatThrownBy(() -> executor.execute(() -> {})).hasMessage("full");
     }

@@ -7,6 +7,8 @@ import io.github.csihealth.csi.internal.calls.SourceThreads.Subject;
 import org.junit.jupiter.api.Test;
 
 class SourceThreadsTest {
+  private static final Subject LIST = new Subject("list", /* volumeId= */ "");
+
   private final SourceThreads threads = new SourceThreads(Runnable::run);
 
   /** A retry is a call for a subject that still holds a thread. */
@@ -24,10 +26,10 @@ class SourceThreadsTest {
     for (int i = SourceThreads.MAX_FOR_RETRIES; i < SourceThreads.MAX_IN_ALL; i++) {
       threads.acquire(new Subject("volumes", "vol-" + i));
     }
-    assertThatThrownBy(() -> threads.acquire(new Subject("list", "")))
+    assertThatThrownBy(() -> threads.acquire(LIST))
         .hasMessageContaining("limit of 1000 threads");
 
     threads.release(new Subject("volumes", "vol-0"));
-    assertThatCode(() -> threads.acquire(new Subject("list", ""))).doesNotThrowAnyException();
+    assertThatCode(() -> threads.acquire(LIST)).doesNotThrowAnyException();
   }
 }

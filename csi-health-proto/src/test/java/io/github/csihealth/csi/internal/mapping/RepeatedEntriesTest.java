@@ -16,7 +16,8 @@ class RepeatedEntriesTest {
     var lost = VolumeHealthReport.of(new VolumeHealthCondition(DATA_LOSS, "Lost", ""));
     var onlyRepeated =
         RepeatedEntries.prepend(
-            HealthMapping.toMessage("v1", lost), VolumeHealth.getDefaultInstance());
+            /* repeated= */ HealthMapping.toMessage("v1", lost),
+            /* current= */ VolumeHealth.getDefaultInstance());
     assertThat(RepeatedEntries.skip(onlyRepeated)).isEqualTo(onlyRepeated);
   }
 }

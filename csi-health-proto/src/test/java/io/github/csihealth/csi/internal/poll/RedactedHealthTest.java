@@ -10,7 +10,10 @@ import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A secret that happens to occur in a marker does not make a partial response look complete. */
+/**
+ * A secret that happens to occur in a marker does not make a partial response look complete. The
+ * markers are the entries without a status, whose reason is "LastKnownHealth" or "HealthUnknown".
+ */
 class RedactedHealthTest {
   private final RedactedHealth redaction = new RedactedHealth(Map.of("password", "health"));
 
