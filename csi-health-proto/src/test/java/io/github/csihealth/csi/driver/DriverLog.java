@@ -6,14 +6,14 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** What is logged for the author of a driver. */
+/** Captures what is logged for the author of a driver, until it is closed. */
 final class DriverLog extends Handler implements AutoCloseable {
 
   private final Logger logger = Logger.getLogger(HealthService.class.getName());
   final List<String> lines = new CopyOnWriteArrayList<>();
 
   DriverLog() {
-    HealthResponses.resetLogs();
+    HealthResponses.resetLogs(); // All tests share them, and their rate limit.
     logger.addHandler(this);
     logger.setUseParentHandlers(false);
   }

@@ -104,6 +104,7 @@ class DriverSecretsTest {
   private static ControllerGetVolumeHealthRequest requestWithSecrets() {
     return ControllerGetVolumeHealthRequest.newBuilder()
         .setVolumeId("vol-1")
+        // A secret from a file may end with a newline, and must be found without it too.
         .putSecrets("password", SECRET + "\n")
         .putSecrets("pin", PIN)
         .build();
@@ -143,7 +144,7 @@ class DriverSecretsTest {
   }
 
   @Test
-  void aFailureLosesAPlainNameOnlyWhereItStandsAlone() {
+  void aSecretThatIsAnOrdinaryWordIsRedactedOnlyAsAWholeWord() {
     HealthService health =
         HealthService.on(Runnable::run)
             .volumes(
@@ -152,6 +153,7 @@ class DriverSecretsTest {
                       .withDescription("UnderReplicated: replicated")
                       .asException();
                 });
+    // The key "pool" denotes a name, so its value is no credential.
     var request = requestWithSecrets().toBuilder().putSecrets("pool", "replicated").build();
     try (var driver = new DriverServer(health.addTo(emptyController()))) {
       assertThatThrownBy(() -> driver.controller().controllerGetVolumeHealth(request))

@@ -37,6 +37,8 @@ class FailedCheckTest {
       VolumeHealthReport.of(new VolumeHealthCondition(DATA_LOSS, "Lost", ""));
   private static final VolumeHealthReport FULL =
       VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "Full", "key hunter2-xyzzy"));
+
+  /** One check finds {@link #FULL}, and another one fails. */
   private static final VolumeHealthReport PARTIAL =
       VolumeHealthReport.combine(List.of(FULL, VolumeHealthReport.UNKNOWN));
 
@@ -85,9 +87,11 @@ class FailedCheckTest {
   @Test
   void earlierFindingsAreRepeatedForTheKubeletUntilAllChecksSucceed() {
     callWith(LOST);
+    // A report without any finding fails the RPC. The next response still repeats Lost.
     assertThatThrownBy(() -> callWith(VolumeHealthReport.UNKNOWN)).hasMessageContaining("INTERNAL");
     assertThat(reasons(callWith(PARTIAL))).containsExactly("Lost", "Full", "HealthUnknown");
     assertThat(HealthMapping.toReport(callWith(FULL))).isEqualTo(FULL);
+    // A healthy report ends the repetition too.
     callWith(LOST);
     callWith(VolumeHealthReport.HEALTHY);
     assertThat(HealthMapping.toReport(callWith(PARTIAL)).conditions()).isEqualTo(FULL.conditions());
@@ -120,10 +124,12 @@ class FailedCheckTest {
       var foundAgain = VolumeHealthReport.combine(List.of(LOST, VolumeHealthReport.UNKNOWN));
       for (VolumeHealthReport report : List.of(LOST, PARTIAL, foundAgain, PARTIAL)) {
         volume = report;
-        assertThat(poller.poll(List.of("v1"), List.of("v1"))).isEqualTo(Map.of("v1", report));
+        assertThat(poller.poll(List.of("v1"), /* unhealthy= */ List.of("v1")))
+            .isEqualTo(Map.of("v1", report));
       }
       var request = ControllerGetVolumeHealthRequest.newBuilder().setVolumeId("v1").build();
       assertThat(reasons(plugin.controller().controllerGetVolumeHealth(request).getVolumeHealth()))
+          // The marker LastKnownHealth follows the findings that are only repeated.
           .containsExactly("Lost", "LastKnownHealth", "Full", "HealthUnknown");
     }
   }

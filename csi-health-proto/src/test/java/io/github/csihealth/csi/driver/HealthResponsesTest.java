@@ -73,6 +73,10 @@ class HealthResponsesTest {
     }
   }
 
+  /**
+   * The password "sunshine" is a credential. The pool name "replicated" is none, so it may stay
+   * within a word. A reason that has a credential is replaced as a whole, by "Redacted".
+   */
   private static final Map<String, String> SECRETS =
       Map.of("pool", "replicated", "url", "smb://joe:sunshine@files");
   private static final VolumeHealthReport SLOW = degraded("Slow", /* message= */ null);
@@ -109,7 +113,7 @@ class HealthResponsesTest {
         .forEach(
             (volumeId, code) -> {
               assertThatThrownBy(() -> getFromController(volumeId)).hasMessageStartingWith(code);
-              assertThatThrownBy(() -> getFromNode(volumeId, "")).hasMessageStartingWith(code);
+              assertThatThrownBy(() -> getFromNode(volumeId, /* publishPath= */ "")).hasMessageStartingWith(code);
             });
     assertThatThrownBy(() -> getFromNode("a", "relative"))
         .hasMessageStartingWith("INVALID_ARGUMENT");
@@ -119,8 +123,12 @@ class HealthResponsesTest {
         .hasMessageStartingWith("INVALID_ARGUMENT");
     assertThatThrownBy(() -> listPage("", /* maxEntries= */ -1))
         .hasMessageStartingWith("INVALID_ARGUMENT");
-    assertThatThrownBy(() -> listPage("7", /* maxEntries= */ 0)).hasMessageStartingWith("ABORTED");
-    assertThatThrownBy(this::getStorage).hasMessageStartingWith("INTERNAL");
+    String invalidToken = "7";
+    assertThatThrownBy(() -> listPage(invalidToken, /* maxEntries= */ 0))
+        .hasMessageStartingWith("ABORTED");
+    assertThatThrownBy(this::getStorage)
+        .as("the health of the storage is still UNKNOWN")
+        .hasMessageStartingWith("INTERNAL");
   }
 
   @Test
@@ -136,16 +144,16 @@ class HealthResponsesTest {
 
   @Test
   void eachVolumeIsListedOnceWhileOthersRecover() {
-    // IDs of 110 to 128 bytes. The longest do not fit into a token, which then has their hash.
+    // Ten IDs of 110 to 128 bytes. The longest do not fit into a token, which then has their hash.
     var ids = IntStream.range(55, 65).mapToObj("ä"::repeat).toList();
     ids.forEach(id -> reports.put(id, SLOW));
     var listed = new ArrayList<String>();
     String token = "";
-    for (int i = 0; i < 5; i++) {
+    for (int i = 0; i < 5; i++) { // Five pages of two.
       var page = listPage(token, /* maxEntries= */ 2);
       assertThat(page.getNextTokenBytes().size()).isLessThanOrEqualTo(128);
       page.getEntriesList().forEach(entry -> listed.add(entry.getVolumeId()));
-      reports.remove(page.getEntries(0).getVolumeId());
+      reports.remove(page.getEntries(0).getVolumeId()); // It recovers.
       token = page.getNextToken();
     }
     assertThat(token).isEmpty();
@@ -156,7 +164,7 @@ class HealthResponsesTest {
   void aTokenOutlivesItsVolume() {
     reports.putAll(Map.of("a", SLOW, "b", SLOW, "c", SLOW));
     String token = listPage("", /* maxEntries= */ 1).getNextToken();
-    reports.remove("b");
+    reports.remove("b"); // The token names this volume, which would start the next page.
     assertThat(listPage(token, /* maxEntries= */ 0).getEntriesList())
         .extracting(VolumeHealth::getVolumeId)
         .containsExactly("c");
@@ -206,9 +214,9 @@ class HealthResponsesTest {
         driver.controller().controllerGetVolumeHealth(request.build()).getVolumeHealth());
   }
 
-  private VolumeHealthReport getFromNode(String volumeId, String path) {
+  private VolumeHealthReport getFromNode(String volumeId, String publishPath) {
     var request =
-        NodeGetVolumeHealthRequest.newBuilder().setVolumeId(volumeId).setVolumePublishPath(path);
+        NodeGetVolumeHealthRequest.newBuilder().setVolumeId(volumeId).setVolumePublishPath(publishPath);
     return HealthMapping.toReport(
         driver.node().nodeGetVolumeHealth(request.build()).getVolumeHealth());
   }

@@ -31,8 +31,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@link HealthService#addTo} adds health to drivers that were generated from CSI v1.5 ("old"), and
- * from newer versions.
+ * {@link HealthService#addTo} adds health to drivers that were generated from CSI v1.5 ("old"),
+ * and from newer versions. The classes of v1.5 are in the package {@code csi.v1}, as {@link Csi}
+ * is.
  */
 class HealthServiceAddToTest {
 
@@ -54,6 +55,7 @@ class HealthServiceAddToTest {
     try (var driver = new DriverServer(HEALTH.addTo(new OldController().bindService()))) {
       HealthPoller poller = HealthPoller.on(driver.channel);
 
+      // The poll names no volume, so vol-1 comes from the list.
       assertThat(poller.poll(List.of(), List.of())).isEqualTo(Map.of("vol-1", SLOW));
       assertThat(poller.lists()).isTrue();
       assertThat(poller.problem()).isEmpty();

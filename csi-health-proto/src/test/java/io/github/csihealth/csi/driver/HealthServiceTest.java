@@ -54,6 +54,7 @@ class HealthServiceTest {
 
   @Test
   void aSetupThatCanNeverWorkIsRejectedAtOnce() {
+    // The message for a null is the name of its parameter.
     assertThatThrownBy(() -> HealthService.on(null)).hasMessage("threads");
     assertThatThrownBy(() -> HealthService.on(threads, null)).hasMessage("timeout");
     assertThatThrownBy(() -> HealthService.on(threads).list(null)).hasMessage("source");
@@ -162,7 +163,7 @@ class HealthServiceTest {
                     CompletableFuture<?> timeout = timers.take();
                     threads.execute(() -> timeout.completeExceptionally(new TimeoutException()));
                     try {
-                      new CountDownLatch(1).await();
+                      new CountDownLatch(1).await(); // Only an interrupt ends this.
                     } catch (InterruptedException e) {
                       interrupted.countDown();
                     }
@@ -202,8 +203,8 @@ class HealthServiceTest {
             .volumes(
                 request -> {
                   if (calls.incrementAndGet() == 1) {
-                    Uninterruptibles.awaitUninterruptibly(
-                        end); // As a call to a dead file server does.
+                    // Ignores the interrupt, as a call to a dead file server does.
+                    Uninterruptibles.awaitUninterruptibly(end);
                   }
                   return HEALTHY;
                 });

@@ -84,7 +84,7 @@ class InterceptorsTest {
                 health.volumeConditions().addTo(controller), SETS_REQUEST_ID))) {
       var stub = driver.controller();
       stub.controllerGetVolumeHealth(REQUEST);
-      stub.controllerGetVolume(ControllerGetVolumeRequest.getDefaultInstance());
+      stub.controllerGetVolume(ControllerGetVolumeRequest.getDefaultInstance()); // The legacy RPC.
     }
 
     assertThat(seenRequestIds).containsExactly("request-1", "request-1");
@@ -96,6 +96,7 @@ class InterceptorsTest {
       var unused = ServerInterceptors.intercept(health.addTo(controller), SETS_REQUEST_ID);
       assertThat(log.lines).noneMatch(line -> line.contains("interceptors"));
 
+      // An interceptor that is applied before addTo does not run for the added RPCs.
       unused = health.addTo(ServerInterceptors.intercept(controller, SETS_REQUEST_ID));
       assertThat(log.lines)
           .anyMatch(line -> line.contains("interceptors of csi.v1.Controller do not run"));

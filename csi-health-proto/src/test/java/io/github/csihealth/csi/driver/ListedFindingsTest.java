@@ -27,8 +27,12 @@ class ListedFindingsTest {
       VolumeHealthReport.of(new VolumeHealthCondition(DATA_LOSS, "Lost", ""));
   private static final VolumeHealthReport SLOW =
       VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "Slow", ""));
+
+  /** One check finds {@link #SLOW}, and another one fails. */
   private static final VolumeHealthReport PARTIAL =
       VolumeHealthReport.combine(List.of(SLOW, UNKNOWN));
+
+  private static final int UNKNOWN_STATUS = 0;
 
   private volatile Map<String, VolumeHealthReport> backend = Map.of();
 
@@ -53,7 +57,7 @@ class ListedFindingsTest {
         .getEntriesList()
         .stream()
         .flatMap(volume -> volume.getHealthStatusesList().stream())
-        .filter(entry -> entry.getStatusValue() != 0)
+        .filter(entry -> entry.getStatusValue() != UNKNOWN_STATUS)
         .map(entry -> entry.getReason())
         .toList();
   }
@@ -91,9 +95,10 @@ class ListedFindingsTest {
     assertThat(listWith(UNKNOWN)).isEmpty();
   }
 
+  /** A reason that has a secret is replaced as a whole, by "Redacted". */
   @Test
   void aListRepeatsTheFindingOfACallWithoutThatCallsSecrets() {
-    listWith(LOST);
+    listWith(LOST); // A call counts only for a volume that was in the last list.
     backend =
         Map.of(
             "v1",
@@ -133,7 +138,8 @@ class ListedFindingsTest {
     var poller = HealthPoller.on(driver.channel);
     for (VolumeHealthReport report : List.of(LOST, UNKNOWN, PARTIAL)) {
       backend = Map.of("v1", report);
-      assertThat(poller.poll(List.of("v1"), List.of("v1"))).isEqualTo(backend);
+      assertThat(poller.poll(List.of("v1"), /* unhealthy= */ List.of("v1")))
+          .isEqualTo(backend);
     }
   }
 }

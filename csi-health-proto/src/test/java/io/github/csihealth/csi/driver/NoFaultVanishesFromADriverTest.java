@@ -135,8 +135,8 @@ class NoFaultVanishesFromADriverTest {
 
   @Property(seed = SEED)
   void volumeFaultsThatRedactionMergesAreLogged(
-      @ForAll("volume") List<VolumeHealthCondition> faults, @ForAll boolean lists) {
-    VolumeRpc rpc = lists ? VolumeRpc.LIST : VolumeRpc.GET; // NodeGetVolumeHealth has no secrets.
+      @ForAll("volume") List<VolumeHealthCondition> faults, @ForAll boolean isList) {
+    VolumeRpc rpc = isList ? VolumeRpc.LIST : VolumeRpc.GET; // NodeGetVolumeHealth has no secrets.
     volumeReport = VolumeHealthReport.of(faults);
     secrets = Faults.SECRETS;
 
@@ -214,7 +214,8 @@ class NoFaultVanishesFromADriverTest {
             .getStatus()
             .getVolumeCondition();
     assertThat(sent.getAbnormal()).isTrue();
-    assertThat(sent.getMessage()).startsWith(Faults.label(volumeReport.conditions().get(0)));
+    VolumeHealthCondition worst = volumeReport.conditions().get(0);
+    assertThat(sent.getMessage()).startsWith(Faults.label(worst));
     List<String> lost =
         faults.stream()
             .map(Faults::label)
@@ -243,7 +244,7 @@ class NoFaultVanishesFromADriverTest {
       case LIST ->
           Iterables.getOnlyElement(
               controller.controllerListVolumeHealth(listRequest()).getEntriesList(),
-              VolumeHealth.getDefaultInstance());
+              VolumeHealth.getDefaultInstance()); // A list omits a healthy volume.
       case NODE_GET -> node.nodeGetVolumeHealth(nodeRequest()).getVolumeHealth();
     };
   }

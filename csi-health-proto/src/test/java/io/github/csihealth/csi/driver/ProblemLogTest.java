@@ -35,9 +35,14 @@ import org.junit.jupiter.params.provider.NullAndEmptySource;
 /**
  * Each problem of a source is logged for the driver's author, once while it lasts. Each log allows
  * a burst of five lines, and then one line in ten minutes.
+ *
+ * <p>A <i>repair</i> is a change that makes an invalid report valid, such as a rewritten reason.
  */
 @Isolated("It captures a logger that other tests use.")
 class ProblemLogTest {
+
+  /** A reason must not have a hyphen. */
+  private static final String INVALID_REASON = "path-lost";
 
   @AutoClose private final DriverLog log = new DriverLog();
   private final FakeTicker ticker = new FakeTicker();
@@ -86,6 +91,7 @@ class ProblemLogTest {
     }
     assertThat(log.lines)
         .containsExactly(
+            // The service and HealthResponses each have a log of their own.
             "list(): a report without a volume ID was left out of the list",
             "HealthResponses.list(): a report without a volume ID was left out of the list");
   }
@@ -145,7 +151,7 @@ class ProblemLogTest {
     source =
         request ->
             Optional.of(
-                VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "path-lost", "")));
+                VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, INVALID_REASON, "")));
     callAndCatchError("vol-1");
     callAndCatchError("vol-1");
 
@@ -160,7 +166,7 @@ class ProblemLogTest {
     var timeout =
         VolumeHealthReport.of(
             new VolumeHealthCondition(VolumeHealthStatusType.UNKNOWN, "Timeout", "no reply"));
-    var invalid = VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, "path-lost", ""));
+    var invalid = VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, INVALID_REASON, ""));
     source = request -> Optional.of(timeout);
     callAndCatchError("vol-1");
     source = request -> Optional.of(VolumeHealthReport.combine(List.of(invalid, timeout)));
@@ -224,17 +230,17 @@ class ProblemLogTest {
   void theRateOfLinesIsLimitedAndAProblemThatLastsIsLoggedLater() {
     var problems = new ProblemLog("volumes", ticker);
     for (int i = 0; i < 100; i++) {
-      problems.report("vol-" + i, "problem " + i, "some text");
+      problems.report("vol-" + i, /* key= */ "problem " + i, "some text");
     }
     assertThat(log.lines).hasSize(5);
 
     ticker.advance(Duration.ofSeconds(599));
-    problems.report("vol-99", "problem 99", "some text");
+    problems.report("vol-99", /* key= */ "problem 99", "some text");
     assertThat(log.lines).hasSize(5);
 
     ticker.advance(Duration.ofSeconds(1));
-    problems.report("vol-99", "problem 99", "some text");
-    problems.report("vol-98", "problem 98", "some text");
+    problems.report("vol-99", /* key= */ "problem 99", "some text");
+    problems.report("vol-98", /* key= */ "problem 98", "some text");
     assertThat(log.lines).hasSize(6).last().asString().contains("vol-99");
   }
 
@@ -244,7 +250,7 @@ class ProblemLogTest {
     ticker.advance(Duration.ofDays(1));
 
     for (int i = 0; i < 100; i++) {
-      problems.report("vol-" + i, "problem " + i, "some text");
+      problems.report("vol-" + i, /* key= */ "problem " + i, "some text");
     }
 
     assertThat(log.lines).hasSize(5);
@@ -252,8 +258,7 @@ class ProblemLogTest {
 
   @Test
   void aRepairThatReturnsIsLoggedAgain() {
-    // A hyphen makes a reason invalid, so the service repairs it.
-    for (String reason : List.of("path-lost", "Slow", "path-lost")) {
+    for (String reason : List.of(INVALID_REASON, "Slow", INVALID_REASON)) {
       source =
           request ->
               Optional.of(VolumeHealthReport.of(new VolumeHealthCondition(DEGRADED, reason, "")));
@@ -283,6 +288,7 @@ class ProblemLogTest {
             .build();
     var report =
         VolumeHealthReport.of(
+            // A space makes these reasons invalid. Both become "Redacted", and so merge.
             new VolumeHealthCondition(DEGRADED, "denied hunter22", "a"),
             new VolumeHealthCondition(DEGRADED, "locked hunter22", "b"));
 
@@ -297,12 +303,12 @@ class ProblemLogTest {
   @Test
   void aProblemIsForgottenAfterThoseOf1000OtherVolumes() {
     var problems = new ProblemLog("volumes", ticker);
-    problems.report("vol-0", "first", "some text");
+    problems.report("vol-0", /* key= */ "first", "some text");
     for (int i = 1; i <= 1000; i++) {
-      problems.report("vol-" + i, "second", "some text");
+      problems.report("vol-" + i, /* key= */ "second", "some text");
     }
     assertThat(log.lines).hasSize(2);
-    problems.report("vol-0", "first", "some text");
+    problems.report("vol-0", /* key= */ "first", "some text");
     assertThat(log.lines).hasSize(3);
   }
 

@@ -2,6 +2,7 @@ package io.github.csihealth.csi.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.github.csihealth.csi.internal.calls.SharedCalls.Completion;
 import io.github.csihealth.csi.internal.calls.SourceThreads;
 import io.grpc.Context;
 import java.time.Duration;
@@ -33,19 +34,19 @@ class SharedCallsTest {
               callsOfSource.incrementAndGet();
               contextOfSource.complete(Context.current());
               mayReturn.await();
-              return () -> "healthy";
+              return Completion.of("healthy");
             },
             new SourceThreads(threads),
             Duration.ofDays(1));
     HealthRequest request = new HealthRequest("vol-1", "", "", Map.of());
-    Context.CancellableContext first = Context.current().withCancellation();
-    CompletableFuture<String> abandoned = first.call(() -> calls.call(request));
-    Context shared = contextOfSource.get();
+    Context.CancellableContext firstCaller = Context.current().withCancellation();
+    CompletableFuture<String> abandoned = firstCaller.call(() -> calls.call(request));
+    Context sharedContext = contextOfSource.get();
     CompletableFuture<String> second = calls.call(request);
 
-    first.cancel(null);
-    abandoned.cancel(true);
-    assertThat(shared.isCancelled()).isFalse();
+    firstCaller.cancel(/* cause= */ null);
+    abandoned.cancel(/* mayInterruptIfRunning= */ true);
+    assertThat(sharedContext.isCancelled()).isFalse();
     mayReturn.countDown();
 
     assertThat(second.get()).isEqualTo("healthy");

@@ -115,7 +115,10 @@ class StorageResponsesTest {
         driver.node().nodeGetStorageHealth(NodeGetStorageHealthRequest.getDefaultInstance());
   }
 
-  /** Returns a report whose messages differ from those of the last call. */
+  /**
+   * Returns a report with one condition of all block volumes for each reason. Its messages differ
+   * from those of the last call, which must not count as a new problem.
+   */
   private StorageHealthReport ofBlockVolumes(String... reasons) {
     return StorageHealthReport.of(
         Stream.of(reasons)

@@ -58,6 +58,7 @@ class TruncationLogTest {
     assertThat(log.lines).isEmpty();
 
     reason = "Slow";
+    // A message that changes with each call is still one problem. Its line names the reason.
     for (int i = 0; i < 20; i++) {
       message = "\u00e9".repeat(64) + i;
       call(source, Map.of());
@@ -99,12 +100,12 @@ class TruncationLogTest {
   @ParameterizedTest
   @ValueSource(strings = {"volumes", "list", "storage"})
   void theRedactedTextIsWhatCounts(String source) {
-    String secret = "hunter2".repeat(20);
+    String secret = "hunter2".repeat(20); // Longer than the limit, until it is redacted.
     message = "login with " + secret;
     call(source, Map.of("password", secret));
     assertThat(log.lines).isEmpty();
 
-    reason = "Denied" + secret;
+    reason = "Denied" + secret; // It is replaced as a whole, by "Redacted".
     message = "m".repeat(129) + secret;
     call(source, Map.of("password", secret));
     assertThat(log.lines)

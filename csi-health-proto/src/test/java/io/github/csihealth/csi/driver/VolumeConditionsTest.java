@@ -40,6 +40,8 @@ class VolumeConditionsTest {
       VolumeHealthReport.of(
           new VolumeHealthCondition(DEGRADED, "DiskSlow", "500 ms"),
           new VolumeHealthCondition(INACCESSIBLE, "PathLost", ""));
+
+  /** {@link #SLOW} as a legacy condition, with its worst fault first. */
   private static final Csi.VolumeCondition ABNORMAL =
       Csi.VolumeCondition.newBuilder()
           .setAbnormal(true)
@@ -53,7 +55,7 @@ class VolumeConditionsTest {
 
   private final List<String> checkedVolumes = new ArrayList<>();
   private final ExecutorService threads = Executors.newSingleThreadExecutor();
-  private List<Type> offered = List.of(Type.LIST_VOLUMES, Type.GET_VOLUME);
+  private List<Type> offeredCapabilities = List.of(Type.LIST_VOLUMES, Type.GET_VOLUME);
   private volatile List<String> volumesOfPage;
 
   @AfterEach
@@ -116,8 +118,9 @@ class VolumeConditionsTest {
   void aListNeedsOneCallOfTheSourceForLists() {
     HealthService health = health().list(request -> Map.of("slow", SLOW));
     try (var driver = serve(health)) {
+      // A volume that the source for lists omits is healthy.
       assertThat(list(driver, "slow", "other")).containsExactly(ABNORMAL, NORMAL);
-      assertThat(checkedVolumes).isEmpty();
+      assertThat(checkedVolumes).as("calls of the source for single volumes").isEmpty();
     }
   }
 
@@ -168,7 +171,7 @@ class VolumeConditionsTest {
 
   @Test
   void aDriverWithNeitherRpcCannotReportConditions() {
-    offered = List.of(Type.CREATE_DELETE_VOLUME);
+    offeredCapabilities = List.of(Type.CREATE_DELETE_VOLUME);
     try (var driver = serve(health())) {
       assertThat(capabilities(driver))
           .containsExactly(Type.CREATE_DELETE_VOLUME_VALUE, GET_VOLUME_HEALTH);
@@ -224,6 +227,10 @@ class VolumeConditionsTest {
         .toList();
   }
 
+  /**
+   * Returns the condition from ControllerGetVolume, and asserts that the driver's own status
+   * stays.
+   */
   @CanIgnoreReturnValue
   private static Csi.VolumeCondition get(DriverServer driver, String volumeId) {
     var status =
@@ -258,7 +265,7 @@ class VolumeConditionsTest {
         Csi.ControllerGetCapabilitiesRequest request,
         StreamObserver<Csi.ControllerGetCapabilitiesResponse> observer) {
       var response = Csi.ControllerGetCapabilitiesResponse.newBuilder();
-      offered.forEach(type -> response.addCapabilitiesBuilder().getRpcBuilder().setType(type));
+      offeredCapabilities.forEach(type -> response.addCapabilitiesBuilder().getRpcBuilder().setType(type));
       observer.onNext(response.build());
       observer.onCompleted();
     }

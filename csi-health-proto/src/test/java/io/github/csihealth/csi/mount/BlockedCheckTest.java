@@ -45,7 +45,7 @@ class BlockedCheckTest {
     var report = CompletableFuture.supplyAsync(() -> node.checks().check(volume));
     // Opening the pipe blocks until the check opens it too. The check then waits for the count.
     try (var toTheCheck = Files.newOutputStream(counter)) {
-      Files.delete(volume);
+      Files.delete(volume); // So statfs will fail.
       toTheCheck.write('0');
     }
 
@@ -63,7 +63,7 @@ class BlockedCheckTest {
     }
     clock.advanceSeconds(59);
     assertThat(reasons(impatient.check(volume))).isEqualTo("MountUnresponsive");
-    clock.advanceSeconds(2);
+    clock.advanceSeconds(2); // Now more than a minute has passed since the timeout.
     // A check that times out in an earlier step is only unresponsive, so repeat until one gets as
     // far as the hung call.
     while (!MountFault.HUNG.isIn(impatient.check(volume))) {
@@ -72,6 +72,6 @@ class BlockedCheckTest {
     assertThat(impatient.checkAll(List.of(volume.resolve("a"), volume.resolve("b/c"))).values())
         .as("other paths into the mount start no call of their own")
         .allMatch(MountFault.HUNG::isIn);
-    opened.get().close();
+    opened.get().close(); // Ends the hung call.
   }
 }

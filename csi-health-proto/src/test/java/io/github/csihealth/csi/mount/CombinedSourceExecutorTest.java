@@ -37,7 +37,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The driver's check on each kind of executor that a service may have. In {@code new
- * CombinedSource(...)}, the first argument is that check, and the second is the mount checks.
+ * CombinedSource(...)}, the first argument is that check, and the second is the mount checks. The
+ * third is a timeout that applies only without a service.
  */
 @Timeout(600)
 class CombinedSourceExecutorTest {
@@ -142,6 +143,9 @@ class CombinedSourceExecutorTest {
     var ranOnPool = new CopyOnWriteArrayList<Boolean>();
     var hungChecks = new Semaphore(0);
     var timers = new LinkedBlockingQueue<CompletableFuture<?>>();
+    // Retries run here, outside the pool. The test fires the timers of all runs of the check.
+    var retryThreads =
+        new SourceThreads(task -> new Thread(task).start(), (timer, delay) -> timers.add(timer));
     var source =
         new CombinedSource(
             request -> {
@@ -152,8 +156,7 @@ class CombinedSourceExecutorTest {
             },
             request -> LOST,
             NO_TIMEOUT,
-            new SourceThreads(
-                task -> new Thread(task).start(), (timer, delay) -> timers.add(timer)));
+            retryThreads);
     while (ranOnPool.size() < poolSize) {
       assertThat(callWithSession(source, SHORT_TIMEOUT).conditions()).isEqualTo(LOST.conditions());
       hungChecks.acquire();
@@ -184,7 +187,7 @@ class CombinedSourceExecutorTest {
   }
 
   /** Calls a source as the service does, on an executor that passes the caller's session on. */
-  private VolumeHealthReport callWithSession(CombinedSource source, Duration timeout)
+  private VolumeHealthReport callWithSession(CombinedSource source, Duration serviceTimeout)
       throws Exception {
     Executor managed =
         task -> {
@@ -196,7 +199,7 @@ class CombinedSourceExecutorTest {
               });
         };
     SESSION.set(CALLERS_SESSION);
-    return callAsService(managed, source, timeout);
+    return callAsService(managed, source, serviceTimeout);
   }
 
   private void startPool(Pool pool) {
@@ -206,7 +209,7 @@ class CombinedSourceExecutorTest {
           case QUEUES -> Executors.newSingleThreadExecutor();
           case REJECTS -> oneThread(new ThreadPoolExecutor.AbortPolicy());
           case RUNS_ON_THE_CALLER -> oneThread(new ThreadPoolExecutor.CallerRunsPolicy());
-          case BLOCKS -> oneThread(CombinedSourceExecutorTest::block);
+          case BLOCKS -> oneThread(CombinedSourceExecutorTest::waitForTheThread);
         };
   }
 
@@ -214,7 +217,7 @@ class CombinedSourceExecutorTest {
     return new ThreadPoolExecutor(1, 1, 0, SECONDS, new SynchronousQueue<>(), whenBusy);
   }
 
-  private static void block(Runnable task, ThreadPoolExecutor pool) {
+  private static void waitForTheThread(Runnable task, ThreadPoolExecutor pool) {
     try {
       pool.getQueue().put(task);
     } catch (InterruptedException e) {

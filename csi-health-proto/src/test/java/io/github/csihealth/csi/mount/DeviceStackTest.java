@@ -39,8 +39,8 @@ class DeviceStackTest {
   }
 
   /**
-   * A recording is named after its fault. A change sets a file in sysfs; a size of 0 takes a device
-   * down.
+   * A recording is named after its fault. A change sets a file in sysfs; a size of 0 detaches a
+   * disk.
    */
   @ParameterizedTest(name = "{0}: {1}")
   @CsvSource(
@@ -65,8 +65,11 @@ class DeviceStackTest {
           lvm-raid-disk-unplugged   | as recorded                  |                                                       | Degraded/RaidDegraded: 1 of 2 RAID members is down (lvm_raid_disk_unplugged-lv_rimage_1)
           lvm-raid-disk-unplugged   | no part is named _rmeta      | dm-0/dm/name=a; dm-3/dm/name=b                        | Degraded/MemberDeviceFailed: 2 of 4 devices are down (b, lvm_raid_disk_unplugged-lv_rimage_1)
           lvm-raid-disk-unplugged   | its size needs both members  | dm-5/size=196608                                      | Inaccessible/BlockDeviceMissing: 1 of 2 RAID members is down (lvm_raid_disk_unplugged-lv_rimage_1)
+          # A device-mapper device of size 0 has no active table. It counts as suspended, and so is
+          # not down.
           lvm-raid-disk-unplugged   | the lost member is emptied   | dm-3/size=0; dm-4/size=0                              | Healthy
           lvm-raid-disk-unplugged   | the other disk is lost too   | loop0/size=0                                          | Inaccessible/BlockDeviceMissing: 2 of 2 RAID members are down (lvm_raid_disk_unplugged-lv_rimage_0, lvm_raid_disk_unplugged-lv_rimage_1)
+          # loop1 and loop2 are the members of this mirror, and loop0 is its spare.
           md-check                  | a mirror with a spare        |                                                       | Healthy
           md-check                  | the spare is lost            | loop0/size=0                                          | Healthy
           md-check                  | the spare is faulty          | dev-loop0/state=faulty                                | Healthy
@@ -149,16 +152,21 @@ class DeviceStackTest {
         .isEqualTo("Degraded/StoragePathDown: 1 of 2 paths is down (nvme0)");
 
     Files.move(controllers.resolve("nvme0/nvme0c33n1"), controllers.resolve("nvme0/nvme0c33n11"));
-    assertThat(text(mounts.check(volume))).as("nvme0 has another namespace").isEqualTo("Healthy");
+    assertThat(text(mounts.check(volume)))
+        .as("nvme0 leads only to namespace 11, so it is no path of this volume")
+        .isEqualTo("Healthy");
   }
 
-  /** The lost member, dm-3 and dm-4, is being removed from the array between the samples. */
+  /**
+   * The lost member is being removed from the array. Its metadata, dm-3, is gone before the first
+   * sample, and its data, dm-4, before the second.
+   */
   @Test
   void aFaultThatEndsBeforeTheSecondSampleIsNotReported() throws IOException {
     Path volume = node.stage("driver", "lvm-raid-disk-unplugged");
+    Files.delete(node.root.resolve("sys/devices/virtual/block/dm-5/slaves/dm-3"));
     clock.inEachWait(
         () -> Files.delete(node.root.resolve("sys/devices/virtual/block/dm-5/slaves/dm-4")));
-    Files.delete(node.root.resolve("sys/devices/virtual/block/dm-5/slaves/dm-3"));
     assertThat(text(mounts.check(volume))).isEqualTo("Healthy");
   }
 
@@ -174,18 +182,18 @@ class DeviceStackTest {
 
   @ParameterizedTest
   @CsvSource({
-    // first, second, expected
+    // stateOfSda, stateOfSdb, expected
     "active/optimized, standby, Healthy",
     "standby, transitioning, Healthy",
     "active/optimized, unavailable, Degraded/StoragePathDown",
     "offline, unavailable, Degraded/MountUnresponsive"
   })
-  void onlyUnavailableOrOfflineAluaPathsAreDown(String first, String second, String expected)
-      throws IOException {
+  void onlyUnavailableOrOfflineAluaPathsAreDown(
+      String stateOfSda, String stateOfSdb, String expected) throws IOException {
     Path volume = node.stage("driver", "multipath-under-lvm");
     node.change("0:0:0:0/state=running; session20/state=LOGGED_IN"); // Repairs the path sda.
-    node.write("sys/devices/virtual/block/dm-0/slaves/sda/device/access_state", first);
-    node.write("sys/devices/virtual/block/dm-0/slaves/sdb/device/access_state", second);
+    node.write("sys/devices/virtual/block/dm-0/slaves/sda/device/access_state", stateOfSda);
+    node.write("sys/devices/virtual/block/dm-0/slaves/sdb/device/access_state", stateOfSdb);
     assertThat(text(mounts.check(volume))).startsWith(expected);
   }
 
@@ -193,6 +201,7 @@ class DeviceStackTest {
   @CsvSource({
     // name, expected
     "bcache0, Inaccessible/BlockDeviceUnreadable: device sda is offline",
+    // DRBD keeps working through its peer.
     "drbd0, Degraded/RaidDegraded: device sda is offline"
   })
   void theSlavesOfAnyDeviceAreFollowed(String name, String expected) throws IOException {
@@ -231,19 +240,22 @@ class DeviceStackTest {
     Path volume = node.stage("driver", "iscsi-blocked");
     Path device = node.root.resolve("sys/dev/block/8:16/device");
     Files.createDirectory(device.resolve("access_state")); // Unreadable, as in real sysfs.
-    Files.writeString(device.resolve("dh_state"), "detached");
-    assertThat(text(mounts.check(volume))).contains("is blocked");
+    Files.writeString(device.resolve("dh_state"), "detached"); // No device handler.
+    assertThat(text(mounts.check(volume)))
+        .as("the recorded fault, instead of a failure to read access_state")
+        .contains("is blocked");
   }
 
   @Test
   void aNewMirrorIsRebuilding() throws IOException {
     Path volume = node.stage("driver", "md-check");
-    node.change("degraded=1; raid_disks=3");
+    node.change("degraded=1; raid_disks=3"); // A third member is added, and is not in sync yet.
     node.write("sys/devices/virtual/block/md2/md/sync_action", "recover");
     assertThat(text(mounts.check(volume)))
         .isEqualTo("Degraded/RaidDegraded: md2 is rebuilding, with 2 of 3 RAID members in sync");
   }
 
+  /** A container runtime may hide dev/block. The check then looks in class/block. */
   @Test
   void aHiddenSysfsDirectoryIsNotMistakenForADetachedDevice() throws IOException {
     Path volume = node.mount("v", "8:0 / @ rw - xfs /dev/sda rw");
@@ -266,19 +278,23 @@ class DeviceStackTest {
         .contains("MountCheckFailed", "sda is hidden");
   }
 
+  /**
+   * The pool has sdx and sdy, and may lack a third member. The profile raid1 survives the loss of
+   * a member, and single does not. An unknown profile is assumed to survive it.
+   */
   @ParameterizedTest
   @CsvSource({
-    // blockGroups, stateOfSdy, missing, expected
+    // blockGroups, stateOfSdy, absentMembers, expected
     "mixed/raid1, running, 1, Degraded/RaidDegraded",
     "mixed/raid1, offline, 0, Degraded/RaidDegraded",
     "mixed/single, offline, 0, Degraded/MemberDeviceFailed",
     "data/future-profile, running, 1, Degraded/RaidDegraded"
   })
   void aBtrfsIsJudgedByTheProfileOfItsBlockGroups(
-      String blockGroups, String stateOfSdy, String missing, String expected) throws IOException {
+      String blockGroups, String stateOfSdy, String absentMembers, String expected) throws IOException {
     String pool = "sys/fs/btrfs/pool/";
     node.write(pool + "allocation/" + blockGroups + "/total_bytes", "1");
-    node.write(pool + "devinfo/3/missing", missing);
+    node.write(pool + "devinfo/3/missing", absentMembers);
     node.write(pool + "devices/sdx/size", "8");
     node.write(pool + "devices/sdy/size", "8");
     node.write(pool + "devices/sdy/device/state", stateOfSdy);
@@ -292,6 +308,7 @@ class DeviceStackTest {
     assertThat(text(mounts.check(volume)))
         .as("there is no pool")
         .contains("MountCheckFailed", "/dev/longhorn/v");
+    // Two pools, each of one disk, and named after it.
     for (String disk : List.of("sdx", "sdy")) {
       node.write("sys/fs/btrfs/" + disk + "/devices/" + disk + "/size", "8");
       node.write("sys/fs/btrfs/" + disk + "/devices/" + disk + "/device/state", "running");

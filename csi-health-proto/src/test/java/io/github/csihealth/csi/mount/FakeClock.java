@@ -130,7 +130,7 @@ final class FakeClock implements AutoCloseable {
     nanos.set(end);
   }
 
-  /** Lets time pass in which the process does not run. */
+  /** Lets time pass in which the process is frozen, so that no scheduled task runs. */
   void freezeSeconds(int seconds) {
     nanos.addAndGet(Duration.ofSeconds(seconds).toNanos());
   }

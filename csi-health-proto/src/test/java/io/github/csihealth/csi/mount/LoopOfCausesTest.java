@@ -41,6 +41,7 @@ class LoopOfCausesTest {
         throw loop();
       };
 
+  /** Returns "outer", in a loop with "inner", which counts as the root cause. */
   private static RuntimeException loop() {
     var inner = new IOException("inner");
     var outer = new IllegalStateException("outer", inner);

@@ -38,6 +38,7 @@ class MountHealthRequestTest {
     node.write("sys/dev/block/8:1/size", "8"); // The device that the tests mount.
   }
 
+  /** A new, empty publish path may still await its mount, so its health is only unknown. */
   @Test
   void aVolumeIsMissingOnlyOnceItShouldBePublished() throws IOException {
     assertThat(checkRequest(/* publishPath= */ "", /* stagingPath= */ "")).isEqualTo("Healthy");
@@ -75,15 +76,17 @@ class MountHealthRequestTest {
 
   @Test
   void withoutAPublishPathTheStagedMountsAreChecked() throws IOException {
+    // The superblock is read-only, so FilesystemReadOnly shows that the mount was checked.
     node.mount(VOLUME, "8:1 / @ rw - xfs a ro");
     assertThat(checkStagedAt(volume)).isEqualTo("FilesystemReadOnly");
     assertThat(checkStagedAt(volume.getParent()))
-        .as("one level above")
+        .as("one level above the mount")
         .isEqualTo("FilesystemReadOnly");
     assertThat(checkStagedAt(node.root)).as("two levels above the mount").isEqualTo("Healthy");
     assertThat(checkRequest("/\0", "")).as("an invalid path").isEqualTo("MountCheckFailed");
   }
 
+  /** At any other mount point, a mount of the bare staging directory would be MountMissing. */
   @Test
   void aDriverMayBindItsStagingDirectoryOntoItself() throws IOException {
     Path staging =
@@ -99,8 +102,8 @@ class MountHealthRequestTest {
    */
   @ParameterizedTest
   @ValueSource(strings = {"pv/dev", "staging/pv"})
-  void theDevicesOfARawBlockVolumeAreFoundFromItsStagingPath(String name) throws IOException {
-    Path staging = node.root.resolve("volumeDevices/" + name);
+  void theDevicesOfARawBlockVolumeAreFoundFromItsStagingPath(String stagingDir) throws IOException {
+    Path staging = node.root.resolve("volumeDevices/" + stagingDir);
     Path device = node.write("volumeDevices/publish/pv/pod-1", "");
     assertThat(checkStagedAt(staging)).as("being published").isEqualTo("Healthy");
     node.write("volumeDevices/pv/dev/pod-1", "");
@@ -115,6 +118,7 @@ class MountHealthRequestTest {
         .isEqualTo("Healthy");
   }
 
+  /** With "rw" the volume is healthy, and with "ro" it has a fault. */
   @ParameterizedTest
   @ValueSource(strings = {"rw", "ro"})
   void requestsShareTheTableForASecond(String superblock) throws IOException {

@@ -51,6 +51,8 @@ class MountHealthTest {
           the same, and read-only               | FilesystemReadOnly + MountCheckFailed | 2 1 8:1 / @ rw - ext4 /dev/sda1 ro
           mounted read-only                     | Healthy                               | 2 1 8:1 / @ ro - xfs /dev/sda1 ro
           a type that is always read-only       | Healthy                               | 2 1 7:0 / @ rw - squashfs /dev/loop0 ro
+          # A read-only superblock is intended if the first mount of the device outside any pod is
+          # read-only too.
           staged read-only                      | Healthy                               | 2 1 8:1 / /staging ro - xfs a ro; 3 1 8:1 / @ rw - xfs a ro
           only another pod mounts it read-only  | FilesystemReadOnly                    | 2 1 8:1 / /k/pods/a/volumes/v ro - xfs a ro; 3 1 8:1 / @ rw - xfs a ro
           only a subPath is mounted read-only   | FilesystemReadOnly                    | 2 1 8:1 /a /k/pods/a/volume-subpaths/v ro - xfs a ro; 3 1 8:1 / @ rw - xfs a ro
@@ -58,11 +60,13 @@ class MountHealthTest {
           a tmpfs covers a read-only mount      | Healthy                               | 3 2 0:9 / @ rw - tmpfs  rw; 2 1 8:1 / @ rw - xfs a ro
           a mount on the parent hides it        | MountMissing                          | 2 1 8:1 / @ rw - xfs a rw; 3 1 0:9 / ^ rw - tmpfs a rw
           only a longer name is mounted         | MountMissing                          | 2 1 8:1 / @2 rw - xfs a rw
+          # The kernel appends //deleted to a root that was deleted.
           the bound directory was deleted       | MountSourceDeleted                    | 2 1 8:1 /a//deleted @ rw - xfs a rw
           a directory named deleted             | Healthy                               | 2 1 8:1 /a/deleted @ rw - xfs a rw
           marked as deleted on NFS              | Healthy                               | 2 1 0:9 /a//deleted @ rw - nfs4 a:/ rw
           marked as deleted on FUSE             | Healthy                               | 2 1 0:9 /a//deleted @ rw - fuse.sshfs a:/ rw
           marked as deleted on SMB              | Healthy                               | 2 1 0:9 /a//deleted @ rw - cifs //a/b rw
+          # A root in a staging directory is on the disk of the node: no volume was mounted there.
           binds a bare staging directory        | MountMissing                          | 2 1 8:1 /var/lib/kubelet/plugins/kubernetes.io/csi/d/1f/globalmount @ rw - xfs a rw
           binds a directory below one           | MountMissing                          | 2 1 0:9 /plugins/kubernetes.io/csi/pv/a/globalmount/vol-1 @ rw - tmpfs a rw
           binds a bare staging path of a device | MountMissing                          | 2 1 8:1 /k/plugins/kubernetes.io/csi/volumeDevices/staging/a/disk @ rw - xfs a rw
@@ -79,7 +83,7 @@ class MountHealthTest {
             .replace("@", volume.toString())
             .replace("^", volume.getParent().toString()));
     assertThat(reasons(mounts.check(volume))).as(situation).isEqualTo(expected);
-    assertThat(mounts.check(volume).toString()).doesNotContain("hunter2");
+    assertThat(mounts.check(volume).toString()).doesNotContain("hunter2"); // From the last row.
   }
 
   @Test
@@ -90,10 +94,15 @@ class MountHealthTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"shared:1, true", "master:1, true", "unbindable, false"})
+  @CsvSource({
+    // tag, receives
+    "shared:1, true",
+    "master:1, true",
+    "unbindable, false"
+  })
   void receivesMountsReflectsMountPropagation(String tag, boolean receives) throws IOException {
     node.mount("pod", "8:1 / @ ro " + tag + " - xfs a rw");
     assertThat(mounts.receivesMounts(volume)).isEqualTo(receives);
-    assertThat(mounts.receivesMounts(node.root)).isFalse();
+    assertThat(mounts.receivesMounts(node.root)).as("the root mount has no tag").isFalse();
   }
 }

@@ -53,7 +53,7 @@ class PathResolverTest {
                         Path.of("").toAbsolutePath().relativize(odd)))
                 .values())
         .hasSize(5)
-        // The mount is read-only, so this fault shows that it was found.
+        // The superblock is read-only, so this fault shows that the mount was found.
         .allMatch(MountFault.READ_ONLY::isIn);
   }
 

@@ -59,7 +59,7 @@ class QueuingDevicesTest {
     clock.close();
   }
 
-  /** Adds a device that shows the kernel's default timeout. */
+  /** Adds a device that shows the kernel's default timeout of 30 seconds. */
   private void addDisk(String sysfsDir) throws IOException {
     node.write("sys/devices/" + sysfsDir + "/size", "8");
     node.write("sys/devices/" + sysfsDir + "/queue/io_timeout", "30000\n");
@@ -91,7 +91,8 @@ class QueuingDevicesTest {
 
   /**
    * The first two are SCSI disks on a physical host adapter. The next three are those of virtio,
-   * Hyper-V and Xen.
+   * Hyper-V and Xen. Their drivers leave a request that times out to the host. The rest are
+   * neither SCSI nor NVMe, so their timeout is not trusted.
    */
   @ParameterizedTest
   @CsvSource({
@@ -120,7 +121,7 @@ class QueuingDevicesTest {
     "dm-0, rbd0, ON_REQUEST",
     "md0, sda, BY_DEFAULT",
     "md0, vda, ON_REQUEST",
-    "drbd0, sda, ON_REQUEST"
+    "drbd0, sda, ON_REQUEST" // Unlike device-mapper and MD, DRBD itself may queue.
   })
   void aStackedDeviceIsNotReadIfAnyLayerMayQueue(String top, String disk, Read expected)
       throws IOException {
@@ -164,7 +165,7 @@ class QueuingDevicesTest {
     // transport, timeoutMillis, expected
     "tcp, 30000, ON_REQUEST",
     "pcie, 30000, BY_DEFAULT",
-    "pcie, 4294966296, ON_REQUEST"
+    "pcie, 4294966296, ON_REQUEST" // About 50 days, which in effect turns the timeout off.
   })
   void onlyPcieNvmeWithAShortTimeoutIsRead(String transport, String timeoutMillis, Read expected)
       throws IOException {
@@ -181,7 +182,7 @@ class QueuingDevicesTest {
     // timeoutMillis, expected
     "120000, BY_DEFAULT",
     "120001, ON_REQUEST",
-    "4294967295, ON_REQUEST",
+    "4294967295, ON_REQUEST", // The largest unsigned 32-bit number.
     "soon, ON_REQUEST",
     "'', ON_REQUEST"
   })
@@ -227,6 +228,7 @@ class QueuingDevicesTest {
     assertIsRead(mountNewDisk(NUMBER, "host0/session1/target0/block/sda"), NUMBER, expected);
   }
 
+  /** One short timeout is enough, whichever of the two it is. */
   @ParameterizedTest
   @CsvSource({
     // fastFailSeconds, lossSeconds, expected
@@ -279,6 +281,7 @@ class QueuingDevicesTest {
             node.write("sys/devices/sda/stat", completed.incrementAndGet() + " 0 0 0 0 0 0 0 64"));
   }
 
+  /** Its completed requests already show that it works. */
   @Test
   void aBusyDiskIsNotRead() throws IOException {
     Path volume = mountNewDisk(NUMBER, "sda");
@@ -296,6 +299,7 @@ class QueuingDevicesTest {
     assertIsRead(volume, NUMBER, Read.BY_DEFAULT);
   }
 
+  /** The kernel counts failed requests as completed, so a disk that fails them looks busy too. */
   @Test
   void aBusyDiskIsStillReadAfterAFailedRead() throws IOException {
     Path volume = mountNewDisk(NUMBER, "sda");
@@ -335,21 +339,21 @@ class QueuingDevicesTest {
   }
 
   /**
-   * The folders are the mounts of loop0 and loop1. Each image is on its own device, or on the
-   * other.
+   * loop0 is mounted at "v7:0", and loop1 at "v7:1". In the first row, each device holds its own
+   * backing file. In the second, each holds that of the other.
    */
   @ParameterizedTest
   @CsvSource({
-    // folderOfFirst, folderOfSecond
+    // folderOfImage0, folderOfImage1
     "v7:0, v7:1",
     "v7:1, v7:0"
   })
-  void aLoopDeviceWhoseFileNameLeadsBackToItIsNotRead(String folderOfFirst, String folderOfSecond)
+  void aLoopDeviceWhoseFileNameLeadsBackToItIsNotRead(String folderOfImage0, String folderOfImage1)
       throws IOException {
     Path volume = mountNewDisk("7:0", "loop0");
     var unused = mountNewDisk("7:1", "loop1");
-    addImage("loop0", node.root.resolve(folderOfFirst));
-    addImage("loop1", node.root.resolve(folderOfSecond));
+    addImage("loop0", node.root.resolve(folderOfImage0));
+    addImage("loop1", node.root.resolve(folderOfImage1));
     assertIsRead(volume, "7:0", Read.ON_REQUEST);
   }
 
@@ -382,7 +386,10 @@ class QueuingDevicesTest {
     assertIsRead(volume, NUMBER, Read.ON_REQUEST);
   }
 
-  /** The backing storage is a filesystem type or a disk. Only the file "image" exists on it. */
+  /**
+   * The backing storage is a filesystem type or a disk. Only the file "image" exists on it. If the
+   * backing file is not found, the check assumes that its storage may queue.
+   */
   @ParameterizedTest
   @CsvSource({
     // backing, file, expected

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  *
  * <p>A line for {@link #mount} is the end of one in {@code /proc/self/mountinfo}: {@code DEVICE
  * ROOT @ OPTIONS - TYPE SOURCE SUPERBLOCK_OPTIONS}, where "@" stands for the mount point.
+ *
+ * <p>A device exists if its file {@code size} in sysfs is not 0. Tests write an arbitrary 8.
  */
 final class RecordedNode {
 

@@ -58,7 +58,7 @@ class StuckIoTest {
     // In the recording, sda is offline and its iSCSI session is lost. This repairs both.
     node.change(SDA + "/state=running; session20/state=LOGGED_IN");
     setRequests(completed(0));
-    node.write(TOP + "queue/iostats", "1");
+    node.write(TOP + "queue/iostats", "1"); // Statistics are on.
     assertThat(check()).isEqualTo("Healthy");
     assertThat(clock.elapsed()).isZero();
   }
@@ -68,7 +68,10 @@ class StuckIoTest {
     clock.close();
   }
 
-  /** The requests that a device has completed so far, and those that are in flight. */
+  /**
+   * The requests that a device has completed so far, and those that are in flight. Only a change
+   * of {@code completed} means something, so its first value is arbitrary.
+   */
   private record Requests(long completed, int reads, int writes) {
     Requests reading(int inFlight) {
       return new Requests(completed, inFlight, writes);
@@ -95,6 +98,8 @@ class StuckIoTest {
    */
   private void setRequests(String device, Requests requests) throws IOException {
     int inFlight = requests.reads() + requests.writes();
+    // Column 5 is the completed writes, which are progress just as the completed reads in column 1
+    // are. Column 9 is the requests in flight.
     long[] stat = {7, 0, 56, 1, requests.completed(), 0, 8, 1, inFlight, 9, 9, 0, 0, 0, 0, 0, 0};
     node.write(
         device + "stat",
@@ -151,6 +156,7 @@ class StuckIoTest {
     assertThat(check()).contains(result);
   }
 
+  /** A discard counts as a write, and can take long on a working disk. */
   @Test
   void writesAloneAreHealthyForAMinuteAndThenDegraded() throws IOException {
     setRequests(completed(5).writing(2));
@@ -175,6 +181,7 @@ class StuckIoTest {
     assertThat(check()).contains("MountHung");
   }
 
+  /** The volume may work, and merely throttle the read. */
   @Test
   void aReadThatHasReachedNoDiskIsHealthyForAMinuteAndThenDegraded() throws IOException {
     setRequests(TOP, completed(5).reading(1));
@@ -269,7 +276,10 @@ class StuckIoTest {
     assertThat(check()).isEqualTo("Healthy");
   }
 
-  /** A device has hardware queues if it has the directory "mq". */
+  /**
+   * A device has hardware queues if it has the directory "mq". With statistics off, older kernels
+   * show the requests in those queues, but count no completions.
+   */
   @ParameterizedTest
   @CsvSource({
     // file, result
@@ -291,6 +301,7 @@ class StuckIoTest {
     Path partition = node.stage("driver", "partition-offline");
     Path sysfsDir = node.root.resolve("sys/dev/block/8:1").toRealPath();
     node.change("0:0:1:0/state=running"); // Repairs the offline disk of this recording.
+    // The disk has a hardware queue without statistics, so a request in flight is no stall.
     node.write(sysfsDir + "/../queue/iostats", "0");
     node.write(sysfsDir + "/../mq/0", "");
     setRequests(sysfsDir + "/", completed(5).reading(1));
@@ -357,7 +368,7 @@ class StuckIoTest {
     assertThat(check()).contains("MountUnresponsive");
     node.change(resume);
     clock.advanceSeconds(120);
-    assertThat(clock.scheduledTasks()).isZero();
+    assertThat(clock.scheduledTasks()).as("scheduled samples").isZero();
     node.change(pause);
     assertThat(check()).contains("MountUnresponsive");
   }
@@ -448,7 +459,7 @@ class StuckIoTest {
   @Test
   void requestsThatAMultipathDeviceQueuesMayBeReads() throws IOException {
     setRequests(completed(5).reading(1));
-    node.change("inflight=0 0");
+    node.change("inflight=0 0"); // On every device.
     assertThat(check()).contains("MountUnresponsive");
   }
 
@@ -456,22 +467,24 @@ class StuckIoTest {
   void aQueuingDeviceIsSampledByOneTimerForAnHour() throws IOException {
     setBothPaths("blocked");
     check();
-    check();
+    check(); // Must not start a second timer.
     // Ten seconds before the hour ends, and ten seconds after.
     clock.advanceSeconds(3590);
-    assertThat(clock.scheduledTasks()).isOne();
+    assertThat(clock.scheduledTasks()).as("scheduled samples").isOne();
     clock.advanceSeconds(20);
-    assertThat(clock.scheduledTasks()).isZero();
+    assertThat(clock.scheduledTasks()).as("scheduled samples").isZero();
   }
 
   @Test
   void aSuspensionThatEndsWithinTheTimeoutIsHealthy() throws IOException {
     node.change("dm-0/dm/suspended=1");
-    // The device resumes in the hundredth wait between two samples.
+    // The device resumes in the hundredth wait between two samples. A wait takes at most 250 ms,
+    // so that is within 25 seconds.
     clock.inEachWait(() -> node.change("dm-0/dm/suspended=" + (++waits < 100 ? 1 : 0)));
     assertThat(check()).isEqualTo("Healthy");
   }
 
+  /** A device without a path may fail each request at once, and counts that as completed. */
   @ParameterizedTest
   @CsvSource({
     // device, reason

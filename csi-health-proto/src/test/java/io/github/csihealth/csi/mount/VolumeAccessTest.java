@@ -30,7 +30,7 @@ class VolumeAccessTest {
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     node = new RecordedNode(folder);
-    mounts = node.checks(Duration.ofDays(1));
+    mounts = node.checks(/* timeout= */ Duration.ofDays(1));
   }
 
   /**
@@ -71,6 +71,10 @@ class VolumeAccessTest {
     return !Files.getLastModifiedTime(volume).equals(LONG_AGO);
   }
 
+  /**
+   * A read-only staging mount makes a read-only superblock intended, unless a check has seen the
+   * volume writable. The checks forget that once the mount that they checked is gone.
+   */
   @Test
   void aStagingMountThatTurnsReadOnlyIsAFaultUntilThePodIsGone() throws IOException {
     node.mount("staging", "0:9 / @ rw - tmpfs a rw");

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each call returns only when the test lets it, and so after its timeout. */
+/**
+ * Each call returns only when the test lets it, and so after its timeout. The watchdog keeps such
+ * a <i>late</i> result, and reports it when the next call times out.
+ */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WatchdogTest {
 
@@ -32,7 +35,7 @@ class WatchdogTest {
 
   private final FakeTicker ticker = new FakeTicker();
   private final AtomicInteger calls = new AtomicInteger();
-  private final Semaphore returns = new Semaphore(0);
+  private final Semaphore mayReturn = new Semaphore(0);
   private final Watchdog watchdog = new Watchdog(TIMEOUT, ticker);
   private MountTable table;
 
@@ -43,7 +46,7 @@ class WatchdogTest {
 
   @AfterEach
   void endCalls() {
-    returns.release(100); // More than any test has calls.
+    mayReturn.release(100); // More than any test has calls.
   }
 
   @Test
@@ -67,6 +70,7 @@ class WatchdogTest {
     ticker.advance(Duration.ofSeconds(1));
     assertThat(runUntilTimeout(Kind.READ, failure).report().conditions())
         .extracting("reason")
+        // The late failure has expired, and the second call has hung for ten minutes.
         .containsExactly("MountHung");
   }
 
@@ -74,14 +78,18 @@ class WatchdogTest {
   void aMountThatRespondsLateIsUnresponsiveButNotHung() {
     VolumeHealthReport errors = MountFault.ERRORS.report("");
     runUntilTimeout(Kind.READ, errors);
-    ticker.advance(Duration.ofMinutes(2));
+    ticker.advance(Duration.ofMinutes(2)); // The first call would be hung, but it then returns.
     assertThat(endFirstCallAndRunAgain(errors).report().conditions())
         .extracting("reason")
         .containsExactly("FilesystemErrors", "MountUnresponsive");
   }
 
   @ParameterizedTest
-  @CsvSource({"READ, MountHung", "WRITE, WriteProbeFailed"})
+  @CsvSource({
+    // kind, laterReason
+    "READ, MountHung",
+    "WRITE, WriteProbeFailed"
+  })
   void aCallIsOnlyUnresponsiveUntilAMinuteAfterItsTimeout(Kind kind, String laterReason) {
     runUntilTimeout(kind, VolumeHealthReport.HEALTHY);
 
@@ -136,7 +144,7 @@ class WatchdogTest {
             stepOnTheMount(Kind.READ, /* subject= */ "first"),
             table,
             () -> {
-              returns.acquireUninterruptibly();
+              mayReturn.acquireUninterruptibly();
               return completedFuture(failure);
             });
     var second =
@@ -145,7 +153,7 @@ class WatchdogTest {
             table,
             () -> completedFuture(Finding.NOTHING));
     assertThat(second).isNotDone();
-    returns.release();
+    mayReturn.release();
     assertThat(first.join()).isEqualTo(failure);
     assertThat(second.join()).isEqualTo(Finding.NOTHING);
   }
@@ -156,7 +164,7 @@ class WatchdogTest {
    */
   @CanIgnoreReturnValue
   private Finding endFirstCallAndRunAgain(VolumeHealthReport result) {
-    returns.release();
+    mayReturn.release();
     while (calls.get() < 2) {
       runUntilTimeout(Kind.READ, result);
     }
@@ -172,7 +180,7 @@ class WatchdogTest {
             table,
             () -> {
               calls.incrementAndGet();
-              returns.acquireUninterruptibly();
+              mayReturn.acquireUninterruptibly();
               return completedFuture(Finding.of(result));
             })
         .join();

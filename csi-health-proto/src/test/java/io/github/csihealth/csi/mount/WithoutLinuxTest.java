@@ -17,7 +17,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the mount checks on imitations of other systems. */
+/**
+ * Runs the mount checks on imitations of other systems: an empty root directory, which has no
+ * /proc, and a zip file system, which has no Unix file attributes.
+ */
 class WithoutLinuxTest {
   private static final String CAUSE = "mount checks need Linux";
 

@@ -99,6 +99,7 @@ class WriteProbeTest {
                     ByteBuffer.allocate(100),
                     sleptMillis::addAndGet))
         .extracting(SystemError::of)
+        // EAGAIN is ambiguous, because it may come from a server or from this process.
         .isEqualTo(SystemError.AMBIGUOUS);
     assertThat(sleptMillis).as("ten retries, each after 100 ms").hasValue(1000);
   }

@@ -17,7 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each test has a class loader of its own, which is not the context class loader. */
+/**
+ * Which gRPC transport is chosen: the application's grpc-netty or grpc-netty-shaded, or else that
+ * of a provider, as the testkit registers one. Each test has a class loader of its own, which is
+ * not the context class loader.
+ */
 class TransportsTest {
   @TempDir Path folder;
 
@@ -26,7 +30,7 @@ class TransportsTest {
   void theTransportOfTheApplicationComesFirst() throws Exception {
     register(BrokenProvider.class.getName());
     startWithoutJars(List.of());
-    startWithoutJars(List.of("grpc-netty"));
+    startWithoutJars(List.of("grpc-netty")); // Leaves grpc-netty-shaded.
   }
 
   @Test
@@ -61,7 +65,8 @@ class TransportsTest {
     var classPath = new ArrayList<>(List.of(folder.toUri().toURL()));
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
       Path path = Path.of(entry);
-      if (!artifacts.contains(path.getFileName().toString().replaceFirst("-\\d.*", ""))) {
+      String nameWithoutVersion = path.getFileName().toString().replaceFirst("-\\d.*", "");
+      if (!artifacts.contains(nameWithoutVersion)) {
         classPath.add(path.toUri().toURL());
       }
     }
@@ -75,7 +80,7 @@ class TransportsTest {
   public static final class Application implements Runnable {
     @Override
     public void run() {
-      Transports.start("test", 1, transport -> transport).stop();
+      Transports.start("test", /* threads= */ 1, transport -> transport).stop();
     }
   }
 

@@ -219,13 +219,13 @@ class UnixSocketsTest {
         UnixChannel broken = UnixChannel.dial(endpoint);
         UnixChannel other = UnixChannel.dial(endpoint)) {
       Future<?> first = startCall(broken);
-      ServerCall<?, ?> call = hung.take();
+      ServerCall<?, ?> firstCall = hung.take();
       Future<?> second = startCall(broken);
       hung.take();
       Future<?> elsewhere = startCall(other);
       hung.take();
 
-      server.disconnect(call);
+      server.disconnect(firstCall);
 
       assertThatExceptionOfType(ExecutionException.class)
           .isThrownBy(() -> first.get(5, MINUTES))
@@ -236,7 +236,7 @@ class UnixSocketsTest {
       // The old call must not break the new connection of its client.
       Future<?> again = startCall(broken);
       hung.take();
-      server.disconnect(call);
+      server.disconnect(firstCall);
       assertThat(elsewhere).isNotDone();
       assertThat(again).isNotDone();
     }

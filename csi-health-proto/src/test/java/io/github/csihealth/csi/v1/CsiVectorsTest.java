@@ -32,6 +32,9 @@ class CsiVectorsTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  /**
+   * A recorded message. {@code message} is the full name of its type, and {@code hex} its bytes.
+   */
   record Vector(String id, String message, String note, String hex, JsonNode protojson) {
 
     /** An empty message of the generated class. */
@@ -59,7 +62,7 @@ class CsiVectorsTest {
         .readValue(CsiVectorsTest.class.getResourceAsStream("/facts/csi-v1.13.0-vectors.json"));
   }
 
-  static Stream<Vector> byNumber() throws IOException {
+  static Stream<Vector> inTheOrderOfFieldNumbers() throws IOException {
     return vectors().stream().filter(vector -> !IN_THE_ORDER_OF_GO.contains(vector.id()));
   }
 
@@ -83,7 +86,7 @@ class CsiVectorsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("byNumber")
+  @MethodSource("inTheOrderOfFieldNumbers")
   void bytesSurvive(Vector vector) throws Exception {
     Message parsed = vector.parsed();
     assertThat(parsed.getDescriptorForType().getFullName()).isEqualTo(vector.message());

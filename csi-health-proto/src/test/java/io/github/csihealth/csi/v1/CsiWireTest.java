@@ -108,6 +108,7 @@ class CsiWireTest {
             "reservedRanges",
             mapEach(
                 message.toProto().getReservedRangeList(),
+                // A message's range excludes its end, and the recorded facts name the last number.
                 range -> List.of(range.getStart(), range.getEnd() - 1))));
   }
 
@@ -155,12 +156,13 @@ class CsiWireTest {
                     facts(
                         value.getName(), value.getOptions(), Map.of("number", value.getNumber()))),
             "reservedRanges",
-            // Unlike those of messages, these name their last number.
+            // An enum's range includes its end.
             mapEach(
                 enumeration.toProto().getReservedRangeList(),
                 range -> List.of(range.getStart(), range.getEnd()))));
   }
 
+  /** Returns what is recorded of one descriptor: all properties that are not empty. */
   private static Map<String, Object> facts(
       String name, Message options, Map<String, Object> others) {
     Map<String, Object> facts = new HashMap<>(others);
@@ -179,7 +181,7 @@ class CsiWireTest {
     facts.values().removeIf(value -> value.equals("") || value.equals(List.of()));
   }
 
-  private static <T, R> List<R> mapEach(Collection<T> descriptors, Function<T, R> facts) {
-    return descriptors.stream().map(facts).toList();
+  private static <T, R> List<R> mapEach(Collection<T> descriptors, Function<T, R> mapper) {
+    return descriptors.stream().map(mapper).toList();
   }
 }

@@ -19,9 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The buffers of a direct read. A read that fails is retried once, so it has two attempts. */
 class DirectReadTest {
 
-  private static final int BLOCK = 64 << 10;
+  private static final int BLOCK_BYTES = 64 << 10;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final CountDownLatch devicesRespond = new CountDownLatch(1);
@@ -55,9 +56,9 @@ class DirectReadTest {
             () ->
                 DirectRead.readBlock(
                     (buffer, position) -> {
-                      assertThat(buffer.remaining()).isEqualTo(BLOCK);
-                      assertThat(buffer.alignmentOffset(buffer.position(), BLOCK)).isZero();
-                      buffer.put((byte) 1);
+                      assertThat(buffer.remaining()).isEqualTo(BLOCK_BYTES);
+                      assertThat(buffer.alignmentOffset(buffer.position(), BLOCK_BYTES)).isZero();
+                      buffer.put((byte) 1); // The retry must not start after this byte.
                       throw new IOException("Input/output error");
                     },
                     /* position= */ 0));
@@ -67,16 +68,16 @@ class DirectReadTest {
    * The read fills its buffer with the number of the disk. Like the kernel, it verifies that data
    * when the device responds.
    */
-  private Future<?> startHungRead(byte disk, boolean failsOnce) throws InterruptedException {
-    var hangs = new CountDownLatch(1);
-    var fails = new AtomicBoolean(failsOnce);
+  private Future<?> startHungRead(byte disk, boolean hangsInItsRetry) throws InterruptedException {
+    var isHanging = new CountDownLatch(1);
+    var nextAttemptFails = new AtomicBoolean(hangsInItsRetry);
     DirectRead.Source device =
         (buffer, position) -> {
-          if (fails.getAndSet(false)) {
+          if (nextAttemptFails.getAndSet(false)) {
             throw new IOException("Input/output error");
           }
           buffer.put(blockOf(disk));
-          hangs.countDown();
+          isHanging.countDown();
           awaitUninterruptibly(devicesRespond);
           assertThat(buffer.flip()).isEqualTo(ByteBuffer.wrap(blockOf(disk)));
         };
@@ -86,12 +87,12 @@ class DirectReadTest {
               DirectRead.readBlock(device, /* position= */ 0);
               return null;
             });
-    assertThat(hangs.await(1, MINUTES)).isTrue();
+    assertThat(isHanging.await(1, MINUTES)).isTrue();
     return read;
   }
 
   private static byte[] blockOf(byte value) {
-    byte[] block = new byte[BLOCK];
+    byte[] block = new byte[BLOCK_BYTES];
     Arrays.fill(block, value);
     return block;
   }

@@ -40,10 +40,10 @@ class SystemErrorTest {
     "Stale file handle, STALE",
     "Too many open files, CHECK_FAILED",
     "Key has expired, CHECK_FAILED",
-    "Zu viele offene Dateien, CHECK_FAILED"
+    "Zu viele offene Dateien, CHECK_FAILED" // A translated text is not recognized.
   })
   void onlyErrorsOfTheFileSystemAreFaults(String text, MountFault expected) {
-    var report = SystemError.report("open", new FileSystemException("/I/O error", null, text));
+    var report = SystemError.report("open", new FileSystemException("/I/O error", /* other= */ null, text));
     assertThat(MountFault.values())
         .filteredOn(fault -> fault.isIn(report))
         .containsExactly(expected);
@@ -52,7 +52,7 @@ class SystemErrorTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void theTextOfAnErrorInSysfsHasNoPath(@TempDir Path device) throws IOException {
-    Files.createDirectory(device.resolve("ro"));
+    Files.createDirectory(device.resolve("ro")); // A directory cannot be read as a file.
     IOException error = assertThrows(IOException.class, () -> Sysfs.readOptional(device, "ro"));
     assertThat(SystemError.text(error)).isNotEmpty().doesNotContain(device.toString());
   }

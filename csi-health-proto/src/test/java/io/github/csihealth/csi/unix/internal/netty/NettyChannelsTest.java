@@ -32,7 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@link UnixConnection} and {@link UnixListener} against plain sockets, without gRPC. */
 @Timeout(600)
-@SuppressWarnings({"deprecation", "try"}) // The event loops of NettyTransport, and an idle client.
+@SuppressWarnings({
+  "deprecation", // NioEventLoopGroup, which NettyTransport uses too.
+  "try" // One test opens a client and never uses it.
+})
 class NettyChannelsTest {
   private static final int SEND_BUFFER_BYTES = 4096;
   private static final int FRAME_BYTES = 50_000;
@@ -59,6 +62,7 @@ class NettyChannelsTest {
       client.connect(address).sync();
       try (var server = listener.accept()) {
         assertArrivesIntact(client, server);
+        assertFlushesAtOnce(client);
       }
     }
   }
@@ -67,7 +71,9 @@ class NettyChannelsTest {
   void aSlowClientReceivesEachByteOnce() throws Exception {
     listen();
     try (var client = SocketChannel.open(address)) {
-      assertArrivesIntact(accepted.take(), client);
+      UnixConnection server = accepted.take();
+      assertArrivesIntact(server, client);
+      assertFlushesAtOnce(server);
     }
   }
 
@@ -86,6 +92,7 @@ class NettyChannelsTest {
     }
   }
 
+  /** Sends random frames through a socket buffer that is much smaller than a frame. */
   private void assertArrivesIntact(UnixConnection writer, SocketChannel reader) throws Exception {
     ((SocketChannel) writer.unsafe().ch())
         .setOption(StandardSocketOptions.SO_SNDBUF, SEND_BUFFER_BYTES);
@@ -102,12 +109,19 @@ class NettyChannelsTest {
     ChannelFuture end = writer.writeAndFlush(Unpooled.EMPTY_BUFFER);
     while (received.hasRemaining()) {
       assertThat(eventLoop.schedule(() -> reader.read(received), 1, MILLISECONDS).get())
+          .as("the bytes read, or -1 at the end of the stream")
           .isNotNegative();
     }
 
     assertThat(Arrays.mismatch(sent, received.array())).as("the first wrong byte").isEqualTo(-1);
     end.sync();
-    // A writer that still waited for a writable socket would ignore this flush, and spin.
+  }
+
+  /**
+   * After its last byte, a writer must stop waiting for a writable socket. Otherwise it would ignore
+   * this flush, and spin.
+   */
+  private void assertFlushesAtOnce(UnixConnection writer) throws Exception {
     runEventLoop();
     assertThat(eventLoop.submit(() -> writer.writeAndFlush(Unpooled.EMPTY_BUFFER).isDone()).get())
         .isTrue();
