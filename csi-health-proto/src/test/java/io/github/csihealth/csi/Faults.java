@@ -57,7 +57,12 @@ public final class Faults {
             .as(
                 (status, reason, message, accessMode, volumeMode) ->
                     new StorageHealthCondition(
-                        status, reason, message, accessMode, volumeMode, /* lastTransitionTime= */ null));
+                        status,
+                        reason,
+                        message,
+                        accessMode,
+                        volumeMode,
+                        /* lastTransitionTime= */ null));
     return lists(conditions, maxSize);
   }
 

@@ -60,7 +60,10 @@ class HealthMappingTest {
   @Test
   void theStatusAfterTheTwoOfStorageIsUnknown() {
     int onlyDefinedForVolumes = 3;
-    assertThat(storageReport(onlyDefinedForVolumes, blockCapability(Mode.SINGLE_NODE_WRITER)).isUnknown()).isTrue();
+    assertThat(
+            storageReport(onlyDefinedForVolumes, blockCapability(Mode.SINGLE_NODE_WRITER))
+                .isUnknown())
+        .isTrue();
   }
 
   /** The status 0 means that none is set, so it gets a name instead of its number. */

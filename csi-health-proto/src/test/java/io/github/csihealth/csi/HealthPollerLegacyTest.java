@@ -57,7 +57,8 @@ class HealthPollerLegacyTest {
   void legacyConditionsAreReadFromListVolumes() {
     driver.scriptPages(
         legacyPage("t1", legacyAbnormal("v1", "slow")), lastLegacyPage(legacyHealthy("v2")));
-    assertThat(poller.poll(volumes, /* unhealthy= */ volumes)).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY));
+    assertThat(poller.poll(volumes, /* unhealthy= */ volumes))
+        .isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY));
     assertThat(driver.tokens()).containsExactly("", "t1");
     assertThat(driver.gets).isEmpty();
     assertThat(poller.problem()).isEmpty();
@@ -162,7 +163,8 @@ class HealthPollerLegacyTest {
     driver.scriptGet("v2", Status.INTERNAL);
     driver.scriptPages(
         legacyPage("t1", legacyHealthy("v1"), legacyAbnormal("v2", "full")), Status.UNAVAILABLE);
-    assertThat(poller.poll(volumes, /* unhealthy= */ volumes)).isEqualTo(Map.of("v1", SLOW, "v2", abnormal("full")));
+    assertThat(poller.poll(volumes, /* unhealthy= */ volumes))
+        .isEqualTo(Map.of("v1", SLOW, "v2", abnormal("full")));
     assertThat(poller.problem().orElseThrow()).startsWith("ListVolumes: ").contains("UNAVAILABLE");
   }
 

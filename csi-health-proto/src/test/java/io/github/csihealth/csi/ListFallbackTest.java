@@ -91,7 +91,9 @@ class ListFallbackTest {
   void listsThatTimeOutBackOffAndResume() {
     driver.scriptPages(Status.DEADLINE_EXCEEDED);
     int pollsOfOutage = 23; // The next list is due in poll 24.
-    assertThat(pollAndRecordLists(pollsOfOutage)).as("poll 1 retries").containsExactly(1, 1, 2, 4, 8, 16);
+    assertThat(pollAndRecordLists(pollsOfOutage))
+        .as("poll 1 retries")
+        .containsExactly(1, 1, 2, 4, 8, 16);
     assertThat(driver.gets).hasSize(pollsOfOutage * VOLUMES.size());
     driver.scriptPages(lastPage());
     assertThat(pollAndRecordLists(3)).containsExactly(1, 2, 3);

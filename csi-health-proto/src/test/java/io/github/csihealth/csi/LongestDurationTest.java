@@ -129,7 +129,8 @@ class LongestDurationTest {
             .and(request -> Optional.of(MountFault.STALE.report("")));
     var service = HealthService.on(task -> new Thread(task).start(), FOREVER).nodeVolumes(source);
     try (var driver = new Driver(service.addTo(emptyNode()))) {
-      var volume = new NodeHealthPoller.Volume("v1", driver.directory.toString(), /* stagingPath= */ "");
+      var volume =
+          new NodeHealthPoller.Volume("v1", driver.directory.toString(), /* stagingPath= */ "");
       assertThat(NodeHealthPoller.on(driver.channel(), TEN_MINUTES).poll(List.of(volume)).volumes())
           .hasEntrySatisfying(
               volume,
@@ -147,7 +148,15 @@ class LongestDurationTest {
             .withTimeout(FOREVER)
             .and(request -> Optional.of(VolumeHealthReport.HEALTHY));
 
-    assertThat(source.get(new HealthRequest("v1", unmounted.toString(), /* stagingTargetPath= */ "", /* secrets= */ Map.of())).get())
+    assertThat(
+            source
+                .get(
+                    new HealthRequest(
+                        "v1",
+                        unmounted.toString(),
+                        /* stagingTargetPath= */ "",
+                        /* secrets= */ Map.of()))
+                .get())
         .matches(FAULT_OF_UNMOUNTED_PATH::isIn);
   }
 

@@ -38,9 +38,13 @@ class PollerDeadlinesTest {
       Channel channel = recordingDeadlines(driver.channel);
       List<String> volumes = List.of("v1"); // Unhealthy and unlisted, so it gets a call.
 
-      assertDeadlinesInSeconds(15, () -> HealthPoller.on(channel).poll(volumes, /* unhealthy= */ volumes));
       assertDeadlinesInSeconds(
-          40, () -> HealthPoller.on(channel, Duration.ofSeconds(40)).poll(volumes, /* unhealthy= */ volumes));
+          15, () -> HealthPoller.on(channel).poll(volumes, /* unhealthy= */ volumes));
+      assertDeadlinesInSeconds(
+          40,
+          () ->
+              HealthPoller.on(channel, Duration.ofSeconds(40))
+                  .poll(volumes, /* unhealthy= */ volumes));
     }
     assertThat(deadlines)
         .containsOnlyKeys(
@@ -56,7 +60,8 @@ class PollerDeadlinesTest {
             .addTo(emptyNode());
     try (var driver = new DriverServer(plugin)) {
       Channel channel = recordingDeadlines(driver.channel);
-      var volumes = List.of(new NodeHealthPoller.Volume("v1", /* publishPath= */ "", /* stagingPath= */ ""));
+      var volumes =
+          List.of(new NodeHealthPoller.Volume("v1", /* publishPath= */ "", /* stagingPath= */ ""));
 
       assertDeadlinesInSeconds(15, () -> NodeHealthPoller.on(channel).poll(volumes));
       assertDeadlinesInSeconds(

@@ -79,6 +79,7 @@ class HealthResponsesTest {
    */
   private static final Map<String, String> SECRETS =
       Map.of("pool", "replicated", "url", "smb://joe:sunshine@files");
+
   private static final VolumeHealthReport SLOW = degraded("Slow", /* message= */ null);
 
   private final Map<String, VolumeHealthReport> reports = new ConcurrentHashMap<>();
@@ -113,7 +114,8 @@ class HealthResponsesTest {
         .forEach(
             (volumeId, code) -> {
               assertThatThrownBy(() -> getFromController(volumeId)).hasMessageStartingWith(code);
-              assertThatThrownBy(() -> getFromNode(volumeId, /* publishPath= */ "")).hasMessageStartingWith(code);
+              assertThatThrownBy(() -> getFromNode(volumeId, /* publishPath= */ ""))
+                  .hasMessageStartingWith(code);
             });
     assertThatThrownBy(() -> getFromNode("a", "relative"))
         .hasMessageStartingWith("INVALID_ARGUMENT");
@@ -216,7 +218,9 @@ class HealthResponsesTest {
 
   private VolumeHealthReport getFromNode(String volumeId, String publishPath) {
     var request =
-        NodeGetVolumeHealthRequest.newBuilder().setVolumeId(volumeId).setVolumePublishPath(publishPath);
+        NodeGetVolumeHealthRequest.newBuilder()
+            .setVolumeId(volumeId)
+            .setVolumePublishPath(publishPath);
     return HealthMapping.toReport(
         driver.node().nodeGetVolumeHealth(request.build()).getVolumeHealth());
   }

@@ -31,9 +31,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@link HealthService#addTo} adds health to drivers that were generated from CSI v1.5 ("old"),
- * and from newer versions. The classes of v1.5 are in the package {@code csi.v1}, as {@link Csi}
- * is.
+ * {@link HealthService#addTo} adds health to drivers that were generated from CSI v1.5 ("old"), and
+ * from newer versions. The classes of v1.5 are in the package {@code csi.v1}, as {@link Csi} is.
  */
 class HealthServiceAddToTest {
 

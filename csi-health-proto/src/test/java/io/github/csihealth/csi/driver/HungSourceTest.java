@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * How {@link SourceCalls}, which delegates that to {@code SharedCalls}, times out and retries
- * calls that ignore their interrupt. The test fires the timers.
+ * How {@link SourceCalls}, which delegates that to {@code SharedCalls}, times out and retries calls
+ * that ignore their interrupt. The test fires the timers.
  */
 @Timeout(600)
 class HungSourceTest {
@@ -50,9 +50,9 @@ class HungSourceTest {
   }
 
   /**
-   * While the backend is hung, blocks on a new latch. That latch goes to {@code hangs}, so that
-   * the test can end the call, and to {@code newHangs}, so that the test can wait for its start.
-   * The returned second step runs only if the result is used.
+   * While the backend is hung, blocks on a new latch. That latch goes to {@code hangs}, so that the
+   * test can end the call, and to {@code newHangs}, so that the test can wait for its start. The
+   * returned second step runs only if the result is used.
    */
   private Completion<String> callBackend() {
     String result = isBackendHung ? "late" : "in time";

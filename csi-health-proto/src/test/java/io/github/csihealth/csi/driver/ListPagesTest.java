@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The pages of ControllerListVolumeHealth. All pages of a list come from one call of the source,
- * so they do not show what changes after the first page.
+ * The pages of ControllerListVolumeHealth. All pages of a list come from one call of the source, so
+ * they do not show what changes after the first page.
  */
 class ListPagesTest {
 
@@ -106,8 +106,8 @@ class ListPagesTest {
   }
 
   /**
-   * A valid token is the key of its list, a slash and a position. KEY stands for that key. The
-   * list has two volumes, so position 2 is past its end.
+   * A valid token is the key of its list, a slash and a position. KEY stands for that key. The list
+   * has two volumes, so position 2 is past its end.
    */
   @ParameterizedTest
   @ValueSource(strings = {"x", "/", "/1", "KEY", "KEY/", "KEY/-1", "KEY/2", "KEY/1x"})

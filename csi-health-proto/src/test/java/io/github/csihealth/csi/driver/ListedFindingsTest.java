@@ -138,8 +138,7 @@ class ListedFindingsTest {
     var poller = HealthPoller.on(driver.channel);
     for (VolumeHealthReport report : List.of(LOST, UNKNOWN, PARTIAL)) {
       backend = Map.of("v1", report);
-      assertThat(poller.poll(List.of("v1"), /* unhealthy= */ List.of("v1")))
-          .isEqualTo(backend);
+      assertThat(poller.poll(List.of("v1"), /* unhealthy= */ List.of("v1"))).isEqualTo(backend);
     }
   }
 }

@@ -47,6 +47,7 @@ class VolumeConditionsTest {
           .setAbnormal(true)
           .setMessage("PathLost; DiskSlow: 500 ms")
           .build();
+
   private static final Csi.VolumeCondition NORMAL =
       Csi.VolumeCondition.newBuilder().setMessage("healthy").build();
 
@@ -228,8 +229,7 @@ class VolumeConditionsTest {
   }
 
   /**
-   * Returns the condition from ControllerGetVolume, and asserts that the driver's own status
-   * stays.
+   * Returns the condition from ControllerGetVolume, and asserts that the driver's own status stays.
    */
   @CanIgnoreReturnValue
   private static Csi.VolumeCondition get(DriverServer driver, String volumeId) {
@@ -265,7 +265,8 @@ class VolumeConditionsTest {
         Csi.ControllerGetCapabilitiesRequest request,
         StreamObserver<Csi.ControllerGetCapabilitiesResponse> observer) {
       var response = Csi.ControllerGetCapabilitiesResponse.newBuilder();
-      offeredCapabilities.forEach(type -> response.addCapabilitiesBuilder().getRpcBuilder().setType(type));
+      offeredCapabilities.forEach(
+          type -> response.addCapabilitiesBuilder().getRpcBuilder().setType(type));
       observer.onNext(response.build());
       observer.onCompleted();
     }

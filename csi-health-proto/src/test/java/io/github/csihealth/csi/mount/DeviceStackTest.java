@@ -279,8 +279,8 @@ class DeviceStackTest {
   }
 
   /**
-   * The pool has sdx and sdy, and may lack a third member. The profile raid1 survives the loss of
-   * a member, and single does not. An unknown profile is assumed to survive it.
+   * The pool has sdx and sdy, and may lack a third member. The profile raid1 survives the loss of a
+   * member, and single does not. An unknown profile is assumed to survive it.
    */
   @ParameterizedTest
   @CsvSource({
@@ -291,7 +291,8 @@ class DeviceStackTest {
     "data/future-profile, running, 1, Degraded/RaidDegraded"
   })
   void aBtrfsIsJudgedByTheProfileOfItsBlockGroups(
-      String blockGroups, String stateOfSdy, String absentMembers, String expected) throws IOException {
+      String blockGroups, String stateOfSdy, String absentMembers, String expected)
+      throws IOException {
     String pool = "sys/fs/btrfs/pool/";
     node.write(pool + "allocation/" + blockGroups + "/total_bytes", "1");
     node.write(pool + "devinfo/3/missing", absentMembers);

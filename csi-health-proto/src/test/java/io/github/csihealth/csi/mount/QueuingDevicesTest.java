@@ -91,8 +91,8 @@ class QueuingDevicesTest {
 
   /**
    * The first two are SCSI disks on a physical host adapter. The next three are those of virtio,
-   * Hyper-V and Xen. Their drivers leave a request that times out to the host. The rest are
-   * neither SCSI nor NVMe, so their timeout is not trusted.
+   * Hyper-V and Xen. Their drivers leave a request that times out to the host. The rest are neither
+   * SCSI nor NVMe, so their timeout is not trusted.
    */
   @ParameterizedTest
   @CsvSource({

@@ -69,8 +69,8 @@ class StuckIoTest {
   }
 
   /**
-   * The requests that a device has completed so far, and those that are in flight. Only a change
-   * of {@code completed} means something, so its first value is arbitrary.
+   * The requests that a device has completed so far, and those that are in flight. Only a change of
+   * {@code completed} means something, so its first value is arbitrary.
    */
   private record Requests(long completed, int reads, int writes) {
     Requests reading(int inFlight) {

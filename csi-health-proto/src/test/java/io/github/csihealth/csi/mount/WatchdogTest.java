@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Each call returns only when the test lets it, and so after its timeout. The watchdog keeps such
- * a <i>late</i> result, and reports it when the next call times out.
+ * Each call returns only when the test lets it, and so after its timeout. The watchdog keeps such a
+ * <i>late</i> result, and reports it when the next call times out.
  */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WatchdogTest {

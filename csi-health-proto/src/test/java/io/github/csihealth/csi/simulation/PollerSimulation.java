@@ -155,7 +155,8 @@ final class PollerSimulation {
    */
   private void recordCheck(int volume) {
     if (isWaiting(volume)) {
-      longestWait = Math.max(longestWait, time.minute() - Math.max(measuredFrom, lastChecks[volume]));
+      longestWait =
+          Math.max(longestWait, time.minute() - Math.max(measuredFrom, lastChecks[volume]));
     }
     lastChecks[volume] = time.minute();
   }

@@ -561,7 +561,8 @@ class PollerSimulationTest {
       var quota = new Quota(kind, size / 8.0); // A quarter of what the first array needs.
       new Scenario(size)
           .failing(
-              RESOURCE_EXHAUSTED, (volume, minute) -> volume < size / 2 && !quota.tryAcquire(minute))
+              RESOURCE_EXHAUSTED,
+              (volume, minute) -> volume < size / 2 && !quota.tryAcquire(minute))
           .watching(volume -> volume >= size / 2)
           .measureWaitsBetween(0, 20)
           .assertWaitAtMost(3)

@@ -16,7 +16,8 @@ final class VirtualTime extends Deadline.Ticker implements PollTime {
   private record Event(long nanos, long sequence, Runnable action) {}
 
   private final PriorityQueue<Event> events =
-      new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::sequence));
+      new PriorityQueue<>(
+          Comparator.comparingLong(Event::nanos).thenComparingLong(Event::sequence));
   private long nanos;
   private long nextSequence;
 

@@ -26,8 +26,7 @@ class SourceThreadsTest {
     for (int i = SourceThreads.MAX_FOR_RETRIES; i < SourceThreads.MAX_IN_ALL; i++) {
       threads.acquire(new Subject("volumes", "vol-" + i));
     }
-    assertThatThrownBy(() -> threads.acquire(LIST))
-        .hasMessageContaining("limit of 1000 threads");
+    assertThatThrownBy(() -> threads.acquire(LIST)).hasMessageContaining("limit of 1000 threads");
 
     threads.release(new Subject("volumes", "vol-0"));
     assertThatCode(() -> threads.acquire(LIST)).doesNotThrowAnyException();

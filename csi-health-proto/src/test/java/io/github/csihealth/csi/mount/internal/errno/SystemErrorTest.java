@@ -43,7 +43,8 @@ class SystemErrorTest {
     "Zu viele offene Dateien, CHECK_FAILED" // A translated text is not recognized.
   })
   void onlyErrorsOfTheFileSystemAreFaults(String text, MountFault expected) {
-    var report = SystemError.report("open", new FileSystemException("/I/O error", /* other= */ null, text));
+    var report =
+        SystemError.report("open", new FileSystemException("/I/O error", /* other= */ null, text));
     assertThat(MountFault.values())
         .filteredOn(fault -> fault.isIn(report))
         .containsExactly(expected);

@@ -118,8 +118,8 @@ class NettyChannelsTest {
   }
 
   /**
-   * After its last byte, a writer must stop waiting for a writable socket. Otherwise it would ignore
-   * this flush, and spin.
+   * After its last byte, a writer must stop waiting for a writable socket. Otherwise it would
+   * ignore this flush, and spin.
    */
   private void assertFlushesAtOnce(UnixConnection writer) throws Exception {
     runEventLoop();
