@@ -145,9 +145,7 @@ class OutageTimingTest {
   @ParameterizedTest
   @EnumSource
   void noOutageProvesADeletion(Rpcs rpcs) {
-    // Enough for five calls per volume, in polls 1, 2, 4, 8 and 16 of its failures. Without lists,
-    // the longest outages have not ended by then.
-    int polls = 20;
+    int polls = 150; // Outlasts the longest outage, and the backoffs that it causes.
     for (boolean isCentral : List.of(false, true)) {
       for (int start = 0; start <= 2 * VOLUMES.size(); start++) {
         for (int length = 1; length <= LONGEST_OUTAGE; length++) {
