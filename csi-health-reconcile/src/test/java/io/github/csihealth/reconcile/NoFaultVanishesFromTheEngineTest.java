@@ -79,7 +79,7 @@ class NoFaultVanishesFromTheEngineTest {
     var pvc = new SinglePvc("u1");
     var writer = ClaimHealthWriter.forDriver(FakeApiServer.DRIVER);
     if (place == HealthPlace.ANNOTATION) {
-      pvc.api.gateEnabled = false;
+      pvc.api.disableGate();
       writer = writer.withAnnotations();
     }
     if (isExplicit) {
@@ -105,7 +105,7 @@ class NoFaultVanishesFromTheEngineTest {
       @ForAll("places") HealthPlace place,
       @ForAll boolean restarts) {
     var fixture = new ClaimControllerFixture("data");
-    fixture.api.gateEnabled = place != HealthPlace.ANNOTATION;
+    fixture.api.setGateEnabled(place != HealthPlace.ANNOTATION);
     fixture.options.annotations(true);
     fixture.restart();
     for (VolumeHealthReport report : volumeReports(faults)) {
@@ -198,7 +198,7 @@ class NoFaultVanishesFromTheEngineTest {
         fixture.restart();
       }
     }
-    var node = CsiNode.parse(fixture.api.nodeObjects.get(NodeControllerFixture.NODE).toString());
+    var node = CsiNode.parse(fixture.api.nodeObject(NodeControllerFixture.NODE).toString());
     Faults.assertWorstStay(faults.all(), node.storageHealthOf("disk").conditions());
   }
 

@@ -20,7 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Serves the requests of a replacement from a {@link Shop}, and plays Kubernetes' controllers. It
@@ -39,28 +38,70 @@ final class FakeShopApiServer implements RequestSender {
   final List<String> destroyed = new ArrayList<>();
 
   /** Objects of the kinds that a shop lacks, by a path such as {@code replicasets/db}. */
-  final Map<String, JsonNode> others = new HashMap<>();
+  private final Map<String, JsonNode> others = new HashMap<>();
 
-  /** The resources that RBAC forbids: {@code statefulsets}, or those of {@link #others}. */
-  final Set<String> forbidden = new HashSet<>();
+  private final Set<String> forbidden = new HashSet<>();
 
   /** The last PVC that was created, before it was bound. */
   JsonNode created;
 
-  /** The status code of each eviction; only 201 evicts the pod. */
-  int evictionStatus = 201;
-
-  /** Whether {@link #settle} removes Terminating pods. */
-  boolean podsEnd = true;
-
-  /** Whether {@link #settle} removes Terminating PVCs that no pod uses. */
-  boolean claimsEnd = true;
-
-  /** Changes each update of a PV before it is stored. */
-  Consumer<ObjectNode> volumeWebhook = volume -> {};
+  private int evictionStatus = 201;
+  private boolean podsEnd = true;
+  private boolean claimsEnd = true;
+  private boolean undoesRetain;
 
   FakeShopApiServer(Shop shop) {
     this.shop = shop;
+  }
+
+  /** Serves an object of a kind that a shop lacks, at a path such as {@code replicasets/db}. */
+  void serve(String path, JsonNode object) {
+    others.put(path, object);
+  }
+
+  /** Lets RBAC forbid {@code statefulsets}, or resources that a shop lacks. */
+  void forbid(String... resources) {
+    forbidden.addAll(List.of(resources));
+  }
+
+  void allowAllResources() {
+    forbidden.clear();
+  }
+
+  /** From now on, each eviction gets this status code, and its pod stays. */
+  void failEvictionsWith(int code) {
+    evictionStatus = code;
+  }
+
+  void allowEvictions() {
+    evictionStatus = 201;
+  }
+
+  /** From now on, {@link #settle} leaves Terminating pods in place. */
+  void holdTerminatingPods() {
+    podsEnd = false;
+  }
+
+  void releaseTerminatingPods() {
+    podsEnd = true;
+  }
+
+  /** From now on, {@link #settle} leaves Terminating PVCs in place, even if no pod uses them. */
+  void holdTerminatingClaims() {
+    claimsEnd = false;
+  }
+
+  void releaseTerminatingClaims() {
+    claimsEnd = true;
+  }
+
+  /** From now on, a webhook sets the reclaim policy Delete in each update of a PV. */
+  void startUndoingRetain() {
+    undoesRetain = true;
+  }
+
+  void stopUndoingRetain() {
+    undoesRetain = false;
   }
 
   @Override
@@ -104,7 +145,9 @@ final class FakeShopApiServer implements RequestSender {
     ObjectNode stored = shop.get(resource, name);
     switch (request.method()) {
       case "PUT" -> {
-        volumeWebhook.accept((ObjectNode) body);
+        if (undoesRetain) {
+          body.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
+        }
         if (!body.equals(stored)) {
           stored = shop.put(resource, (ObjectNode) body);
           writes.add("PUT " + name);

@@ -120,7 +120,7 @@ class FreshnessTest {
 
   @Test
   void aChangeThatTheControllerHasNotSeenMakesThePvcStale() {
-    fixture.isWatching = false;
+    fixture.pauseWatch();
     fixture.api.stripHealth("data");
     fixture.runSeconds(60);
     assertOnlyDataIsStaleASecondLater();
@@ -128,14 +128,14 @@ class FreshnessTest {
 
   @Test
   void aTenantCannotForgeAHeartbeat() {
-    fixture.now = fixture.now.plusSeconds(600);
-    ObjectNode forged = fixture.api.lease.deepCopy();
+    fixture.skipSeconds(600);
+    ObjectNode forged = fixture.api.lease().copy();
     forged.withObject("/metadata").put("namespace", "shop");
     forged.withObject("/spec").put("renewTime", fixture.now.toString());
     assertThat(freshnessTrusting(Set.of("shop"), forged)).isEqualTo(FRESH);
     for (Set<String> trusted : List.of(Set.of("storage"), Set.<String>of())) {
       assertThat(freshnessTrusting(trusted, forged)).isEqualTo(NO_HEARTBEAT);
-      assertThat(freshnessTrusting(trusted, forged, fixture.api.lease)).isEqualTo(STALE);
+      assertThat(freshnessTrusting(trusted, forged, fixture.api.lease().copy())).isEqualTo(STALE);
     }
   }
 
@@ -176,11 +176,7 @@ class FreshnessTest {
   @ParameterizedTest
   @ValueSource(strings = {"?", "A", "=", "====", "AA==AA", "AAAA===", "AA A", "AAA\u20ac", "AA-_"})
   void aDamagedHeartbeatMakesHealthStale(String filter) {
-    fixture
-        .api
-        .lease
-        .withObject("/metadata/annotations")
-        .put("csihealth.github.io/claims-except", filter);
+    fixture.api.lease().forgeAnnotation("csihealth.github.io/claims-except", filter);
     assertThat(fixture.freshness("data")).isEqualTo(STALE);
   }
 
@@ -210,7 +206,7 @@ class FreshnessTest {
 
   @Test
   void aPvcIsFreshOnlyWithTheHeartbeatOfItsDriverAndItsOwnPv() {
-    ObjectNode foreign = fixture.api.lease.deepCopy();
+    ObjectNode foreign = fixture.api.lease().copy();
     foreign.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
     assertThat(freshnessTrusting(Set.of("storage"), foreign)).isEqualTo(NO_HEARTBEAT);
     assertThat(freshnessOf(fixture.api.claim("data"), fixture.api.volume("other")))
@@ -219,7 +215,7 @@ class FreshnessTest {
 
   @Test
   void aPvcWithoutAVersionOrWithVsphereHealthIsNotCovered() {
-    ObjectNode json = fixture.api.claims.get("data").deepCopy();
+    ObjectNode json = fixture.api.claimJson("data");
     json.withObject("/metadata").remove("resourceVersion");
     Claim ofVsphere = vsphere("a0", "inaccessible", /* since= */ 0);
     var volume =
@@ -237,7 +233,7 @@ class FreshnessTest {
 
   @Test
   void aHeartbeatExpiresExactlyAMinuteAfterItsRenewal() {
-    Heartbeat heartbeat = Heartbeat.parseList(fixture.api.lease.toString()).get(0);
+    Heartbeat heartbeat = fixture.api.lease().heartbeats().get(0);
     fixture.now = heartbeat.renewTime().plusMillis(59_999);
     assertThat(fixture.freshness("data")).isEqualTo(FRESH);
     fixture.now = heartbeat.renewTime().plusSeconds(60);
@@ -246,21 +242,17 @@ class FreshnessTest {
 
   private Freshness freshnessOf(Claim claim, PersistentVolume volume) {
     return Freshness.of(
-        claim,
-        volume,
-        Heartbeat.parseList(fixture.api.lease.toString()),
-        Set.of("storage"),
-        fixture.now);
+        claim, volume, fixture.api.lease().heartbeats(), Set.of("storage"), fixture.now);
   }
 
   @Test
   void oneTrustedNamespaceIsEnoughToMakeAPvcFresh() {
-    ObjectNode expired = fixture.api.lease.deepCopy();
+    ObjectNode expired = fixture.api.lease().copy();
     expired.withObject("/metadata").put("namespace", "former");
     fixture.runSeconds(60);
-    assertThat(freshnessTrusting(Set.of("storage", "former"), expired, fixture.api.lease))
+    assertThat(freshnessTrusting(Set.of("storage", "former"), expired, fixture.api.lease().copy()))
         .isEqualTo(FRESH);
-    assertThat(freshnessTrusting(Set.of("storage", "former"), fixture.api.lease, expired))
+    assertThat(freshnessTrusting(Set.of("storage", "former"), fixture.api.lease().copy(), expired))
         .isEqualTo(FRESH);
   }
 
@@ -305,7 +297,7 @@ class FreshnessTest {
   @Test
   void aWriteThatTheWatchHasNotShownMakesNoOldCopyFresh() {
     Claim old = fixture.api.claim("data");
-    fixture.isWatching = false;
+    fixture.pauseWatch();
     fixture.report("data", SLOW);
     fixture.controller.confirm(volume -> true, fixture.now);
     fixture.runSeconds(10);

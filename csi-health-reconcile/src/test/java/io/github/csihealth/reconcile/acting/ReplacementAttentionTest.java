@@ -127,7 +127,7 @@ class ReplacementAttentionTest {
   @Test
   void aBlockedStepNeedsAttentionBeforeTheDeadline() {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    api.evictionStatus = 429;
+    api.failEvictionsWith(429);
     assertThat(fixture.step(DATA, Kind.BLOCKED).needsAttention()).isTrue();
   }
 

@@ -59,9 +59,8 @@ class ReplacementClaimCopyTest {
     "Populator, unknown, true"
   })
   void theCopyKeepsADataSourceUnlessItIsGone(String kind, String name, boolean isKept) {
-    api.others.put("volumesnapshots/golden", Shop.json("{'metadata': {}}"));
-    api.others.put(
-        "volumesnapshots/expiring", Shop.json("{'metadata': {'deletionTimestamp': 'x'}}"));
+    api.serve("volumesnapshots/golden", Shop.json("{'metadata': {}}"));
+    api.serve("volumesnapshots/expiring", Shop.json("{'metadata': {'deletionTimestamp': 'x'}}"));
     shop.set(
         CLAIMS,
         DATA,
@@ -103,7 +102,7 @@ class ReplacementClaimCopyTest {
 
   @Test
   void theCopyKeepsADataSourceThatItMayNotRead() {
-    api.forbidden.add("volumesnapshots");
+    api.forbid("volumesnapshots");
     shop.set(CLAIMS, DATA, "/spec", "{'dataSource': {'kind': 'VolumeSnapshot', 'name': 'golden'}}");
     assertThat(createCopy()).contains("starts with the data of", "allow get on volumesnapshots");
     assertThat(api.created.at("/spec/dataSource"))

@@ -112,13 +112,13 @@ class ReplacementDeadlineTest {
   @Test
   void aFinalizerThatStaysStalls() {
     shop.set(CLAIMS, DATA, "/metadata", "{'finalizers': ['example.com/backup']}");
-    api.claimsEnd = false;
+    api.holdTerminatingClaims();
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     shop.passSeconds(300); // This does not count, because the eviction is progress.
     fixture.step(Kind.EVICTING_POD);
     assertStallsAfterTenMinutes(api, Kind.IN_PROGRESS, "example.com/backup");
 
-    api.claimsEnd = true;
+    api.releaseTerminatingClaims();
     fixture.step(Kind.CREATING_CLAIM, Kind.REPLACED);
   }
 

@@ -92,6 +92,10 @@ final class ReplacementEngineFixture implements AfterEachCallback {
     engine = engine.beforeEachStep(step -> false);
   }
 
+  void replaceOneAtATime() {
+    engine = engine.oneAtATime();
+  }
+
   /** Starts a new engine with the default options, so call this before setting any other. */
   void letTheOwnerRecreateClaims() {
     engine = ReplacementEngine.on(shop.view);

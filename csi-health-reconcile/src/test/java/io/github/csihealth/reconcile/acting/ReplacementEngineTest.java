@@ -509,10 +509,10 @@ class ReplacementEngineTest {
   void theDeletionOfAnotherInstanceIsNotAbandonedForARejectedDryRun() {
     fixture.step(Kind.RETAINING_VOLUME);
     fixture.reconcile(fixture.responding("DELETE", FakeShopApiServer.status(504)));
-    api.evictionStatus = 429;
+    api.failEvictionsWith(429);
     fixture.stepThrough(
         fixture.runningBefore("POST", () -> shop.terminate(CLAIMS, DATA)), Kind.WAITING);
-    api.evictionStatus = 201;
+    api.allowEvictions();
     fixture.step(Kind.EVICTING_POD);
   }
 
@@ -544,10 +544,9 @@ class ReplacementEngineTest {
   void deletionByAnotherClientAfterAWithdrawnAttemptEvictsNoPod() {
     fixture.step(Kind.RETAINING_VOLUME);
     // A webhook reverts Retain, so the engine withdraws its attempt to delete the PVC.
-    api.volumeWebhook =
-        json -> json.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
+    api.startUndoingRetain();
     fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
-    api.volumeWebhook = json -> {};
+    api.stopUndoingRetain();
     shop.terminate(CLAIMS, DATA);
     fixture.reconcileTimes(/* times= */ 3, DATA, api);
     assertThat(api.writes).doesNotContain("EVICT db-0");

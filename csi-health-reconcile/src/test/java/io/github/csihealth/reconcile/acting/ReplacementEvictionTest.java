@@ -61,18 +61,18 @@ class ReplacementEvictionTest {
   @Test
   void aRejectedEvictionIsRetriedWithoutALimit() {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    api.evictionStatus = 429;
+    api.failEvictionsWith(429);
     for (int i = 0; i < 5; i++) {
       fixture.step(DATA, Kind.BLOCKED, Reason.DISRUPTION_BUDGET, "is retried");
     }
-    api.evictionStatus = 201;
+    api.allowEvictions();
     fixture.step(Kind.EVICTING_POD);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"db-0", "reader"})
   void eachTerminatingPodIsCheckedForALostNode(String lost) {
-    api.podsEnd = false;
+    api.holdTerminatingPods();
     shop.putPod("reader", STATEFUL_SET, DATA);
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     shop.terminate(PODS, lost);
@@ -234,11 +234,11 @@ class ReplacementEvictionTest {
   void aRejectedEvictionStopsTheReplacement(Stage stage, Kind kind) {
     fixture.runUntil(stage);
     // Neither a conflict nor a missing response is a rejection, but a 429 is.
-    api.evictionStatus = 409;
+    api.failEvictionsWith(409);
     fixture.step(Kind.FAILED);
-    api.evictionStatus = 0; // No response.
+    api.failEvictionsWith(0); // No response.
     fixture.step(Kind.FAILED);
-    api.evictionStatus = 429;
+    api.failEvictionsWith(429);
     fixture.step(DATA, kind, Reason.DISRUPTION_BUDGET, "429");
   }
 
@@ -273,7 +273,7 @@ class ReplacementEvictionTest {
 
   @Test
   void aPodOnALostNodeIsWaitedForAndAnUnscheduledOneIsLeftAlone() {
-    api.podsEnd = false;
+    api.holdTerminatingPods();
     shop.putPod("next", STATEFUL_SET, DATA);
     shop.get(PODS, "next").withObject("/spec").remove("nodeName");
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
@@ -283,7 +283,7 @@ class ReplacementEvictionTest {
     shop.passSeconds(1);
     fixture.step(
         DATA, Kind.BLOCKED, Reason.REPLICA_UNAVAILABLE, "node.kubernetes.io/out-of-service");
-    api.podsEnd = true;
+    api.releaseTerminatingPods();
     fixture.step(Kind.CREATING_CLAIM, Kind.REPLACED);
     fixture.assertReplacedOnce();
   }
@@ -318,7 +318,7 @@ class ReplacementEvictionTest {
 
   @Test
   void aPodThatIsAlreadyGoneDoesNotCountAsARejectedEviction() {
-    api.evictionStatus = 404;
+    api.failEvictionsWith(404);
     fixture.step(Kind.FAILED); // The step is retried. A rejection would be WAITING.
   }
 }

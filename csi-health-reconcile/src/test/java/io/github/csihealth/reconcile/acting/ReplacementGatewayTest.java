@@ -76,7 +76,7 @@ class ReplacementGatewayTest {
   }
 
   private void runUntilEvictionWithASnapshotAsSource() {
-    api.others.put("volumesnapshots/nightly", Shop.json("{'metadata': {'name': 'nightly'}}"));
+    api.serve("volumesnapshots/nightly", Shop.json("{'metadata': {'name': 'nightly'}}"));
     shop.set(
         CLAIMS, DATA, "/spec", "{'dataSource': {'kind': 'VolumeSnapshot', 'name': 'nightly'}}");
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);

@@ -16,7 +16,6 @@ import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Shop;
-import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,7 +83,7 @@ class ReplacementObstaclesTest {
   /** Gives db-0 an owner of this kind, whose template has this spec of a pod. */
   private void runInDeployment(String kind, String podSpec) {
     shop.putPod("db-0", Shop.owner("apps/v1", kind), DATA);
-    api.others.put(
+    api.serve(
         kind.toLowerCase(Locale.ROOT) + "s/db",
         Shop.json("{'metadata': {}, 'spec': {'template': {'spec': %s}}}", podSpec));
   }
@@ -123,7 +122,7 @@ class ReplacementObstaclesTest {
   }
 
   private void addStorageClass(String name, String provisioner) {
-    api.others.put(
+    api.serve(
         "storageclasses/" + name, Shop.json("{'metadata': {}, 'provisioner': '%s'}", provisioner));
   }
 
@@ -138,7 +137,7 @@ class ReplacementObstaclesTest {
   }
 
   private void addDefaultClass(String name, String provisioner, String annotationPrefix) {
-    api.others.put(
+    api.serve(
         "storageclasses/" + name,
         Shop.json(
             "{'metadata': {'name': '%s', 'creationTimestamp': '%s', 'annotations': {'%s/is-default-class': 'true'}}, 'provisioner': '%s'}",
@@ -222,7 +221,7 @@ class ReplacementObstaclesTest {
   })
   void eachPodThatIsNotYetTerminatingMustBeEvictable(
       String rejected, boolean isTerminating, Reason reason) {
-    api.podsEnd = false;
+    api.holdTerminatingPods();
     shop.putPod("twin", Shop.STATEFUL_SET, DATA);
     if (isTerminating) {
       shop.terminate(PODS, rejected);
@@ -238,7 +237,7 @@ class ReplacementObstaclesTest {
   @Test
   void thePodOfAnEphemeralVolumeMustBeEvictableToo() {
     shop.makeEphemeral(DATA);
-    api.evictionStatus = 429;
+    api.failEvictionsWith(429);
     fixture.step(DATA, Kind.WAITING, Reason.DISRUPTION_BUDGET, "would reject the eviction");
   }
 
@@ -254,7 +253,7 @@ class ReplacementObstaclesTest {
     // Two obstacles, each of which only a forbidden read would show.
     useStaticVolumeInDeployment("manual");
     runInDeployment("ReplicaSet", "{'nodeName': 'node-1'}");
-    api.forbidden.addAll(List.of("replicasets", "storageclasses"));
+    api.forbid("replicasets", "storageclasses");
 
     fixture.step(
         DATA,
@@ -351,7 +350,7 @@ class ReplacementObstaclesTest {
     failLocalVolume(LOG, INACCESSIBLE);
     // So that the check of log-db-0 has a StorageClass to read.
     shop.set(CLAIMS, LOG, "/spec", "{'storageClassName': 'local'}");
-    api.forbidden.add("storageclasses");
+    api.forbid("storageclasses");
     fixture.step(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "allow get on storageclasses");
   }
 
@@ -412,7 +411,7 @@ class ReplacementObstaclesTest {
   @Test
   void aTemplateThatMayNotBeReadIsNotChecked() {
     setTemplateOfData("{'volumeMode': 'Block'}");
-    api.forbidden.add("statefulsets");
+    api.forbid("statefulsets");
     fixture.step(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "allow list on statefulsets");
   }
 
@@ -573,7 +572,7 @@ class ReplacementObstaclesTest {
     setTemplateOfData("{'%s': {'kind': '%s', 'name': 'expired'}}".formatted(field, kind));
     assertCannotFinish("the data source " + kind + " expired, which would not exist");
     // Create both kinds of source.
-    api.others.put("volumesnapshots/expired", Shop.json("{'metadata': {}}"));
+    api.serve("volumesnapshots/expired", Shop.json("{'metadata': {}}"));
     shop.addClaim("shop", "expired");
     fixture.runUntilReplaced();
   }
@@ -603,7 +602,7 @@ class ReplacementObstaclesTest {
   @Test
   void aDataSourceThatMayNotBeReadIsNotChecked() {
     setTemplateOfData("{'dataSource': {'kind': 'VolumeSnapshot', 'name': 'expired'}}");
-    api.forbidden.add("volumesnapshots");
+    api.forbid("volumesnapshots");
     fixture.step(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "allow get on volumesnapshots");
   }
 
@@ -785,14 +784,14 @@ class ReplacementObstaclesTest {
   void aTemplateWithoutAClassNeedsADefaultToFollowAStaticVolume() {
     useNamedVolumeInStatefulSet("{}");
     assertCannotFinish("chosen by hand");
-    api.others.put(
+    api.serve(
         "storageclasses/gp3",
         Shop.json(
             "{'metadata': {'name': 'gp3', 'annotations': {'storageclass.kubernetes.io/is-default-class': 'true'}}, 'provisioner': 'disk'}"));
     // The old PVC got no default class, so the engine assumes none while it may not look.
-    api.forbidden.add("storageclasses");
+    api.forbid("storageclasses");
     assertCannotFinish("chosen by hand");
-    api.forbidden.clear();
+    api.allowAllResources();
     fixture.runUntilReplaced();
   }
 
@@ -813,7 +812,7 @@ class ReplacementObstaclesTest {
     useNamedVolumeInStatefulSet("{'storageClassName': 'manual'}");
     setTemplateOfData("{}");
     assertCannotFinish("chosen by hand");
-    api.forbidden.add("storageclasses");
+    api.forbid("storageclasses");
     fixture.step(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "allow list on storageclasses");
   }
 
@@ -858,7 +857,7 @@ class ReplacementObstaclesTest {
       case "class" -> addStorageClass("gp2", "disk");
       case "free PV" -> addFreeVolume("gp2");
       case "reserved PV" -> addVolumeWithClaimRef("{'namespace': 'shop', 'name': 'data-db-0'}");
-      case "no permission" -> api.forbidden.add("storageclasses"); // The check is skipped.
+      case "no permission" -> api.forbid("storageclasses"); // The check is skipped.
       default -> throw new AssertionError(remedy);
     }
     fixture.runUntilReplaced();

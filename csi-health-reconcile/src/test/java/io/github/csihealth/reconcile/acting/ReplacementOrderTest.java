@@ -134,7 +134,7 @@ class ReplacementOrderTest {
   @Test
   void aTerminatingPodDoesNotCountAsReady() {
     fixture.runUntilReplaced();
-    api.podsEnd = false;
+    api.holdTerminatingPods();
     // The new pod has the condition Ready, and stays Terminating.
     shop.putPod("db-0", STATEFUL_SET, DATA);
     shop.terminate(PODS, "db-0");
@@ -207,7 +207,7 @@ class ReplacementOrderTest {
     recordStartTimeAsNow("t0");
     fixture.declineEachStep();
     fixture.step(Kind.DECLINED);
-    fixture.engine = fixture.engine.oneAtATime();
+    fixture.replaceOneAtATime();
     fixture.step(Kind.WAITING);
     shop.passSeconds(599);
     fixture.step(DATA, Kind.WAITING, Reason.OTHER_REPLACEMENT, shop.volumeOf("t0"));
@@ -241,13 +241,13 @@ class ReplacementOrderTest {
     shop.addTenants(1);
     recordAwaitingReadyPod("t0");
     recordStartTimeAsNow("t0");
-    fixture.engine = fixture.engine.oneAtATime();
+    fixture.replaceOneAtATime();
     fixture.step(Kind.RETAINING_VOLUME);
   }
 
   @Test
   void aReplacementThatTakesTurnsWithAllOthersRecordsNoWorkload() {
-    fixture.engine = fixture.engine.oneAtATime();
+    fixture.replaceOneAtATime();
     fixture.step(Kind.RETAINING_VOLUME);
     assertThat(fixture.volumeMetadata().path("annotations").has("csihealth.github.io/workload"))
         .isFalse();

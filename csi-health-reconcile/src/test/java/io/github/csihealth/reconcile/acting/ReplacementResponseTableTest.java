@@ -166,17 +166,17 @@ class ReplacementResponseTableTest {
     FaultyReplacement(boolean isInDeployment) {
       if (isInDeployment) {
         shop.putPod("db-0", Shop.owner("apps/v1", "ReplicaSet"), DATA);
-        api.others.put("replicasets/db", Shop.json("{'metadata': {'name': 'db'}}"));
+        api.serve("replicasets/db", Shop.json("{'metadata': {'name': 'db'}}"));
       }
-      api.others.put(
+      api.serve(
           "storageclasses/old", Shop.json("{'metadata': {'name': 'old'}, 'provisioner': 'disk'}"));
-      api.others.put("volumesnapshots/nightly", Shop.json("{'metadata': {'name': 'nightly'}}"));
+      api.serve("volumesnapshots/nightly", Shop.json("{'metadata': {'name': 'nightly'}}"));
       shop.set(
           CLAIMS,
           DATA,
           "/spec",
           "{'storageClassName': 'old', 'dataSource': {'kind': 'VolumeSnapshot', 'name': 'nightly'}}");
-      api.others.put(
+      api.serve(
           "storageclasses/new",
           Shop.json(
               "{'metadata': {'name': 'new', 'annotations': {'storageclass.kubernetes.io/is-default-class': 'true'}}, 'provisioner': 'disk'}"));

@@ -6,14 +6,12 @@ import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.DATA
 import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementEngine;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,7 +122,7 @@ class ReplacementRetainTest {
   @ParameterizedTest
   @ValueSource(strings = {"Delete", "Recycle"})
   void retainIsSetAgainWhileTheEvictedPodIsTerminating(String policy) {
-    api.podsEnd = false;
+    api.holdTerminatingPods();
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
     fixture.setReclaimPolicy(policy);
     fixture.step(DATA, Kind.RETAINING_VOLUME, Reason.NOT_REVERSIBLE, "set to Retain again");
@@ -179,28 +177,25 @@ class ReplacementRetainTest {
 
   @Test
   void retainMustBeSeenStoredBeforeEachFinalStep() {
-    Consumer<ObjectNode> undo =
-        json -> json.withObject("/spec").put("persistentVolumeReclaimPolicy", "Delete");
-
     // A webhook undoes Retain in the first write.
-    api.volumeWebhook = undo;
+    api.startUndoingRetain();
     fixture.step(Kind.RETAINING_VOLUME);
-    api.volumeWebhook = json -> {};
+    api.stopUndoingRetain();
     fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
     assertThat(fixture.volumeMetadata().path("labels")).isEmpty();
     // It undoes Retain in the write that precedes the deletion.
-    api.volumeWebhook = undo;
+    api.startUndoingRetain();
     fixture.setReclaimPolicy("Retain");
     fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
 
-    api.volumeWebhook = json -> {};
+    api.stopUndoingRetain();
     fixture.setReclaimPolicy("Retain");
     fixture.step(Kind.DELETING_CLAIM);
     // It undoes each write that restores Retain before the eviction.
     fixture.setReclaimPolicy("Delete");
-    api.volumeWebhook = undo;
+    api.startUndoingRetain();
     fixture.step(Kind.RETAINING_VOLUME, Kind.RETAINING_VOLUME);
-    api.volumeWebhook = json -> {};
+    api.stopUndoingRetain();
     fixture.step(Kind.RETAINING_VOLUME, Kind.EVICTING_POD);
   }
 

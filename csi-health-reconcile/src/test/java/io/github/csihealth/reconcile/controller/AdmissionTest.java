@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,7 +44,7 @@ class AdmissionTest {
       boolean annotates) {
     fixture.options.annotations(annotates);
     fixture.restart();
-    fixture.api.stripped.addAll(List.of(selected.split(" ")));
+    fixture.api.strippingWebhook().select(selected.split(" "));
     for (String namespace : namespaces.split(" ")) {
       for (int i = 0; i < pvcsPerNamespace; i++) {
         fixture.createAndReport(namespace + "." + i, LOST);
@@ -61,7 +60,7 @@ class AdmissionTest {
     assertThat(fixture.api.claim(unselectedPvc).healthByPlace())
         .containsOnlyKeys(HealthPlace.STATUS);
     assertThat(fixture.warnings).anyMatch(line -> line.contains("mutating admission webhook"));
-    int selectedPvcs = fixture.api.claims.size() - 1; // All but unselectedPvc.
+    int selectedPvcs = fixture.api.claimNames().size() - 1; // All but unselectedPvc.
     assertThat(fixture.controller.snapshot().pendingWrites())
         .isEqualTo(annotates ? 0 : selectedPvcs);
   }
@@ -73,7 +72,7 @@ class AdmissionTest {
   @Test
   void namespacesTakeTurnsAtTrialsAndRepeatedDropsDoNotPauseTheClusterAgain() {
     for (int namespace = 0; namespace < 3; namespace++) {
-      fixture.api.stripped.add("ns" + namespace);
+      fixture.api.strippingWebhook().select("ns" + namespace);
       for (int i = 0; i < 50; i++) {
         fixture.createAndReport("ns" + namespace + "." + i, LOST);
       }
@@ -101,7 +100,7 @@ class AdmissionTest {
     int dropped = namespaces * pvcsPerNamespace;
     for (int i = 0; i < dropped; i++) {
       String name = "ns" + i % namespaces + "." + i;
-      fixture.api.stripped.add(name);
+      fixture.api.strippingWebhook().select(name);
       fixture.createAndReport(name, LOST);
     }
     fixture.runSeconds(30);
@@ -115,7 +114,7 @@ class AdmissionTest {
   /** Drops for two PVCs pause their namespace. A third PVC gets the next trial. */
   @Test
   void pvcsOfOneNamespaceTakeTurnsAtTrials() {
-    fixture.api.stripped.addAll(List.of("one", "two"));
+    fixture.api.strippingWebhook().select("one", "two");
     fixture.createAndReport("one", LOST);
     fixture.createAndReport("two", LOST);
     fixture.runSeconds(60);
@@ -126,7 +125,7 @@ class AdmissionTest {
 
   @Test
   void aDisabledFeatureGateCostsFewWritesHoweverManyNamespacesThereAre() {
-    fixture.api.gateEnabled = false;
+    fixture.api.disableGate();
     for (int i = 0; i < 200; i++) {
       fixture.createAndReport("ns" + i % 50 + "." + i, SLOW);
     }
@@ -137,7 +136,7 @@ class AdmissionTest {
         .as("a write that the cluster cannot store is not pending")
         .isZero();
     assertThat(fixture.onlyWarning()).contains("feature gate");
-    fixture.api.gateEnabled = true;
+    fixture.api.enableGate();
     fixture.runSeconds(360); // Until the next trial, and 40 seconds for the writes at 5 per second.
     assertThat(fixture.controller.snapshot().writesTotal()).isEqualTo(200);
   }
@@ -145,7 +144,7 @@ class AdmissionTest {
   /** The retries of 500 PVCs are enough to use up the rate limit. */
   @Test
   void retriesOfRejectedWritesDoNotCrowdOutOthers() {
-    fixture.api.rejected.add("legacy");
+    fixture.api.rejectingWebhook().select("legacy");
     for (int i = 0; i < 500; i++) {
       fixture.createAndReport("legacy." + i, LOST);
     }
@@ -159,7 +158,7 @@ class AdmissionTest {
   void aPolicyForOneNamespaceDoesNotStopHealthyElsewhere() {
     fixture.options.explicitHealth(true);
     fixture.restart();
-    fixture.api.rejected.add("legacy");
+    fixture.api.rejectingWebhook().select("legacy");
     for (int i = 0; i < 30; i++) {
       fixture.createAndReport("legacy." + i, HEALTHY);
     }

@@ -15,7 +15,6 @@ import static io.github.csihealth.reconcile.fixtures.ControllerFixture.T0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
@@ -59,7 +58,7 @@ class ControllerEventsTest {
     fixture.createAndReportMany(2000, OFFLINE);
     assertThat(fixture.controller.snapshot().pendingEvents()).isEqualTo(2000);
     fixture.runSeconds(40);
-    assertThat(fixture.api.events).hasSize(1 + 2000);
+    assertThat(fixture.api.events().all()).hasSize(1 + 2000);
     assertThat(fixture.sent(PATCHES))
         .as("the first, and ten in each 30 seconds")
         .hasSize(1 + 2 * 10);
@@ -133,14 +132,14 @@ class ControllerEventsTest {
   }
 
   private String messageOfOnlyEvent() {
-    return getOnlyElement(fixture.api.events.values()).path("message").asText();
+    return getOnlyElement(fixture.api.events().all()).path("message").asText();
   }
 
   @Test
   void repetitionsAreCountedAndAnExpiredEventIsRecreated() {
     fixture.reportAndSettle("data", SLOW, HEALTHY, degraded("Slow:again"), HEALTHY);
     assertThat(fixture.events("data")).containsExactly("Abnormal 2", "Recovered 2");
-    fixture.api.events.clear();
+    fixture.api.events().deleteAll();
     fixture.reportAndSettle("data", SLOW);
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
   }
@@ -254,7 +253,7 @@ class ControllerEventsTest {
     fixture.options.eventSource("example.com/monitor");
     fixture.restart();
     fixture.reportAndSettle("data", SLOW, HEALTHY);
-    List<ObjectNode> events = fixture.api.eventsOf("data");
+    List<JsonNode> events = fixture.api.eventsOf("data");
     assertThat(events)
         .extracting(event -> event.path("type").asText())
         .containsExactly("Warning", "Normal");
@@ -383,7 +382,7 @@ class ControllerEventsTest {
     fixture.controller.forgetVolume("data");
     assertThat(fixture.controller.snapshot().pendingEvents()).isZero();
     fixture.runSeconds(60);
-    assertThat(fixture.api.events).isEmpty();
+    assertThat(fixture.api.events().all()).isEmpty();
   }
 
   @Test
@@ -429,7 +428,7 @@ class ControllerEventsTest {
     fixture.runNow();
     fixture.healNetwork();
     fixture.sent.clear();
-    fixture.now = fixture.now.plusSeconds(2);
+    fixture.skipSeconds(2);
     fixture.createAndReportMany(1, SLOW);
     fixture.runNow();
     assertThat(fixture.sent(EVENTS).get(0).request().body()).contains(first);
@@ -462,7 +461,7 @@ class ControllerEventsTest {
   @Test
   void anExpiredEventDoesNotEndTheCountOfAnother() {
     fixture.reportAndSettle("data", SLOW, HEALTHY);
-    fixture.api.events.values().remove(fixture.api.eventsOf("data").get(0));
+    fixture.api.events().delete(fixture.api.eventsOf("data").get(0));
     fixture.reportAndSettle("data", SLOW, HEALTHY);
     assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 2");
   }

@@ -47,7 +47,7 @@ class ControllerGatewayTest {
 
     assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
-    assertThat(fixture.api.lease).isNotNull();
+    assertThat(fixture.api.lease().exists()).isTrue();
   }
 
   @ParameterizedTest
@@ -259,7 +259,7 @@ class ControllerGatewayTest {
   /** A stale cache looks like a client that drops the health, so the warning names both. */
   @Test
   void aWatchThatFailsIsNotBlamedOnTheClientAlone() {
-    fixture.isWatching = false;
+    fixture.pauseWatch();
     fixture.report("data", SLOW);
 
     fixture.runSeconds(600);

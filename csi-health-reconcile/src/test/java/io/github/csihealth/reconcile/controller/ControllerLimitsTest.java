@@ -67,7 +67,7 @@ class ControllerLimitsTest {
 
     fixture.runNow();
 
-    assertThat(fixture.api.events.values())
+    assertThat(fixture.api.events().all())
         .extracting(event -> event.at("/involvedObject/name").asText())
         .endsWith("lost", "inaccessible", "data", "degraded");
   }
@@ -103,7 +103,7 @@ class ControllerLimitsTest {
     fixture.controller.reportMissing(List.of("missing"), fixture.now);
     fixture.createAndReport("lost", LOST);
     fixture.runNow();
-    assertThat(fixture.api.events.values())
+    assertThat(fixture.api.events().all())
         .extracting(event -> event.at("/involvedObject/name").asText())
         .endsWith("lost", "missing", "data", "degraded", "unknown");
   }
@@ -113,7 +113,7 @@ class ControllerLimitsTest {
     fixture.report("data", LOST);
     fixture.runSeconds(60);
     fixture.sent.clear();
-    fixture.now = fixture.now.plus(Duration.ofMinutes(25)); // The renewal is due.
+    fixture.skipSeconds(25 * 60); // The renewal is due.
     fixture.createAndReport("degraded", SLOW);
     fixture.runNow();
     assertThat(eventBodies())
@@ -133,7 +133,7 @@ class ControllerLimitsTest {
     fixture.runNow();
     fixture.healNetwork();
     fixture.sent.clear();
-    fixture.now = fixture.now.plusSeconds(10);
+    fixture.skipSeconds(10);
     fixture.runNow();
     assertThat(patchedPvcs()).containsExactly("lost", "degraded");
   }
@@ -147,7 +147,7 @@ class ControllerLimitsTest {
     fixture.runNow();
     fixture.healNetwork();
     fixture.sent.clear();
-    fixture.now = fixture.now.plusSeconds(10);
+    fixture.skipSeconds(10);
     fixture.touch("rejected"); // A change makes the retry due at once.
     fixture.createAndReport("degraded", SLOW);
     fixture.runNow();

@@ -156,9 +156,11 @@ class ControllerResponseTableTest {
       situation.reportLaterFault().run();
       fixture.runSeconds(SOON_SECONDS);
       // The message of an Event has status/reason.
-      assertThat(fixture.api.events.toString()).as("Events").contains("/" + REASON_OF_LATER_FAULT);
+      assertThat(fixture.api.events().all().toString())
+          .as("Events")
+          .contains("/" + REASON_OF_LATER_FAULT);
       if (!mayHoldUpPatch) {
-        String objects = fixture.api.claims.toString() + fixture.api.nodeObjects;
+        String objects = fixture.api.claims().toString() + fixture.api.nodeObjects();
         assertThat(objects.contains(REASON_OF_LATER_FAULT))
             .as("the later fault is stored")
             .isTrue();

@@ -20,7 +20,7 @@ class ControllerSnapshotTest {
   @Test
   void aWriteIsPendingWhileTheAnnotationCanStillStoreIt() {
     fixture.options.annotations(true);
-    fixture.api.gateEnabled = false;
+    fixture.api.disableGate();
     fixture.restart();
     fixture.reportAndSettle("data", SLOW);
     fixture.report("data", LOST);
@@ -30,7 +30,7 @@ class ControllerSnapshotTest {
   @Test
   void aWriteIsPendingWithTheFeatureGateDisabledIfThePvcHasHealth() {
     fixture.reportAndSettle("data", SLOW);
-    fixture.api.gateEnabled = false;
+    fixture.api.disableGate();
     fixture.restart();
     // The dropped write to many-0 shows the controller that the gate is disabled. That write is
     // not pending, because the cluster cannot store it.

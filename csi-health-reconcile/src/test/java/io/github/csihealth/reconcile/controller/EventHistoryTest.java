@@ -7,11 +7,12 @@ import static io.github.csihealth.reconcile.fixtures.Conditions.SLOW;
 import static io.github.csihealth.reconcile.fixtures.Conditions.UNRECOGNIZED;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENTS;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.EVENT_LISTS;
-import static io.github.csihealth.reconcile.fixtures.FakeApiServer.EVENTS_PER_PAGE;
+import static io.github.csihealth.reconcile.fixtures.FakeEvents.EVENTS_PER_PAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
 import io.github.csihealth.reconcile.fixtures.FakeApiServer;
+import io.github.csihealth.reconcile.fixtures.Shop;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -29,9 +30,14 @@ class EventHistoryTest {
 
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
+  /** Changes the first Event of the PVC. The values fill each %s of the patch. */
+  private void forgeEvent(String patch, Object... values) {
+    fixture.api.events().forge(fixture.api.eventsOf("data").get(0), Shop.json(patch, values));
+  }
+
   @Test
   void aRecoveryDuringARestartIsAnnounced() {
-    fixture.api.gateEnabled = false;
+    fixture.api.disableGate();
     fixture.reportAndSettle("data", SLOW);
     fixture.restart();
     assertThat(fixture.controller.snapshot().unhealthyClaims())
@@ -46,7 +52,9 @@ class EventHistoryTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aRestartRepeatsNoEventOrPatch(boolean mayList) {
-    fixture.api.mayListEvents = mayList;
+    if (!mayList) {
+      fixture.api.events().forbidListing();
+    }
     fixture.reportAndSettle("data", SLOW);
     fixture.restart();
     fixture.reportAndSettle("data", SLOW);
@@ -60,7 +68,7 @@ class EventHistoryTest {
     fixture.restart();
     fixture.reportAndSettle("data", SLOW);
     assertThat(fixture.controller.isReadyToPoll()).isFalse();
-    assertThat(fixture.api.events).isEmpty();
+    assertThat(fixture.api.events().all()).isEmpty();
     fixture.runSeconds(30 - SETTLE_SECONDS); // The list times out after 30 seconds.
     assertThat(fixture.controller.isReadyToPoll()).isTrue();
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
@@ -81,7 +89,7 @@ class EventHistoryTest {
   @ParameterizedTest
   @CsvSource({"200, Recovered 1", "500, Recovered 1", "403, Abnormal 1"})
   void aFailedListOfEventsIsRetriedUnlessItIsRejected(int code, String lastEvent) {
-    fixture.api.gateEnabled = false;
+    fixture.api.disableGate();
     fixture.reportAndSettle("data", SLOW);
     fixture.respondTo(EVENT_LISTS, FakeApiServer.status(code));
     fixture.restart();
@@ -93,7 +101,7 @@ class EventHistoryTest {
   /** Six Warnings and five recoveries fill several pages. Only the last PVC stays unhealthy. */
   @Test
   void theLatestEventIsFoundOnAnyPageOfTheList() {
-    fixture.api.gateEnabled = false;
+    fixture.api.disableGate();
     fixture.createAndReportMany(6, SLOW);
     fixture.runSeconds(1);
     IntStream.range(0, 5).forEach(i -> fixture.report("many-" + i, HEALTHY));
@@ -104,9 +112,9 @@ class EventHistoryTest {
 
   @Test
   void otherEventsOfTheSourceAreIgnored() {
-    fixture.api.gateEnabled = false;
+    fixture.api.disableGate();
     fixture.reportAndSettle("data", SLOW);
-    fixture.api.eventsOf("data").get(0).put("reason", "Resized");
+    forgeEvent("{'reason': 'Resized'}");
     fixture.restart();
     assertThat(fixture.controller.unhealthyVolumes()).isEmpty();
   }
@@ -137,7 +145,7 @@ class EventHistoryTest {
 
   @Test
   void aListWhoseLaterPageFailsStartsAgain() {
-    fixture.api.gateEnabled = false;
+    fixture.api.disableGate();
     fixture.createAndReportMany(EVENTS_PER_PAGE + 1, SLOW);
     fixture.runSeconds(1);
     fixture.respondTo("continue=", FakeApiServer.status(500));
@@ -165,7 +173,7 @@ class EventHistoryTest {
   @CsvSource({"2036-01-01T00:00:00Z, 1500", "never, 0"})
   void aForgedTimeDoesNotPutOffTheRenewal(String lastTimestamp, int secondsUntilRenewal) {
     fixture.reportAndSettle("data", SLOW);
-    fixture.api.eventsOf("data").get(0).put("lastTimestamp", lastTimestamp);
+    forgeEvent("{'lastTimestamp': '%s'}", lastTimestamp);
     fixture.restart();
     fixture.report("data", SLOW);
     fixture.runSeconds(secondsUntilRenewal);
@@ -175,7 +183,7 @@ class EventHistoryTest {
   @Test
   void anEventInAnotherNamespaceDoesNotCountAsAnnounced() {
     fixture.reportAndSettle("data", SLOW);
-    fixture.api.eventsOf("data").get(0).withObject("/metadata").put("namespace", "tenant");
+    forgeEvent("{'metadata': {'namespace': 'tenant'}}");
     fixture.restart();
     fixture.reportAndSettle("data", SLOW);
     assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Abnormal 1");
@@ -195,7 +203,7 @@ class EventHistoryTest {
   @Test
   void aForgedRecoveryClearsNothingAndIsFollowedByTheWarning() {
     fixture.reportAndSettle("data", LOST);
-    fixture.api.eventsOf("data").get(0).put("reason", "VolumeHealthRecovered");
+    forgeEvent("{'reason': 'VolumeHealthRecovered'}");
     fixture.restart();
     fixture.runSeconds(10);
     assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.conditions());
@@ -213,7 +221,9 @@ class EventHistoryTest {
   })
   void afterARestartAWarningIsRenewedOnTimeOrIfItIsNotListedAfterTenMinutes(
       boolean mayList, int secondsAfterTheWarning, String renewed) {
-    fixture.api.mayListEvents = mayList;
+    if (!mayList) {
+      fixture.api.events().forbidListing();
+    }
     fixture.reportAndSettle("data", SLOW);
     fixture.restart();
     fixture.sent.clear();
@@ -228,7 +238,7 @@ class EventHistoryTest {
   @Test
   void aWarningThatExpiredDuringARestartIsRecreated() {
     fixture.reportAndSettle("data", SLOW);
-    fixture.api.events.clear();
+    fixture.api.events().deleteAll();
     fixture.restart();
     fixture.reportAndSettle("data", SLOW);
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
@@ -237,8 +247,8 @@ class EventHistoryTest {
   /** With the option {@code after}, a new controller takes over the Warnings of the old one. */
   @Test
   void aSuccessorAnnouncesARecoveryEvenIfEventsCannotBeListed() {
-    fixture.api.gateEnabled = false;
-    fixture.api.mayListEvents = false;
+    fixture.api.disableGate();
+    fixture.api.events().forbidListing();
     fixture.create("healthy");
     fixture.report("healthy", HEALTHY);
     fixture.reportAndSettle("data", SLOW);
@@ -251,8 +261,8 @@ class EventHistoryTest {
 
   @Test
   void aWarningIsHandedOnThroughASuccessorThatGotNoReportAndIsThenRepeated() {
-    fixture.api.gateEnabled = false;
-    fixture.api.mayListEvents = false;
+    fixture.api.disableGate();
+    fixture.api.events().forbidListing();
     fixture.reportAndSettle("data", SLOW);
     for (int restarts = 0; restarts < 2; restarts++) {
       fixture.options.after(fixture.controller);
@@ -265,7 +275,7 @@ class EventHistoryTest {
 
   @Test
   void aReportThatArrivesBeforeTheListOfEventsRepeatsNoWarning() {
-    fixture.api.gateEnabled = false;
+    fixture.api.disableGate();
     int pvcs = 2 * EVENTS_PER_PAGE + 1; // Their Events need three pages.
     fixture.createAndReportMany(pvcs, SLOW);
     fixture.runSeconds(1);
@@ -288,7 +298,7 @@ class EventHistoryTest {
   @Test
   void aStoredUnknownCountsAsAnnouncedIfEventsCannotBeListed() {
     fixture.options.explicitHealth(true);
-    fixture.api.mayListEvents = false;
+    fixture.api.events().forbidListing();
     fixture.restart();
     fixture.reportAndSettle("data", UNRECOGNIZED);
     fixture.restart();

@@ -64,7 +64,8 @@ class HeartbeatLeaseTest {
   private String annotation(String name) {
     return fixture
         .api
-        .lease
+        .lease()
+        .copy()
         .at("/metadata/annotations")
         .path("csihealth.github.io/" + name)
         .asText();
@@ -79,7 +80,7 @@ class HeartbeatLeaseTest {
     fixture.runSeconds(59);
     assertThat(leaseMethods()).containsExactly("GET", "POST", "PUT", "PUT");
     assertThat(fixture.sent(LEASES).get(1).request().body()).doesNotContain("resourceVersion");
-    Heartbeat heartbeat = Heartbeat.parseList(fixture.api.lease.toString()).get(0);
+    Heartbeat heartbeat = fixture.api.lease().heartbeats().get(0);
     assertThat(heartbeat.renewTime()).isEqualTo(T0.plusSeconds(40));
     assertThat(heartbeat.toString()).contains(FakeApiServer.DRIVER, "storage");
   }
@@ -100,7 +101,7 @@ class HeartbeatLeaseTest {
   void eachShardHasALeaseOfItsOwn(String shard, String leaseName) {
     fixture.options.shard(shard);
     fixture.restart();
-    assertThat(fixture.api.lease.at("/metadata/name").asText()).isEqualTo(leaseName);
+    assertThat(fixture.api.lease().copy().at("/metadata/name").asText()).isEqualTo(leaseName);
     assertThat(Heartbeat.leaseName(FakeApiServer.DRIVER, shard)).isEqualTo(leaseName);
   }
 
@@ -120,7 +121,8 @@ class HeartbeatLeaseTest {
     fixture.sent.clear();
     fixture.api.create("unbound");
     fixture.api.patch("unbound", "{'status': {'phase': 'Pending'}}");
-    fixture.api.watch.remove(); // The fake creates PVCs as Bound; the controller must not see that.
+    // The fake creates PVCs as Bound; the controller must not see that.
+    fixture.api.takeClaimChange().orElseThrow();
     for (int i = 0; i < 4; i++) {
       fixture.controller.confirm(volume -> true, fixture.now);
       fixture.runSeconds(5);
@@ -243,7 +245,7 @@ class HeartbeatLeaseTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void afterARestoreOfTheClusterTheHeartbeatCoversNoFutureVersions(boolean isPvcInTheBackup) {
-    ObjectNode backup = fixture.api.claims.get("other");
+    ObjectNode backup = fixture.api.claimJson("other");
     fixture.touch("other");
     pollAndRun20Seconds("data", "other");
     if (isPvcInTheBackup) {
@@ -259,7 +261,7 @@ class HeartbeatLeaseTest {
   @Test
   void parseListOmitsOtherLeasesAndRejectsOtherJson() {
     String list = "{\"kind\": \"LeaseList\", \"items\": [{\"metadata\": {}}, %s]}";
-    assertThat(Heartbeat.parseList(list.formatted(fixture.api.lease))).hasSize(1);
+    assertThat(Heartbeat.parseList(list.formatted(fixture.api.lease().copy()))).hasSize(1);
     assertThatThrownBy(() -> Heartbeat.parseList("{}")).hasMessageEndingWith("list of Leases");
   }
 
@@ -296,7 +298,7 @@ class HeartbeatLeaseTest {
   @ParameterizedTest
   @CsvSource({"59, false", "60, true"})
   void aRenewalThatIsAMinuteInTheFutureCountsAsExpired(int secondsAhead, boolean isExpired) {
-    Heartbeat heartbeat = Heartbeat.parseList(fixture.api.lease.toString()).get(0);
+    Heartbeat heartbeat = fixture.api.lease().heartbeats().get(0);
     assertThat(heartbeat.isExpired(T0.minusSeconds(secondsAhead))).isEqualTo(isExpired);
   }
 
@@ -311,7 +313,7 @@ class HeartbeatLeaseTest {
 
   @Test
   void aLeaseIsCreatedAfterAGateways404Too() {
-    fixture.api.lease = null;
+    fixture.api.lease().delete();
     fixture.respondIf(request -> request.method().equals("GET"), Gateways.page(404));
     fixture.sent.clear();
     fixture.restart();
@@ -370,9 +372,8 @@ class HeartbeatLeaseTest {
   void aLastContactInTheFutureCountsAsAPeriodWithoutAWorkingVolume() {
     fixture
         .api
-        .lease
-        .withObject("/metadata/annotations")
-        .put("csihealth.github.io/last-contact", T0.plusSeconds(3600).toString());
+        .lease()
+        .forgeAnnotation("csihealth.github.io/last-contact", T0.plusSeconds(3600).toString());
     fixture.restart();
     pollAndRun20Seconds("data");
     assertThat(annotation("contact-restored")).isEqualTo(T0.toString());

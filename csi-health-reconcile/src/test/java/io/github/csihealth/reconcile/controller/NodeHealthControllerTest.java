@@ -103,7 +103,7 @@ class NodeHealthControllerTest {
 
   /** Stops the watch and changes the pod, so that the controller's next patch conflicts. */
   private void changePodUnseen() {
-    fixture.isWatching = false;
+    fixture.pauseWatch();
     fixture.patchAndRun("web", "{'metadata': {'labels': {'a': 'b'}}}");
   }
 
@@ -112,7 +112,7 @@ class NodeHealthControllerTest {
   }
 
   private List<String> events() {
-    return fixture.api.events.values().stream()
+    return fixture.api.events().all().stream()
         .map(event -> event.path("reason").asText() + " " + event.path("count"))
         .toList();
   }
@@ -127,7 +127,7 @@ class NodeHealthControllerTest {
     fixture.runSeconds(RENEWAL_SECONDS + 100);
     assertThat(events()).containsExactly("VolumeHealthAbnormal 2");
     assertThat(
-            Iterables.getOnlyElement(fixture.api.events.values())
+            Iterables.getOnlyElement(fixture.api.events().all())
                 .at(sinceAnnotation)
                 .isMissingNode())
         .isTrue();
@@ -137,7 +137,7 @@ class NodeHealthControllerTest {
     fixture.report("web", "data", Map.of("mount", degraded("Full:no space")));
     fixture.runSeconds(60);
     JsonNode returned =
-        fixture.api.events.values().stream()
+        fixture.api.events().all().stream()
             .filter(event -> event.path("count").asInt() == 3)
             .findAny()
             .orElseThrow();
@@ -150,7 +150,7 @@ class NodeHealthControllerTest {
     assertThat(fixture.controller.pendingEvents()).isOne();
     assertThat(fixture.controller.pendingWrites()).isZero();
     fixture.runSeconds(1);
-    JsonNode event = Iterables.getOnlyElement(fixture.api.events.values());
+    JsonNode event = Iterables.getOnlyElement(fixture.api.events().all());
     assertThat(event.path("type").asText()).isEqualTo("Warning");
     assertThat(event.path("message").asText())
         .isEqualTo("Volume data (PVC data) has Degraded/Full: no space");
@@ -172,7 +172,7 @@ class NodeHealthControllerTest {
     fixture.patchAndRun(
         "web", "{'spec': {'volumes': [{'name': 'data', 'csi': {'driver': 'disk'}}]}}");
     reportAndRun(SLOW);
-    assertThat(Iterables.getOnlyElement(fixture.api.events.values()).path("message").asText())
+    assertThat(Iterables.getOnlyElement(fixture.api.events().all()).path("message").asText())
         .isEqualTo("Volume data has Degraded/Slow");
   }
 
@@ -213,7 +213,7 @@ class NodeHealthControllerTest {
     reportStorageAndRun(
         StorageHealthReport.of(new StorageHealthCondition(STORAGE_DEGRADED, "Busy", "four")));
     assertThat(infos).hasSize(4);
-    assertThat(fixture.api.events.values())
+    assertThat(fixture.api.events().all())
         .extracting(event -> event.path("message").asText().replaceFirst(".* has ", ""))
         .containsExactly(
             "Degraded/A: one",
@@ -232,7 +232,7 @@ class NodeHealthControllerTest {
     }
     assertThat(events()).containsExactly("VolumeHealthAbnormal 1", "StorageHealthAbnormal 1");
     fixture.runSeconds(300);
-    assertThat(fixture.api.events.values())
+    assertThat(fixture.api.events().all())
         .hasSize(2)
         .allMatch(event -> event.path("message").asText().endsWith(": new"));
   }
@@ -344,7 +344,7 @@ class NodeHealthControllerTest {
     reportStorageAndRun(PATH_LOST);
 
     assertThat(fixture.sent("/status").get(0).request().path()).contains(CSI_NODE);
-    assertThat(fixture.api.events.values())
+    assertThat(fixture.api.events().all())
         .extracting(event -> event.at("/involvedObject/name").asText())
         .endsWith("node-1", "inaccessible", "web", "degraded");
   }
@@ -414,7 +414,7 @@ class NodeHealthControllerTest {
     changePodUnseen();
     fixture.report("web", "data", Map.of("mount", SLOW));
     fixture.runNow();
-    fixture.isWatching = true;
+    fixture.resumeWatch();
     fixture.runSeconds(2);
     assertThat(fixture.sent(POD))
         .extracting(sent -> sent.request().method())
@@ -480,7 +480,7 @@ class NodeHealthControllerTest {
   @Test
   void aConflictStillNeedsAReadIfTheWatchRepeatsTheOldVersion() {
     fixture.restartStoringIn(HealthPlace.STATUS);
-    JsonNode old = fixture.api.nodeObjects.get("web");
+    JsonNode old = fixture.api.nodeObject("web");
     changePodUnseen();
     fixture.report("web", "data", Map.of("mount", SLOW));
     fixture.runNow();
@@ -634,9 +634,9 @@ class NodeHealthControllerTest {
   @Test
   void aPodThatIsRestoredFromABackupGetsItsHealthAgain() {
     fixture.restartStoringIn(HealthPlace.ANNOTATION);
-    ObjectNode backup = fixture.api.nodeObjects.get("web");
+    ObjectNode backup = fixture.api.nodeObject("web");
     reportAndRun(SLOW);
-    fixture.api.nodeObjects.put("web", backup);
+    fixture.api.restoreNodeObject("web", backup);
     fixture.observe(backup);
     fixture.runSeconds(1);
     assertThat(fixture.stored("web", "data", HealthPlace.ANNOTATION).conditions())
@@ -726,7 +726,7 @@ class NodeHealthControllerTest {
     fixture.options.storageEvents(true).annotations();
     fixture.restart();
     reportStorageAndRun(PATH_LOST);
-    JsonNode event = Iterables.getOnlyElement(fixture.api.events.values());
+    JsonNode event = Iterables.getOnlyElement(fixture.api.events().all());
     assertThat(event.at("/metadata/namespace").asText()).isEqualTo("default");
     assertThat(event.at("/involvedObject/kind").asText()).isEqualTo("Node");
     assertThat(event.path("message").asText()).contains("disk", "StorageDegraded/PathLost");
@@ -736,7 +736,7 @@ class NodeHealthControllerTest {
     assertThat(events()).containsExactly("StorageHealthAbnormal 1");
     reportStorageAndRun(StorageHealthReport.HEALTHY);
     assertThat(events()).containsExactly("StorageHealthAbnormal 1", "StorageHealthRecovered 1");
-    assertThat(Iterables.getLast(fixture.api.events.values()).path("type").asText())
+    assertThat(Iterables.getLast(fixture.api.events().all()).path("type").asText())
         .isEqualTo("Normal");
     assertThat(fixture.sent(CSI_NODE)).isEmpty();
     assertThat(fixture.warnings).isEmpty();

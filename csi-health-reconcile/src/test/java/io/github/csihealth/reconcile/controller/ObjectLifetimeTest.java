@@ -27,7 +27,7 @@ class ObjectLifetimeTest {
   void aPvcThatReturnsDoesNotGetItsOldFailureBack(boolean isPvcForgotten) {
     fixture.report("data", OFFLINE);
     fixture.runSeconds(10);
-    fixture.isWatching = false;
+    fixture.pauseWatch();
     if (isPvcForgotten) {
       fixture.controller.forgetClaim(fixture.api.claim("data").uid());
     } else {
@@ -71,7 +71,7 @@ class ObjectLifetimeTest {
   void eventsOfPvcsThatWereDeletedBeforeARestartAreForgotten() {
     fixture.report("data", SLOW);
     fixture.runSeconds(10);
-    fixture.api.claims.clear();
+    fixture.api.deleteAllClaims();
     fixture.options.after(fixture.controller);
     fixture.restart();
     fixture.runSeconds(3600 - 100);
@@ -159,7 +159,7 @@ class ObjectLifetimeTest {
         .options
         .heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5))
         .explicitHealth(true);
-    fixture.api.gateEnabled = false; // The controller also remembers whose writes were dropped.
+    fixture.api.disableGate(); // The controller also remembers whose writes were dropped.
     fixture.restart();
     fixture.reportAndSettle("data", HEALTHY, SLOW);
     String uid = fixture.api.claim("data").uid();

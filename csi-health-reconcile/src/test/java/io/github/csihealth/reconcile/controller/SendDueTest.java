@@ -26,7 +26,7 @@ class SendDueTest {
     Instant start = fixture.now;
     fixture.controller.sendDue(
         request -> {
-          fixture.now = fixture.now.plusSeconds(4);
+          fixture.skipSeconds(4);
           return fixture.api.handle(request);
         },
         () -> fixture.now);

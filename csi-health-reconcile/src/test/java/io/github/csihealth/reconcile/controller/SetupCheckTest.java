@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.model.Claim;
+import io.github.csihealth.model.HealthPlace;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.StorageHealthReport;
@@ -28,7 +29,7 @@ class SetupCheckTest {
 
   @BeforeEach
   void createPvc() {
-    fixture.isWatching = false;
+    fixture.pauseWatch();
     fixture.api.create("data");
   }
 
@@ -102,7 +103,7 @@ class SetupCheckTest {
     fixture.controller.observe(fixture.api.claim("data"));
     fixture.runSeconds(30);
     observePvcAndPv();
-    fixture.isWatching = true;
+    fixture.resumeWatch();
     assertThat(warningsAfterPolling(Map.of())).isEmpty();
     assertThat(warningsAfterPolling(Map.of("data", SLOW, "of-another-cluster", SLOW))).isEmpty();
   }
@@ -111,7 +112,7 @@ class SetupCheckTest {
   void twoBriefProblemsCauseNoWarning() {
     for (int i = 0; i < 2; i++) {
       fixture.controller.observeAll(List.of(fixture.api.claim("data")), List.of());
-      fixture.now = fixture.now.plusSeconds(60);
+      fixture.skipSeconds(60);
       fixture.runNow();
       observePvcAndPv();
       assertThat(warningsAfterPolling(Map.of())).isEmpty();
@@ -174,7 +175,7 @@ class SetupCheckTest {
   @Test
   void objectsOfAnotherKindAreIgnoredAndLoggedOnce() {
     var node = new NodeControllerFixture();
-    node.controller = node.options.status(KubernetesVersion.V1_37).build();
+    node.restartStoringIn(HealthPlace.STATUS);
     node.createPod("web");
     for (int i = 0; i < 2; i++) {
       node.controller.observePod(objectOf("PersistentVolumeClaim", "shop", "web"));

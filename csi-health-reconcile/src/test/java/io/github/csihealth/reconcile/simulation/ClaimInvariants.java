@@ -12,7 +12,6 @@ import io.github.csihealth.reconcile.ControllerSnapshot;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.HealthChange;
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
-import io.github.csihealth.reconcile.fixtures.FakeApiServer;
 import java.util.List;
 import java.util.Map;
 
@@ -58,7 +57,7 @@ final class ClaimInvariants {
       return true;
     }
     boolean acceptsNewHealth =
-        fixture.api.gateEnabled && !FakeApiServer.selects(fixture.api.stripped, name);
+        fixture.api.isGateEnabled() && !fixture.api.strippingWebhook().selects(name);
     // A disabled feature gate still lets health change that the status already has.
     return acceptsNewHealth || fixture.api.claim(name).place() == HealthPlace.STATUS;
   }
@@ -102,8 +101,8 @@ final class ClaimInvariants {
             .count();
     // A rejected write can be pending although the stored conditions are right, as when their
     // transition time is outdated.
-    // By now, `rejected` holds at most the namespace lab, which has one PVC.
-    int rejectedPvcs = fixture.api.rejected.size();
+    // By now, the rejecting webhook selects at most the namespace lab, which has one PVC.
+    int rejectedPvcs = fixture.api.rejectingWebhook().scopeCount();
     long blocked = unstored + rejectedPvcs;
     assertThat(snapshot.pendingWrites()).as("pending writes").isLessThanOrEqualTo(blocked);
     assertThat(snapshot.failingWrites()).as("failing writes").isLessThanOrEqualTo(blocked);
@@ -112,12 +111,14 @@ final class ClaimInvariants {
 
   /** Runs ten minutes of polls, which may change no PVC, and cause only trials and retries. */
   void assertSteadyDuring(Runnable polls) {
-    String before = fixture.api.claims.toString();
+    String before = fixture.api.claims().toString();
     fixture.sent.clear();
     polls.run();
-    assertThat(fixture.api.claims).hasToString(before);
+    assertThat(fixture.api.claims()).hasToString(before);
     boolean isAllAccepted =
-        fixture.api.gateEnabled && fixture.api.stripped.isEmpty() && fixture.api.rejected.isEmpty();
+        fixture.api.isGateEnabled()
+            && fixture.api.strippingWebhook().scopeCount() == 0
+            && fixture.api.rejectingWebhook().scopeCount() == 0;
     assertThat(fixture.sent(PATCHES))
         .as("only trials and retries, every few minutes")
         .hasSizeLessThanOrEqualTo(isAllAccepted ? 0 : MAX_PATCHES_PER_PVC * truth.size());

@@ -11,13 +11,10 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
-import io.github.csihealth.reconcile.fixtures.FakeApiServer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -52,7 +49,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     boolean annotates = random.nextBoolean();
     invariants = new ClaimInvariants(fixture, truth, annotates);
     listsUnhealthy = random.nextBoolean();
-    fixture.api.gateEnabled = random.nextBoolean();
+    fixture.api.setGateEnabled(random.nextBoolean());
     fixture
         .options
         .annotations(annotates)
@@ -65,7 +62,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
             + ", lists "
             + listsUnhealthy
             + ", gate "
-            + fixture.api.gateEnabled);
+            + fixture.api.isGateEnabled());
     NAMES.forEach(name -> truth.put(name, HEALTHY));
     fixture.network = this::unreliably;
     fixture.restart();
@@ -85,7 +82,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     poll(/* responds= */ volume -> true);
     return () -> {
       for (String name : OUTSIDE_SHOP) {
-        if (fixture.deselected.contains(name)) {
+        if (!fixture.isSelected(name)) {
           continue;
         }
         invariants.assertLastEventIsCurrent(name);
@@ -118,11 +115,8 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     String scope = pick(ADMISSION_SCOPES);
     switch (random.nextInt(22)) { // The 7 values without a case change the health.
       case 0 -> logAndRun("restart", fixture::restart);
-      case 1 -> logAndRun("toggle the watch", () -> fixture.isWatching = !fixture.isWatching);
-      case 2 ->
-          logAndRun(
-              "one watch event",
-              () -> Optional.ofNullable(fixture.api.watch.poll()).ifPresent(fixture::observe));
+      case 1 -> logAndRun("toggle the watch", fixture::toggleWatch);
+      case 2 -> logAndRun("one watch event", fixture::deliverOne);
       case 3 -> logAndRun("strip " + name, () -> fixture.api.stripHealth(name));
       case 4 -> logAndRun("recreate " + name, () -> fixture.create(name));
       case 5 -> logAndRun("delete Events", this::deleteEvents);
@@ -130,11 +124,14 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
       case 7 -> logAndRun("failed poll", () -> poll(volume -> random.nextInt(4) == 0));
       case 8 -> logAndRun("unknown " + name, () -> fixture.report(name, UNRECOGNIZED));
       case 9 ->
-          logAndRun("toggle the gate", () -> fixture.api.gateEnabled = !fixture.api.gateEnabled);
+          logAndRun(
+              "toggle the gate", () -> fixture.api.setGateEnabled(!fixture.api.isGateEnabled()));
       case 10 ->
-          logAndRun("toggle stripping of " + scope, () -> toggle(fixture.api.stripped, scope));
+          logAndRun(
+              "toggle stripping of " + scope, () -> fixture.api.strippingWebhook().toggle(scope));
       case 11 ->
-          logAndRun("toggle rejection of " + scope, () -> toggle(fixture.api.rejected, scope));
+          logAndRun(
+              "toggle rejection of " + scope, () -> fixture.api.rejectingWebhook().toggle(scope));
       case 12 -> logAndRun("toggle the selection of " + name, () -> toggleSelection(name));
       case 13 -> logAndRun("a check of " + name + " fails", () -> failOneCheck(name));
       case 14 -> logAndRun("half of the volumes fail", () -> poll(OUTSIDE_SHOP::contains));
@@ -146,7 +143,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   }
 
   private void deleteEvents() {
-    fixture.api.events.clear();
+    fixture.api.events().deleteAll();
     eventsDeletedAt = fixture.now;
   }
 
@@ -157,18 +154,15 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
    * selected, and has had a report since the last toggle and in the last 10 minutes.
    */
   private void toggleSelection(String name) {
-    toggle(fixture.deselected, name);
-    fixture.api.events.values().removeAll(fixture.api.eventsOf(name));
+    fixture.toggleSelection(name);
+    fixture.api.eventsOf(name).forEach(fixture.api.events()::delete);
     fixture.api.stripHealth(name);
     // A new label makes the watch deliver the PVC, even if it had no health to remove.
     fixture.api.patch(name, "{'metadata': {'labels': {'step': '" + steps.size() + "'}}}");
-    boolean wasWatching = fixture.isWatching;
-    fixture.isWatching = true;
-    fixture.deliver();
-    fixture.isWatching = wasWatching;
+    fixture.deliverEvenIfPaused();
     Instant last = reportedAt.remove(name);
     boolean hasRecentReport = last != null && last.plusSeconds(600).isAfter(fixture.now);
-    if (fixture.deselected.contains(name) || !hasRecentReport) {
+    if (!fixture.isSelected(name) || !hasRecentReport) {
       assertThat(fixture.healthInSnapshot(name))
           .as("health of " + name + " without a report")
           .isEmpty();
@@ -215,15 +209,13 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   @Override
   void checkConvergence() {
     fixture.healNetwork();
-    fixture.isWatching = true;
-    fixture.api.rejected.retainAll(Set.of("lab")); // Only this namespace may stay rejected.
-    fixture.api.stripped.remove("shop"); // Any other scope may stay stripped.
+    fixture.resumeWatch();
+    fixture.api.rejectingWebhook().deselectAllBut("lab");
+    fixture.api.strippingWebhook().deselect("shop"); // Any other scope may stay stripped.
     List<String> writable =
         NAMES.stream()
             .filter(
-                name ->
-                    !fixture.deselected.contains(name)
-                        && !FakeApiServer.selects(fixture.api.rejected, name))
+                name -> fixture.isSelected(name) && !fixture.api.rejectingWebhook().selects(name))
             .toList();
     pollForMinutes(20); // Too short for wrong Events to expire.
     writable.forEach(invariants::assertLastEventIsCurrent);

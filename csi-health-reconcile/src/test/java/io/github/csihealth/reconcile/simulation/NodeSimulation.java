@@ -24,7 +24,6 @@ import io.github.csihealth.reconcile.fixtures.NodeControllerFixture;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -71,15 +70,13 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     String volume = pick(VOLUMES);
     switch (random.nextInt(14)) {
       case 0 -> logAndRun("restart", fixture::restart);
-      case 1 -> logAndRun("toggle the watch", () -> fixture.isWatching = !fixture.isWatching);
-      case 2 ->
-          logAndRun(
-              "one watch event",
-              () -> Optional.ofNullable(fixture.api.nodeWatch.poll()).ifPresent(fixture::observe));
+      case 1 -> logAndRun("toggle the watch", fixture::toggleWatch);
+      case 2 -> logAndRun("one watch event", fixture::deliverOne);
       case 3 -> logAndRun("strip " + pod, () -> strip(pod));
       case 4 -> logAndRun("replace " + pod, () -> fixture.createPod(pod));
       case 5 -> logAndRun("late responses", () -> lateResponses.forEach(Runnable::run));
-      case 6 -> logAndRun("toggle rejection of " + pod, () -> toggle(fixture.api.rejected, pod));
+      case 6 ->
+          logAndRun("toggle rejection of " + pod, () -> fixture.api.rejectingWebhook().toggle(pod));
       case 7 ->
           logAndRun(
               "storage",
@@ -110,7 +107,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     }
     var expected = VolumeHealthReport.combine(List.copyOf(checks.values())).conditions();
     return () -> {
-      if (!fixture.api.rejected.contains("web")) {
+      if (!fixture.api.rejectingWebhook().selects("web")) {
         VOLUMES.forEach(
             volume ->
                 assertThat(stored("web", volume)).as("stored web/" + volume).isEqualTo(expected));
@@ -180,8 +177,8 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
   @Override
   void checkConvergence() {
     fixture.healNetwork();
-    fixture.isWatching = true;
-    fixture.api.rejected.remove("web");
+    fixture.resumeWatch();
+    fixture.api.rejectingWebhook().deselect("web");
     fixture.deliver();
     var truth = new TreeMap<String, List<VolumeHealthCondition>>();
     for (String pod : PODS) {
@@ -197,7 +194,8 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     fixture.controller.reportStorage("disk", storage, fixture.now);
     fixture.runSeconds(700); // More than twice the longest backoff.
 
-    for (String pod : PODS.stream().filter(name -> !fixture.api.rejected.contains(name)).toList()) {
+    for (String pod :
+        PODS.stream().filter(name -> !fixture.api.rejectingWebhook().selects(name)).toList()) {
       for (String volume : VOLUMES) {
         assertThat(stored(pod, volume))
             .as("stored " + pod + "/" + volume)
@@ -210,7 +208,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     assertThat(fixture.controller.pendingEvents()).as("pending Events").isZero();
     assertThat(fixture.controller.pendingWrites())
         .as("pending writes")
-        .isLessThanOrEqualTo(fixture.api.rejected.size());
+        .isLessThanOrEqualTo(fixture.api.rejectingWebhook().scopeCount());
     checkSteadyState();
   }
 
@@ -218,16 +216,18 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
   private void checkSteadyState() {
     fixture.sent.clear();
     fixture.runSeconds(1800); // Past the renewal of Events after 25 minutes.
-    boolean isDbRejected = fixture.api.rejected.contains("db");
+    boolean isDbRejected = fixture.api.rejectingWebhook().selects("db");
     assertThat(fixture.sent("/status"))
         .as("writes in steady state")
         .allMatch(sent -> isDbRejected && sent.request().path().contains("/db/"));
     for (ControllerFixture.Sent renewal : fixture.sent("/events")) {
       String name = renewal.request().path().replaceFirst(".*/", "");
       JsonNode event =
-          fixture.api.events.containsKey(name)
-              ? fixture.api.events.get(name)
-              : Response.parse(renewal.request().body());
+          fixture
+              .api
+              .events()
+              .named(name)
+              .orElseGet(() -> Response.parse(renewal.request().body()));
       assertThat(PODS)
           .as("the pod of a renewed Event")
           .anyMatch(pod -> fixture.pod(pod).uid().equals(event.at("/involvedObject/uid").asText()));

@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -122,12 +121,6 @@ abstract class Simulation<R extends ControllerFixture> {
         .noneMatch(this::isAboutAnObject);
   }
 
-  static void toggle(Set<String> set, String member) {
-    if (!set.remove(member)) {
-      set.add(member);
-    }
-  }
-
   <T> T pick(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }
@@ -220,7 +213,7 @@ abstract class Simulation<R extends ControllerFixture> {
 
   private void checkOutageOfHalf(Trouble trouble) {
     failRequests(trouble, this::isOfFailingHalf);
-    fixture.isWatching = true;
+    fixture.resumeWatch();
     fixture.deliver();
     Runnable checkWorkingHalf = reportAll();
     fixture.runSeconds(20 * 60);
