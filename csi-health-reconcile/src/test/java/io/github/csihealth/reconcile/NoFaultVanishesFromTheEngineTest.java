@@ -192,7 +192,7 @@ class NoFaultVanishesFromTheEngineTest {
       @ForAll boolean restarts) {
     NodeControllerFixture fixture = nodeFixture(HealthPlace.STATUS, version);
     for (StorageHealthReport report : storageReports(faults)) {
-      fixture.controller.reportStorage("disk", report, fixture.now);
+      fixture.controller.reportStorage("disk", report, fixture.now());
       fixture.runSeconds(60);
       if (restarts) {
         fixture.restart();

@@ -55,7 +55,7 @@ class FreshnessTest {
 
   private static void confirmAFault(ClaimControllerFixture fixture) {
     fixture.report("data", OFFLINE);
-    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now());
     fixture.runSeconds(10);
   }
 
@@ -86,15 +86,15 @@ class FreshnessTest {
 
   @Test
   void aVolumeThatAPollDidNotConfirmIsStale() {
-    fixture.controller.confirm("other"::equals, fixture.now);
+    fixture.controller.confirm("other"::equals, fixture.now());
     assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aFailedCallMakesItsPvcStaleBeforeThePollEnds() {
-    fixture.controller.reportFailure("data", fixture.now);
+    fixture.controller.reportFailure("data", fixture.now());
     assertOnlyDataIsStaleASecondLater();
-    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now());
     fixture.runSeconds(10);
     assertThat(fixture.freshness("data")).isEqualTo(FRESH);
   }
@@ -131,7 +131,7 @@ class FreshnessTest {
     fixture.skipSeconds(600);
     ObjectNode forged = fixture.api.lease().copy();
     forged.withObject("/metadata").put("namespace", "shop");
-    forged.withObject("/spec").put("renewTime", fixture.now.toString());
+    forged.withObject("/spec").put("renewTime", fixture.now().toString());
     assertThat(freshnessTrusting(Set.of("shop"), forged)).isEqualTo(FRESH);
     for (Set<String> trusted : List.of(Set.of("storage"), Set.<String>of())) {
       assertThat(freshnessTrusting(trusted, forged)).isEqualTo(NO_HEARTBEAT);
@@ -145,7 +145,7 @@ class FreshnessTest {
         fixture.api.volume("data"),
         Heartbeat.parseList("{\"items\": " + List.of(leases) + "}"),
         trusted,
-        fixture.now);
+        fixture.now());
   }
 
   @Test
@@ -153,9 +153,9 @@ class FreshnessTest {
   void theSizeAndRateOfHeartbeatsAreBoundedForThousandsOfPvcs() {
     fixture.createAndReportMany(3000, HEALTHY);
     fixture.runSeconds(10);
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.runSeconds(60);
-    assertThat(fixture.sent)
+    assertThat(fixture.sent())
         .as("one renewal in 20 seconds")
         .hasSize(3)
         .allMatch(sent -> sent.request().body().length() < MAX_LEASE_LENGTH);
@@ -188,8 +188,8 @@ class FreshnessTest {
 
   @Test
   void absenceFromAListDoesNotConfirmAFault() {
-    fixture.controller.report(Map.of(), fixture.now);
-    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.controller.report(Map.of(), fixture.now());
+    fixture.controller.confirm(volume -> true, fixture.now());
     assertOnlyDataIsStaleASecondLater();
   }
 
@@ -234,15 +234,15 @@ class FreshnessTest {
   @Test
   void aHeartbeatExpiresExactlyAMinuteAfterItsRenewal() {
     Heartbeat heartbeat = fixture.api.lease().heartbeats().get(0);
-    fixture.now = heartbeat.renewTime().plusMillis(59_999);
+    fixture.setClock(heartbeat.renewTime().plusMillis(59_999));
     assertThat(fixture.freshness("data")).isEqualTo(FRESH);
-    fixture.now = heartbeat.renewTime().plusSeconds(60);
+    fixture.setClock(heartbeat.renewTime().plusSeconds(60));
     assertThat(fixture.freshness("data")).isEqualTo(STALE);
   }
 
   private Freshness freshnessOf(Claim claim, PersistentVolume volume) {
     return Freshness.of(
-        claim, volume, fixture.api.lease().heartbeats(), Set.of("storage"), fixture.now);
+        claim, volume, fixture.api.lease().heartbeats(), Set.of("storage"), fixture.now());
   }
 
   @Test
@@ -270,7 +270,7 @@ class FreshnessTest {
     fixture.report("data", reportOf(stored));
     fixture.runSeconds(10);
     fixture.report("data", VolumeHealthReport.combine(List.of(reportOf(found), UNRECOGNIZED)));
-    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now());
     fixture.runSeconds(10);
     assertThat(fixture.freshness("data")).isEqualTo(expected);
   }
@@ -289,7 +289,7 @@ class FreshnessTest {
     fixture.report("data", HEALTHY);
     fixture.runSeconds(10);
     fixture.report("data", OFFLINE);
-    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now());
     fixture.runSeconds(10);
     assertOnlyDataIsStaleASecondLater();
   }
@@ -299,7 +299,7 @@ class FreshnessTest {
     Claim old = fixture.api.claim("data");
     fixture.pauseWatch();
     fixture.report("data", SLOW);
-    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now());
     fixture.runSeconds(10);
     assertThat(freshnessOf(old, fixture.api.volume("data"))).isEqualTo(STALE);
   }

@@ -80,7 +80,7 @@ class ReplacementAttentionTest {
   void aForbiddenListNeedsAttention() {
     decider.failVolumeForTenMinutes();
     shop.forbid(Resource.STATEFUL_SETS);
-    useDecision(decider.pollAndDecide(DATA, decider.policy), Reason.INCOMPLETE_VIEW);
+    useDecision(decider.pollAndDecide(DATA, decider.policy()), Reason.INCOMPLETE_VIEW);
     assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isTrue();
   }
 

@@ -92,7 +92,7 @@ class ReplacementDecisionEvidenceTest {
     while (true) {
       Optional<Resource> next =
           shop.view.neededList(
-              "shop", DATA, fixture.policy, shop.snapshot(Set.copyOf(lists)), shop.now());
+              "shop", DATA, fixture.policy(), shop.snapshot(Set.copyOf(lists)), shop.now());
       if (next.isEmpty()) {
         return lists;
       }
@@ -121,7 +121,7 @@ class ReplacementDecisionEvidenceTest {
     shop.pollAndPassMinutes(4);
     fixture.pollAndExpect(Reason.TOO_EARLY);
     shop.pollAndPassMinutes(1);
-    Decision safe = fixture.pollAndDecide(DATA, fixture.policy);
+    Decision safe = fixture.pollAndDecide(DATA, fixture.policy());
     assertDecision(safe, Reason.SAFE, "at least 300s");
     assertThat(safe.claimVersion())
         .isEqualTo(shop.get(CLAIMS, DATA).at("/metadata/resourceVersion").asText());
@@ -151,7 +151,7 @@ class ReplacementDecisionEvidenceTest {
   @Test
   void aPvcThatIsUnknownOrTerminatingIsNotCalledHealthy() {
     fixture.failVolumeForTenMinutes();
-    assertDecision(shop.check("typo", fixture.policy), Reason.NO_CLAIM, "shop/typo");
+    assertDecision(shop.check("typo", fixture.policy()), Reason.NO_CLAIM, "shop/typo");
     shop.terminate(CLAIMS, DATA);
     fixture.pollAndExpect(Reason.NO_CLAIM, "being deleted");
     shop.remove(CLAIMS, DATA);
@@ -161,8 +161,8 @@ class ReplacementDecisionEvidenceTest {
   @ParameterizedTest
   @CsvSource({"DEGRADED, SAFE", "INACCESSIBLE, NOT_FAILED"})
   void onlyAPolicyForDegradedActsOnTheReportOfANode(VolumeHealthStatusType status, Reason reason) {
-    fixture.policy =
-        ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(status)).allowingMissingHeartbeat();
+    fixture.usePolicy(
+        ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(status)).allowingMissingHeartbeat());
     shop.monitor.stop();
     shop.pollAndPassMinutes(20);
     shop.annotate(
@@ -196,7 +196,7 @@ class ReplacementDecisionEvidenceTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aHeartbeatWithoutPollStartNeedsTwoContactsAfterThePvcWasDue(boolean isHeartbeatWaived) {
-    fixture.policy = isHeartbeatWaived ? POLICY.allowingMissingHeartbeat() : POLICY;
+    fixture.usePolicy(isHeartbeatWaived ? POLICY.allowingMissingHeartbeat() : POLICY);
     storeHeartbeatsWithout(POLL_START);
     fixture.failVolumeForTenMinutes();
     assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
@@ -216,7 +216,7 @@ class ReplacementDecisionEvidenceTest {
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(
         Reason.NO_HEARTBEAT, "Upgrade the health monitor", "allowingMissingHeartbeat");
-    fixture.policy = POLICY.allowingMissingHeartbeat();
+    fixture.usePolicy(POLICY.allowingMissingHeartbeat());
     assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
     fixture.pollAndExpect(Reason.SAFE);
   }
@@ -226,7 +226,7 @@ class ReplacementDecisionEvidenceTest {
     storeHeartbeatsWithout(POLL_START);
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
     shop.remove(CLAIMS, "data-db-1");
-    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.usePolicy(POLICY.allowingOnlyCopy());
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.NO_HEARTBEAT, "Upgrade the health monitor");
   }
@@ -259,12 +259,12 @@ class ReplacementDecisionEvidenceTest {
   void aStaleHeartbeatCannotBeWaivedButAMissingOneCan() {
     fixture.failVolumeForTenMinutes();
     shop.monitor.stop();
-    fixture.policy = POLICY.allowingMissingHeartbeat();
+    fixture.usePolicy(POLICY.allowingMissingHeartbeat());
     fixture.pollAndExpect(Reason.STALE, "health is stale");
     shop.remove(HEARTBEATS, Heartbeat.leaseName(Shop.DRIVER, /* shard= */ ""));
     fixture.pollAndExpect(Reason.SAFE);
     // The other options do not waive it.
-    fixture.policy = POLICY.allowingOnlyCopy().allowingForbiddenCsiNodes();
+    fixture.usePolicy(POLICY.allowingOnlyCopy().allowingForbiddenCsiNodes());
     fixture.pollAndExpect(
         Reason.NO_HEARTBEAT, "none for it in storage", "allowingMissingHeartbeat");
     shop.forbid(HEARTBEATS);
@@ -276,7 +276,7 @@ class ReplacementDecisionEvidenceTest {
     shop.restartTrustingNoHeartbeat();
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.NO_HEARTBEAT, "trustHeartbeatsIn");
-    fixture.policy = POLICY.allowingMissingHeartbeat();
+    fixture.usePolicy(POLICY.allowingMissingHeartbeat());
     fixture.pollAndExpect(Reason.SAFE);
 
     // A copy of the Lease has a current poll start, but the old one of the original blocks.
@@ -313,7 +313,7 @@ class ReplacementDecisionEvidenceTest {
   @CsvSource({"DATA_LOSS, SAFE", "DEGRADED, STALE"})
   void withAFailedCheckOnlyADataLossThatWasFoundAgainIsFresh(
       VolumeHealthStatusType found, Reason reason) {
-    fixture.policy = ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(DATA_LOSS));
+    fixture.usePolicy(ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(DATA_LOSS)));
     shop.storeHealthAndPoll(DATA, DATA_LOSS, DEGRADED);
     shop.monitor.setReport(DATA, withFailedCheck(reportOf(found)));
     shop.pollAndPassMinutes(10);
@@ -338,7 +338,7 @@ class ReplacementDecisionEvidenceTest {
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
     shop.remove(CLAIMS, "data-db-1");
     shop.forbid(CSI_NODES); // Only the check of a replica needs the CSINodes.
-    fixture.policy = POLICY.allowingOnlyCopy().allowingMissingHeartbeat();
+    fixture.usePolicy(POLICY.allowingOnlyCopy().allowingMissingHeartbeat());
     shop.monitor.setPollInterval(Duration.ofMinutes(5));
     fixture.failVolumeForTenMinutes();
     renewWithoutPollAndCheck(); // Starts the wait for a renewal.
@@ -414,7 +414,7 @@ class ReplacementDecisionEvidenceTest {
     shop.addClaim("shop", "elsewhere", "other-driver");
     shop.storeHealthAndPoll("elsewhere", INACCESSIBLE);
     fixture.failVolumeForTenMinutes();
-    assertDecision(shop.check("elsewhere", fixture.policy), Reason.NO_HEARTBEAT);
+    assertDecision(shop.check("elsewhere", fixture.policy()), Reason.NO_HEARTBEAT);
     shop.monitor.poll();
     assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
   }
@@ -440,16 +440,16 @@ class ReplacementDecisionEvidenceTest {
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
     ClusterSnapshot without = shop.snapshot(EnumSet.complementOf(EnumSet.of(resource)));
-    fixture.policy = POLICY.allowingMissingHeartbeat().allowingForbiddenCsiNodes();
+    fixture.usePolicy(POLICY.allowingMissingHeartbeat().allowingForbiddenCsiNodes());
     assertDecision(
-        shop.view.checkReplacement("shop", DATA, fixture.policy, without, shop.now()),
+        shop.view.checkReplacement("shop", DATA, fixture.policy(), without, shop.now()),
         Reason.INCOMPLETE_VIEW,
         "list of " + resource);
 
     shop.forbid(resource);
     boolean isWaived = resource == HEARTBEATS || resource == CSI_NODES;
     fixture.pollAndExpect(isWaived ? Reason.SAFE : Reason.INCOMPLETE_VIEW);
-    fixture.policy = POLICY;
+    fixture.usePolicy(POLICY);
     fixture.pollAndExpect(
         resource == HEARTBEATS ? Reason.NO_HEARTBEAT : Reason.INCOMPLETE_VIEW,
         "RBAC does not allow listing the " + resource);
@@ -468,7 +468,7 @@ class ReplacementDecisionEvidenceTest {
     assertThat(neededLists()).as("nothing follows a forbidden list").endsWith(CSI_NODES);
 
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
-    fixture.policy = fixture.policy.allowingOnlyCopy();
+    fixture.usePolicy(fixture.policy().allowingOnlyCopy());
     assertThat(neededLists())
         .as("without a replica, no CSINodes")
         .endsWith(Resource.DISRUPTION_BUDGETS, CLAIMS);
@@ -556,7 +556,7 @@ class ReplacementDecisionEvidenceTest {
   void aPvThatIsBoundToAnotherPvcBlocksTheReplacement() {
     fixture.failVolumeForTenMinutes();
     shop.set(VOLUMES, shop.volumeOf(DATA), "/spec/claimRef", "{'uid': 'other'}");
-    fixture.policy = POLICY.allowingMissingHeartbeat();
+    fixture.usePolicy(POLICY.allowingMissingHeartbeat());
     fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "known PersistentVolume");
   }
 
@@ -585,7 +585,7 @@ class ReplacementDecisionEvidenceTest {
     shop.forbid(resource);
     assertThat(
             fixture
-                .pollAndDecide(DATA, fixture.policy)
+                .pollAndDecide(DATA, fixture.policy())
                 .message()
                 .contains("allowingForbiddenCsiNodes"))
         .isEqualTo(namesTheOption);
@@ -605,10 +605,10 @@ class ReplacementDecisionEvidenceTest {
   void aMissingOrTerminatingPvcIsRecognizedWithoutPvs() {
     shop.restartWithoutListing(/* settleTime= */ Duration.ZERO);
     shop.view.setVolumesForbidden();
-    assertDecision(shop.check("new", fixture.policy), Reason.INCOMPLETE_VIEW);
+    assertDecision(shop.check("new", fixture.policy()), Reason.INCOMPLETE_VIEW);
 
     shop.view.listEnded(CLAIMS, shop.now());
-    assertDecision(shop.check("new", fixture.policy), Reason.NO_CLAIM);
+    assertDecision(shop.check("new", fixture.policy()), Reason.NO_CLAIM);
     fixture.failVolumeForTenMinutes();
     assertDecision(fixture.check(), Reason.INCOMPLETE_VIEW, "RBAC");
     shop.terminate(CLAIMS, DATA);

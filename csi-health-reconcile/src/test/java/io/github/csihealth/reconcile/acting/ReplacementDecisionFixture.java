@@ -25,7 +25,7 @@ final class ReplacementDecisionFixture {
       ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE));
 
   private final Shop shop;
-  ReplacementPolicy policy = POLICY;
+  private ReplacementPolicy policy = POLICY;
 
   ReplacementDecisionFixture(Shop shop) {
     this.shop = shop;
@@ -41,6 +41,14 @@ final class ReplacementDecisionFixture {
     shop.pollAndPassMinutes(1);
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(10);
+  }
+
+  ReplacementPolicy policy() {
+    return policy;
+  }
+
+  void usePolicy(ReplacementPolicy next) {
+    policy = next;
   }
 
   /** Checks twice, each time after a poll, because a decision needs a renewed heartbeat. */

@@ -66,7 +66,7 @@ class ReplacementDecisionOutageTest {
 
   @BeforeEach
   void start() {
-    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.usePolicy(POLICY.allowingOnlyCopy());
     shop.withDatabase(STATEFUL_SET, /* replicas= */ 1, "data", "log");
   }
 
@@ -289,9 +289,9 @@ class ReplacementDecisionOutageTest {
   })
   void anotherVolumeCountsAsFailedIfItIsUnusableOrThePolicyActsOnItsStatus(
       VolumeHealthStatusType status, VolumeHealthStatusType actedOn, Reason reason) {
-    fixture.policy =
+    fixture.usePolicy(
         ReplacementPolicy.after(Duration.ofMinutes(5), EnumSet.of(INACCESSIBLE, actedOn))
-            .allowingOnlyCopy();
+            .allowingOnlyCopy());
     fixture.addWorkingMajority();
     shop.monitor.deselect("t0"); // So that only its stored health counts.
     shop.storeHealthAndPoll("t0", status);
@@ -653,9 +653,9 @@ class ReplacementDecisionOutageTest {
 
   @Test
   void aVolumeThatItsNodesReportAsFailedDoesNotShowThatTheBackendWorks() {
-    fixture.policy =
+    fixture.usePolicy(
         ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(INACCESSIBLE, DEGRADED))
-            .allowingOnlyCopy();
+            .allowingOnlyCopy());
     fixture.addWorkingMajority();
     deselectAllButDataAndT0();
     shop.annotate(CLAIMS, "t0", "csiaddons.openshift.io/volumehealth.n", "{'state': 'unhealthy'}");
@@ -692,7 +692,7 @@ class ReplacementDecisionOutageTest {
 
   @Test
   void anotherDriversVolumeDoesNotShowThatTheBackendWorksEvenIfHeartbeatsAreWaived() {
-    fixture.policy = fixture.policy.allowingMissingHeartbeat();
+    fixture.usePolicy(fixture.policy().allowingMissingHeartbeat());
     shop.addTenants(1);
     shop.addClaim("bank", "elsewhere", "other-driver");
     shop.monitor.deselect("log-db-0", "t0");
@@ -748,7 +748,7 @@ class ReplacementDecisionOutageTest {
     shop.annotate(CLAIMS, "t0", "volumehealth.storage.kubernetes.io/health", "accessible");
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.STALE, "all other volumes");
-    fixture.policy = fixture.policy.allowingMissingHeartbeat();
+    fixture.usePolicy(fixture.policy().allowingMissingHeartbeat());
     fixture.pollAndExpect(Reason.SAFE);
   }
 

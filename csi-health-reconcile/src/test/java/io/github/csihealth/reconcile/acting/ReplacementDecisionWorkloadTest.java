@@ -73,7 +73,7 @@ class ReplacementDecisionWorkloadTest {
    * #OF_DATABASE}. The empty kind means no owner.
    */
   private void failDatabase(String ownerKind, int replicas) {
-    fixture.policy = OF_DATABASE;
+    fixture.usePolicy(OF_DATABASE);
     shop.withDatabase(owner(ownerKind), replicas, "data");
     fixture.failVolumeForTenMinutes();
   }
@@ -116,13 +116,13 @@ class ReplacementDecisionWorkloadTest {
   })
   void onlyKnownOwnersHaveReplicas(String kind, Reason byDefault, Reason ifThePolicyNamesIt) {
     failDatabase(kind, /* replicas= */ 2);
-    fixture.policy = POLICY;
+    fixture.usePolicy(POLICY);
     fixture.pollAndExpect(byDefault);
-    fixture.policy = POLICY.withReplicaOwners("Other"::equals);
-    assertThat(fixture.pollAndDecide(DATA, fixture.policy).isSafe())
+    fixture.usePolicy(POLICY.withReplicaOwners("Other"::equals));
+    assertThat(fixture.pollAndDecide(DATA, fixture.policy()).isSafe())
         .as("is safe if the policy names only another kind")
         .isEqualTo(byDefault == Reason.SAFE);
-    fixture.policy = POLICY.withReplicaOwners(any -> true);
+    fixture.usePolicy(POLICY.withReplicaOwners(any -> true));
     fixture.pollAndExpect(ifThePolicyNamesIt);
   }
 
@@ -145,14 +145,14 @@ class ReplacementDecisionWorkloadTest {
     shop.terminate(STATEFUL_SETS, "db");
     fixture.pollAndExpect(Reason.WORKLOAD_STOPPED);
     shop.remove(STATEFUL_SETS, "db");
-    fixture.policy = POLICY.withReplicaOwners(any -> true).allowingOnlyCopy();
+    fixture.usePolicy(POLICY.withReplicaOwners(any -> true).allowingOnlyCopy());
     fixture.pollAndExpect(Reason.WORKLOAD_STOPPED, "being deleted");
   }
 
   @Test
   void aStatefulSetMustWantEachPodThatSharesThePvc() {
     failDatabase("StatefulSet", /* replicas= */ 2);
-    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.usePolicy(POLICY.allowingOnlyCopy());
     shop.putPod("db-1", STATEFUL_SET, DATA);
     fixture.pollAndExpect(Reason.SAFE);
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
@@ -171,7 +171,7 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void aWorkloadRunsUntilAllPodsOfThePvcAreBeingDeleted() {
     failDatabase("ReplicaSet", /* replicas= */ 1);
-    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.usePolicy(POLICY.allowingOnlyCopy());
     shop.putPod("next", owner("ReplicaSet"), DATA);
     shop.terminate(PODS, "db-0");
     fixture.pollAndExpect(Reason.SAFE);
@@ -182,13 +182,13 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void aPodThatHasLostItsStatefulSetBlocks() {
     failDatabase("", /* replicas= */ 2);
-    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.usePolicy(POLICY.allowingOnlyCopy());
     fixture.pollAndExpect(Reason.SAFE);
     // A StatefulSet sets this label, and it stays on an orphan.
     shop.set(PODS, "db-0", "/metadata/labels", "{'statefulset.kubernetes.io/pod-name': 'db-0'}");
     fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "has lost its StatefulSet");
     shop.set(PODS, "db-0", "/metadata", "{'ownerReferences': [%s]}", DATABASE);
-    fixture.policy = OF_DATABASE.allowingOnlyCopy();
+    fixture.usePolicy(OF_DATABASE.allowingOnlyCopy());
     fixture.pollAndExpect(Reason.SAFE);
   }
 
@@ -196,7 +196,7 @@ class ReplacementDecisionWorkloadTest {
   @ValueSource(strings = {"ReplicaSet", "Job", ""})
   void aStrayPodBlocks(String kind) {
     failDatabase("StatefulSet", /* replicas= */ 2);
-    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.usePolicy(POLICY.allowingOnlyCopy());
     shop.putPod("rescue", owner(kind), DATA);
     fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "different owners");
     shop.remove(PODS, "db-0");
@@ -236,7 +236,7 @@ class ReplacementDecisionWorkloadTest {
   @ParameterizedTest
   @CsvSource({"0, SAFE", "1, UNKNOWN_WORKLOAD"})
   void aOneOffPodMayBeRescuingFromOneSecondAfterTheFailure(int seconds, Reason reason) {
-    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.usePolicy(POLICY.allowingOnlyCopy());
     shop.pollAndPassMinutes(1);
     shop.addClaim("shop", DATA);
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
@@ -250,7 +250,7 @@ class ReplacementDecisionWorkloadTest {
   @ValueSource(strings = {"", "Job"})
   void aOneOffPodMayBeRescuingIfThePolicyNamesAnotherKindOfOwner(String kind) {
     failDatabase(kind, /* replicas= */ 1);
-    fixture.policy = OF_DATABASE.allowingOnlyCopy();
+    fixture.usePolicy(OF_DATABASE.allowingOnlyCopy());
     fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "may be rescuing");
   }
 
@@ -258,7 +258,7 @@ class ReplacementDecisionWorkloadTest {
   @ValueSource(strings = {"", "Job"})
   void aOneOffPodMayBeRescuingIfItCameAfterTheFailureOrDoesNotOwnThePvc(String kind) {
     failDatabase(kind, /* replicas= */ 1);
-    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.usePolicy(POLICY.allowingOnlyCopy());
     fixture.pollAndExpect(Reason.SAFE);
     shop.putPod("rescue", owner(kind), DATA);
     fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "may be rescuing");
@@ -271,7 +271,7 @@ class ReplacementDecisionWorkloadTest {
   @ValueSource(strings = {"Pod", "Job"})
   void aOneOffPodIsTheWorkloadIfItOrItsJobOwnsThePvc(String kind) {
     failDatabase("Job", /* replicas= */ 1);
-    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.usePolicy(POLICY.allowingOnlyCopy());
     String pointerToUid = kind.equals("Pod") ? "/metadata/uid" : "/metadata/ownerReferences/0/uid";
     shop.set(
         CLAIMS,
@@ -303,7 +303,7 @@ class ReplacementDecisionWorkloadTest {
   void aDisruptedPodDoesNotCountAsAStoppedWorkload(
       String kind, String phase, boolean isTerminating, String condition, Reason reason) {
     failDatabase(kind, /* replicas= */ 2);
-    fixture.policy = fixture.policy.allowingOnlyCopy();
+    fixture.usePolicy(fixture.policy().allowingOnlyCopy());
     shop.setPodStatus("db-0", phase, condition);
     if (isTerminating) {
       shop.terminate(PODS, "db-0");
@@ -331,7 +331,7 @@ class ReplacementDecisionWorkloadTest {
     shop.passSeconds(-3600); // So that the transition time is older than the pod.
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(80); // The hour that was set back, and 20 minutes.
-    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.usePolicy(POLICY.allowingOnlyCopy());
     fixture.pollAndExpect(Reason.SAFE);
   }
 
@@ -341,7 +341,7 @@ class ReplacementDecisionWorkloadTest {
     shop.withDatabase(other + ", " + DATABASE, /* replicas= */ 2, "data");
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "Database");
-    fixture.policy = OF_DATABASE;
+    fixture.usePolicy(OF_DATABASE);
     fixture.pollAndExpect(Reason.SAFE);
   }
 
@@ -367,7 +367,7 @@ class ReplacementDecisionWorkloadTest {
     shop.putPod("twin", DATABASE, DATA);
     shop.pollAndPassMinutes(60); // Back to the present.
     fixture.pollAndExpect(Reason.ONLY_COPY, "allowingOnlyCopy");
-    fixture.policy = fixture.policy.allowingOnlyCopy();
+    fixture.usePolicy(fixture.policy().allowingOnlyCopy());
     fixture.pollAndExpect(Reason.SAFE);
   }
 
@@ -377,7 +377,7 @@ class ReplacementDecisionWorkloadTest {
     shop.makeUnready("db-0");
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 4}");
     shop.addClaim("shop", "data-db-4"); // Left over from more replicas.
-    fixture.policy = fixture.policy.withCopies(pod -> true);
+    fixture.usePolicy(fixture.policy().withCopies(pod -> true));
     fixture.pollAndExpect(Reason.SAFE);
 
     shop.set(STATEFUL_SETS, "db", "/spec", "{'podManagementPolicy': 'Parallel'}");
@@ -402,12 +402,12 @@ class ReplacementDecisionWorkloadTest {
     shop.storeHealthAndPoll(failed, INACCESSIBLE);
     shop.makeUnready("db-" + (start + 1));
     shop.pollAndPassMinutes(10);
-    assertDecision(fixture.pollAndDecide(failed, fixture.policy), Reason.SAFE);
+    assertDecision(fixture.pollAndDecide(failed, fixture.policy()), Reason.SAFE);
 
     // A PVC of a missing replica shows that it has run before, so this is no scale-up.
     shop.addClaim("shop", "data-db-" + (start + 3));
     assertDecision(
-        fixture.pollAndDecide(failed, fixture.policy),
+        fixture.pollAndDecide(failed, fixture.policy()),
         Reason.REPLICA_UNAVAILABLE,
         "keep 2 replicas");
   }
@@ -485,7 +485,7 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void anEvictedReplicaIsDownUntilANewPodHasAllItsPvcs() {
     shop.withDatabase(DATABASE, /* replicas= */ 3, "data", "log");
-    fixture.policy = OF_DATABASE;
+    fixture.usePolicy(OF_DATABASE);
     fixture.failVolumeForTenMinutes();
     shop.setPodStatus("db-2", "Failed");
     shop.putPod("next", DATABASE, "log-db-2");
@@ -537,7 +537,7 @@ class ReplacementDecisionWorkloadTest {
       strings = {"pod", "node", "terminating", "missing", "stale", "unmonitored", "staleLog"})
   void aReplicaNeedsWorkingStorage(String fault) {
     shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data", "log");
-    fixture.policy = POLICY.allowingOnlyCopy();
+    fixture.usePolicy(POLICY.allowingOnlyCopy());
     // A healthy CSINode, which is listed before that of the replica's node.
     shop.put(CSI_NODES, Shop.json("{'metadata': {'name': 'another'}}"));
     switch (fault) {
@@ -552,7 +552,7 @@ class ReplacementDecisionWorkloadTest {
     }
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "in pod db-1");
-    fixture.policy = fixture.policy.withCopies(pod -> true);
+    fixture.usePolicy(fixture.policy().withCopies(pod -> true));
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "in pod db-1");
   }
 
@@ -573,7 +573,7 @@ class ReplacementDecisionWorkloadTest {
   void aReplicaWithAnUnboundPvcIsNoCopyEvenIfHeartbeatsAreWaived() {
     shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data", "log");
     shop.monitor.stop();
-    fixture.policy = POLICY.allowingMissingHeartbeat();
+    fixture.usePolicy(POLICY.allowingMissingHeartbeat());
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
     shop.set(CLAIMS, "log-db-1", "/status", "{'phase': 'Pending'}");
@@ -583,12 +583,12 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void noOptionWaivesAnUnreadyReplicaOrABudget() {
     failDatabase("StatefulSet", /* replicas= */ 3);
-    fixture.policy =
+    fixture.usePolicy(
         POLICY
             .allowingOnlyCopy()
             .allowingMissingHeartbeat()
             .allowingForbiddenCsiNodes()
-            .withCopies(pod -> pod.name().equals("db-1"));
+            .withCopies(pod -> pod.name().equals("db-1")));
     fixture.pollAndExpect(Reason.SAFE);
     shop.makeUnready("db-2");
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "db-2 is not Ready");
@@ -600,10 +600,10 @@ class ReplacementDecisionWorkloadTest {
   @Test
   void noOtherOptionAllowsTheOnlyCopyOrForbiddenCsiNodes() {
     failDatabase("StatefulSet", /* replicas= */ 2);
-    fixture.policy =
-        POLICY.allowingMissingHeartbeat().allowingForbiddenCsiNodes().withCopies(pod -> false);
+    fixture.usePolicy(
+        POLICY.allowingMissingHeartbeat().allowingForbiddenCsiNodes().withCopies(pod -> false));
     fixture.pollAndExpect(Reason.ONLY_COPY);
-    fixture.policy = POLICY.allowingMissingHeartbeat().allowingOnlyCopy().withCopies(pod -> true);
+    fixture.usePolicy(POLICY.allowingMissingHeartbeat().allowingOnlyCopy().withCopies(pod -> true));
     shop.forbid(CSI_NODES);
     fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "allowingForbiddenCsiNodes");
   }
@@ -614,7 +614,7 @@ class ReplacementDecisionWorkloadTest {
     shop.setPodVolumeHealth("db-1", "data", "Degraded");
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
-    fixture.policy = ReplacementPolicy.after(Duration.ZERO, Set.of(INACCESSIBLE, DEGRADED));
+    fixture.usePolicy(ReplacementPolicy.after(Duration.ZERO, Set.of(INACCESSIBLE, DEGRADED)));
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "Degraded");
   }
 
@@ -630,7 +630,7 @@ class ReplacementDecisionWorkloadTest {
   })
   void aReplicaMustBeOlderThanTheFirstSignOfTrouble(String sign, Reason reason) {
     shop.withDatabase(DATABASE, /* replicas= */ 1, "data");
-    fixture.policy = OF_DATABASE.allowingOnlyCopy();
+    fixture.usePolicy(OF_DATABASE.allowingOnlyCopy());
     switch (sign) {
       case "degraded" -> shop.storeHealthAndPoll(DATA, DEGRADED);
       case "dataLoss" -> shop.storeHealthAndPoll(DATA, DATA_LOSS);
@@ -662,7 +662,7 @@ class ReplacementDecisionWorkloadTest {
   void anEarlierFailureIsASignOfTroubleUnlessTheRecoveryLastedTenMinutes(
       int minutes, Reason reason) {
     shop.withDatabase(DATABASE, /* replicas= */ 1, "data");
-    fixture.policy = OF_DATABASE.allowingOnlyCopy();
+    fixture.usePolicy(OF_DATABASE.allowingOnlyCopy());
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(1);
     shop.addReplica("db-1", DATABASE, "data");
@@ -675,7 +675,7 @@ class ReplacementDecisionWorkloadTest {
   private void failVolumeAndExpectUntilCopiesAreDeclared(Reason reason) {
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(reason);
-    fixture.policy = fixture.policy.withCopies(pod -> true);
+    fixture.usePolicy(fixture.policy().withCopies(pod -> true));
     fixture.pollAndExpect(Reason.SAFE);
   }
 
@@ -708,14 +708,14 @@ class ReplacementDecisionWorkloadTest {
     failDatabase("Database", /* replicas= */ 3);
     // Only db-1 has working storage.
     shop.terminate(CLAIMS, "data-db-2");
-    fixture.policy = OF_DATABASE.withCopies(pod -> pod.name().equals("db-1"));
+    fixture.usePolicy(OF_DATABASE.withCopies(pod -> pod.name().equals("db-1")));
     fixture.pollAndExpect(Reason.SAFE);
-    fixture.policy = OF_DATABASE.withCopies(pod -> pod.name().equals("db-2")).allowingOnlyCopy();
+    fixture.usePolicy(OF_DATABASE.withCopies(pod -> pod.name().equals("db-2")).allowingOnlyCopy());
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "in pod db-2");
-    fixture.policy = POLICY.withCopies(pod -> false).withReplicaOwners("Database"::equals);
+    fixture.usePolicy(POLICY.withCopies(pod -> false).withReplicaOwners("Database"::equals));
     fixture.pollAndExpect(Reason.ONLY_COPY);
-    fixture.policy =
-        POLICY.withCopies(pod -> false).allowingOnlyCopy().withReplicaOwners("Database"::equals);
+    fixture.usePolicy(
+        POLICY.withCopies(pod -> false).allowingOnlyCopy().withReplicaOwners("Database"::equals));
     fixture.pollAndExpect(Reason.SAFE);
   }
 
@@ -723,12 +723,12 @@ class ReplacementDecisionWorkloadTest {
   void theCopiesPredicateIsCalledOnceAndWithoutTheLockOfTheView() {
     failDatabase("Database", /* replicas= */ 2);
     var heldLock = new ArrayList<Boolean>();
-    fixture.policy =
+    fixture.usePolicy(
         OF_DATABASE.withCopies(
             pod -> {
               heldLock.add(Thread.holdsLock(shop.view));
               return true;
-            });
+            }));
     fixture.pollAndExpect(Reason.SAFE);
     // Of the two checks, the first waits for a heartbeat, before it gets to the predicate.
     assertThat(heldLock).containsExactly(false);
@@ -738,7 +738,7 @@ class ReplacementDecisionWorkloadTest {
   void onlyTheVolumeOfTheSameNameIsACopy() {
     shop.withDatabase(DATABASE, /* replicas= */ 1, "data", "log");
     shop.addReplica("db-1", DATABASE, "log");
-    fixture.policy = OF_DATABASE;
+    fixture.usePolicy(OF_DATABASE);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.ONLY_COPY);
   }
@@ -747,7 +747,7 @@ class ReplacementDecisionWorkloadTest {
   void theCopyMayBeAnyVolumeOfItsPodAndHaveAnyPvcName() {
     shop.withDatabase(DATABASE, /* replicas= */ 1, "log", "data");
     shop.addReplica("other", DATABASE, "log", "scratch", "data");
-    fixture.policy = OF_DATABASE;
+    fixture.usePolicy(OF_DATABASE);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
   }

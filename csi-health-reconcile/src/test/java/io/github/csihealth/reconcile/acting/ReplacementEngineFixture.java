@@ -62,7 +62,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
   /** The name of the old PV of data-db-0. */
   final String volume = shop.volumeOf(DATA);
 
-  ReplacementEngine engine = ReplacementEngine.on(shop.view).recreatingClaims();
+  private ReplacementEngine engine = ReplacementEngine.on(shop.view).recreatingClaims();
 
   /** The PVCs that get {@link #decision}, whatever their stored health. Others have not failed. */
   private final List<JsonNode> failedClaims = shop.all(CLAIMS);
@@ -85,6 +85,14 @@ final class ReplacementEngineFixture implements AfterEachCallback {
   /** Lets the decision apply to the new data-db-0 too. This stores no health. */
   void failNewClaim() {
     failedClaims.add(shop.get(CLAIMS, DATA));
+  }
+
+  ReplacementEngine engine() {
+    return engine;
+  }
+
+  void useEngine(ReplacementEngine next) {
+    engine = next;
   }
 
   /** From now on, a step that has passed all checks is {@code DECLINED} instead of taken. */

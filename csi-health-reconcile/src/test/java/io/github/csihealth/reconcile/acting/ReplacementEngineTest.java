@@ -157,7 +157,8 @@ class ReplacementEngineTest {
   @ParameterizedTest
   @CsvSource({"'', data-db-0", "shop, ''"})
   void aPvcNeedsANamespaceAndAName(String namespace, String name) {
-    assertThatThrownBy(() -> fixture.engine.reconcile(namespace, name, () -> SAFE, api, shop.now()))
+    assertThatThrownBy(
+            () -> fixture.engine().reconcile(namespace, name, () -> SAFE, api, shop.now()))
         .hasMessageContaining("the namespace and the name");
   }
 
@@ -179,7 +180,7 @@ class ReplacementEngineTest {
     shop.set(CLAIMS, DATA, "/metadata", "{'finalizers': ['example.com/backup']}");
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     shop.remove(PODS, "db-0");
-    assertThat(fixture.engine.reconcile("shop", DATA, () -> SAFE, api, shop.now()).message())
+    assertThat(fixture.engine().reconcile("shop", DATA, () -> SAFE, api, shop.now()).message())
         .contains("finalizers", "example.com/backup");
   }
 
@@ -496,7 +497,7 @@ class ReplacementEngineTest {
           shop.terminate(CLAIMS, DATA);
           return decision(Reason.WORKLOAD_STOPPED);
         };
-    assertThat(fixture.engine.reconcile("shop", DATA, lateDeletion, api, shop.now()).kind())
+    assertThat(fixture.engine().reconcile("shop", DATA, lateDeletion, api, shop.now()).kind())
         .isEqualTo(Kind.WAITING);
     fixture.step(Kind.EVICTING_POD);
   }

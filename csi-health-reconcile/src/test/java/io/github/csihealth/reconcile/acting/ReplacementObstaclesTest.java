@@ -537,7 +537,7 @@ class ReplacementObstaclesTest {
     runInDeployment("ReplicaSet", "{}"); // Now there is no template.
     fixture.letTheOwnerRecreateClaims();
     assertCannotFinish("The last applied manifest would create the PVC with the volumeMode Block");
-    fixture.engine = fixture.engine.recreatingClaims(); // The engine's copy has no obstacle.
+    fixture.useEngine(fixture.engine().recreatingClaims()); // The engine's copy has no obstacle.
     fixture.step(Kind.RETAINING_VOLUME);
   }
 

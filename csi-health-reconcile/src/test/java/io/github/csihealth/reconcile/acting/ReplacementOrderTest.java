@@ -107,7 +107,7 @@ class ReplacementOrderTest {
   void theNextReplicaWaitsAtEachStepOfAReplacementThatItsViewHasNotSeen(Stage stage) {
     fixture.runUntil(stage);
     var emptyView = new Shop().view;
-    fixture.engine = ReplacementEngine.on(emptyView);
+    fixture.useEngine(ReplacementEngine.on(emptyView));
     fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, fixture.volume);
   }
 
@@ -192,11 +192,11 @@ class ReplacementOrderTest {
   @ValueSource(booleans = {true, false})
   void oneAtATimeTakesTurnsWithOtherWorkloadsInBothDirections(boolean isOptionOnFirstEngine) {
     shop.putPod("db-1", DATABASE, "data-db-1");
-    ReplacementEngine plain = fixture.engine;
-    fixture.engine = isOptionOnFirstEngine ? plain.oneAtATime() : plain;
+    ReplacementEngine plain = fixture.engine();
+    fixture.useEngine(isOptionOnFirstEngine ? plain.oneAtATime() : plain);
     fixture.step(Kind.RETAINING_VOLUME);
     shop.passSeconds(3600); // Within a namespace, the wait has no time limit.
-    fixture.engine = isOptionOnFirstEngine ? plain : plain.oneAtATime();
+    fixture.useEngine(isOptionOnFirstEngine ? plain : plain.oneAtATime());
     fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, fixture.volume);
   }
 

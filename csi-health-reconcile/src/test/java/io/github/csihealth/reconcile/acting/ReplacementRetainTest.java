@@ -44,7 +44,7 @@ class ReplacementRetainTest {
   })
   void retainMustLastBeforeTheDeletion(int settleSeconds, int failureSeconds, int holdSeconds) {
     shop.restartWithSettleTime(Duration.ofSeconds(settleSeconds));
-    fixture.engine = ReplacementEngine.on(shop.view);
+    fixture.useEngine(ReplacementEngine.on(shop.view));
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.passSeconds(failureSeconds);
     assertThat(fixture.step(DATA, Kind.RETAINING_VOLUME).checkAgain())

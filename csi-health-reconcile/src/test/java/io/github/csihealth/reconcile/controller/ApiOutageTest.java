@@ -27,15 +27,15 @@ class ApiOutageTest {
 
   /** Fails the requests whose path contains this text, each with another message. */
   private void failRequests(String path, int status) {
-    fixture.network =
+    fixture.respondWith(
         request -> {
           if (!request.path().contains(path)) {
             return fixture.api.handle(request);
           } else if (status == SILENT) {
             return null;
           }
-          return new ApiAnswer(status, Map.of(), "request " + fixture.sent.size());
-        };
+          return new ApiAnswer(status, Map.of(), "request " + fixture.sent().size());
+        });
   }
 
   private List<String> createPvcs(String namespace, int count) {
@@ -81,7 +81,7 @@ class ApiOutageTest {
 
     // At this rate, 100 requests take 500 seconds, and twice as long with every other turn.
     up.forEach(name -> fixture.report(name, SLOW));
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.runSeconds(1100);
     for (String name : up) {
       assertThat(fixture.stored(name).conditions()).isEqualTo(SLOW.conditions());
@@ -100,11 +100,11 @@ class ApiOutageTest {
     down.forEach(name -> fixture.report(name, LOST));
     fixture.runSeconds(1210); // Each has had its first attempt, so only retries are left.
     up.forEach(name -> fixture.report(name, SLOW));
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.runSeconds(3);
     assertThat(fixture.sent("/up/persistentvolumeclaims/")).hasSize(10);
     assertThat(fixture.sent("/up/events")).hasSize(10);
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.runSeconds(30);
     assertThat(fixture.sent(PATCHES)).as("half of the ten slots").hasSize(5);
   }

@@ -52,7 +52,7 @@ class BlockedEventTest {
   void anEventIsTriedOnceBeforeItIsOvertakenAndThreeTimesAfterwards() {
     blockEventsThatContain("Lost");
     reportAndRunSeconds(LOST, 600);
-    fixture.sent.clear();
+    fixture.clearSent();
 
     reportAndRunSeconds(SLOW, 600);
 
@@ -127,7 +127,7 @@ class BlockedEventTest {
     ControllerRequest inFlight = fixture.sent(EVENTS).get(0).request();
     reportAndRunSeconds(LOST, 0);
     reportAndRunSeconds(HEALTHY, 0);
-    fixture.controller.completed(inFlight, fixture.api.handle(inFlight), fixture.now);
+    fixture.controller.completed(inFlight, fixture.api.handle(inFlight), fixture.now());
 
     fixture.respondTo(EVENTS, Gateways.page(503));
     fixture.runSeconds(10);
@@ -213,11 +213,11 @@ class BlockedEventTest {
 
   @Test
   void lostResponsesDuplicateNeitherEvent() {
-    fixture.network =
+    fixture.respondWith(
         request -> {
           fixture.api.handle(request);
           return Gateways.page(502);
-        };
+        });
     reportAndRunSeconds(LOST, 0);
 
     reportAndRunSeconds(HEALTHY, 600);
@@ -228,13 +228,13 @@ class BlockedEventTest {
   /** All responses are lost. The recovery is stored during the outage, and Lost after it. */
   @Test
   void theCurrentStateIsLastEvenIfItsLostAttemptCameFirst() {
-    fixture.network =
+    fixture.respondWith(
         request -> {
           if (!request.body().contains("Lost")) {
             fixture.api.handle(request);
           }
           return Gateways.page(502);
-        };
+        });
     reportAndRunSeconds(LOST, 0);
     reportAndRunSeconds(HEALTHY, 600);
 

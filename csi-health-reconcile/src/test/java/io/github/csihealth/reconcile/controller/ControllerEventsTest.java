@@ -43,11 +43,11 @@ class ControllerEventsTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
   private void applyRequestsButLoseResponses() {
-    fixture.network =
+    fixture.respondWith(
         request -> {
           fixture.api.handle(request);
           return new ApiAnswer(NO_RESPONSE, Map.of(), "lost");
-        };
+        });
   }
 
   @Test
@@ -158,7 +158,7 @@ class ControllerEventsTest {
     for (int minute = 0; minute < 50; minute++) {
       fixture.report("data", SLOW);
       fixture.runSeconds(30);
-      fixture.controller.reportFailure("data", fixture.now);
+      fixture.controller.reportFailure("data", fixture.now());
       fixture.runSeconds(30);
     }
     assertThat(fixture.sent(EVENTS))
@@ -193,7 +193,7 @@ class ControllerEventsTest {
   void theWarningOfAMissingOrUnknownVolumeIsRenewedAfter25Minutes(
       boolean isMissing, String reason) {
     if (isMissing) {
-      fixture.controller.reportMissing(List.of("data"), fixture.now);
+      fixture.controller.reportMissing(List.of("data"), fixture.now());
     } else {
       fixture.report("data", UNRECOGNIZED);
     }
@@ -269,7 +269,7 @@ class ControllerEventsTest {
   @Test
   void eventTimestampsFollowAClockThatIsSetBack() {
     fixture.runSeconds(60);
-    fixture.now = T0.minusSeconds(3600);
+    fixture.setClock(T0.minusSeconds(3600));
     fixture.runNow();
     fixture.reportAndSettle("data", SLOW);
     assertThat(fixture.api.eventsOf("data").get(0).path("lastTimestamp").asText())
@@ -388,11 +388,11 @@ class ControllerEventsTest {
   @Test
   void aDeselectedPvcGetsNoPendingRequestAndNoRenewal() {
     fixture.reportAndSettle("data", SLOW);
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.report("data", LOST);
     fixture.controller.forgetClaim(fixture.api.claim("data").uid());
     fixture.runSeconds(2 * RENEWAL_SECONDS);
-    assertThat(fixture.sent).isEmpty();
+    assertThat(fixture.sent()).isEmpty();
   }
 
   @Test
@@ -427,7 +427,7 @@ class ControllerEventsTest {
     fixture.report("data", LOST);
     fixture.runNow();
     fixture.healNetwork();
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.skipSeconds(2);
     fixture.createAndReportMany(1, SLOW);
     fixture.runNow();

@@ -39,7 +39,7 @@ class ControllerGatewayTest {
     fixture.restart();
     fixture.respondTo(ALL_REQUESTS, response);
     fixture.report("data", SLOW);
-    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now());
     fixture.runSeconds(5);
 
     fixture.healNetwork();
@@ -94,12 +94,12 @@ class ControllerGatewayTest {
   @Test
   void a201IsASuccess() {
     fixture.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
-    fixture.network =
+    fixture.respondWith(
         request -> {
           ApiAnswer response = fixture.api.handle(request);
           boolean isCreation = request.method().equals("POST");
           return isCreation ? new ApiAnswer(201, Map.of(), response.body()) : response;
-        };
+        });
     fixture.restart();
     fixture.report("data", SLOW);
 
@@ -270,11 +270,11 @@ class ControllerGatewayTest {
 
   @Test
   void aPageThatQuotesTheEventDoesNotCountAsItsCreation() {
-    fixture.network =
+    fixture.respondWith(
         request ->
             request.path().contains(EVENTS)
                 ? Gateways.of(200, "<pre>" + request.body() + "</pre>")
-                : fixture.api.handle(request);
+                : fixture.api.handle(request));
     fixture.report("data", SLOW);
     fixture.runNow();
 

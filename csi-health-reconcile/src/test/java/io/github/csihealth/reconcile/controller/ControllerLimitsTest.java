@@ -45,7 +45,7 @@ class ControllerLimitsTest {
     fixture.restartAndStoreFirstHealth("data");
     fixture.createAndReport("message", SLOW);
     fixture.runSeconds(60);
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.createAndReport("healthy", HEALTHY);
     fixture.report("message", degraded("Slow:new"));
     fixture.createAndReport("degraded", SLOW);
@@ -100,7 +100,7 @@ class ControllerLimitsTest {
     fixture.createAndReport("degraded", SLOW);
     fixture.report("data", HEALTHY); // A recovery.
     fixture.create("missing");
-    fixture.controller.reportMissing(List.of("missing"), fixture.now);
+    fixture.controller.reportMissing(List.of("missing"), fixture.now());
     fixture.createAndReport("lost", LOST);
     fixture.runNow();
     assertThat(fixture.api.events().all())
@@ -112,7 +112,7 @@ class ControllerLimitsTest {
   void theRenewalOfDataLossWaitsForANewDegradedEvent() {
     fixture.report("data", LOST);
     fixture.runSeconds(60);
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.skipSeconds(25 * 60); // The renewal is due.
     fixture.createAndReport("degraded", SLOW);
     fixture.runNow();
@@ -128,11 +128,11 @@ class ControllerLimitsTest {
     fixture.respondTo(PATCHES, FakeApiServer.status(500));
     fixture.createAndReport("degraded", SLOW);
     fixture.runNow();
-    fixture.now = fixture.now.plusMillis(500);
+    fixture.setClock(fixture.now().plusMillis(500));
     fixture.createAndReport("lost", LOST);
     fixture.runNow();
     fixture.healNetwork();
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.skipSeconds(10);
     fixture.runNow();
     assertThat(patchedPvcs()).containsExactly("lost", "degraded");
@@ -146,7 +146,7 @@ class ControllerLimitsTest {
     fixture.createAndReport("rejected", LOST);
     fixture.runNow();
     fixture.healNetwork();
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.skipSeconds(10);
     fixture.touch("rejected"); // A change makes the retry due at once.
     fixture.createAndReport("degraded", SLOW);
@@ -163,7 +163,7 @@ class ControllerLimitsTest {
     fixture.createAndReportMany(6, LOST);
     fixture.runNow();
     fixture.hang(path);
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.runSeconds(20);
     assertThat(fixture.sent(path)).hasSize(2);
   }
@@ -259,7 +259,7 @@ class ControllerLimitsTest {
   void aClockThatIsSetBackDelaysNothing() {
     fixture.createAndReportMany(50, SLOW);
     fixture.runSeconds(1);
-    fixture.now = fixture.now.minus(Duration.ofDays(1));
+    fixture.setClock(fixture.now().minus(Duration.ofDays(1)));
     fixture.runSeconds(10);
     assertThat(fixture.controller.snapshot().writesTotal()).isEqualTo(50);
   }
@@ -306,7 +306,7 @@ class ControllerLimitsTest {
     fixture.restartAndStoreFirstHealth("data");
     fixture.createAndReportMany(2, SLOW);
     fixture.runNow();
-    assertThat(fixture.sent)
+    assertThat(fixture.sent())
         .extracting(sent -> sent.request().method() + " " + sent.request().contentType())
         .containsExactly(
             "POST application/json",
@@ -322,7 +322,7 @@ class ControllerLimitsTest {
     fixture.report("data", LOST);
     fixture.runSeconds(10);
     ControllerRequest request = fixture.sent(PATCHES).get(0).request();
-    Instant failure = fixture.now.plusSeconds(5);
+    Instant failure = fixture.now().plusSeconds(5);
     fixture.controller.failed(request, new IOException("reset"), failure);
     fixture.controller.completed(request, fixture.api.handle(request), failure);
     assertThat(fixture.controller.next(failure)).isEmpty();

@@ -24,7 +24,7 @@ class ControllerMissingVolumeTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
   private void reportMissingAndRunAMinute() {
-    fixture.controller.reportMissing(List.of("data", "unbound"), fixture.now);
+    fixture.controller.reportMissing(List.of("data", "unbound"), fixture.now());
     fixture.runSeconds(60);
   }
 
@@ -74,7 +74,7 @@ class ControllerMissingVolumeTest {
     reportAndRunAMinute(SLOW);
     fixture.restart();
 
-    fixture.controller.reportMissing(List.of("unbound", "data", "logs"), fixture.now);
+    fixture.controller.reportMissing(List.of("unbound", "data", "logs"), fixture.now());
     fixture.runSeconds(60);
 
     assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
@@ -114,7 +114,7 @@ class ControllerMissingVolumeTest {
   }
 
   private Freshness freshnessAfterAPoll() {
-    fixture.controller.confirm(volume -> true, fixture.now, fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now(), fixture.now());
     fixture.runSeconds(60);
     return fixture.freshness("data");
   }

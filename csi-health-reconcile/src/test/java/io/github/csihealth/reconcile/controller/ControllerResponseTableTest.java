@@ -107,7 +107,7 @@ class ControllerResponseTableTest {
       this.response = response;
       situation = kind.setUp(log);
       fixture = situation.fixture();
-      fixture.network =
+      fixture.respondWith(
           request -> {
             boolean isOver = failures > 0 && recurrence != LASTING;
             if (!kind.matches(request) || isOver) {
@@ -118,7 +118,7 @@ class ControllerResponseTableTest {
               fixture.api.handle(request);
             }
             return response.answer();
-          };
+          });
     }
 
     void runSecondsExpectingFailure(int seconds) {

@@ -79,7 +79,7 @@ class EventHistoryTest {
     fixture.options.eventHistory(false);
     fixture.restart();
     assertThat(fixture.controller.isReadyToPoll()).isTrue();
-    assertThat(fixture.sent).isEmpty();
+    assertThat(fixture.sent()).isEmpty();
   }
 
   /**
@@ -125,7 +125,7 @@ class EventHistoryTest {
     for (int restarts = 0; restarts < 2; restarts++) {
       fixture.restart();
       if (isMissing) {
-        fixture.controller.reportMissing(List.of("data"), fixture.now);
+        fixture.controller.reportMissing(List.of("data"), fixture.now());
       } else {
         fixture.report("data", UNRECOGNIZED);
       }
@@ -138,7 +138,7 @@ class EventHistoryTest {
   void theEventsOfTheConfiguredSourceAreListedInAllNamespaces() {
     fixture.options.eventSource("monitor");
     fixture.restart();
-    assertThat(fixture.sent)
+    assertThat(fixture.sent())
         .extracting(sent -> sent.request().path())
         .containsExactly("/api/v1/events?limit=500&fieldSelector=source%3Dmonitor");
   }
@@ -151,7 +151,7 @@ class EventHistoryTest {
     fixture.respondTo("continue=", FakeApiServer.status(500));
     fixture.restart();
     fixture.healNetwork();
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.runSeconds(10);
     assertThat(fixture.sent(EVENT_LISTS).get(0).request().path()).doesNotContain("continue=");
     assertThat(fixture.controller.unhealthyVolumes()).hasSize(EVENTS_PER_PAGE + 1);
@@ -226,12 +226,12 @@ class EventHistoryTest {
     }
     fixture.reportAndSettle("data", SLOW);
     fixture.restart();
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.report("data", SLOW);
     fixture.runSeconds(secondsAfterTheWarning - SETTLE_SECONDS - 1);
-    assertThat(fixture.sent).isEmpty();
+    assertThat(fixture.sent()).isEmpty();
     fixture.runSeconds(1);
-    assertThat(fixture.sent).hasSize(1);
+    assertThat(fixture.sent()).hasSize(1);
     assertThat(fixture.events("data")).endsWith(renewed);
   }
 

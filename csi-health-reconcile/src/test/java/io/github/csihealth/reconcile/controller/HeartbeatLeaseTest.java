@@ -51,13 +51,13 @@ class HeartbeatLeaseTest {
 
   /** Ends a poll that has checked only these volumes, and runs past the next renewal. */
   private void pollAndRun20Seconds(String... confirmed) {
-    fixture.controller.confirm(Set.of(confirmed)::contains, fixture.now, fixture.now);
+    fixture.controller.confirm(Set.of(confirmed)::contains, fixture.now(), fixture.now());
     fixture.runSeconds(20);
   }
 
   /** Afterwards, no routine renewal falls into the next second. */
   private void runNextRenewal() {
-    fixture.now = fixture.controller.nextWakeUp().orElseThrow();
+    fixture.setClock(fixture.controller.nextWakeUp().orElseThrow());
     fixture.runNow();
   }
 
@@ -107,7 +107,7 @@ class HeartbeatLeaseTest {
 
   @Test
   void aPvcIsFreshSoonAfterTheFirstPollAndAfterAChange() {
-    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now());
     fixture.runSeconds(1);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.FRESH);
     fixture.touch("data");
@@ -118,13 +118,13 @@ class HeartbeatLeaseTest {
   @Test
   void anUnchangedPollOrAnUnboundPvcCausesNoExtraLeaseUpdate() {
     pollAndRun20Seconds("data", "other");
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.api.create("unbound");
     fixture.api.patch("unbound", "{'status': {'phase': 'Pending'}}");
     // The fake creates PVCs as Bound; the controller must not see that.
     fixture.api.takeClaimChange().orElseThrow();
     for (int i = 0; i < 4; i++) {
-      fixture.controller.confirm(volume -> true, fixture.now);
+      fixture.controller.confirm(volume -> true, fixture.now());
       fixture.runSeconds(5);
     }
     assertThat(leaseMethods()).as("only the routine renewal").containsExactly("PUT");
@@ -133,9 +133,9 @@ class HeartbeatLeaseTest {
   @Test
   void aVolumeThatIsCheckedAgainIsFreshWithinFiveSeconds() {
     pollAndRun20Seconds("data", "other");
-    fixture.controller.reportFailure("data", fixture.now);
+    fixture.controller.reportFailure("data", fixture.now());
     fixture.runSeconds(1);
-    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now());
     fixture.runSeconds(1);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.STALE);
     fixture.runSeconds(4);
@@ -163,8 +163,8 @@ class HeartbeatLeaseTest {
   @ValueSource(ints = {404, 409, 500})
   void aFailedUpdateIsLoggedAndTheLeaseIsReadAgainWithBackoff(int code) {
     for (int outage = 0; outage < 3; outage++) {
-      fixture.sent.clear();
-      fixture.now = fixture.controller.nextWakeUp().orElseThrow(); // The next renewal is due.
+      fixture.clearSent();
+      fixture.setClock(fixture.controller.nextWakeUp().orElseThrow()); // The next renewal is due.
       fixture.respondTo(LEASES, FakeApiServer.status(code));
       fixture.runNow();
       fixture.healNetwork();
@@ -179,10 +179,10 @@ class HeartbeatLeaseTest {
 
   @Test
   void aPollWithoutAStartCountsFromTheEndOfThePollBefore() {
-    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now());
     fixture.runSeconds(60);
     assertThat(Instant.parse(annotation("poll-start"))).as("no poll came before").isBefore(T0);
-    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now());
     fixture.runSeconds(20);
     assertThat(annotation("poll-start")).isEqualTo(T0.toString());
   }
@@ -196,7 +196,7 @@ class HeartbeatLeaseTest {
     pollAndRun20Seconds("data", "other");
     assertThat(annotation("unchecked"))
         .matches("\\w+:%s-%s".formatted(T0.getEpochSecond(), T0.getEpochSecond() + 40));
-    fixture.now = T0.plusSeconds(40 + 3599); // The gap ended with the third poll, at second 40.
+    fixture.setClock(T0.plusSeconds(40 + 3599)); // The gap ended with the third poll, at second 40.
     pollAndRun20Seconds("data", "other");
     assertThat(annotation("unchecked")).isNotEmpty();
     pollAndRun20Seconds("data", "other");
@@ -208,7 +208,7 @@ class HeartbeatLeaseTest {
     Instant pollStart = T0;
     fixture.runSeconds(20);
     fixture.create("new");
-    fixture.controller.confirm(Set.of("data", "other")::contains, pollStart, fixture.now);
+    fixture.controller.confirm(Set.of("data", "other")::contains, pollStart, fixture.now());
     fixture.runSeconds(20);
     assertThat(annotation("unchecked")).isEmpty();
   }
@@ -227,7 +227,7 @@ class HeartbeatLeaseTest {
     pollAndRun20Seconds("data");
     pollAndRun20Seconds();
     assertThat(annotation("last-contact")).isEqualTo(T0.toString());
-    fixture.now = T0.plusSeconds(seconds);
+    fixture.setClock(T0.plusSeconds(seconds));
     pollAndRun20Seconds("data");
     assertThat(annotation("contact-restored"))
         .isEqualTo(isRecorded ? T0.plusSeconds(seconds).toString() : "");
@@ -267,20 +267,20 @@ class HeartbeatLeaseTest {
 
   @Test
   void aFailedCallMakesItsPvcStaleWithinASecondOfTheLastWrite() {
-    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now());
     fixture.runSeconds(1);
-    fixture.controller.reportFailure("data", fixture.now);
+    fixture.controller.reportFailure("data", fixture.now());
     fixture.runSeconds(1);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.STALE);
   }
 
   @Test
   void failedCallsCostAtMostOneLeaseUpdatePerSecond() {
-    fixture.controller.confirm(volume -> true, fixture.now);
+    fixture.controller.confirm(volume -> true, fixture.now());
     fixture.runSeconds(1);
-    fixture.controller.reportFailure("data", fixture.now);
-    assertThat(fixture.controller.next(fixture.now.plusMillis(999))).isEmpty();
-    assertThat(fixture.controller.next(fixture.now.plusSeconds(1))).isPresent();
+    fixture.controller.reportFailure("data", fixture.now());
+    assertThat(fixture.controller.next(fixture.now().plusMillis(999))).isEmpty();
+    assertThat(fixture.controller.next(fixture.now().plusSeconds(1))).isPresent();
   }
 
   /** With polls every 5 minutes, the limit is 11 minutes, or 660 seconds. */
@@ -290,7 +290,7 @@ class HeartbeatLeaseTest {
     fixture.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
     fixture.restart();
     pollAndRun20Seconds("data", "other");
-    fixture.now = T0.plusSeconds(seconds);
+    fixture.setClock(T0.plusSeconds(seconds));
     fixture.runNow();
     assertThat(fixture.freshness("data")).isEqualTo(expected);
   }
@@ -305,7 +305,7 @@ class HeartbeatLeaseTest {
   @Test
   void aLeaseThatCannotBeReadIsNotCreatedAgain() {
     fixture.respondTo(LEASES, FakeApiServer.status(500));
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.restart();
     fixture.runSeconds(5);
     assertThat(leaseMethods()).containsOnly("GET");
@@ -315,7 +315,7 @@ class HeartbeatLeaseTest {
   void aLeaseIsCreatedAfterAGateways404Too() {
     fixture.api.lease().delete();
     fixture.respondIf(request -> request.method().equals("GET"), Gateways.page(404));
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.restart();
     assertThat(leaseMethods()).containsExactly("GET", "POST");
   }
@@ -331,7 +331,7 @@ class HeartbeatLeaseTest {
   @Test
   void theLeaseHasTheStartOfThePollAndNotItsEnd() {
     fixture.runSeconds(30);
-    fixture.controller.confirm(volume -> true, T0.plusSeconds(5), fixture.now);
+    fixture.controller.confirm(volume -> true, T0.plusSeconds(5), fixture.now());
     fixture.runSeconds(20);
     assertThat(annotation("poll-start")).isEqualTo(T0.plusSeconds(5).toString());
   }
@@ -341,7 +341,7 @@ class HeartbeatLeaseTest {
     pollAndRun20Seconds("data", "other");
     runNextRenewal();
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.FRESH);
-    fixture.controller.reportFailure("data", fixture.now);
+    fixture.controller.reportFailure("data", fixture.now());
     fixture.touch("other");
     fixture.runSeconds(1);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.STALE);
@@ -353,7 +353,7 @@ class HeartbeatLeaseTest {
     pollAndRun20Seconds("data", "other");
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.FRESH);
     runNextRenewal();
-    fixture.controller.reportFailure("data", fixture.now);
+    fixture.controller.reportFailure("data", fixture.now());
     fixture.runSeconds(1);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.STALE);
   }
@@ -362,7 +362,7 @@ class HeartbeatLeaseTest {
   void theLatestPeriodWithoutAWorkingVolumeIsRecordedAndKept() {
     // Only the first two gaps exceed two poll intervals and a minute, which is 180 seconds.
     for (int seconds : List.of(0, 200, 400, 420)) {
-      fixture.now = T0.plusSeconds(seconds);
+      fixture.setClock(T0.plusSeconds(seconds));
       pollAndRun20Seconds("data");
     }
     assertThat(annotation("contact-restored")).isEqualTo(T0.plusSeconds(400).toString());
@@ -400,7 +400,7 @@ class HeartbeatLeaseTest {
   void aVolumeThatIsUncheckedNowDisplacesOneThatWasCheckedAgain() {
     fixture.createAndReportMany(MAX_UNCHECKED, SLOW);
     pollAndRun20Seconds("data", "other");
-    fixture.controller.confirm(volume -> !volume.equals("data"), fixture.now, fixture.now);
+    fixture.controller.confirm(volume -> !volume.equals("data"), fixture.now(), fixture.now());
     fixture.runSeconds(20);
     assertThat(annotation("unchecked").split(" "))
         .hasSize(MAX_UNCHECKED)

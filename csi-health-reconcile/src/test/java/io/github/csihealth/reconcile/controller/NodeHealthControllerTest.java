@@ -97,7 +97,7 @@ class NodeHealthControllerTest {
   }
 
   private void reportStorageAndRun(StorageHealthReport report) {
-    fixture.controller.reportStorage("disk", report, fixture.now);
+    fixture.controller.reportStorage("disk", report, fixture.now());
     fixture.runSeconds(1);
   }
 
@@ -182,7 +182,7 @@ class NodeHealthControllerTest {
     fixture.restart();
     List.of("data", "logs").forEach(volume -> fixture.report("web", volume, Map.of("mount", SLOW)));
     List.of("disk", "file")
-        .forEach(driver -> fixture.controller.reportStorage(driver, PATH_LOST, fixture.now));
+        .forEach(driver -> fixture.controller.reportStorage(driver, PATH_LOST, fixture.now()));
     fixture.runSeconds(RENEWAL_SECONDS - 1);
     assertThat(events())
         .as("two volumes and two backends")
@@ -314,7 +314,7 @@ class NodeHealthControllerTest {
     List.of("message", "degraded", "inaccessible", "lost").forEach(fixture::createPod);
     fixture.report("message", "data", Map.of("mount", LOST.plus(degraded("Slow:1"))));
     reportAndRun(SLOW);
-    fixture.sent.clear();
+    fixture.clearSent();
 
     fixture.report("message", "data", Map.of("mount", LOST.plus(degraded("Slow:2"))));
     fixture.report("degraded", "data", Map.of("mount", SLOW));
@@ -336,7 +336,7 @@ class NodeHealthControllerTest {
     fixture.restartStoringIn(HealthPlace.STATUS);
     List.of("degraded", "inaccessible").forEach(fixture::createPod);
     reportAndRun(SLOW);
-    fixture.sent.clear();
+    fixture.clearSent();
 
     fixture.report("degraded", "data", Map.of("mount", SLOW));
     fixture.report("web", "data", Map.of("mount", HEALTHY));
@@ -425,11 +425,11 @@ class NodeHealthControllerTest {
   @Test
   void aForbiddenReadNamesItsPermission() {
     fixture.restartStoringIn(HealthPlace.STATUS);
-    fixture.network =
+    fixture.respondWith(
         request ->
             request.path().contains(POD)
                 ? FakeApiServer.status(request.method().equals("GET") ? 403 : 409)
-                : fixture.api.handle(request);
+                : fixture.api.handle(request));
     reportAndRun(SLOW);
     fixture.runSeconds(1);
     assertThat(fixture.onlyWarning()).endsWith("; allow get on pods");
@@ -501,7 +501,7 @@ class NodeHealthControllerTest {
     fixture.restart();
     fixture.report("web", "data", Map.of("mount", UNRECOGNIZED));
     fixture.runSeconds(60);
-    assertThat(fixture.sent).isEmpty();
+    assertThat(fixture.sent()).isEmpty();
     fixture.report("web", "data", Map.of("mount", HEALTHY));
     fixture.runSeconds(1);
     assertThat(fixture.pod("web").problems()).isEmpty();
@@ -599,7 +599,7 @@ class NodeHealthControllerTest {
     fixture.options.terminatingPods(isEnabled).annotations();
     fixture.restart();
     reportAndRun(SLOW);
-    fixture.patchAndRun("web", "{'metadata': {'deletionTimestamp': '%s'}}", fixture.now);
+    fixture.patchAndRun("web", "{'metadata': {'deletionTimestamp': '%s'}}", fixture.now());
     assertThat(fixture.controller.podsWithMounts()).hasSize(isEnabled ? 1 : 0);
     assertThat(fixture.pod("web").annotatedHealth()).hasSize(isEnabled ? 1 : 0);
   }
@@ -610,10 +610,10 @@ class NodeHealthControllerTest {
     reportAndRun(SLOW);
     fixture.restart();
     fixture.report("web", "data", Map.of("mount", OFFLINE));
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.controller.forgetPod(podUid());
     fixture.runSeconds(2 * RENEWAL_SECONDS);
-    assertThat(fixture.sent).isEmpty();
+    assertThat(fixture.sent()).isEmpty();
     assertThat(Reachable.strings(fixture.controller)).doesNotContain(podUid(), "shop/web");
   }
 
@@ -626,7 +626,7 @@ class NodeHealthControllerTest {
     fixture.deliver();
     assertThat(fixture.controller.pods()).isEmpty();
     reportStorageAndRun(PATH_LOST);
-    assertThat(fixture.sent)
+    assertThat(fixture.sent())
         .extracting(sent -> sent.request().toString())
         .containsExactly("PATCH /apis/storage.k8s.io/v1/csinodes/node-1/status");
   }
@@ -686,7 +686,7 @@ class NodeHealthControllerTest {
   @Test
   void aBackendIsStoredWhileItsDriverIsRegistered() {
     fixture.restartStoringIn(HealthPlace.STATUS);
-    fixture.controller.reportStorage("disk", PATH_LOST, fixture.now);
+    fixture.controller.reportStorage("disk", PATH_LOST, fixture.now());
     assertThat(fixture.controller.pendingWrites()).isOne();
     fixture.runSeconds(1);
     assertThat(fixture.storedBackend().conditions()).hasToString("[StorageDegraded/PathLost]");
@@ -804,7 +804,7 @@ class NodeHealthControllerTest {
     assertThat(fixture.controller.isLoadingEventHistory()).isTrue();
     fixture.runSeconds(1);
     assertThat(fixture.controller.isLoadingEventHistory()).isFalse();
-    assertThat(fixture.sent)
+    assertThat(fixture.sent())
         .extracting(sent -> sent.request().path())
         .containsExactly(
             "/api/v1/namespaces/shop/events?limit=500&fieldSelector=source%3Dhealth-monitor-node");
@@ -817,13 +817,13 @@ class NodeHealthControllerTest {
     fixture.patchAndRun("ledger", "{'metadata': {'namespace': 'bank'}}");
     // The first round emits the Warnings, and the second finds them in the history.
     for (int round = 0; round < 2; round++) {
-      fixture.sent.clear();
+      fixture.clearSent();
       restartWithEventHistory();
       fixture.report("ledger", "logs", Map.of("mount", LOST));
       reportAndRun(SLOW);
       reportStorageAndRun(PATH_LOST);
     }
-    assertThat(fixture.sent)
+    assertThat(fixture.sent())
         .extracting(sent -> sent.request().path().replaceFirst("\\?.*", ""))
         .as("the second round only lists Events; those of the node are in default")
         .containsExactly(

@@ -34,12 +34,12 @@ class ObjectLifetimeTest {
       fixture.controller.forgetVolume("data");
     }
     fixture.api.stripHealth("data");
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.runSeconds(24 * 3600);
     fixture.controller.observeAll(
         List.of(fixture.api.claim("data")), List.of(fixture.api.volume("data")));
     fixture.runSeconds(600);
-    assertThat(fixture.sent).isEmpty();
+    assertThat(fixture.sent()).isEmpty();
   }
 
   @Test
@@ -114,10 +114,10 @@ class ObjectLifetimeTest {
 
   @Test
   void aReportWithoutAPvcIsDroppedOnceAPollOmitsItOrItsVolumeIsMissing() {
-    fixture.controller.report(Map.of("omitted", SLOW, "missing", SLOW), fixture.now);
-    fixture.controller.reportMissing(List.of("missing"), fixture.now);
+    fixture.controller.report(Map.of("omitted", SLOW, "missing", SLOW), fixture.now());
+    fixture.controller.reportMissing(List.of("missing"), fixture.now());
     assertThat(Reachable.strings(fixture.controller)).contains("omitted").doesNotContain("missing");
-    fixture.controller.report(Map.of(), fixture.now); // A poll without any volume.
+    fixture.controller.report(Map.of(), fixture.now()); // A poll without any volume.
     assertThat(Reachable.strings(fixture.controller)).doesNotContain("omitted");
   }
 
@@ -171,7 +171,7 @@ class ObjectLifetimeTest {
   @Test
   void aReportDoesNotWaitForItsPvcBeyondTenMinutesOrTheNextPoll() {
     fixture.report("omitted", SLOW);
-    fixture.controller.report(Map.of("late", SLOW), fixture.now); // A poll without "omitted".
+    fixture.controller.report(Map.of("late", SLOW), fixture.now()); // A poll without "omitted".
     fixture.create("omitted");
     // This unrelated report only tells the controller that ten minutes have passed.
     fixture.controller.report("data", HEALTHY, T0.plusSeconds(600));

@@ -29,7 +29,7 @@ class PollOrderTest {
     List.of("marked", "slow", "unknown").forEach(fixture::create);
     fixture.report("marked", HEALTHY);
     fixture.runSeconds(1);
-    fixture.controller.report(Map.of("slow", SLOW, "unknown", UNRECOGNIZED), fixture.now);
+    fixture.controller.report(Map.of("slow", SLOW, "unknown", UNRECOGNIZED), fixture.now());
     assertThat(fixture.controller.unhealthyVolumes()).containsExactly("slow", "unknown", "data");
   }
 

@@ -23,14 +23,14 @@ class SendDueTest {
   void sendDueReturnsAfterTenSeconds() {
     fixture.restartAndStoreFirstHealth("data");
     fixture.createAndReportMany(5, SLOW);
-    Instant start = fixture.now;
+    Instant start = fixture.now();
     fixture.controller.sendDue(
         request -> {
           fixture.skipSeconds(4);
           return fixture.api.handle(request);
         },
-        () -> fixture.now);
-    assertThat(fixture.now).isEqualTo(start.plusSeconds(12)); // After the third request.
+        () -> fixture.now());
+    assertThat(fixture.now()).isEqualTo(start.plusSeconds(12)); // After the third request.
   }
 
   @ParameterizedTest
@@ -43,10 +43,10 @@ class SendDueTest {
     fixture.controller.sendDue(
         request -> {
           attempts.incrementAndGet();
-          fixture.now = fixture.now.plusMillis(millisPerRequest);
+          fixture.setClock(fixture.now().plusMillis(millisPerRequest));
           return fixture.api.handle(request);
         },
-        () -> fixture.now);
+        () -> fixture.now());
 
     assertThat(attempts).hasValue(requests);
   }
@@ -61,7 +61,7 @@ class SendDueTest {
           attempts.incrementAndGet();
           throw new InterruptedException();
         },
-        () -> fixture.now);
+        () -> fixture.now());
     assertThat(Thread.interrupted()).isTrue();
     assertThat(attempts).hasValue(1);
   }

@@ -36,7 +36,7 @@ class SetupCheckTest {
   /** Polls for half an hour with these reports, and returns all warnings so far. */
   private List<String> warningsAfterPolling(Map<String, VolumeHealthReport> reports) {
     for (int poll = 0; poll < 60; poll++) {
-      fixture.controller.report(reports, fixture.now);
+      fixture.controller.report(reports, fixture.now());
       fixture.runSeconds(30);
     }
     return fixture.warnings;
@@ -164,7 +164,7 @@ class SetupCheckTest {
     node.createPod("web");
     for (int i = 0; i < 2; i++) {
       node.report("web", "data", Map.of("mount", SLOW));
-      node.controller.reportStorage("disk", StorageHealthReport.HEALTHY, node.now);
+      node.controller.reportStorage("disk", StorageHealthReport.HEALTHY, node.now());
     }
     assertThat(node.warnings)
         .satisfiesExactly(
@@ -180,7 +180,7 @@ class SetupCheckTest {
     for (int i = 0; i < 2; i++) {
       node.controller.observePod(objectOf("PersistentVolumeClaim", "shop", "web"));
       node.controller.observeCsiNode(objectOf("Node", "", NodeControllerFixture.NODE));
-      node.controller.reportStorage("disk", StorageHealthReport.HEALTHY, node.now);
+      node.controller.reportStorage("disk", StorageHealthReport.HEALTHY, node.now());
     }
     assertThat(node.controller.pods()).hasSize(1);
     assertThat(node.warnings)

@@ -112,7 +112,7 @@ final class ClaimInvariants {
   /** Runs ten minutes of polls, which may change no PVC, and cause only trials and retries. */
   void assertSteadyDuring(Runnable polls) {
     String before = fixture.api.claims().toString();
-    fixture.sent.clear();
+    fixture.clearSent();
     polls.run();
     assertThat(fixture.api.claims()).hasToString(before);
     boolean isAllAccepted =

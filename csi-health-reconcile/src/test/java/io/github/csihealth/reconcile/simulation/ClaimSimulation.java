@@ -64,7 +64,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
             + ", gate "
             + fixture.api.isGateEnabled());
     NAMES.forEach(name -> truth.put(name, HEALTHY));
-    fixture.network = this::unreliably;
+    fixture.respondWith(this::unreliably);
     fixture.restart();
   }
 
@@ -78,7 +78,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   Runnable reportAll() {
     NAMES.forEach(name -> truth.put(name, pick(REPORTS)));
     // A deleted Event returns only with the next renewal, which may be 25 minutes later.
-    boolean mayLackEvents = eventsDeletedAt.plus(Duration.ofMinutes(25)).isAfter(fixture.now);
+    boolean mayLackEvents = eventsDeletedAt.plus(Duration.ofMinutes(25)).isAfter(fixture.now());
     poll(/* responds= */ volume -> true);
     return () -> {
       for (String name : OUTSIDE_SHOP) {
@@ -144,7 +144,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
 
   private void deleteEvents() {
     fixture.api.events().deleteAll();
-    eventsDeletedAt = fixture.now;
+    eventsDeletedAt = fixture.now();
   }
 
   /**
@@ -161,7 +161,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     fixture.api.patch(name, "{'metadata': {'labels': {'step': '" + steps.size() + "'}}}");
     fixture.deliverEvenIfPaused();
     Instant last = reportedAt.remove(name);
-    boolean hasRecentReport = last != null && last.plusSeconds(600).isAfter(fixture.now);
+    boolean hasRecentReport = last != null && last.plusSeconds(600).isAfter(fixture.now());
     if (!fixture.isSelected(name) || !hasRecentReport) {
       assertThat(fixture.healthInSnapshot(name))
           .as("health of " + name + " without a report")
@@ -174,7 +174,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     List<VolumeHealthCondition> before = fixture.healthInSnapshot(name);
     boolean isMonitored = fixture.controller.volumes().contains(name);
     fixture.report(name, VolumeHealthReport.combine(List.of(SLOW, UNRECOGNIZED)));
-    reportedAt.put(name, fixture.now);
+    reportedAt.put(name, fixture.now());
     assertThat(fixture.healthInSnapshot(name))
         .as("after a failed check of " + name)
         .isEqualTo(isMonitored ? SLOW.addedTo(before) : before);
@@ -193,9 +193,9 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
         Maps.filterKeys(
             truth,
             name -> responding.contains(name) && (asked.contains(name) || isListed.test(name)));
-    fixture.controller.report(reports, fixture.now);
-    reports.keySet().forEach(name -> reportedAt.put(name, fixture.now));
-    fixture.controller.confirm(responding::contains, fixture.now);
+    fixture.controller.report(reports, fixture.now());
+    reports.keySet().forEach(name -> reportedAt.put(name, fixture.now()));
+    fixture.controller.confirm(responding::contains, fixture.now());
   }
 
   private void pollForMinutes(int minutes) {

@@ -49,6 +49,6 @@ class ControllerSimulationTest {
 
   private static List<String> requests(Simulation<?> history) {
     history.play();
-    return history.fixture.sent.stream().map(sent -> sent + sent.request().body()).toList();
+    return history.fixture.sent().stream().map(sent -> sent + sent.request().body()).toList();
   }
 }

@@ -60,7 +60,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     fixture.options.reasonsOf("mount", List.of(REASON_OF_MOUNT_CHECK));
     PODS.forEach(fixture::createPod);
     fixture.createCsiNode(NodeControllerFixture.NODE);
-    fixture.network = this::unreliably;
+    fixture.respondWith(this::unreliably);
     fixture.restart();
   }
 
@@ -80,7 +80,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
       case 7 ->
           logAndRun(
               "storage",
-              () -> fixture.controller.reportStorage("disk", pick(OF_STORAGE), fixture.now));
+              () -> fixture.controller.reportStorage("disk", pick(OF_STORAGE), fixture.now()));
       case 8, 9 ->
           logAndRun(
               "the driver's check of " + pod + "/" + volume + " fails",
@@ -191,7 +191,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
       }
     }
     StorageHealthReport storage = pick(OF_STORAGE);
-    fixture.controller.reportStorage("disk", storage, fixture.now);
+    fixture.controller.reportStorage("disk", storage, fixture.now());
     fixture.runSeconds(700); // More than twice the longest backoff.
 
     for (String pod :
@@ -214,7 +214,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
 
   /** Only rejected writes are retried, and only the Events of existing pods are renewed. */
   private void checkSteadyState() {
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.runSeconds(1800); // Past the renewal of Events after 25 minutes.
     boolean isDbRejected = fixture.api.rejectingWebhook().selects("db");
     assertThat(fixture.sent("/status"))

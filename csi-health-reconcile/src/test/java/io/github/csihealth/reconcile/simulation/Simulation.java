@@ -111,9 +111,9 @@ abstract class Simulation<R extends ControllerFixture> {
         .as("the search finds the objects before their deletion")
         .anyMatch(this::isAboutAnObject);
     deleteAll();
-    fixture.sent.clear();
+    fixture.clearSent();
     fixture.runSeconds(60);
-    assertThat(fixture.sent)
+    assertThat(fixture.sent())
         .as("requests for deleted objects")
         .allMatch(sent -> sent.request().path().contains(LEASES));
     assertThat(Reachable.strings(fixture.controller()))
@@ -134,7 +134,7 @@ abstract class Simulation<R extends ControllerFixture> {
       case ERROR -> FakeApiServer.status(pick(errorsFor(request)));
       case LATE_RESPONSE -> {
         ApiAnswer response = fixture.api.handle(request);
-        lateResponses.add(() -> fixture.controller().completed(request, response, fixture.now));
+        lateResponses.add(() -> fixture.controller().completed(request, response, fixture.now()));
         yield null;
       }
       case LOST_RESPONSE -> {
@@ -177,28 +177,28 @@ abstract class Simulation<R extends ControllerFixture> {
       default ->
           logAndRun("the API server is " + trouble + " for half", () -> checkOutageOfHalf(trouble));
     }
-    fixture.network = this::unreliably;
+    fixture.respondWith(this::unreliably);
   }
 
   private void failRequests(Trouble trouble, Predicate<ControllerRequest> isAffected) {
-    fixture.network =
+    fixture.respondWith(
         request -> {
           if (!isAffected.test(request)) {
             return fixture.api.handle(request);
           }
           return trouble == Trouble.SILENT ? null : FakeApiServer.status(503);
-        };
+        });
   }
 
   /** Each request is retried with backoff, and the log has a few lines for each kind of request. */
   private void checkOutageOfAnHour(Trouble trouble) {
     failRequests(trouble, request -> true);
     reportAll();
-    int requestsBefore = fixture.sent.size();
+    int requestsBefore = fixture.sent().size();
     int warningsBefore = fixture.warnings.size();
     fixture.runSeconds(3600);
     Map<String, Long> attempts =
-        fixture.sent.stream()
+        fixture.sent().stream()
             .skip(requestsBefore)
             .filter(sent -> !sent.request().path().contains(LEASES))
             .collect(
@@ -226,7 +226,7 @@ abstract class Simulation<R extends ControllerFixture> {
   }
 
   void logAndRun(String step, Runnable action) {
-    steps.add(Duration.between(T0, fixture.now).toSeconds() + "s " + step);
+    steps.add(Duration.between(T0, fixture.now()).toSeconds() + "s " + step);
     action.run();
   }
 }
