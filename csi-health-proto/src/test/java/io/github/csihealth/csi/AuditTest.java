@@ -16,11 +16,15 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * A health list omits healthy and deleted volumes alike. So the poller of a central controller
- * audits them: each poll calls a sample of the unlisted volumes, in alphabetical order. A sample
- * has only one volume until a call has returned health or {@code NOT_FOUND}.
+ * audits them: each poll calls a sample of up to 32 unlisted volumes. The samples go through the
+ * volumes in alphabetical order, and wrap around.
  *
- * <p>A volume is missing after two {@code NOT_FOUND} responses, unless they look like an outage, in
- * which no volume is found.
+ * <p>A sample has only one volume until a call has returned health or {@code NOT_FOUND}, and again
+ * after a poll in which no call has. If the call for such a single volume fails too, the next 60
+ * polls skip the audit.
+ *
+ * <p>A volume that is not found gets further calls, in addition to the samples. It is missing after
+ * two {@code NOT_FOUND} responses, unless they look like an outage, in which no volume is found.
  */
 @Timeout(600)
 class AuditTest {
@@ -63,7 +67,9 @@ class AuditTest {
     driver.scriptGet("v100", healthy("v100"));
     fixture.pollTimes(1); // Skips v100, which backs off after two failed calls.
     assertThat(fixture.missingAfterPolls(1)).isEmpty();
-    assertThat(fixture.reported()).containsExactly("v100");
+    assertThat(fixture.reported())
+        .as("an audit does not report the volumes that it finds healthy")
+        .containsExactly("v100");
   }
 
   @Test
@@ -119,12 +125,13 @@ class AuditTest {
 
   @Test
   void anAuditGoesOnAfterOnePollOfFailedCalls() {
-    fixture.restartAsCentralAndPollThreeHealthyVolumes(/* canList= */ true);
+    fixture.restartAsCentralAndPollThreeHealthyVolumes(/* canList= */ true); // Audits v1.
     driver.scriptGets(List.of("v1", "v2", "v3"), volume -> Status.UNAVAILABLE);
-    fixture.pollTimes(1);
+    fixture.pollTimes(1); // Audits v2, v3 and v1. All fail, so the next sample has one volume.
     driver.scriptGets(List.of("v1", "v2", "v3"), volume -> healthy(volume));
     driver.scriptGet("v1", Status.NOT_FOUND);
-    // One poll audits only v2, which shows that calls work again. Two more call v1.
+    // The next poll audits v2, which follows v1, and finds that calls work again. In each of the
+    // two polls after that, v1 gets a NOT_FOUND.
     assertThat(fixture.missingAfterPolls(3)).containsExactly("v1");
   }
 

@@ -58,7 +58,8 @@ class HealthPollerCallbacksTest {
     }
     assertThat(reported).contains(Map.entry("absent", VolumeHealthReport.HEALTHY));
 
-    // The same holds if the list fails after one page, and the call for "listed" fails too.
+    // onReport also gets the returned reports if the list fails after one page, and the call for
+    // "listed" fails too.
     driver.scriptGet("listed", Status.INTERNAL);
     driver.scriptPages(page("t1", degraded("listed", "B")), Status.INTERNAL);
     reported.clear();

@@ -30,6 +30,10 @@ import org.junit.jupiter.api.Test;
 
 /**
  * How the poller reads a driver from before CSI v1.13, which has only a {@code VolumeCondition}.
+ *
+ * <p>{@code poller.lists()} says whether the list was the last poll's main source of health. A
+ * legacy list is that source only if it has at least as many reports as there are volumes that need
+ * their own call.
  */
 class HealthPollerLegacyTest {
   private static final List<String> NO_VOLUMES = List.of();
@@ -123,8 +127,9 @@ class HealthPollerLegacyTest {
   }
 
   /**
-   * The list omits the condition of v1, and all of v2. Two health lists would prove a recovery if
-   * the call is {@code UNIMPLEMENTED}, but a legacy list should include healthy volumes.
+   * A health list of CSI v1.13 may omit healthy volumes, so two omissions can prove a recovery. A
+   * legacy list should include healthy volumes, so an omission from it proves nothing. Here, the
+   * list has no condition for v1, and no entry for v2.
    */
   @Test
   void omissionFromLegacyListsNeverProvesARecovery() {
@@ -151,7 +156,7 @@ class HealthPollerLegacyTest {
     driver.scriptGet("v2", legacyResponse(legacyHealthy("v2")));
     var first = poller.poll(volumes, /* unhealthy= */ List.of("v2"));
     assertThat(first).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY, "v3", HEALTHY));
-    assertThat(poller.lists()).as("the calls gave more reports than the list").isFalse();
+    assertThat(poller.lists()).as("one listed report, but two calls").isFalse();
     assertThat(poller.poll(volumes, /* unhealthy= */ List.of("v1"))).isSameAs(first);
   }
 

@@ -54,7 +54,7 @@ class HealthPollerProblemTest {
     poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
     var first = poller.problemCodes();
     driver.offer(LIST, GET);
-    // A throttled list is not retried in the same poll, so the page is for the last poll below.
+    // A throttled list is not retried in the same poll, so only the poll after it gets the page.
     driver.scriptPages(Status.RESOURCE_EXHAUSTED, lastPage());
     poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
     assertThat(first).containsExactly(Status.Code.PERMISSION_DENIED);

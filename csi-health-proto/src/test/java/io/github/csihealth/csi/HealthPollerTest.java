@@ -40,8 +40,10 @@ import org.junit.jupiter.api.Timeout;
  * The reports of a poll, for a driver with the health RPCs of CSI v1.13. Such a list may omit
  * healthy volumes, so an omitted volume gets its own call only if it is passed as unhealthy.
  *
- * <p>A poll retries a failed list once, unless it was throttled, and then calls each volume
- * instead. The fake driver repeats the last response that a test has scripted for a page.
+ * <p>A poll retries a failed list at once, unless the list was throttled, or the list before it had
+ * failed too. After two failed lists in a row, the poll calls each volume instead.
+ *
+ * <p>The fake driver repeats the last response that a test has scripted for a page.
  */
 class HealthPollerTest {
 
@@ -126,7 +128,7 @@ class HealthPollerTest {
       driver.scriptPages(page("t1"), TOKEN_EXPIRED, page("t1"), TOKEN_EXPIRED);
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       assertThat(driver.tokens())
-          .as("the list, and its retry in the same poll")
+          .as("two pages, two after the restart, and a retry that fails at its first page")
           .containsExactly("", "t1", "", "t1", "");
       assertThat(poller.problem().orElseThrow()).contains("ABORTED");
     }
@@ -155,7 +157,8 @@ class HealthPollerTest {
       driver.scriptPages(Status.UNAVAILABLE);
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
-      // The last list of the first poll, and one list in each later poll.
+      // The last list of the first poll, and one list in each later poll. Those polls do not
+      // retry, because the list before theirs had failed too.
       assertThat(driver.pageSizes()).endsWith(125, 250, 500);
     }
 
@@ -189,7 +192,7 @@ class HealthPollerTest {
       driver.scriptGet("deleted", Status.NOT_FOUND);
       // "healthy" is passed twice, and must get only one call.
       var unhealthy = List.of("v1", "healthy", "faulty", "deleted", "healthy");
-      assertThat(poller.poll(unhealthy, unhealthy))
+      assertThat(poller.poll(/* volumes= */ unhealthy, unhealthy))
           .isEqualTo(Map.of("v1", A, "healthy", HEALTHY, "faulty", B));
       assertThat(driver.gets).containsExactly("healthy", "faulty", "deleted");
       assertThat(poller.problem().orElseThrow()).contains("volume deleted: ", "NOT_FOUND");
@@ -211,7 +214,7 @@ class HealthPollerTest {
       driver.scriptPages(lastPage(), Status.UNAVAILABLE, lastPage());
       assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1"))).isEmpty();
       assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1")))
-          .as("a failed list restarts the count, so its retry is the first list")
+          .as("a list fails in between, so its retry is again the first of two in a row")
           .isEmpty();
       assertThat(poller.poll(NO_VOLUMES, /* unhealthy= */ List.of("v1")))
           .isEqualTo(Map.of("v1", HEALTHY));

@@ -142,7 +142,7 @@ class ListFallbackTest {
     assertThat(poller.lists()).isTrue();
   }
 
-  /** A throttled first list is not retried, so that order takes two polls. */
+  /** A throttled list is not retried in the same poll, so the second row takes two polls. */
   @ParameterizedTest
   @CsvSource({
     // first, second, polls
@@ -185,7 +185,10 @@ class ListFallbackTest {
     assertThat(pollAndRecordLists(3)).containsExactly(1, 2, 3);
   }
 
-  /** A new failure may come from a quota, unless it is {@code NOT_FOUND}. */
+  /**
+   * If the call for a working volume begins to fail, a quota may be used up, so the caller should
+   * pause. {@code NOT_FOUND} is no sign of a quota.
+   */
   @ParameterizedTest
   @CsvSource({
     // code, pauses

@@ -119,8 +119,9 @@ class LongestDurationTest {
   }
 
   /**
-   * The volume's path is no mount point. That fault makes the source compute how much of the
-   * service's timeout is left. STALE shows that the driver's own check has run too.
+   * The volume's path is no mount point, so the mount checks find a fault. Only then does the
+   * source compute how much of the service's timeout is left. The driver's own check reports STALE,
+   * which shows that it has run too.
    */
   private void serviceCallsItsSource() throws Exception {
     var source =

@@ -22,16 +22,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * When a deleted volume counts as missing, for a driver from before CSI v1.13. It takes two {@code
- * NOT_FOUND} responses and a list that omits the volume. An earlier list must have included the
- * volume, unless the controller is <i>central</i>, and so knows every polled volume. A poll that
- * finds no volume while several seem deleted looks like an outage, and proves nothing.
+ * NOT_FOUND} responses and a list that omits the volume. The poller decides only when a call
+ * returns {@code NOT_FOUND}, so if the list comes last, it takes one more call.
+ *
+ * <p>An earlier list must have included the volume, unless the controller is <i>central</i>, and so
+ * knows every polled volume. A poll that finds no volume while several seem deleted looks like an
+ * outage, and proves nothing.
  *
  * <p>A volume that is not found backs off: it is called in polls 1, 2, 4 and 8, and then in every
  * eighth. After a list without health, 60 polls skip the list, unless a volume gets its second
  * {@code NOT_FOUND} and needs a list to confirm its deletion.
  *
- * <p>Each test starts with a driver whose calls <b>do not find v1</b>, and find v2 healthy. Some
- * drivers list these volumes under the other IDs "1" and "2".
+ * <p>Each test starts with a driver whose calls <b>do not find v1</b>, and find v2 healthy. In some
+ * tests, the driver lists these volumes under the other IDs "1" and "2".
  */
 @Timeout(600)
 class MissingLegacyVolumesTest {
@@ -165,7 +168,7 @@ class MissingLegacyVolumesTest {
     driver.scriptPages(
         lastLegacyPage(withoutCondition("v1"), withoutCondition("v2")),
         lastLegacyPage(withoutCondition("v2")));
-    // Polls 1 and 2 get NOT_FOUND, poll 3 lists, and poll 4 calls v1 again.
+    // Polls 1 and 2 get NOT_FOUND. Poll 3 lists while v1 backs off, and poll 4 calls v1 again.
     assertThat(fixture.missingAfterPolls(4)).containsExactly("v1");
   }
 
@@ -186,7 +189,8 @@ class MissingLegacyVolumesTest {
       fixture.restartPoller(/* isCentral= */ true);
       driver.scriptPages(lastLegacyPage(other));
       assertThat(fixture.missingAfterPolls(1)).isEmpty();
-      // After a list without health, poll 3 lists again, and poll 4 calls v1 again.
+      // Only a list after the first NOT_FOUND counts. If the lists have health, that is the list
+      // of poll 2. Otherwise poll 3 lists while v1 backs off, and poll 4 calls v1 again.
       assertThat(fixture.missingAfterPolls(3)).containsExactly("v1");
     }
   }
@@ -207,7 +211,7 @@ class MissingLegacyVolumesTest {
     fixture.restartPoller(/* isCentral= */ true);
     driver.scriptPages(lastLegacyPage(legacyHealthy("1"), legacyHealthy("v2")));
     driver.scriptGet("v1", legacyResponse(legacyHealthy("1")));
-    fixture.pollTimes(1); // Finds v1, which shows that the list omits handles that exist.
+    fixture.pollTimes(1); // Finds v1 although the list omits it, so the list is not trusted.
     driver.scriptGet("v1", Status.NOT_FOUND);
     assertThat(fixture.missingAfterPolls(MANY_POLLS)).isEmpty();
   }
@@ -240,7 +244,8 @@ class MissingLegacyVolumesTest {
   void anyEntryOfALegacyListEndsAnOutage() {
     scriptBothListedOnceThen(lastLegacyPage());
     driver.scriptGet("v2", Status.NOT_FOUND);
-    fixture.pollTimes(2); // The second looks like an outage, but its NOT_FOUND responses count.
+    // Poll 2 looks like an outage. Its NOT_FOUND responses still count toward the proof in poll 3.
+    fixture.pollTimes(2);
     driver.scriptPages(lastLegacyPage(withoutCondition("v3")));
     assertThat(fixture.missingAfterPolls(1)).containsExactlyInAnyOrder("v1", "v2");
   }
@@ -254,6 +259,10 @@ class MissingLegacyVolumesTest {
     assertThat(fixture.missingAfterPolls(SEVERAL_POLLS)).isEmpty();
   }
 
+  /**
+   * While a list omits a volume that exists, the poller does not trust it to include all others. So
+   * a volume that was never listed, such as v1 here, does not become missing.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aCentralListIsTrustedAgainOnceTheVolumeThatItOmittedIsListedOrUnbound(boolean isListed) {
@@ -268,7 +277,8 @@ class MissingLegacyVolumesTest {
     } else {
       fixture.bind(VOLUMES);
     }
-    // The two NOT_FOUND responses that count come in polls 8 and 16.
+    // The NOT_FOUND responses of polls 1, 2 and 4 do not count, because the list was not trusted
+    // then. So it takes those of polls 8 and 16.
     assertThat(fixture.missingAfterPolls(12)).containsExactly("v1");
   }
 
@@ -292,7 +302,8 @@ class MissingLegacyVolumesTest {
   void aPollThatSkipsTheListAndFindsNoVolumeProvesNoDeletion() {
     scriptBothListedOnceThen(lastLegacyPage(withoutCondition("v3")));
     driver.scriptGet("v2", Status.NOT_FOUND);
-    // The list of poll 2 has no health, so poll 3 skips the list.
+    // The list of poll 2 has no health, so poll 3 skips the list. Both volumes get their second
+    // NOT_FOUND in poll 3, which finds no volume, and so looks like an outage.
     assertThat(fixture.missingAfterPolls(3)).isEmpty();
   }
 }

@@ -41,6 +41,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>Two {@code NOT_FOUND} responses prove a deletion, but not in a poll that finds no volume, and
  * so looks like an outage. Nor do they in the next poll, unless its list finds volumes. If the
  * driver has a list, the responses of those polls still count toward a later proof.
+ *
+ * <p>A driver's list must also omit the volume, and a legacy driver without a list never proves a
+ * deletion. A volume that is not found backs off: it is called in polls 1, 2, 4 and 8.
  */
 @Timeout(600)
 class OutageTimingTest {
@@ -159,6 +162,7 @@ class OutageTimingTest {
     }
   }
 
+  /** {@code LEGACY_GET_ALONE} has no row, because it never proves a deletion. */
   @ParameterizedTest
   @CsvSource({
     // rpcs, pollsToProof
@@ -166,7 +170,8 @@ class OutageTimingTest {
     "LIST_OF_ALL_VOLUMES, 2",
     "LIST_WITHOUT_HEALTHY_VOLUMES, 2",
     "LEGACY, 2",
-    // Two NOT_FOUND responses, then a poll that lists, then one that calls again.
+    // Polls usually skip a list without health. After the NOT_FOUND responses of polls 1 and 2,
+    // poll 3 fetches it, while the volumes back off. Their calls in poll 4 complete the proof.
     "LEGACY_LIST_WITHOUT_HEALTH, 4"
   })
   void anEarlierOutageDoesNotDelayTheProofOfDeletions(Rpcs rpcs, int pollsToProof) {
@@ -194,8 +199,9 @@ class OutageTimingTest {
   }
 
   /**
-   * v1 is called in the first, second and fourth of the four polls. Its second NOT_FOUND proves
-   * nothing, because that poll finds v2 again, whose NOT_FOUND was thus false. The third does.
+   * If a poll finds a volume again after a {@code NOT_FOUND}, the other volumes need a third {@code
+   * NOT_FOUND} in that poll. Here, polls 2 and 4 find v2 again. v1 is called in polls 1, 2 and 4,
+   * so poll 4 proves its deletion.
    */
   @ParameterizedTest
   @EnumSource(names = {"GET_ALONE", "LIST_WITHOUT_HEALTHY_VOLUMES"})

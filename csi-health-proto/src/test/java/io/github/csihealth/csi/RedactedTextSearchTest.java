@@ -125,7 +125,7 @@ class RedactedTextSearchTest {
     }
   }
 
-  /** Each text has the least of its secret that the rule above the row still finds. */
+  /** Each comment states a rule. The rows below it have the shortest match that the rule finds. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -168,7 +168,10 @@ class RedactedTextSearchTest {
     assertThat(RedactedText.of(text, List.of(secret))).isEqualTo(text);
   }
 
-  /** A limit of 128 bytes leaves 125 if it falls into a character of four. */
+  /**
+   * A text that was truncated to 128 bytes has only 125 if the limit fell into a character of four
+   * bytes.
+   */
   @Test
   void theShortestTruncatedTextLosesTheStartOfASecret() {
     String start = "x".repeat(120) + " "; // With "s3cr", 125 bytes.
@@ -306,9 +309,10 @@ class RedactedTextSearchTest {
     // These two keys hold a name, which is redacted only unchanged and as a separate word.
     "adminID, BadHunter2, BadHunter2",
     "accountName, BadHunter2, BadHunter2",
-    // The argument of a short option counts as a separate word.
+    // The argument of a short option, such as -p, counts as a separate word.
     "admin, -phunter2, -p***",
-    // So it is redacted even under "user", which holds a name. In "head-s", "-s" is no option.
+    // The key "user" holds a name, so only a separate word is redacted. The "-s" in "head-s" is
+    // within a word, and so is no option.
     "user, -phunter2, -p***",
     "user, login -phunter2 as head-shunter2, login -p*** as head-shunter2"
   })

@@ -55,7 +55,8 @@ class HealthServiceAddToTest {
       HealthPoller poller = HealthPoller.on(driver.channel);
 
       // The poll names no volume, so vol-1 comes from the list.
-      assertThat(poller.poll(List.of(), List.of())).isEqualTo(Map.of("vol-1", SLOW));
+      assertThat(poller.poll(List.of(), /* unhealthy= */ List.of()))
+          .isEqualTo(Map.of("vol-1", SLOW));
       assertThat(poller.lists()).isTrue();
       assertThat(poller.problem()).isEmpty();
     }
@@ -105,7 +106,10 @@ class HealthServiceAddToTest {
     }
   }
 
-  /** Its generated health methods return UNIMPLEMENTED, and one capability is there already. */
+  /**
+   * The generated health methods of this driver return UNIMPLEMENTED, and it already advertises
+   * GET_VOLUME_HEALTH. The service replaces the methods, and does not repeat the capability.
+   */
   @Test
   void aDriverFromANewerVersionReportsHealthToo() {
     var controller =
@@ -124,7 +128,7 @@ class HealthServiceAddToTest {
           }
         };
     try (var driver = new DriverServer(HEALTH.addTo(controller.bindService()))) {
-      assertThat(HealthPoller.on(driver.channel).poll(List.of(), List.of()))
+      assertThat(HealthPoller.on(driver.channel).poll(List.of(), /* unhealthy= */ List.of()))
           .isEqualTo(Map.of("vol-1", SLOW));
       assertThat(
               driver

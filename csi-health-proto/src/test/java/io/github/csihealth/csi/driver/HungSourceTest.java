@@ -22,8 +22,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * How {@link SourceCalls}, which delegates that to {@code SharedCalls}, times out and retries calls
- * that ignore their interrupt. The test fires the timers.
+ * How {@link SourceCalls} times out and retries calls that ignore their interrupt. The logic is in
+ * its {@code SharedCalls}. The test fires the timers.
+ *
+ * <p>After a timeout, requests for the volume fail until a backoff has passed. The next request
+ * then starts a retry on a new thread.
  */
 @Timeout(600)
 class HungSourceTest {
@@ -51,8 +54,8 @@ class HungSourceTest {
 
   /**
    * While the backend is hung, blocks on a new latch. That latch goes to {@code hangs}, so that the
-   * test can end the call, and to {@code newHangs}, so that the test can wait for its start. The
-   * returned second step runs only if the result is used.
+   * test can end the call, and to {@code newHangs}, so that the test can wait for its start. {@code
+   * SourceCalls} runs the returned completion only if it uses the result.
    */
   private Completion<String> callBackend() {
     String result = isBackendHung ? "late" : "in time";

@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** A list keeps a fault while the check of its volume fails. */
+/** While the check of a volume fails, a list repeats the faults that were last found for it. */
 class ListedFindingsTest {
   private static final VolumeHealthReport LOST =
       VolumeHealthReport.of(new VolumeHealthCondition(DATA_LOSS, "Lost", ""));
@@ -98,7 +98,7 @@ class ListedFindingsTest {
   /** A reason that has a secret is replaced as a whole, by "Redacted". */
   @Test
   void aListRepeatsTheFindingOfACallWithoutThatCallsSecrets() {
-    listWith(LOST); // A call counts only for a volume that was in the last list.
+    listWith(LOST); // The service keeps the finding of a call only for a volume in the last list.
     backend =
         Map.of(
             "v1",
@@ -132,7 +132,11 @@ class ListedFindingsTest {
     assertThat(listWith(UNKNOWN)).containsExactly("Redacted");
   }
 
-  /** A fault that is found again counts as fresh, and could get its volume replaced. */
+  /**
+   * The driver repeats Lost in the second and third list. The poller must drop it, and return only
+   * what the backend has now. Otherwise a controller that replaces failed volumes would take the
+   * old fault for a fresh finding.
+   */
   @Test
   void thePollerDoesNotTakeARepeatedFindingForANewOne() {
     var poller = HealthPoller.on(driver.channel);

@@ -116,7 +116,7 @@ class ProblemLogTest {
     source = healthy;
     callAndCatchError("vol-1");
     source = broken;
-    callAndCatchError("vol-1"); // Still the problem of vol-2.
+    callAndCatchError("vol-1"); // Not logged, because vol-2 has had the same problem all along.
     assertThat(log.lines).hasSize(1);
 
     source = healthy;
@@ -300,6 +300,7 @@ class ProblemLogTest {
         .contains("invalid reason", "1 of 2 conditions are not sent");
   }
 
+  /** A problem is identified by its key, and is logged once, however many volumes have it. */
   @Test
   void aProblemIsForgottenAfterThoseOf1000OtherVolumes() {
     var problems = new ProblemLog("volumes", ticker);

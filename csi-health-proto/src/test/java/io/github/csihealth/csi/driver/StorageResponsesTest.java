@@ -80,7 +80,10 @@ class StorageResponsesTest {
         .endsWith("[StorageDegraded/E volumeMode=Block]");
   }
 
-  /** While a check fails, the service repeats B, C and D, and a marker takes one entry. */
+  /**
+   * While a check fails, the service repeats B, C and D. The marker of the failed check takes one
+   * entry, so D no longer fits.
+   */
   @Test
   void aRepeatedConditionThatDoesNotFitIsLogged() {
     callWith(ofBlockVolumes("A", "B", "C", "D"));

@@ -39,8 +39,8 @@ class DeviceStackTest {
   }
 
   /**
-   * A recording is named after its fault. A change sets a file in sysfs; a size of 0 detaches a
-   * disk.
+   * A recording is named after its fault. A change sets a file in sysfs. Setting the size of a disk
+   * to 0 detaches it.
    */
   @ParameterizedTest(name = "{0}: {1}")
   @CsvSource(
@@ -65,8 +65,9 @@ class DeviceStackTest {
           lvm-raid-disk-unplugged   | as recorded                  |                                                       | Degraded/RaidDegraded: 1 of 2 RAID members is down (lvm_raid_disk_unplugged-lv_rimage_1)
           lvm-raid-disk-unplugged   | no part is named _rmeta      | dm-0/dm/name=a; dm-3/dm/name=b                        | Degraded/MemberDeviceFailed: 2 of 4 devices are down (b, lvm_raid_disk_unplugged-lv_rimage_1)
           lvm-raid-disk-unplugged   | its size needs both members  | dm-5/size=196608                                      | Inaccessible/BlockDeviceMissing: 1 of 2 RAID members is down (lvm_raid_disk_unplugged-lv_rimage_1)
-          # A device-mapper device of size 0 has no active table. It counts as suspended, and so is
-          # not down.
+          # Unlike a disk, a device-mapper device of size 0 has no active table, and counts as
+          # suspended. A suspended member is not down, so the mirror is not degraded. The mirror
+          # would count as suspended only if all devices directly below it did.
           lvm-raid-disk-unplugged   | the lost member is emptied   | dm-3/size=0; dm-4/size=0                              | Healthy
           lvm-raid-disk-unplugged   | the other disk is lost too   | loop0/size=0                                          | Inaccessible/BlockDeviceMissing: 2 of 2 RAID members are down (lvm_raid_disk_unplugged-lv_rimage_0, lvm_raid_disk_unplugged-lv_rimage_1)
           # loop1 and loop2 are the members of this mirror, and loop0 is its spare.
@@ -158,8 +159,9 @@ class DeviceStackTest {
   }
 
   /**
-   * The lost member is being removed from the array. Its metadata, dm-3, is gone before the first
-   * sample, and its data, dm-4, before the second.
+   * A check reports a new fault only if a second sample confirms it. Here, the lost member is being
+   * removed from the array. Its metadata, dm-3, is gone before the first sample, and its data,
+   * dm-4, before the second.
    */
   @Test
   void aFaultThatEndsBeforeTheSecondSampleIsNotReported() throws IOException {

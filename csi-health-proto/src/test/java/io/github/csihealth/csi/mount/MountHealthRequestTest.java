@@ -86,12 +86,17 @@ class MountHealthRequestTest {
     assertThat(checkRequest("/\0", "")).as("an invalid path").isEqualTo("MountCheckFailed");
   }
 
-  /** At any other mount point, a mount of the bare staging directory would be MountMissing. */
+  /**
+   * If the root of a mount is a staging directory, the mount shows the node's disk: no volume was
+   * mounted on that directory when it was bound. That is MountMissing, unless the mount point is in
+   * a staging directory too.
+   */
   @Test
   void aDriverMayBindItsStagingDirectoryOntoItself() throws IOException {
     Path staging =
         Files.createDirectories(node.root.resolve("plugins/kubernetes.io/csi/d/1f/globalmount"));
-    node.writeMountTable("2 1 8:1 " + staging + " " + staging + " rw - xfs a rw");
+    String rootAndMountPoint = staging + " " + staging;
+    node.writeMountTable("2 1 8:1 " + rootAndMountPoint + " rw - xfs a rw");
     assertThat(checkStagedAt(staging)).isEqualTo("Healthy");
   }
 

@@ -27,7 +27,7 @@ class MountHealthTest {
     node = new RecordedNode(folder);
     volume = Files.createDirectories(node.root.resolve("pod/volume"));
     mounts = node.checks();
-    node.write("sys/dev/block/8:1/size", "8");
+    node.write("sys/dev/block/8:1/size", "8"); // Adds the device 8:1.
     node.addExt4Device();
   }
 

@@ -25,9 +25,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Which devices a check reads. By default, it does not read one that may queue a request forever,
- * so "is not read" means "only on request" here. The device files are directories, so that each
- * read fails visibly. A timeout of up to two minutes counts as <i>short</i>.
+ * Which devices a check reads. By default, it does not read a device that may queue a request
+ * forever. In the names of the tests, "is not read" means {@link Read#ON_REQUEST}. A timeout of up
+ * to two minutes counts as <i>short</i>.
+ *
+ * <p>The device files are directories, so each read fails, and the report shows that it was tried.
  */
 @EnabledOnOs(OS.LINUX)
 class QueuingDevicesTest {
@@ -38,10 +40,17 @@ class QueuingDevicesTest {
     ON_REQUEST
   }
 
-  /** A device with this number accepts a directory or a pipe as its device file. */
+  /**
+   * A check reads a device file only if its device number equals the file {@code dev} in sysfs. The
+   * device files here are directories or pipes, whose number is 0:0, so the tests write that number
+   * to {@code dev}.
+   */
   private static final String DEVICE_NUMBER_OF_A_PLAIN_FILE = "0:0";
 
-  /** An arbitrary device number for the volume that a test checks. */
+  /**
+   * An arbitrary device number, by which the mount table and {@code sys/dev/block} name the device
+   * of the checked volume. It need not match the file {@code dev}.
+   */
   private static final String NUMBER = "9:9";
 
   private final FakeClock clock = new FakeClock();
@@ -89,19 +98,17 @@ class QueuingDevicesTest {
     }
   }
 
-  /**
-   * The first two are SCSI disks on a physical host adapter. The next three are those of virtio,
-   * Hyper-V and Xen. Their drivers leave a request that times out to the host. The rest are neither
-   * SCSI nor NVMe, so their timeout is not trusted.
-   */
   @ParameterizedTest
   @CsvSource({
     // sysfsDir, expected
+    // SCSI disks on a physical host adapter fail a request that times out.
     "pci/host0/block/sda, BY_DEFAULT",
     "pci/host0/target0/block/sda, BY_DEFAULT",
+    // The SCSI drivers of virtio, Hyper-V and Xen leave such a request to the hypervisor.
     "pci/virtio2/host0/block/sda, ON_REQUEST",
     "VMBUS:01/host0/block/sda, ON_REQUEST",
     "vscsi-0/host0/block/sda, ON_REQUEST",
+    // The timeout of a device that is neither SCSI nor NVMe is not trusted.
     "pci/virtio2/block/vda, ON_REQUEST",
     "rbd/0/block/rbd0, ON_REQUEST",
     "virtual/block/nbd0, ON_REQUEST",
@@ -139,8 +146,9 @@ class QueuingDevicesTest {
   }
 
   /**
-   * Both samples find the device suspended, but a request completes between them, so it has no
-   * fault. A read would fail, and give MountCheckFailed.
+   * Both samples find the device suspended. A request completes between them, so the device has
+   * resumed meanwhile, and has no fault. If the check read the device, the read would fail, and
+   * give MountCheckFailed.
    */
   @Test
   void aDeviceThatIsSuspendedAgainAfterProgressIsNotRead() throws IOException {
@@ -270,8 +278,8 @@ class QueuingDevicesTest {
   }
 
   /**
-   * Keeps 64 requests in flight on sda (the ninth counter), and completes one (the first) in each
-   * wait.
+   * Keeps 64 requests in flight on sda, and completes one whenever a check waits. In {@code stat},
+   * column 1 is the completed reads, and column 9 the requests in flight.
    */
   private void keepSdaBusy() throws IOException {
     var completed = new AtomicInteger();
@@ -281,7 +289,7 @@ class QueuingDevicesTest {
             node.write("sys/devices/sda/stat", completed.incrementAndGet() + " 0 0 0 0 0 0 0 64"));
   }
 
-  /** Its completed requests already show that it works. */
+  /** A busy disk completes requests, which already shows that it works. */
   @Test
   void aBusyDiskIsNotRead() throws IOException {
     Path volume = mountNewDisk(NUMBER, "sda");
@@ -357,6 +365,10 @@ class QueuingDevicesTest {
     assertIsRead(volume, "7:0", Read.ON_REQUEST);
   }
 
+  /**
+   * The backing files of loop1 and loop2 are on loop0, and that of loop0 is on sda. The check
+   * reaches loop0 twice, which is no cycle.
+   */
   @Test
   void twoLoopDevicesOnOneOtherLoopDeviceAreRead() throws IOException {
     addImage("loop0", mountNewDisk("8:8", "sda"));
@@ -381,7 +393,8 @@ class QueuingDevicesTest {
     Path image = Files.createFile(folder.resolve("image"));
     node.write("sys/devices/loop0/loop/backing_file", image.toString());
     Path volume = mountNewDisk(NUMBER, "loop0");
-    // node.mount would replace the FUSE mount. It has the ID 2, and its child 99 covers it.
+    // Appends a tmpfs (ID 99) that covers the FUSE mount (ID 2). The line is written directly,
+    // because node.mount would replace the FUSE mount.
     Files.writeString(mountinfo, "\n99 2 0:11 / " + folder + " rw - tmpfs a rw", APPEND);
     assertIsRead(volume, NUMBER, Read.ON_REQUEST);
   }

@@ -25,8 +25,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Detecting stuck I/O from the kernel's counters, on LVM over a multipath device with two working
- * paths. A check that finds a request in flight samples the counters until one completes, for at
- * most {@link #TIMEOUT}. That time counts toward the minute after which a volume is hung.
+ * paths. A check samples the counters while a read waits on the multipath device or on a disk, for
+ * at most {@link #TIMEOUT}. If no request completes, the volume is unresponsive. After a minute,
+ * which includes the time of that check, it is hung.
+ *
+ * <p>Writes, and reads that are only on the logical volume, can take long on a working volume. They
+ * make it unresponsive after a minute, and never hung.
  */
 @EnabledOnOs(OS.LINUX)
 class StuckIoTest {
@@ -86,7 +90,7 @@ class StuckIoTest {
     return new Requests(count, 0, 0);
   }
 
-  /** Sets the requests of the volume, which have gone down to its multipath device. */
+  /** Sets the same requests on the logical volume and on the multipath device below it. */
   private void setRequests(Requests requests) throws IOException {
     setRequests(TOP, requests);
     setRequests(MULTIPATH, requests);
@@ -98,8 +102,8 @@ class StuckIoTest {
    */
   private void setRequests(String device, Requests requests) throws IOException {
     int inFlight = requests.reads() + requests.writes();
-    // Column 5 is the completed writes, which are progress just as the completed reads in column 1
-    // are. Column 9 is the requests in flight.
+    // Column 5 is the completed writes, and column 9 the requests in flight. Some tests use column
+    // 1, the completed reads, instead. A change of either count is progress.
     long[] stat = {7, 0, 56, 1, requests.completed(), 0, 8, 1, inFlight, 9, 9, 0, 0, 0, 0, 0, 0};
     node.write(
         device + "stat",
@@ -183,8 +187,8 @@ class StuckIoTest {
 
   /** The volume may work, and merely throttle the read. */
   @Test
-  void aReadThatHasReachedNoDiskIsHealthyForAMinuteAndThenDegraded() throws IOException {
-    setRequests(TOP, completed(5).reading(1));
+  void aReadThatHasReachedNoLowerDeviceIsHealthyForAMinuteAndThenDegraded() throws IOException {
+    setRequests(TOP, completed(5).reading(1)); // The read is not on the multipath device yet.
     assertThat(check()).isEqualTo("Healthy");
     clock.advanceSeconds(58);
     assertThat(check()).isEqualTo("Healthy");
@@ -325,7 +329,7 @@ class StuckIoTest {
     assertThat(check()).contains("MountUnresponsive", "StoragePathDown");
   }
 
-  /** It completes one request every 29 seconds, just within the timeout. */
+  /** The disk completes one request every 29 seconds, just within the timeout. */
   @Test
   void aSlowDiskIsHealthy() throws IOException {
     setRequests(completed(0).reading(1));
@@ -342,20 +346,29 @@ class StuckIoTest {
     assertThat(check()).contains("MountUnresponsive");
   }
 
+  /**
+   * A suspended device completes no request. So a completion shows that the device has resumed
+   * between two samples, and that the second sample sees a new suspension.
+   */
   @ParameterizedTest
   @CsvSource({
-    // completed, reason
+    // completions, reason
     "0, MountHung",
     "1, MountUnresponsive"
   })
-  void progressBetweenTwoSuspensionsEndsTheFirst(int completed, String reason) throws IOException {
+  void progressBetweenTwoSuspensionsEndsTheFirst(int completions, String reason)
+      throws IOException {
     node.change("dm-1/dm/suspended=1");
     assertThat(check()).contains("MountUnresponsive", "is suspended");
     clock.advanceSeconds(60);
-    setRequests(completed(completed));
+    setRequests(completed(completions));
     assertThat(check()).contains(reason);
   }
 
+  /**
+   * A paused device is also sampled between checks. The first sample after it has resumed ends the
+   * pause, and schedules no further sample.
+   */
   @ParameterizedTest
   @CsvSource({
     // pause, resume
@@ -373,6 +386,10 @@ class StuckIoTest {
     assertThat(check()).contains("MountUnresponsive");
   }
 
+  /**
+   * While the process is frozen, the device may resume unseen. Only a request that is in flight
+   * before and after that gap shows that the device has stayed suspended.
+   */
   @ParameterizedTest
   @CsvSource({
     // reads, reason
@@ -455,7 +472,10 @@ class StuckIoTest {
     assertThat(check()).contains("MountUnresponsive");
   }
 
-  /** Linux 6.12 counts queued requests in stat, but not in inflight. */
+  /**
+   * Linux 6.12 counts queued requests in the file "stat", but not in "inflight", which tells reads
+   * from writes. The check then assumes that they are reads.
+   */
   @Test
   void requestsThatAMultipathDeviceQueuesMayBeReads() throws IOException {
     setRequests(completed(5).reading(1));

@@ -51,7 +51,7 @@ class VolumeAccessTest {
     "rw - fuse blobfuse2 rw, READ_WRITE, false, false",
     "rw - fuse mountpoint-s3 rw, AS_MOUNTED, false, false",
     "rw - fuse.s3fs bucket rw, AS_MOUNTED, false, false",
-    // CephFS is no object store, and the name of such a client counts only for FUSE.
+    // CephFS is no object store. The source "rclone" means an object store only in a FUSE mount.
     "rw - fuse.ceph-fuse ceph-fuse rw, AS_MOUNTED, false, true",
     "rw - tmpfs rclone rw, AS_MOUNTED, false, true"
   })
@@ -60,6 +60,7 @@ class VolumeAccessTest {
       throws IOException {
     Path volume = node.mount(POD, "0:9 / @ " + line);
     Files.setLastModifiedTime(volume, LONG_AGO);
+    // unprivileged() must not turn the probe off. It only skips reads that are denied.
     assertThat(mounts.withAccess(path -> access).withWriteProbe().unprivileged().check(volume))
         .matches(
             report -> isReadOnlyFault ? MountFault.READ_ONLY.isIn(report) : report.isHealthy());
@@ -72,8 +73,9 @@ class VolumeAccessTest {
   }
 
   /**
-   * A read-only staging mount makes a read-only superblock intended, unless a check has seen the
-   * volume writable. The checks forget that once the mount that they checked is gone.
+   * If the staging mount is read-only, a read-only superblock is no fault, unless an earlier check
+   * has seen the volume writable. The checks remember that the volume was writable only until the
+   * pod's mount is gone.
    */
   @Test
   void aStagingMountThatTurnsReadOnlyIsAFaultUntilThePodIsGone() throws IOException {

@@ -12,8 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** Runs a real poller through a scenario, and checks after each poll what must always hold. */
+/**
+ * Runs a real poller through a scenario, and verifies after each poll what must always hold. A poll
+ * <i>checks</i> a volume if its call for the volume succeeds, or if a successful list shows the
+ * volume's health.
+ */
 final class PollerSimulation {
   /** A volume that waits this many minutes beyond {@link #measuredTo} counts as never checked. */
   private static final double MAX_WAIT = 500;
@@ -115,29 +120,31 @@ final class PollerSimulation {
   private void pollNode(IntPredicate hasPvc) {
     List<NodeHealthPoller.Volume> mounts =
         scenario.handles(hasPvc).stream()
-            .map(handle -> new NodeHealthPoller.Volume(handle, "/" + handle, ""))
+            .map(handle -> new NodeHealthPoller.Volume(handle, "/" + handle, /* stagingPath= */ ""))
             .toList();
     var reports = nodePoller.poll(mounts).volumes();
     for (NodeHealthPoller.Volume mount : mounts) {
       int volume = Integer.parseInt(mount.id());
-      verifyResult(
-          volume, traffic.hasSucceeded(volume), reports.containsKey(mount), reports.get(mount));
+      boolean isChecked = traffic.hasSucceeded(volume);
+      boolean isConfirmed = reports.containsKey(mount); // A node's poll repeats no earlier report.
+      verifyResult(volume, isChecked, isConfirmed, reports.get(mount));
     }
     traffic.succeededVolumes().forEach(this::recordCheck);
   }
 
   /**
-   * Exactly the checked volumes are confirmed. A healthy report needs a check, now or earlier, of a
-   * volume without a fault.
+   * Verifies that the poller confirms a volume exactly if this poll has checked it. If the report
+   * is healthy, the volume must have no fault, and this poll or an earlier one must have checked
+   * it.
    */
   private void verifyResult(
-      int volume, boolean isChecked, boolean isConfirmed, VolumeHealthReport report) {
+      int volume, boolean isChecked, boolean isConfirmed, @Nullable VolumeHealthReport report) {
     verify(isConfirmed == isChecked, "%s: volume %s has the wrong confirmation", scenario, volume);
     if (report != null && report.isHealthy()) {
       boolean wasEverChecked = isChecked || lastChecks[volume] != NEVER_CHECKED;
       verify(
           wasEverChecked && !SimulatedDriver.hasFault(volume),
-          "%s: volume %s is cleared",
+          "%s: volume %s is reported healthy, but was never checked or has a fault",
           scenario,
           volume);
     }

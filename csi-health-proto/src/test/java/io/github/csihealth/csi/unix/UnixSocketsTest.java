@@ -185,7 +185,8 @@ class UnixSocketsTest {
       var acceptor = CompletableFuture.runAsync(() -> closeEachConnection(refusing, attempts));
       while (attempts.get() < 30 && !acceptor.isDone()) {
         assertThat(statusOfCall(channel).getCode()).isEqualTo(Status.Code.UNAVAILABLE);
-        Thread.sleep(1); // A call that fails at once does not notice the interrupt of the timeout.
+        // Lets JUnit's @Timeout interrupt this loop. A call that fails at once ignores interrupts.
+        Thread.sleep(1);
       }
       refusing.close();
       acceptor.join();
@@ -207,7 +208,10 @@ class UnixSocketsTest {
     }
   }
 
-  /** Both clients have the same address: clients of a Unix socket have no names. */
+  /**
+   * Clients of a Unix socket have no names, so the server cannot tell the two connections apart by
+   * their address.
+   */
   @Test
   void breaksTheConnectionOfOneCallAndNoOther() throws Exception {
     BlockingQueue<ServerCall<?, ?>> hung = new LinkedBlockingQueue<>();
