@@ -67,9 +67,9 @@ class AuditTest {
     driver.scriptGet("v100", healthy("v100"));
     fixture.pollTimes(1); // Skips v100, which backs off after two failed calls.
     assertThat(fixture.missingAfterPolls(1)).isEmpty();
-    assertThat(fixture.reported())
-        .as("an audit does not report the volumes that it finds healthy")
-        .containsExactly("v100");
+    // A sample does not report the volumes that it finds healthy. v100 is reported because it had
+    // a call of its own, outside the samples.
+    assertThat(fixture.reported()).containsExactly("v100");
   }
 
   @Test

@@ -50,7 +50,8 @@ class HealthPollerCallbacksTest {
     poller = poller.onReport((volume, report) -> reported.add(Map.entry(volume, report)));
     driver.scriptPages(lastPage(degraded("listed", "A")));
     List<String> unhealthy = List.of("got", "absent", "listed");
-    // The call for "absent" is UNIMPLEMENTED, so it counts as healthy once two lists omit it.
+    // The list omits "got" and "absent", so each gets its own call. The call for "absent" is
+    // UNIMPLEMENTED, so that volume counts as healthy once two lists have omitted it.
     for (int i = 0; i < 2; i++) {
       reported.clear();
       var reports = poller.poll(NO_VOLUMES, unhealthy);
@@ -76,6 +77,7 @@ class HealthPollerCallbacksTest {
             });
     assertThat(poller.poll(VOLUMES, NONE_UNHEALTHY)).hasSize(2);
     assertThat(poller.problem())
+        .as("both volumes, but only the first exception")
         .hasValue("onReport for volume v1, v2: java.lang.IllegalStateException: no room for v1");
   }
 

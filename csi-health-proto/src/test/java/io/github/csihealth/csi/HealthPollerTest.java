@@ -138,7 +138,9 @@ class HealthPollerTest {
       driver.scriptPages(
           page("t1"), TOO_LARGE, TOO_LARGE, page("t1"), lastPage(degraded("v1", "A")));
       assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isEqualTo(Map.of("v1", A));
-      assertThat(driver.tokens()).containsExactly("", "t1", "", "", "t1");
+      assertThat(driver.tokens())
+          .as("each oversized page restarts the list")
+          .containsExactly("", "t1", "", "", "t1");
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
@@ -170,7 +172,9 @@ class HealthPollerTest {
       assertThat(poller.problem())
           .hasValue("ControllerListVolumeHealth: RESOURCE_EXHAUSTED: too many requests");
       assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isEqualTo(Map.of("v2", B));
-      assertThat(driver.pageSizes()).containsExactly(1000, 1000, 1000);
+      assertThat(driver.pageSizes())
+          .as("throttling does not shrink the default page size")
+          .containsExactly(1000, 1000, 1000);
     }
 
     @Test
@@ -397,7 +401,7 @@ class HealthPollerTest {
     var volumes = List.of("v1", "v2");
     driver.scriptGet("v1", degraded("v1", "A"));
     driver.scriptGet("v2", healthy("v2"));
-    driver.scriptPages(Status.INTERNAL);
+    driver.scriptPages(Status.INTERNAL); // The lists fail, so the polls call each volume.
     Duration forever = ChronoUnit.FOREVER.getDuration();
     var extreme =
         HealthPoller.on(driver.channel, forever)

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * After two failed lists in a row, the poller calls each volume instead. A poll retries the first
  * failed list at once, unless it was throttled. Unless a test says otherwise, the calls find v1
- * degraded and v2 healthy.
+ * degraded and v2 healthy. The fake driver repeats the last response that is scripted for a page.
  *
  * <p>A list that keeps timing out, or a volume that keeps failing, backs off: it is tried in polls
  * 1, 2, 4 and 8, and then in every eighth.
@@ -84,7 +84,9 @@ class ListFallbackTest {
     assertThat(VOLUMES).allMatch(poller::isConfirmed);
     assertThat(poller.lists()).isFalse();
     assertThat(poller.problem()).hasValue("ControllerListVolumeHealth: " + code);
-    assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of())).isSameAs(reports);
+    assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of()))
+        .as("a poll that finds no change returns the same map")
+        .isSameAs(reports);
   }
 
   @Test
@@ -124,7 +126,7 @@ class ListFallbackTest {
     assertThat(driver.gets).as("calls in polls 1 to 61").hasSize(61 * VOLUMES.size());
   }
 
-  /** The listed volumes are not bound, so the next failed list drops their reports. */
+  /** The listed volumes are not passed to poll, so the next failed list drops their reports. */
   @ParameterizedTest
   @ValueSource(strings = {"INTERNAL", "RESOURCE_EXHAUSTED"})
   void entriesOfFailedListsDoNotAccumulate(Status.Code code) {
@@ -235,7 +237,10 @@ class ListFallbackTest {
     assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of()).get("v1").conditions()).hasSize(2);
   }
 
-  /** The pages that did not arrive may have had the stored faults of the volume. */
+  /**
+   * v1 is passed as unhealthy, so the caller has stored faults for it. The poll returns no report
+   * to replace them, because the pages that did not arrive may have listed those faults.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"INTERNAL", "RESOURCE_EXHAUSTED"})
   void aFailedListDoesNotReplaceStoredFaults(Status.Code code) {
@@ -248,11 +253,14 @@ class ListFallbackTest {
   void aFailedListOfADriverThatOnlyListsAddsFaultsAndRemovesNone() {
     driver.offer(LEGACY_CONDITION, LEGACY_LIST);
     driver.scriptPages(
+        // Poll 1 gets a complete list.
         lastLegacyPage(legacyAbnormal("v1", "slow"), legacyHealthy("v2")),
+        // Poll 2 gets the first page of a list, and the second page fails.
         legacyPage("t1", legacyHealthy("v1"), legacyAbnormal("v2", "full")),
         Status.INTERNAL);
     pollTimes(1);
     assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of("v1")).values())
+        .as("v1 keeps its fault, and v2 gains one")
         .hasSize(2)
         .noneMatch(VolumeHealthReport::isHealthy);
     assertThat(VOLUMES).noneMatch(poller::isConfirmed);

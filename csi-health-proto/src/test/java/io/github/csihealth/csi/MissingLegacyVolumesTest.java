@@ -25,13 +25,18 @@ import org.junit.jupiter.params.provider.ValueSource;
  * NOT_FOUND} responses and a list that omits the volume. The poller decides only when a call
  * returns {@code NOT_FOUND}, so if the list comes last, it takes one more call.
  *
- * <p>An earlier list must have included the volume, unless the controller is <i>central</i>, and so
- * knows every polled volume. A poll that finds no volume while several seem deleted looks like an
- * outage, and proves nothing.
+ * <p>An earlier list must have included the volume. That is not required if the controller is
+ * <i>central</i>, which means that it knows every polled volume, and its list is <i>trusted</i>. A
+ * list is not trusted if it has entries but no polled volume, because it may use other IDs. It is
+ * also not trusted while it has never included a volume that a call has found.
  *
- * <p>A volume that is not found backs off: it is called in polls 1, 2, 4 and 8, and then in every
- * eighth. After a list without health, 60 polls skip the list, unless a volume gets its second
- * {@code NOT_FOUND} and needs a list to confirm its deletion.
+ * <p>If neither a list entry nor a call finds any volume while several seem deleted, the poll looks
+ * like an outage, and proves nothing.
+ *
+ * <p>A poll calls a volume only if no list of that poll has the volume's health. A volume that is
+ * not found backs off: it is called in polls 1, 2, 4 and 8, and then in every eighth. After a list
+ * without health, 60 polls skip the list, unless a volume gets its second {@code NOT_FOUND} and
+ * needs a list to confirm its deletion.
  *
  * <p>Each test starts with a driver whose calls <b>do not find v1</b>, and find v2 healthy. In some
  * tests, the driver lists these volumes under the other IDs "1" and "2".
@@ -158,7 +163,9 @@ class MissingLegacyVolumesTest {
     assertThat(fixture.missingAfterPolls(50)).isEmpty();
     assertThat(driver.listRequests).hasSize(2);
     driver.scriptPages(lastLegacyPage(withoutCondition("v2")));
-    assertThat(fixture.missingAfterPolls(30)).as("after poll 80").containsExactly("v1");
+    assertThat(fixture.missingAfterPolls(30))
+        .as("polls 51 to 80, in which the list of poll 64 omits v1")
+        .containsExactly("v1");
   }
 
   @ParameterizedTest
@@ -259,10 +266,7 @@ class MissingLegacyVolumesTest {
     assertThat(fixture.missingAfterPolls(SEVERAL_POLLS)).isEmpty();
   }
 
-  /**
-   * While a list omits a volume that exists, the poller does not trust it to include all others. So
-   * a volume that was never listed, such as v1 here, does not become missing.
-   */
+  /** v1 was never listed, so it can become missing only while the list is trusted. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aCentralListIsTrustedAgainOnceTheVolumeThatItOmittedIsListedOrUnbound(boolean isListed) {
@@ -286,6 +290,7 @@ class MissingLegacyVolumesTest {
   void aCentralListWithOtherIdsProvesNoDeletion() {
     fixture.restartPoller(/* isCentral= */ true);
     fixture.bind(List.of("v1"));
+    // The list has an entry, but no polled volume, so it is not trusted.
     driver.scriptPages(lastLegacyPage(legacyHealthy("1")));
     assertThat(fixture.missingAfterPolls(SEVERAL_POLLS)).isEmpty();
   }

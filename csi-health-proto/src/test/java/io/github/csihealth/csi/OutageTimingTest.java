@@ -38,12 +38,19 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Lets outages begin and end at each call of a poll. During an outage, the driver lists nothing and
  * returns {@code NOT_FOUND}.
  *
- * <p>Two {@code NOT_FOUND} responses prove a deletion, but not in a poll that finds no volume, and
- * so looks like an outage. Nor do they in the next poll, unless its list finds volumes. If the
- * driver has a list, the responses of those polls still count toward a later proof.
+ * <p>A poll <i>looks like an outage</i> if it finds no volume while several seem deleted. A poll
+ * proves that a volume was deleted if all of these hold:
  *
- * <p>A driver's list must also omit the volume, and a legacy driver without a list never proves a
- * deletion. A volume that is not found backs off: it is called in polls 1, 2, 4 and 8.
+ * <ul>
+ *   <li>The volume's call returns {@code NOT_FOUND} for at least the second time. If the driver has
+ *       a list, a {@code NOT_FOUND} during an outage counts too.
+ *   <li>The poll does not look like an outage.
+ *   <li>The previous poll did not look like an outage, or the list of this poll finds volumes.
+ *   <li>The driver's list omits the volume. A driver of CSI v1.13 need not have a list, but a
+ *       legacy driver must.
+ * </ul>
+ *
+ * <p>A volume that is not found backs off: it is called in polls 1, 2, 4 and 8.
  */
 @Timeout(600)
 class OutageTimingTest {
@@ -149,8 +156,9 @@ class OutageTimingTest {
   @EnumSource
   void noOutageProvesADeletion(Rpcs rpcs) {
     int polls = 150; // Outlasts the longest outage, and the backoffs that it causes.
+    int callsOfTwoPolls = 2 * VOLUMES.size();
     for (boolean isCentral : List.of(false, true)) {
-      for (int start = 0; start <= 2 * VOLUMES.size(); start++) {
+      for (int start = 0; start <= callsOfTwoPolls; start++) {
         for (int length = 1; length <= LONGEST_OUTAGE; length++) {
           var fixture = new OutageFixture(rpcs, isCentral);
           fixture.scheduleOutage(start, length);
@@ -175,6 +183,7 @@ class OutageTimingTest {
     "LEGACY_LIST_WITHOUT_HEALTH, 4"
   })
   void anEarlierOutageDoesNotDelayTheProofOfDeletions(Rpcs rpcs, int pollsToProof) {
+    // The lengths are only samples, from no outage to the longest.
     for (int length : List.of(0, 1, 6, 11, LONGEST_OUTAGE)) {
       var fixture = new OutageFixture(rpcs, /* isCentral= */ true);
       fixture.pollTimes(2); // Finds all volumes.

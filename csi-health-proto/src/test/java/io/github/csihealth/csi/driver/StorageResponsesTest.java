@@ -25,6 +25,7 @@ class StorageResponsesTest {
   private volatile StorageHealthReport report;
   private int calls;
 
+  /** A new {@code DriverLog} makes {@link HealthResponses} forget what it has already logged. */
   @AutoClose private final DriverLog log = new DriverLog();
 
   @AutoClose
@@ -56,19 +57,7 @@ class StorageResponsesTest {
   }
 
   @Test
-  void healthResponsesLogsItOnceWhileItLasts() {
-    for (int i = 0; i < 2; i++) {
-      var unused =
-          HealthResponses.storage(
-              NodeGetStorageHealthRequest.getDefaultInstance(),
-              ofBlockVolumes("A", "B", "C", "D", "E"));
-    }
-
-    assertThat(log.lines).hasSize(1);
-  }
-
-  @Test
-  void healthResponsesLogsItToo() {
+  void healthResponsesLogsAConditionThatDoesNotFit() {
     var unused =
         HealthResponses.storage(
             NodeGetStorageHealthRequest.getDefaultInstance(),
@@ -78,6 +67,18 @@ class StorageResponsesTest {
         .asString()
         .startsWith("HealthResponses.storage(): ")
         .endsWith("[StorageDegraded/E volumeMode=Block]");
+  }
+
+  @Test
+  void healthResponsesLogsAConditionThatDoesNotFitOnceWhileItLasts() {
+    for (int i = 0; i < 2; i++) {
+      var unused =
+          HealthResponses.storage(
+              NodeGetStorageHealthRequest.getDefaultInstance(),
+              ofBlockVolumes("A", "B", "C", "D", "E"));
+    }
+
+    assertThat(log.lines).hasSize(1);
   }
 
   /**

@@ -109,7 +109,11 @@ class DeviceStackTest {
     assertThat(text(mounts.check(volume))).as(situation).isEqualTo(expected);
   }
 
-  /** Only multipathd gives a device the UUID "mpath-...". With dmsetup, it may have none. */
+  /**
+   * Only multipathd gives a device the UUID "mpath-...". A device from dmsetup may have no UUID,
+   * and then counts as multipath if it has request queues. A device with an LVM UUID never counts
+   * as multipath, so its lost disk is reported as a member instead of a path.
+   */
   @ParameterizedTest
   @CsvSource({
     // uuid, reason

@@ -38,7 +38,10 @@ class MountHealthRequestTest {
     node.write("sys/dev/block/8:1/size", "8"); // The device that the tests mount.
   }
 
-  /** A new, empty publish path may still await its mount, so its health is only unknown. */
+  /**
+   * A new, empty publish path may still await its mount, so its health is only unknown. The reason
+   * for unknown health is MountCheckFailed.
+   */
   @Test
   void aVolumeIsMissingOnlyOnceItShouldBePublished() throws IOException {
     assertThat(checkRequest(/* publishPath= */ "", /* stagingPath= */ "")).isEqualTo("Healthy");
@@ -87,16 +90,16 @@ class MountHealthRequestTest {
   }
 
   /**
-   * If the root of a mount is a staging directory, the mount shows the node's disk: no volume was
-   * mounted on that directory when it was bound. That is MountMissing, unless the mount point is in
-   * a staging directory too.
+   * A staging directory that is bound onto itself is healthy, because a driver may mount its volume
+   * below that directory. A bind mount of the same directory in a pod would be MountMissing,
+   * because the pod would see the node's disk instead of a volume.
    */
   @Test
   void aDriverMayBindItsStagingDirectoryOntoItself() throws IOException {
     Path staging =
         Files.createDirectories(node.root.resolve("plugins/kubernetes.io/csi/d/1f/globalmount"));
-    String rootAndMountPoint = staging + " " + staging;
-    node.writeMountTable("2 1 8:1 " + rootAndMountPoint + " rw - xfs a rw");
+    String boundDirectoryAndMountPoint = staging + " " + staging;
+    node.writeMountTable("2 1 8:1 " + boundDirectoryAndMountPoint + " rw - xfs a rw");
     assertThat(checkStagedAt(staging)).isEqualTo("Healthy");
   }
 

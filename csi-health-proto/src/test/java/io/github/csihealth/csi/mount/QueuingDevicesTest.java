@@ -141,8 +141,8 @@ class QueuingDevicesTest {
   void aMultipathDeviceIsNotReadEvenUnderLvm() throws IOException {
     Path volume = node.stage("driver", "multipath-under-lvm");
     node.change("0:0:0:0/state=running; session20/state=LOGGED_IN"); // Repairs the path sda.
-    String recordedNumber = "253:1"; // That of the logical volume.
-    assertIsRead(volume, recordedNumber, Read.ON_REQUEST);
+    String numberOfLogicalVolume = "253:1"; // As in the recording.
+    assertIsRead(volume, numberOfLogicalVolume, Read.ON_REQUEST);
   }
 
   /**
@@ -181,8 +181,8 @@ class QueuingDevicesTest {
     node.change("state=live; transport=" + transport);
     node.write(
         "sys/devices/virtual/nvme-fabrics/ctl/nvme1/nvme1c1n1/queue/io_timeout", timeoutMillis);
-    String recordedNumber = "259:2"; // That of the namespace nvme1n1.
-    assertIsRead(volume, recordedNumber, expected);
+    String numberOfNamespace = "259:2"; // As in the recording.
+    assertIsRead(volume, numberOfNamespace, expected);
   }
 
   @ParameterizedTest

@@ -31,6 +31,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>Writes, and reads that are only on the logical volume, can take long on a working volume. They
  * make it unresponsive after a minute, and never hung.
+ *
+ * <p>A device is <i>paused</i> if it is suspended, or if all its paths are blocked. It would queue
+ * any new request, so even an idle volume on it is unresponsive, and hung after a minute. A check
+ * waits up to the timeout for a suspension to end. It reports blocked paths after only a quarter of
+ * a second. Between checks, a paused device is sampled every five seconds.
  */
 @EnabledOnOs(OS.LINUX)
 class StuckIoTest {
@@ -365,10 +370,7 @@ class StuckIoTest {
     assertThat(check()).contains(reason);
   }
 
-  /**
-   * A paused device is also sampled between checks. The first sample after it has resumed ends the
-   * pause, and schedules no further sample.
-   */
+  /** The first sample after the device has resumed ends the pause, and schedules no other. */
   @ParameterizedTest
   @CsvSource({
     // pause, resume
@@ -405,6 +407,10 @@ class StuckIoTest {
     assertThat(check()).contains(reason);
   }
 
+  /**
+   * The checks of blocked paths take almost no time. So the second check comes a minute after the
+   * pause began, but only 44 seconds after the longer gap.
+   */
   @ParameterizedTest
   @CsvSource({
     // gapSeconds, reason
@@ -420,7 +426,10 @@ class StuckIoTest {
     assertThat(check()).contains(reason);
   }
 
-  /** Between checks, a device that queues I/O is sampled every five seconds. */
+  /**
+   * The checks of blocked paths take almost no time. So the second check comes a minute after the
+   * first pause began, and finds a hang unless a sample has seen the recovery.
+   */
   @ParameterizedTest
   @CsvSource({
     // recoverySeconds, reason
@@ -484,7 +493,7 @@ class StuckIoTest {
   }
 
   @Test
-  void aQueuingDeviceIsSampledByOneTimerForAnHour() throws IOException {
+  void aPausedDeviceIsSampledByOneTimerForAnHour() throws IOException {
     setBothPaths("blocked");
     check();
     check(); // Must not start a second timer.

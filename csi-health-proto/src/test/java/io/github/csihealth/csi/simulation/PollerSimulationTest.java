@@ -39,7 +39,10 @@ import org.junit.jupiter.params.provider.FieldSource;
 class PollerSimulationTest {
   private static final boolean RUNS_ALL = Boolean.getBoolean("csihealth.allScenarios");
 
-  /** When trouble begins for a running poller, at a point of minute 2 that the seed picks. */
+  /**
+   * When trouble begins for a running poller: between minutes 2 and 3. The factor is arbitrary, and
+   * only gives different seeds different times.
+   */
   private static final double ONSET = 2 + (0.37 * Scenario.SEED) % 1;
 
   /** A poll in a total outage makes fewer than 200 calls. */
@@ -60,9 +63,10 @@ class PollerSimulationTest {
   /** The failed calls per poll for the volumes of other nodes, for which nothing is promised. */
   private static final int FAILURES_FOR_OTHER_NODES = 2 * PROMISED_FAILURES;
 
-  /** The sidecar's intervals, with a tenth of a minute for the calls themselves. */
+  /** The sidecar lists every five minutes. The extra tenth is for the calls themselves. */
   private static final double ONE_LIST_INTERVAL = 5.1;
 
+  /** Without a list, the sidecar calls each volume every minute. */
   private static final double ONE_POLL_INTERVAL = 1.1;
 
   /** The mean of failed calls per poll while many volumes fail and others work. */
@@ -78,7 +82,7 @@ class PollerSimulationTest {
     IntPredicate of(int size) {
       var volumes = new ArrayList<>(IntStream.range(0, size).boxed().toList());
       if (isScattered) {
-        Collections.shuffle(volumes, new Random(977L * Scenario.SEED));
+        Collections.shuffle(volumes, new Random(977L * Scenario.SEED)); // An arbitrary factor.
       }
       return new HashSet<>(volumes.subList(0, (int) Math.round(size * share)))::contains;
     }
@@ -136,8 +140,9 @@ class PollerSimulationTest {
   // Outages
 
   /**
-   * A poll stops after 180 failed per-volume calls. It stops sooner if the failures add to an
-   * overload, can lock an account, or take long. The bounds here also count failed lists.
+   * A poll stops after 180 failed per-volume calls. It stops after at most 60 if the failures add
+   * to an overload or can lock an account, and sooner still after timeouts. The bounds leave room
+   * for a failed list and its retry.
    */
   @ParameterizedTest
   @CsvSource({
@@ -221,7 +226,8 @@ class PollerSimulationTest {
     for (int size : sizes(200, 2000)) {
       IntPredicate isSecond = secondArrayOf(size);
       double recovery = 13;
-      // Arrays that fail together share a limit on throttled retries, which the dead one uses up.
+      // After throttling, the wait is longer. Arrays that fail together share a limit on throttled
+      // retries, and the array that stays down uses up that limit.
       double maxWait = code == RESOURCE_EXHAUSTED ? waitAmongFailing(size) : waitAfter(code);
       for (double start : List.of(ONSET, 10.0)) { // With the first array, or after it.
         new Scenario(size)
@@ -354,8 +360,8 @@ class PollerSimulationTest {
   }
 
   /**
-   * All volumes have a stored fault that the lists omit, so each needs its own call. Only that of
-   * volume 0 succeeds, which gets its PVC later.
+   * All volumes have a stored fault that the lists omit, so each needs its own call. Only the call
+   * for volume 0 succeeds. That volume gets its PVC later than the others.
    */
   @ParameterizedTest
   @FieldSource("PROMPT_ERRORS")
@@ -575,7 +581,8 @@ class PollerSimulationTest {
   void deadVolumesDoNotUseUpTheQuota(Quota.Kind kind) {
     double endOfWarmUp = 20;
     for (int size : sizes(200, 1000)) {
-      var quota = new Quota(kind, 0.3 * size); // Enough for the fifth that works, but not for all.
+      // A fifth of the volumes work. The quota is enough for those, but not for all volumes.
+      var quota = new Quota(kind, 0.3 * size);
       IntPredicate works = volume -> volume % 5 == 0;
       new Scenario(size)
           .endingGetsWith(
@@ -636,9 +643,13 @@ class PollerSimulationTest {
                 .watching(isDown.negate());
         double timeoutMinutes = 0.25; // The default of 15 seconds.
         double timeForAllTimeouts = size * part.share * timeoutMinutes / host.maxCalls;
-        double waitAtOnset = PROMISED_WAIT + 2 * timeForAllTimeouts;
+        // The working volumes are delayed until each failing volume has timed out once. Nothing is
+        // promised about that delay, so the test allows twice the time of those timeouts.
+        double allowedDelay = 2 * timeForAllTimeouts;
+        double waitAtOnset = PROMISED_WAIT + allowedDelay;
         scenario.measureWaitsBetween(ONSET, ONSET + 2).assertWaitAtMost(waitAtOnset);
-        double afterFirstTimeouts = 10 + 2 * timeForAllTimeouts;
+        double endOfWarmUp = 10;
+        double afterFirstTimeouts = endOfWarmUp + allowedDelay;
         scenario
             .measureWaitsBetween(afterFirstTimeouts, afterFirstTimeouts + 20)
             .assertWaitAtMost(3)

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * markers are the entries without a status, whose reason is "LastKnownHealth" or "HealthUnknown".
  */
 class RedactedHealthTest {
+  /** Redaction ignores case, so the secret "health" matches the "Health" in each reason. */
   private final RedactedHealth redaction = new RedactedHealth(Map.of("password", "health"));
 
   @Test

@@ -65,8 +65,9 @@ class DirectReadTest {
   }
 
   /**
-   * The read fills its buffer with the number of the disk. Like the kernel, it verifies that data
-   * when the device responds.
+   * Starts a read that fills its buffer with the number of the disk, and hangs until {@link
+   * #devicesRespond} is released. The read then fails if another read has overwritten the buffer.
+   * A real read would fail too, because the kernel verifies checksums in that buffer.
    */
   private Future<?> startHungRead(byte disk, boolean hangsInItsRetry) throws InterruptedException {
     var isHanging = new CountDownLatch(1);
