@@ -31,8 +31,8 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
 /**
- * A controller deletes whatever the default guard calls safe. Only the test knows which disk is
- * dead.
+ * Plays random histories in which a controller replaces each PVC that the default guard calls
+ * safe. The guard sees only stored health, while the test knows which disks are really dead.
  */
 @Tag("exhaustive")
 @SuppressWarnings("deprecation") // Released API must keep working.
@@ -115,7 +115,7 @@ class ActionGuardHistoryTest {
         }
       }
       passMinutes(random.nextInt(30));
-      // With the controller up, the minimum age and the settle time are enough.
+      // Once the watch works, a dead disk must be replaced within these two waits.
       int deadline = Math.max(now, watchResumesAt) + MIN_AGE + SETTLE_TIME;
       while (!dead.isEmpty() && now < deadline) {
         runOneMinute();
@@ -133,7 +133,8 @@ class ActionGuardHistoryTest {
     }
 
     /**
-     * Failures are reported less than the minimum age apart, recoveries less than the settle time.
+     * Fails the volumes one by one, less than the minimum age apart. Later, those that are not
+     * dead recover one by one, less than the settle time apart.
      */
     private void outage(List<String> volumes) {
       for (String uid : volumes) {

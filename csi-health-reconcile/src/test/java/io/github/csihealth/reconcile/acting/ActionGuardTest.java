@@ -40,22 +40,30 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Times are minutes. A failure is safe to act on after 5 minutes, and the guard has its default
- * settle time of 10. The first letter of a PVC's UID is its driver.
+ * Times are minutes. A failure is safe to act on after 5 minutes. The first letter of a PVC's UID
+ * is its driver.
  *
- * <p>The guard counts the volumes of one driver. It is an outage if more than ten have failed, or
- * if at least two have and they are more than half of all. Two that began less than a day apart are
- * an outage too, unless those that failed with them and have recovered outnumber those that are
- * left. Tests add healthy PVCs so that the failed ones are no majority.
+ * <p>The guard counts the failed volumes of one driver. There is an <em>outage</em> if:
  *
- * <p>A list does not show what happened before it. So a failure that comes from a list, or
- * <em>counts as listed</em>, starts the settle time if the driver has other volumes.
+ * <ul>
+ *   <li>more than ten have failed;
+ *   <li>at least two have failed, and they are more than half of all. Tests add healthy PVCs to
+ *       avoid this case;
+ *   <li>another failure began less than a day from the checked one. This ends once the volumes
+ *       that have recovered from the outage outnumber those that are still failed.
+ * </ul>
+ *
+ * <p>After another volume fails or recovers, the guard waits for its <em>settle time</em> of 10
+ * minutes. A list does not show what happened before it. So a failure that comes from a list, or
+ * <em>counts as listed</em>, starts the settle time too, if the driver has other volumes.
  */
 @SuppressWarnings("deprecation") // Released API must keep working.
 class ActionGuardTest {
   private static final int OVER_A_DAY = 2000;
   private static final int FAR_FUTURE = 9999;
   private static final int SETTLE_TIME = 10;
+
+  /** The guard keeps the UIDs of this many deleted PVCs. */
   private static final int REMEMBERED_DELETIONS = 1000;
 
   /** Room for the few strings of a guard that are not the UIDs of deleted PVCs. */
@@ -87,7 +95,7 @@ class ActionGuardTest {
     return new Claim("", "", uid, "", "", /* isBound= */ true, health, List.of());
   }
 
-  /** The guard ignores the mode. */
+  /** The mode has no effect on the guard. The two callers vary it only to cover both modes. */
   private static PersistentVolume releasedVolumeOfB0(VolumeMode mode) {
     return new PersistentVolume("pv", "b", "", "b0", /* isBound= */ false, Set.of(), mode);
   }
@@ -138,7 +146,7 @@ class ActionGuardTest {
   }
 
   @Test
-  void aNewerVersionDoesNotInheritTheObservedOutage() {
+  void anUnobservedVersionDoesNotInheritAnAge() {
     assertThat(guard.hasObserved(watchAt(0, failedSince("a0", 0)))).isTrue();
     assertThat(guard.hasObserved(failedSince("a0", 59))).isFalse();
     assertReasonAt(60, failedSince("a0", 59), Reason.TOO_EARLY);
@@ -275,6 +283,9 @@ class ActionGuardTest {
   }
 
   // Reports of nodes, from csi-addons
+  //
+  // Each node's report has the start of its state and the time of its last check. The report
+  // expires five minutes after that check.
 
   @ParameterizedTest
   @CsvSource({"DEGRADED, SAFE", "INACCESSIBLE, NOT_FAILED", "DATA_LOSS, NOT_FAILED"})
@@ -338,6 +349,7 @@ class ActionGuardTest {
 
   @Test
   void aNodesHealthyReportLimitsTheAgeAfterTheNodeHasStoppedChecking() {
+    // The failure is undisputed only from minute 20 to 24, which is less than five minutes.
     Claim disputed = withNodeReports("a0", unhealthyBetween(0, 24), healthyBetween(0, 20));
     watchAndAssertAt(26, disputed, Reason.TOO_EARLY);
     Claim agreed = withNodeReports("b0", unhealthyBetween(0, 24), unhealthyBetween(0, 20));
@@ -368,9 +380,9 @@ class ActionGuardTest {
     // One node's report (since, checked), another node's, and the reason in minute 20.
     "0, 1, 10, 20, SAFE", // The first report has expired.
     "14, 18, 14, 19, TOO_EARLY", // Both agree for four minutes.
-    "14, 19, 14, 20, SAFE", // For five.
-    "16, 20, 0, 20, TOO_EARLY", // For four.
-    "15, 20, 0, 20, SAFE" // For five.
+    "14, 19, 14, 20, SAFE", // Both agree for five minutes.
+    "16, 20, 0, 20, TOO_EARLY", // Both agree for four minutes.
+    "15, 20, 0, 20, SAFE" // Both agree for five minutes.
   })
   void theAgeIsTheTimeInWhichAllNodesThatStillCheckReportedTheFailure(
       int since, int checked, int otherSince, int otherChecked, Reason reason) {
@@ -410,7 +422,8 @@ class ActionGuardTest {
   }
 
   /**
-   * Stragglers are failures that are left of an outage. Up to 10 are safe if more have recovered.
+   * A <em>straggler</em> is a volume that stays failed while others recover from its outage. Up to
+   * ten stragglers are safe to act on, if the recovered volumes outnumber them.
    */
   @ParameterizedTest
   @CsvSource({
@@ -498,6 +511,7 @@ class ActionGuardTest {
     assertReasonAt(7, claim, Reason.SETTLING);
   }
 
+  /** The renewals go on for over a day. They must not move the start of a1's second failure. */
   @Test
   void aNodeReportBelongsToTheOutageInWhichItWasFirstSeen() {
     addHealthyPvcs(5);
@@ -550,6 +564,9 @@ class ActionGuardTest {
     assertReasonAt(60, watchAt(0, failedSince("a0", 0)), Reason.SAFE);
   }
 
+  /**
+   * The failure counts as listed, so any other volume of the driver would start the settle time.
+   */
   @Test
   void aVolumeIsNotItsOwnPeer() {
     watchAndAssertAt(60, failedSince("a0", 0), Reason.SAFE);
@@ -619,7 +636,9 @@ class ActionGuardTest {
   void aFailureFoundByAListMayBeTheEndOfAnOutage() {
     addHealthyPvcs(1);
     watchAt(0, failedSince("a0", 0));
-    for (int poll = 0; poll < 18; poll++) { // Twice a minute, until the settle time is nearly over.
+    // Lists follow for nine minutes. They are under a minute apart, so only the first one starts
+    // the settle time.
+    for (int poll = 0; poll < 18; poll++) {
       guard.observeListed(failedSince("a0", 0), at(60).plusSeconds(30L * poll));
     }
     assertSettlesFrom(60, failedSince("a0", 0));
@@ -817,6 +836,7 @@ class ActionGuardTest {
     assertThat(Reachable.strings(guard)).hasSizeLessThan(REMEMBERED_DELETIONS + OTHER_STRINGS);
   }
 
+  /** The PV of b0 is observed after the deletion of its PVC, so its driver must not be stored. */
   @Test
   void theGuardRemembersABoundedNumberOfDeletionsAndNoDriverForThem() {
     var volume = volumeOf(healthy("b0"));

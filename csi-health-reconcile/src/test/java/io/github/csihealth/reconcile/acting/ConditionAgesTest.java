@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * {@code at} and {@code since} count minutes from 10:00, and {@code Pvcs} counts from midnight.
- * Conditions are written as "Status/Reason/message".
+ * Times are minutes. {@code at} and {@code since} count from 10:00, while the last two tests use
+ * {@link Pvcs}, which counts from midnight. Conditions are written as "Status/Reason/message".
  */
 class ConditionAgesTest {
 
@@ -70,6 +70,7 @@ class ConditionAgesTest {
     assertThat(ages.since(claim, INACCESSIBLE)).contains(at(2));
   }
 
+  /** The same conditions with a later time mean that the volume has recovered and failed again. */
   @Test
   void anUnobservedRecoveryResetsTheAge() {
     watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
@@ -92,7 +93,7 @@ class ConditionAgesTest {
         "\"0001-01-01T00:00:00Z\"",
         "\"0001-06-01T00:00:00Z\"",
         "\"1970-01-01T00:00:00Z\"",
-        "\"2026-12-01T10:20:00Z\"",
+        "\"2026-12-01T10:20:00Z\"", // Still in the future in minute 10.
         "\"2099-01-01T00:00:00Z\"",
         "\"yesterday\""
       })
@@ -140,7 +141,10 @@ class ConditionAgesTest {
     assertThat(ages.since(claim, INACCESSIBLE)).contains(at(9));
   }
 
-  /** Not every client reports that it has restarted its watch. */
+  /**
+   * The event arrives over a minute after its transition. The client may have restarted its watch
+   * without reporting that, and skipped versions.
+   */
   @Test
   void aTransitionThatIsSeenLateMayHideARecovery() {
     watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
@@ -164,7 +168,10 @@ class ConditionAgesTest {
     assertThat(ages.since(claim, INACCESSIBLE)).contains(at(0));
   }
 
-  /** This happens when the status recovers, and an old annotation counts again. */
+  /**
+   * The time goes back if the status is cleared, and the PVC's health then comes from an older
+   * annotation.
+   */
   @Test
   void aTimeThatGoesBackMakesNothingOlder() {
     watchAt(8, claim(since(8), "Inaccessible/DiskFailure"));
@@ -182,7 +189,7 @@ class ConditionAgesTest {
     watchAt(10, moved);
     assertThat(ages.since(moved, INACCESSIBLE)).contains(at(0));
     listAt(20, latestInStatus);
-    // Any version of the PVC that has the condition will do for the question.
+    // The query accepts any version of the PVC that has the condition.
     assertThat(ages.since(first, INACCESSIBLE)).contains(at(0));
   }
 
@@ -221,7 +228,7 @@ class ConditionAgesTest {
   void aPvcWithoutTheConditionHasNoAge() {
     watchAt(0, claim(since(0), "Inaccessible/DiskFailure"));
     assertThat(ages.since(claim(since(1), "DataLoss/DiskFailure"), INACCESSIBLE)).isEmpty();
-    // Nor has its new condition an age, until the watch shows it.
+    // The new condition has no age either, until the watch shows it.
     assertThat(ages.since(claim(since(1), "DataLoss/DiskFailure"), DATA_LOSS)).isEmpty();
   }
 

@@ -23,6 +23,7 @@ class DisruptionTest {
     return new Disruption(List.of(others), /* budgets= */ List.of()).check().isSafe();
   }
 
+  /** The budget must allow a disruption for each evicted pod, and keep its desired healthy pods. */
   @ParameterizedTest
   @CsvSource({
     // healthy, desired, allowed, evicted, isSafe

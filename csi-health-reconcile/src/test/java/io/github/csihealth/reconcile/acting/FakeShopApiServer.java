@@ -77,7 +77,7 @@ final class FakeShopApiServer implements RequestSender {
     evictionStatus = 201;
   }
 
-  /** From now on, {@link #settle} leaves Terminating pods in place. */
+  /** From now on, {@link #finishDeletions} leaves Terminating pods in place. */
   void holdTerminatingPods() {
     podsEnd = false;
   }
@@ -86,7 +86,7 @@ final class FakeShopApiServer implements RequestSender {
     podsEnd = true;
   }
 
-  /** From now on, {@link #settle} leaves Terminating PVCs in place, even if no pod uses them. */
+  /** From now on, {@link #finishDeletions} leaves Terminating PVCs in place, even unused ones. */
   void holdTerminatingClaims() {
     claimsEnd = false;
   }
@@ -161,7 +161,7 @@ final class FakeShopApiServer implements RequestSender {
       }
       case "POST" -> { // A POST to a pod is an eviction.
         boolean isRunning = !stored.path("metadata").has("deletionTimestamp");
-        // Only a dry run in the URL counts, because a webhook does not see the one in the body.
+        // Like an admission webhook, this fake recognizes a dry run only by the URL.
         if (evictionStatus == 201 && isRunning && !request.path().endsWith("?dryRun=All")) {
           shop.terminate(resource, name);
           writes.add("EVICT " + name);
@@ -224,7 +224,7 @@ final class FakeShopApiServer implements RequestSender {
   }
 
   /** Ends Terminating pods, then the PVCs that they held, and reclaims those volumes. */
-  void settle() {
+  void finishDeletions() {
     for (JsonNode pod : shop.all(PODS)) {
       if (podsEnd && pod.path("metadata").has("deletionTimestamp")) {
         shop.remove(PODS, pod.at("/metadata/name").asText());

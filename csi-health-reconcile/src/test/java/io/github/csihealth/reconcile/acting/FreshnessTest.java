@@ -36,6 +36,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Whether a reader may trust the health that a PVC stores. A PVC is <em>fresh</em> if the
+ * controller's heartbeat Lease covers it. For that, the last poll must have checked its volume,
+ * and the PVC must store the result. {@code confirm} ends a poll, and says which volumes it has
+ * checked.
+ *
+ * <p>Each test starts with two fresh PVCs: data stores the condition Inaccessible, and other is
+ * healthy. The controller renews the Lease every 20 seconds, and within a second if it must stop
+ * covering a PVC.
+ */
 class FreshnessTest {
   /** The Bloom filter of a heartbeat takes 11,000 characters, however many PVCs there are. */
   private static final int MAX_LEASE_LENGTH = 12_000;
@@ -45,7 +55,7 @@ class FreshnessTest {
   @BeforeEach
   void makeBothPvcsFresh() {
     startWithHeartbeat(fixture);
-    confirmAFault(fixture);
+    failDataAndConfirmAllVolumes(fixture);
   }
 
   private static void startWithHeartbeat(ClaimControllerFixture fixture) {
@@ -53,7 +63,7 @@ class FreshnessTest {
     fixture.restart();
   }
 
-  private static void confirmAFault(ClaimControllerFixture fixture) {
+  private static void failDataAndConfirmAllVolumes(ClaimControllerFixture fixture) {
     fixture.report("data", OFFLINE);
     fixture.controller.confirm(volume -> true, fixture.now());
     fixture.runSeconds(10);
@@ -71,11 +81,11 @@ class FreshnessTest {
     assertThat(unstarted.freshness("data")).isEqualTo(NO_HEARTBEAT);
     startWithHeartbeat(unstarted);
     assertThat(unstarted.freshness("data")).isEqualTo(STALE);
-    confirmAFault(unstarted);
+    failDataAndConfirmAllVolumes(unstarted);
     assertThat(unstarted.freshness("data")).isEqualTo(FRESH);
   }
 
-  /** A poll may take two intervals and a minute, which is 660 seconds. */
+  /** The heartbeat covers PVCs for 660 seconds after a poll: two poll intervals and a minute. */
   @Test
   void aHungPollMakesHealthStale() {
     fixture.runSeconds(600);
@@ -122,13 +132,14 @@ class FreshnessTest {
   void aChangeThatTheControllerHasNotSeenMakesThePvcStale() {
     fixture.pauseWatch();
     fixture.api.stripHealth("data");
+    // The change makes the PVC stale at once. The next renewals must not make it fresh again.
     fixture.runSeconds(60);
     assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aTenantCannotForgeAHeartbeat() {
-    fixture.skipSeconds(600);
+    fixture.skipSeconds(600); // The controller does not run, so its own Lease expires.
     ObjectNode forged = fixture.api.lease().copy();
     forged.withObject("/metadata").put("namespace", "shop");
     forged.withObject("/spec").put("renewTime", fixture.now().toString());
@@ -186,6 +197,7 @@ class FreshnessTest {
         .hasMessageContaining("not a Status");
   }
 
+  /** The driver's list omits both volumes. That confirms only the PVC that is stored as healthy. */
   @Test
   void absenceFromAListDoesNotConfirmAFault() {
     fixture.controller.report(Map.of(), fixture.now());
@@ -193,6 +205,11 @@ class FreshnessTest {
     assertOnlyDataIsStaleASecondLater();
   }
 
+  /**
+   * The driver reports that the volume is healthy, and another writer replaces the stored fault
+   * with Unknown. Now neither the report nor the PVC has a fault, so the PVC could pass for fresh.
+   * But the Unknown is outdated, and the patch that would remove it is rejected.
+   */
   @Test
   void aPvcWithAnOutdatedUnknownIsStale() {
     fixture.respondTo(PATCHES, FakeApiServer.status(422));
@@ -200,6 +217,7 @@ class FreshnessTest {
     fixture.api.patch(
         "data",
         "{'status': {'healthStatus': {'healthConditions': [{'status': 'Unknown', 'reason': 'New'}]}}}");
+    // Any change makes a PVC stale until the next renewal of the Lease, so wait for that.
     fixture.runSeconds(30);
     assertOnlyDataIsStaleASecondLater();
   }
@@ -249,13 +267,17 @@ class FreshnessTest {
   void oneTrustedNamespaceIsEnoughToMakeAPvcFresh() {
     ObjectNode expired = fixture.api.lease().copy();
     expired.withObject("/metadata").put("namespace", "former");
-    fixture.runSeconds(60);
+    fixture.runSeconds(60); // The copy expires, while the controller renews its own Lease.
     assertThat(freshnessTrusting(Set.of("storage", "former"), expired, fixture.api.lease().copy()))
         .isEqualTo(FRESH);
     assertThat(freshnessTrusting(Set.of("storage", "former"), fixture.api.lease().copy(), expired))
         .isEqualTo(FRESH);
   }
 
+  /**
+   * One of two checks has an unknown result, so the report clears no stored condition. If the
+   * other check finds only Degraded, a stored Inaccessible or DataLoss may be outdated.
+   */
   @ParameterizedTest
   @CsvSource({
     // stored, found, expected
@@ -283,6 +305,10 @@ class FreshnessTest {
     assertThat(fixture.freshness("other")).isEqualTo(STALE);
   }
 
+  /**
+   * The volume recovers and fails again while patches are rejected. So the PVC has the right
+   * condition, but the transition time of the first failure.
+   */
   @Test
   void aPvcIsStaleUntilTheTimeOfARepeatedFailureIsWritten() {
     fixture.respondTo(PATCHES, FakeApiServer.status(422));

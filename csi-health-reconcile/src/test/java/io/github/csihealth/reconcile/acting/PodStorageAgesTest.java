@@ -44,11 +44,12 @@ class PodStorageAgesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"CONTROLLER", "NODE"})
-  void anAgeSurvivesOtherConditionsButNoGap(Source source) {
+  void anAgeSurvivesOtherConditionsButNotAListWithANewTime(Source source) {
     ages.observe(pod("p", source, at(0), INACCESSIBLE), at(0));
     assertThat(ages.observe(pod("p", source, at(5), INACCESSIBLE, DEGRADED), at(5)).findings())
         .map(Finding::since)
         .containsExactly(at(0), at(5));
+    // A list does not show whether the volume recovered in between, so the age starts again.
     assertThat(ages.observeListed(pod("p", source, at(9), INACCESSIBLE), at(9)).since())
         .contains(at(9));
   }
@@ -58,11 +59,10 @@ class PodStorageAgesTest {
     var unreachable = pod("p", Source.NODE_STORAGE, /* since= */ null, INACCESSIBLE);
     ages.observe(unreachable, at(1));
     assertThat(ages.observe(unreachable, at(5)).since()).contains(at(1));
-    assertThat(
-            ages.observe(pod("new", Source.NODE_STORAGE, /* since= */ null, INACCESSIBLE), at(5))
-                .since())
-        .contains(at(5));
-    ages.observe(pod("p", Source.NODE_STORAGE, /* since= */ null), at(6));
+    var anotherPod = pod("new", Source.NODE_STORAGE, /* since= */ null, INACCESSIBLE);
+    assertThat(ages.observe(anotherPod, at(5)).since()).contains(at(5));
+    var recovered = pod("p", Source.NODE_STORAGE, /* since= */ null);
+    ages.observe(recovered, at(6));
     assertThat(ages.observe(unreachable, at(7)).since()).contains(at(7));
   }
 }

@@ -14,10 +14,19 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Each call is one poll. {@code completed} takes the entries of the list, the responses to Get
- * calls, and the volumes that the list omits if the driver has no Get. {@code failed} takes the
- * entries received before the list failed, and last the volumes that have stored conditions. Its
- * longer form takes the responses to Get calls and the set of all bound volumes in between.
+ * Each call is one poll of a driver, which can list the health of its volumes, and may have a Get
+ * for single volumes. The arguments are:
+ *
+ * <ul>
+ *   <li>{@code completed(entries of the list, responses to Get, volumes that the list omits)}. The
+ *       last argument is only for a driver without Get.
+ *   <li>{@code failed(entries before the list failed, volumes with stored conditions)}
+ *   <li>{@code failed(entries, responses to Get, all bound volumes, volumes with stored
+ *       conditions)}
+ * </ul>
+ *
+ * <p>Without Get, a volume is healthy once two complete lists in a row have omitted it. <em>The
+ * count</em> is the number of such lists so far.
  */
 class ProvenHealthTest {
 
@@ -25,6 +34,11 @@ class ProvenHealthTest {
   private static final List<String> NO_VOLUMES = List.of();
 
   private final ProvenHealth health = new ProvenHealth();
+
+  /** Records a poll of a driver without Get, whose list is complete and empty. */
+  private Map<String, VolumeHealthReport> completeAListThatOmits(String... volumes) {
+    return health.completed(NO_REPORTS, NO_REPORTS, List.of(volumes));
+  }
 
   @Test
   void aCompleteListAndGetResponsesAreProven() {
@@ -45,27 +59,27 @@ class ProvenHealthTest {
   void anOutageThatEmptiesTheListClearsNothingHoweverLong() {
     health.completed(Map.of("v1", degraded("A")), NO_REPORTS, NO_VOLUMES);
     for (int i = 0; i < 100; i++) {
-      // Each Get fails, so there is no answer.
+      // The list is empty, and each Get fails, so there is no response.
       assertThat(health.completed(NO_REPORTS, NO_REPORTS, NO_VOLUMES)).doesNotContainKey("v1");
     }
   }
 
   @Test
   void withoutGetTwoCompleteListsInARowProveARecovery() {
-    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"))).isEmpty();
-    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1")))
+    assertThat(completeAListThatOmits("v1")).isEmpty();
+    assertThat(completeAListThatOmits("v1"))
         .isEqualTo(Map.of("v1", HEALTHY));
-    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1")))
+    assertThat(completeAListThatOmits("v1"))
         .isEqualTo(Map.of("v1", HEALTHY));
   }
 
   @Test
   void aFailedListOrAListWithTheVolumeStartsTheCountAgain() {
-    health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"));
+    completeAListThatOmits("v1");
     health.failed(NO_REPORTS, List.of("v1"));
-    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"))).isEmpty();
+    assertThat(completeAListThatOmits("v1")).isEmpty();
     health.completed(Map.of("v1", degraded("A")), NO_REPORTS, NO_VOLUMES);
-    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"))).isEmpty();
+    assertThat(completeAListThatOmits("v1")).isEmpty();
   }
 
   @Test
@@ -78,6 +92,7 @@ class ProvenHealthTest {
         .isEqualTo(Map.of("v1", degraded("B")));
   }
 
+  /** A report replaces all stored conditions, and the entry of a failed list may lack some. */
   @Test
   void aFailedListSaysNothingAboutStoredConditionsThatWereNeverReported() {
     assertThat(health.failed(Map.of("v1", degraded("B")), List.of("v1"))).isEmpty();
@@ -116,6 +131,7 @@ class ProvenHealthTest {
         .isEqualTo(Map.of("v1", HEALTHY));
   }
 
+  /** Each volume but "gone" is named after the reason why its report is kept. */
   @Test
   void aReportFromOnlyFailedListsIsForgottenOnceItsVolumeIsGone() {
     var slow = degraded("A");
@@ -128,7 +144,7 @@ class ProvenHealthTest {
 
   @Test
   void aRepeatedHandleIsOneAbsence() {
-    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1", "v1"))).isEmpty();
+    assertThat(completeAListThatOmits("v1", "v1")).isEmpty();
   }
 
   @Test
@@ -139,28 +155,30 @@ class ProvenHealthTest {
                   Map.of("v1", degraded("A")), Map.of("v2", degraded("B")), List.of("v1", "v2")))
           .isEqualTo(Map.of("v1", degraded("A"), "v2", degraded("B")));
     }
-    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1", "v2"))).isEmpty();
+    assertThat(completeAListThatOmits("v1", "v2")).isEmpty();
   }
 
   @Test
-  void aListAfterWhichTheCallFailsOrFindsAFaultStartsTheCountAgain() {
-    for (var responses : List.of(NO_REPORTS, Map.of("v1", degraded("A")))) {
-      assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"))).isEmpty();
+  void aListAfterWhichTheGetFailsOrFindsAFaultStartsTheCountAgain() {
+    var failedGet = NO_REPORTS;
+    var getWithFault = Map.of("v1", degraded("A"));
+    for (var responses : List.of(failedGet, getWithFault)) {
+      assertThat(completeAListThatOmits("v1")).isEmpty();
       health.completed(NO_REPORTS, responses, NO_VOLUMES);
     }
-    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"))).isEmpty();
+    assertThat(completeAListThatOmits("v1")).isEmpty();
   }
 
   @Test
   void aFailedPollWithReportsOfOtherVolumesStartsTheCountAgain() {
-    health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"));
+    completeAListThatOmits("v1");
     health.failed(Map.of("v2", degraded("A")), Map.of("v3", HEALTHY), Set.of(), NO_VOLUMES);
-    assertThat(health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"))).isEmpty();
+    assertThat(completeAListThatOmits("v1")).isEmpty();
   }
 
   @Test
   void eachVolumeHasItsOwnCountOfAbsences() {
-    health.completed(NO_REPORTS, NO_REPORTS, List.of("v1"));
+    completeAListThatOmits("v1");
     assertThat(health.completed(Map.of("v3", degraded("A")), NO_REPORTS, List.of("v1", "v2")))
         .isEqualTo(Map.of("v1", HEALTHY, "v3", degraded("A")));
   }

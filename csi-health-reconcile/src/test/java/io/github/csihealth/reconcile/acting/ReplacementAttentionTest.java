@@ -29,7 +29,7 @@ class ReplacementAttentionTest {
 
   private final ReplacementDecisionFixture decider = new ReplacementDecisionFixture(shop);
 
-  private void useDecision(Decision decision, Reason expected) {
+  private void assertReasonAndUseDecision(Decision decision, Reason expected) {
     assertThat(decision.reason()).isEqualTo(expected);
     fixture.setDecision(decision);
   }
@@ -80,18 +80,23 @@ class ReplacementAttentionTest {
   void aForbiddenListNeedsAttention() {
     decider.failVolumeForTenMinutes();
     shop.forbid(Resource.STATEFUL_SETS);
-    useDecision(decider.pollAndDecide(DATA, decider.policy()), Reason.INCOMPLETE_VIEW);
+    assertReasonAndUseDecision(decider.pollAndDecide(DATA, decider.policy()), Reason.INCOMPLETE_VIEW);
     assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isTrue();
   }
 
   @ParameterizedTest
-  @CsvSource({"data-db-0, 1, false", "data-db-0, 10, true", "not-listed-yet, 10, false"})
+  @CsvSource({
+    // claim, minutesFailed (a replacement is due after five), needsAttention
+    "data-db-0, 1, false",
+    "data-db-0, 10, true",
+    "not-listed-yet, 10, false"
+  })
   void aListInProgressNeedsAttentionOnlyIfAReplacementIsDue(
       String claim, int minutesFailed, boolean needsAttention) {
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(minutesFailed);
     shop.view.listStarted(Resource.CLAIMS);
-    useDecision(shop.check(claim, ReplacementDecisionFixture.POLICY), Reason.INCOMPLETE_VIEW);
+    assertReasonAndUseDecision(shop.check(claim, ReplacementDecisionFixture.POLICY), Reason.INCOMPLETE_VIEW);
     assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isEqualTo(needsAttention);
   }
 
@@ -99,12 +104,12 @@ class ReplacementAttentionTest {
   void aStoppedMonitorNeedsAttentionButTheWaitForAHeartbeatDoesNot() {
     decider.failVolumeForTenMinutes();
     shop.monitor.poll();
-    useDecision(decider.check(), Reason.STALE);
+    assertReasonAndUseDecision(decider.check(), Reason.STALE);
     assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isFalse();
 
     shop.monitor.stop();
     shop.pollAndPassMinutes(5);
-    useDecision(decider.check(), Reason.STALE);
+    assertReasonAndUseDecision(decider.check(), Reason.STALE);
     assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isTrue();
   }
 
@@ -145,6 +150,10 @@ class ReplacementAttentionTest {
     assertThat(fixture.step(DATA, Kind.BLOCKED).needsAttention()).isTrue();
   }
 
+  /**
+   * For these two reasons, the engine recognizes an ordinary wait by its message, such as "Waiting
+   * for the next heartbeat, ..." or "Waiting for the watch of PVCs to catch up ...".
+   */
   @ParameterizedTest
   @CsvSource({
     "STALE, Waiting for the next maintenance window",

@@ -21,13 +21,13 @@ class ReplacementClaimCopyTest {
   private final Shop shop = fixture.shop;
   private final FakeShopApiServer api = fixture.api;
 
-  /** These tests say themselves who has created the volume, and who has chosen it. */
+  /** The shop's volumes look provisioned. This removes those marks, so each test sets its own. */
   @BeforeEach
   void forgetOriginOfVolume() {
     fixture.forgetOriginOfVolume();
   }
 
-  private static String size(String size) {
+  private static String specWithSize(String size) {
     return "{'resources': {'requests': {'storage': '%s'}}}".formatted(size);
   }
 
@@ -38,7 +38,11 @@ class ReplacementClaimCopyTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"velero.io/dynamic-pv-restore, false", "restore, true"})
+  @CsvSource({
+    // the label in the selector, isProvisioned
+    "velero.io/dynamic-pv-restore, false", // Velero's own label shows a restore.
+    "restore, true" // So does any selector on a provisioned volume, as provisioners reject one.
+  })
   void theCopyLeavesOutTheSelectorOfARestore(String label, boolean isProvisioned) {
     if (isProvisioned) {
       fixture.markVolumeAsProvisioned();
@@ -56,7 +60,7 @@ class ReplacementClaimCopyTest {
     "VolumeSnapshot, expiring, false",
     "PersistentVolumeClaim, data-db-1, true",
     "PersistentVolumeClaim, deleted, false",
-    "Populator, unknown, true"
+    "Populator, unknown, true" // The engine checks only snapshots and PVCs.
   })
   void theCopyKeepsADataSourceUnlessItIsGone(String kind, String name, boolean isKept) {
     api.serve("volumesnapshots/golden", Shop.json("{'metadata': {}}"));
@@ -112,7 +116,7 @@ class ReplacementClaimCopyTest {
   @Test
   void theCopyIsOfTheVersionThatWasDeleted() {
     fixture.step(Kind.RETAINING_VOLUME);
-    shop.set(CLAIMS, DATA, "/spec", size("500Gi"));
+    shop.set(CLAIMS, DATA, "/spec", specWithSize("500Gi"));
     fixture.step(Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.CREATING_CLAIM);
     assertThat(shop.get(CLAIMS, DATA).toString()).contains("500Gi");
   }

@@ -23,7 +23,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replacement that makes no progress, or whose new PVC cannot work, is reported as stalled. */
+/**
+ * A replacement that makes no progress for ten minutes, or whose new PVC cannot work, is reported
+ * as {@code BLOCKED} with the reason {@code STALLED}.
+ *
+ * <p>A replacement keeps its <em>record</em> in annotations of the old PV. There, waiting-since is
+ * the time of the last progress, and awaiting-ready says that the new PVC has no Ready pod yet.
+ * "Because" is the message of each decision that a test sets.
+ */
 class ReplacementDeadlineTest {
 
   @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
@@ -52,11 +59,13 @@ class ReplacementDeadlineTest {
     assertThat(fixture.reconcile(sender)).isEqualTo(step);
   }
 
-  private void createClaim(String spec) {
+  private void createUnboundClaim(String spec) {
     shop.put(
         CLAIMS,
         Shop.json("{'metadata': {'namespace': 'shop', 'name': '%s'}, 'spec': %s}", DATA, spec));
   }
+
+  // Waits
 
   @Test
   void onlyAWaitOfAReplacementThatHasBegunHasAnAge() {
@@ -126,16 +135,16 @@ class ReplacementDeadlineTest {
   void aReplacementStallsIfNoNewPvcIsCreated() {
     fixture.letTheOwnerRecreateClaims();
     fixture.runUntil(Stage.POD_EVICTED);
-    api.settle();
+    api.finishDeletions();
     assertStallsAfterTenMinutes(api, Kind.IN_PROGRESS, "recreatingClaims");
   }
 
   @Test
   void aNewPvcThatStaysPendingStalls() {
     fixture.runUntil(Stage.POD_EVICTED);
-    api.settle();
+    api.finishDeletions();
     shop.passSeconds(300); // This does not count, because the new PVC is progress.
-    createClaim("{}");
+    createUnboundClaim("{}");
     fixture.step(Kind.REPLACED);
     assertStallsAfterTenMinutes(api, Kind.IN_PROGRESS, "the new PVC is Pending", "awaiting-ready");
     assertThat(fixture.step(DATA, Kind.BLOCKED).claimUid())
@@ -194,11 +203,27 @@ class ReplacementDeadlineTest {
   }
 
   @Test
+  void theDeletionIsProgressAndABlockedStepKeepsItsReason() {
+    fixture.step(Kind.RETAINING_VOLUME);
+    shop.passSeconds(300);
+    fixture.step(Kind.DELETING_CLAIM);
+    Instant deletion = shop.now();
+    shop.passSeconds(3600);
+    ReplacementStep step =
+        fixture.reconcile(fixture.rejectingPostTo("eviction", FakeShopApiServer.status(429)));
+    assertThat(step.kind()).isEqualTo(Kind.BLOCKED);
+    assertThat(step.reason()).isEqualTo(Reason.DISRUPTION_BUDGET);
+    assertThat(step.since()).contains(deletion);
+  }
+
+  // A new PVC that another client creates, and that cannot take the place of the old one
+
+  @Test
   void aSmallerNewPvcBlocksUntilItIsExpanded() {
     shop.set(CLAIMS, DATA, "/spec/resources/requests", "{'storage': '500Gi'}");
     fixture.runUntil(Stage.POD_EVICTED);
-    api.settle();
-    createClaim("{'resources': {'requests': {'storage': '1Gi'}}}");
+    api.finishDeletions();
+    createUnboundClaim("{'resources': {'requests': {'storage': '1Gi'}}}");
     fixture.step(DATA, Kind.BLOCKED, Reason.STALLED, "has 1Gi instead of 500Gi");
     fixture.step(DATA, Kind.BLOCKED, Reason.STALLED, "unless you first set its own PV to Retain");
 
@@ -211,18 +236,20 @@ class ReplacementDeadlineTest {
   void aNewPvcOfAnotherKindBlocks(String spec) {
     shop.set(CLAIMS, DATA, "/spec", "{'accessModes': ['ReadWriteOnce']}");
     fixture.runUntil(Stage.POD_EVICTED);
-    api.settle();
-    createClaim(spec);
+    api.finishDeletions();
+    createUnboundClaim(spec);
     fixture.step(DATA, Kind.BLOCKED, Reason.STALLED, "instead of");
   }
 
   @Test
   void aNewPvcWithoutAVolumeModeCannotFollowABlockVolume() {
+    // The pod gets another owner. The StatefulSet's template has no volumeMode, so with that owner
+    // the replacement of a Block volume would not even begin.
     shop.putPod("db-0", Shop.DATABASE, DATA);
     shop.set(CLAIMS, DATA, "/spec", "{'volumeMode': 'Block'}");
     fixture.runUntil(Stage.POD_EVICTED);
-    api.settle();
-    createClaim("{}");
+    api.finishDeletions();
+    createUnboundClaim("{}");
     fixture.step(DATA, Kind.BLOCKED, Reason.STALLED, "Filesystem instead of Block");
   }
 
@@ -236,18 +263,23 @@ class ReplacementDeadlineTest {
   void aNewPvcBlocksIfNodesCanNoLongerShareIt(String old, String next, Kind kind) {
     shop.set(CLAIMS, DATA, "/spec", "{'accessModes': ['%s']}", old);
     fixture.runUntil(Stage.POD_EVICTED);
-    api.settle();
-    createClaim("{'accessModes': ['%s']}".formatted(next));
+    api.finishDeletions();
+    createUnboundClaim("{'accessModes': ['%s']}".formatted(next));
     fixture.step(kind);
   }
 
   @Test
   void aNewPvcThatNamesTheOldVolumeBlocks() {
     fixture.runUntil(Stage.POD_EVICTED);
-    api.settle();
-    createClaim("{'volumeName': '%s'}".formatted(fixture.volume));
+    api.finishDeletions();
+    createUnboundClaim("{'volumeName': '%s'}".formatted(fixture.volume));
     fixture.step(DATA, Kind.BLOCKED, Reason.STALLED, "names the old PV");
   }
+
+  // Repeated replacements
+  //
+  // A replacement is unsuccessful if no pod becomes Ready on its new volume. After two of those,
+  // the engine begins no third replacement of the same PVC.
 
   @Test
   void twoReplacementsWithoutAReadyPodBlockAThirdUntilAUserActs() {
@@ -316,20 +348,6 @@ class ReplacementDeadlineTest {
   }
 
   @Test
-  void theDeletionIsProgressAndABlockedStepKeepsItsReason() {
-    fixture.step(Kind.RETAINING_VOLUME);
-    shop.passSeconds(300);
-    fixture.step(Kind.DELETING_CLAIM);
-    Instant deletion = shop.now();
-    shop.passSeconds(3600);
-    ReplacementStep step =
-        fixture.reconcile(fixture.rejectingPostTo("eviction", FakeShopApiServer.status(429)));
-    assertThat(step.kind()).isEqualTo(Kind.BLOCKED);
-    assertThat(step.reason()).isEqualTo(Reason.DISRUPTION_BUDGET);
-    assertThat(step.since()).contains(deletion);
-  }
-
-  @Test
   void theSecondReplacementOfAPvcHasItsOwnDeadline() {
     fixture.runUntilReplaced();
     shop.passSeconds(3600);
@@ -349,6 +367,7 @@ class ReplacementDeadlineTest {
     shop.passSeconds(3600);
     fixture.failNewClaim();
     fixture.step(Kind.RETAINING_VOLUME);
+    // With the deadline of the first replacement, which has passed, the step would be BLOCKED.
     fixture.stepThrough(request -> FakeShopApiServer.status(500), Kind.FAILED);
   }
 }

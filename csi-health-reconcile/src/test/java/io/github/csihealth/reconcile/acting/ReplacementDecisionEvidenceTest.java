@@ -48,7 +48,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>The view remembers the heartbeats that a check has read. The first check of a due PVC always
  * waits, and only a renewal after it shows that the monitor runs. So a check matters even if a test
- * ignores its result.
+ * ignores its result. A <em>failed check</em> is something else: one of the driver's health checks
+ * of a volume has no result.
  */
 class ReplacementDecisionEvidenceTest {
   private static final String POLL_START = "csihealth.github.io/poll-start";
@@ -102,10 +103,11 @@ class ReplacementDecisionEvidenceTest {
   }
 
   /**
-   * Makes a replacement safe. Then the watch delivers the deletion of a PVC that lists still have,
-   * as if it was deleted just after they were read.
+   * Adds the tenants t0 and t1, and fails data-db-0 until its replacement is safe. Then the watch
+   * delivers the deletion of a tenant's PVC that lists still have, as if the PVC was deleted just
+   * after they were read.
    */
-  private void deleteDuringTheList(String claim) {
+  private void failVolumeAndDeleteDuringTheList(String claim) {
     shop.addTenants(2);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
@@ -263,7 +265,7 @@ class ReplacementDecisionEvidenceTest {
     fixture.pollAndExpect(Reason.STALE, "health is stale");
     shop.remove(HEARTBEATS, Heartbeat.leaseName(Shop.DRIVER, /* shard= */ ""));
     fixture.pollAndExpect(Reason.SAFE);
-    // The other options do not waive it.
+    // The other options do not waive a missing heartbeat.
     fixture.usePolicy(POLICY.allowingOnlyCopy().allowingForbiddenCsiNodes());
     fixture.pollAndExpect(
         Reason.NO_HEARTBEAT, "none for it in storage", "allowingMissingHeartbeat");
@@ -279,7 +281,8 @@ class ReplacementDecisionEvidenceTest {
     fixture.usePolicy(POLICY.allowingMissingHeartbeat());
     fixture.pollAndExpect(Reason.SAFE);
 
-    // A copy of the Lease has a current poll start, but the old one of the original blocks.
+    // A copy of the Lease in another namespace keeps the current poll start. The original's poll
+    // start is then set back, and that is enough to block.
     ObjectNode forged = shop.heartbeat().deepCopy();
     forged.withObject("/metadata").put("namespace", "shop").put("name", "forged");
     shop.put(HEARTBEATS, forged);
@@ -293,7 +296,7 @@ class ReplacementDecisionEvidenceTest {
     shop.passSeconds(SECONDS_UNTIL_DUE);
     renewWithoutPollAndCheck(); // Starts the wait for a renewal.
     putLeaseWithCurrentPoll("of-another-driver", "csihealth.github.io/driver", "another");
-    // This one covers only PVCs up to resourceVersion 1, so not data-db-0.
+    // This Lease covers only PVCs up to resourceVersion 1, so not data-db-0.
     putLeaseWithCurrentPoll("of-older-pvcs", "csihealth.github.io/claims-up-to", "1");
     assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
   }
@@ -328,6 +331,7 @@ class ReplacementDecisionEvidenceTest {
     shop.storeHealthAndPoll("data-db-1", DEGRADED);
     shop.pollAndPassMinutes(10);
     var onDegraded = ReplacementPolicy.after(Duration.ofMinutes(5), Set.of(DEGRADED));
+    // The health of data-db-1 is fresh enough to replace it, but not to rely on it as a copy.
     assertDecision(fixture.pollAndDecide("data-db-1", onDegraded), Reason.SAFE);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "no current heartbeat covers PVC data-db-1");
@@ -350,7 +354,7 @@ class ReplacementDecisionEvidenceTest {
 
   /** Only an untrusted copy of the Lease still says that all checks of the replica succeed. */
   @Test
-  void aTenantsHeartbeatDoesNotShowThatAReplicaWorks() {
+  void anUntrustedHeartbeatDoesNotShowThatAReplicaWorks() {
     fixture.addWorkingMajority();
     shop.storeHealthAndPoll("data-db-1", DEGRADED);
     fixture.failVolumeForTenMinutes();
@@ -370,7 +374,8 @@ class ReplacementDecisionEvidenceTest {
     ObjectNode other = shop.heartbeat().deepCopy();
     other.withObject("/metadata").put("name", "zzz"); // Listed after the driver's own Lease.
     other.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
-    // Only the other driver's contact advances. Two advances of the own one would prove a poll.
+    // Only the other driver's last contact advances. If the view took those contacts for this
+    // driver's, they would prove a poll.
     for (int i = 0; i < 4; i++) {
       other.withObject("/metadata/annotations").put(LAST_CONTACT, shop.now().toString());
       shop.put(HEARTBEATS, other.deepCopy());
@@ -414,6 +419,7 @@ class ReplacementDecisionEvidenceTest {
     shop.addClaim("shop", "elsewhere", "other-driver");
     shop.storeHealthAndPoll("elsewhere", INACCESSIBLE);
     fixture.failVolumeForTenMinutes();
+    // This check starts the wait for a renewal, but only for the PVC that it is about.
     assertDecision(shop.check("elsewhere", fixture.policy()), Reason.NO_HEARTBEAT);
     shop.monitor.poll();
     assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
@@ -433,7 +439,10 @@ class ReplacementDecisionEvidenceTest {
 
   // The view and the lists
 
-  /** A list that was not read blocks under any policy. Of forbidden lists, two can be waived. */
+  /**
+   * A list that was not read blocks under any policy. If RBAC forbids a list, a policy can waive
+   * only that of the heartbeats and that of the CSINodes.
+   */
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "VOLUMES")
   void eachListIsNeeded(Resource resource) {
@@ -490,20 +499,25 @@ class ReplacementDecisionEvidenceTest {
       case "deletion" -> shop.remove(CLAIMS, "t0");
       default -> throw new AssertionError(missed);
     }
+    // The last heartbeat stays valid without further polls. The list of PVCs reveals the stall.
     shop.monitor.stop();
     fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "catch up");
   }
 
   @Test
   void aWatchThatDeliveredADeletionDuringTheListDoesNotBlock() {
-    deleteDuringTheList("t0");
+    failVolumeAndDeleteDuringTheList("t0");
     assertDecision(fixture.check(), Reason.SAFE);
   }
 
+  /**
+   * The view remembers the last 1,000 deleted PVCs. Once it forgets t0, the watch seems to have
+   * missed the creation of t0.
+   */
   @ParameterizedTest
   @CsvSource({"1000, SAFE", "1001, INCOMPLETE_VIEW"})
   void aThousandPvcsMayBeDeletedDuringTheList(int deletions, Reason reason) {
-    deleteDuringTheList("t0");
+    failVolumeAndDeleteDuringTheList("t0");
     // t0 was the first deletion.
     for (int i = 1; i < deletions; i++) {
       shop.put(CLAIMS, Shop.json("{'metadata': {'namespace': 'bank', 'name': 'scratch'}}"));
@@ -515,7 +529,7 @@ class ReplacementDecisionEvidenceTest {
   @ParameterizedTest
   @ValueSource(strings = {"change", "creation", "deletion", "recreation", "no UID"})
   void aDeliveredDeletionExcusesNothingElse(String missed) {
-    deleteDuringTheList("t0");
+    failVolumeAndDeleteDuringTheList("t0");
     shop.pauseWatch();
     switch (missed) {
       case "change" -> shop.storeHealthAndPoll("t1", INACCESSIBLE);
@@ -566,7 +580,8 @@ class ReplacementDecisionEvidenceTest {
     fixture.failVolumeForTenMinutes();
     shop.addClaim("bank", "m");
     // Only a listed PVC with a higher resourceVersion shows that "m" was deleted, and is not just
-    // newer than the list. That PVC is "a", which is the first in the list instead of the last.
+    // newer than the list. Give "a" that version. It is listed first, so the view must take the
+    // highest version in the list, and not that of the last item.
     shop.set(CLAIMS, "a", "/metadata", "{'labels': {}}");
     fixture.pollAndExpect(Reason.SAFE);
     shop.pauseWatch();

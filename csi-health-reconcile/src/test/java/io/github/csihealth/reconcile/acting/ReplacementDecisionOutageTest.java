@@ -38,10 +38,17 @@ import org.junit.jupiter.params.provider.ValueSource;
  * to be replaced, and log-db-0. The settle time is ten minutes. The driver is disk, and only
  * heartbeats in the namespace storage are trusted.
  *
- * <p>The decision counts <em>domains</em>: the volumes of one node are one domain, and so are those
- * of one pod. It is an outage if more than ten have failed, or if at least two have and they are
- * more than half of all. Two that began less than a day apart are an outage too, unless those that
- * failed with them and have recovered outnumber those that are left.
+ * <p>The decision counts <em>domains</em>: the volumes of one node are one domain, and so are
+ * those of one pod. There is an outage if:
+ *
+ * <ul>
+ *   <li>more than ten domains have failed;
+ *   <li>at least two have failed, and they are more than half of all;
+ *   <li>another domain failed less than a day from data-db-0. This ends once the domains that have
+ *       recovered from the outage outnumber those that are still failed;
+ *   <li>the driver has other domains, and no other volume is known to work. The section "Evidence
+ *       that the backend works" has the details.
+ * </ul>
  *
  * <p>A volume is <em>stale</em> if no heartbeat confirms its health. The heartbeat lists a
  * <em>gap</em> for each volume that the monitor fails to check, and such a volume counts as failed
@@ -77,8 +84,11 @@ class ReplacementDecisionOutageTest {
         .formatted(field, key, operator, values);
   }
 
-  /** The view has only the PVCs of the shop, and the driver has a volume in the bank. */
-  private void watchOnlyTheShop() {
+  /**
+   * Removes log-db-0, adds t0 in the namespace bank, and restarts the view for only the namespace
+   * shop. The view then has the PV of t0, but not its PVC.
+   */
+  private void replaceLogByAnUnwatchedTenant() {
     shop.remove(CLAIMS, "log-db-0");
     shop.addTenants(1);
     shop.restartWatchingOnly("shop");
@@ -114,7 +124,7 @@ class ReplacementDecisionOutageTest {
    *
    * @param claimsUpTo the highest resourceVersion that it covers; empty for no PVC
    */
-  private ObjectNode moveTenantToAnotherShard(String claimsUpTo) {
+  private ObjectNode addTenantsAndMoveT0ToAnotherShard(String claimsUpTo) {
     fixture.addWorkingMajority();
     shop.monitor.poll();
     ObjectNode shard = shop.heartbeat().deepCopy();
@@ -208,6 +218,7 @@ class ReplacementDecisionOutageTest {
     fixture.pollAndExpect(Reason.OUTAGE);
   }
 
+  /** If the ended pod counted as a user of data-db-0, the volumes of db-0 would be two domains. */
   @Test
   void aFailedBackupPodDoesNotSplitAFailure() {
     fixture.addWorkingMajority();
@@ -224,8 +235,8 @@ class ReplacementDecisionOutageTest {
     shop.putPod("backup", Shop.NO_OWNER, "log-db-0", DATA);
     shop.storeHealthAndPoll("log-db-0", INACCESSIBLE);
     fixture.failVolumeForTenMinutes();
-    fixture.pollAndExpect(
-        Reason.UNKNOWN_WORKLOAD, "different owners"); // An outage would be named first.
+    // The workload is checked after the outage, so this reason shows that there is no outage.
+    fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "different owners");
   }
 
   @Test
@@ -311,6 +322,7 @@ class ReplacementDecisionOutageTest {
     fixture.pollAndExpect(Reason.OUTAGE);
   }
 
+  /** Volumes in two namespaces cannot share a pod, so the decision needs no list of pods. */
   @Test
   void anOutageInSeveralNamespacesCostsNoRequest() {
     fixture.addWorkingMajority();
@@ -320,8 +332,9 @@ class ReplacementDecisionOutageTest {
   }
 
   /**
-   * Two volumes fail in minute 0, and stay failed. They are stragglers, and safe, if three others
-   * failed within ten minutes of them, and recovered after minute 0.
+   * data-db-0 and t0 fail in minute 0, and stay failed. The recoveries of t1 to t3 outnumber them,
+   * and so end the outage. But a recovery counts only if its volume failed within ten minutes of
+   * minute 0, and recovered after minute 0.
    */
   @ParameterizedTest
   @CsvSource({
@@ -358,7 +371,7 @@ class ReplacementDecisionOutageTest {
   void aFailureOfAnotherDriverIsNoOutageWhicheverIsSeenFirst() {
     shop.addClaim("bank", "elsewhere", "other-driver");
     shop.storeHealthAndPoll("elsewhere", INACCESSIBLE);
-    shop.restart();
+    shop.restart(); // The new view sees the failed PVC before the PV that names its driver.
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
   }
@@ -372,7 +385,10 @@ class ReplacementDecisionOutageTest {
     assertDecision(fixture.checkWithoutLists(), Reason.OUTAGE);
   }
 
-  /** A pod has at most 64 volumes. Up to then, the decision needs the list of pods. */
+  /**
+   * The decision assumes that a pod has at most 64 volumes. Up to 64 failures may therefore be
+   * those of one pod, and only the list of pods can show that.
+   */
   @ParameterizedTest
   @CsvSource({"64, INCOMPLETE_VIEW", "65, OUTAGE"})
   void moreFailuresInANamespaceThanAPodHasVolumesCostNoRequest(int failures, Reason reason) {
@@ -460,12 +476,16 @@ class ReplacementDecisionOutageTest {
   @Test
   void aFailureThatCannotBeStoredCountsTowardAnOutage() {
     fixture.addWorkingMajority();
+    // The shop rejects the monitor's patches, so the PVC never shows this report.
     shop.monitor.setReport("t0", reportOf(INACCESSIBLE));
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
   }
 
-  /** The first column is the annotation that is damaged, if any. */
+  /**
+   * The first column is the annotation that is damaged, if any. A damaged heartbeat does not say
+   * which volumes have a gap, so any stale volume may have one.
+   */
   @ParameterizedTest
   @CsvSource({
     "'', SAFE",
@@ -484,7 +504,10 @@ class ReplacementDecisionOutageTest {
     fixture.pollAndExpect(reason);
   }
 
-  /** A heartbeat lists up to 32 stale volumes. Any other is stale since an unknown time. */
+  /**
+   * A heartbeat lists up to 32 gaps, and these began too early to count. A further stale volume
+   * has no known start, so the decision assumes that it turned stale with the failure.
+   */
   @ParameterizedTest
   @CsvSource({"31, SAFE", "32, SAFE", "33, OUTAGE", "40, OUTAGE"})
   void staleVolumesBeyondTheHeartbeatsLimitCountTowardAnOutage(int stale, Reason reason) {
@@ -522,7 +545,7 @@ class ReplacementDecisionOutageTest {
     fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
   }
 
-  /** The first time is 101 minutes before the failure, so only the second can count. */
+  /** t0 first turns stale 101 minutes before the failure, so only its second gap can count. */
   @Test
   void aVolumeThatTurnsStaleASecondTimeCountsFromThen() {
     fixture.addWorkingMajority();
@@ -614,17 +637,18 @@ class ReplacementDecisionOutageTest {
   @ParameterizedTest
   @CsvSource({"0, OUTAGE", "120, SAFE"})
   void theVolumesOfAnotherMonitorTurnStaleWhenItStops(int minutesBeforeTheFailure, Reason reason) {
-    ObjectNode shard = moveTenantToAnotherShard("9999"); // Above each resourceVersion in the shop.
+    String aboveEachResourceVersion = "9999";
+    ObjectNode shard = addTenantsAndMoveT0ToAnotherShard(aboveEachResourceVersion);
     shop.pollAndPassMinutes(minutesBeforeTheFailure);
     fixture.failVolumeForTenMinutes();
-    // Its last renewal was before the minutes passed.
+    // The other monitor last renewed this Lease at the start of the test, and then stopped.
     shop.put(HEARTBEATS, shard);
     fixture.pollAndExpect(reason);
   }
 
   @Test
   void theVolumesOfARunningMonitorThatCoversNoPvcAreStale() {
-    ObjectNode shard = moveTenantToAnotherShard(/* claimsUpTo= */ "");
+    ObjectNode shard = addTenantsAndMoveT0ToAnotherShard(/* claimsUpTo= */ "");
     shop.monitor.poll();
     fixture.failVolumeForTenMinutes();
     shard.withObject("/spec").put("renewTime", shop.now().toString());
@@ -633,6 +657,13 @@ class ReplacementDecisionOutageTest {
   }
 
   // Evidence that the backend works
+  //
+  // If the driver has volumes in other domains, some other volume must be fully checked and work.
+  // A volume is fully checked if it is not stale, and none of its checks has failed. If no other
+  // volume is fully checked, the reason is STALE. If those that are have all failed, it is OUTAGE,
+  // even if they failed over a day earlier. For namespaces that the view does not watch, the
+  // heartbeat must show that the monitor has found a working volume. Otherwise the reason is
+  // OUTAGE.
 
   @ParameterizedTest
   @CsvSource({"INACCESSIBLE, OUTAGE", "DATA_LOSS, OUTAGE", "DEGRADED, SAFE"})
@@ -711,7 +742,7 @@ class ReplacementDecisionOutageTest {
 
   @Test
   void theHeartbeatMustShowThatAVolumeInAnotherNamespaceWorks() {
-    watchOnlyTheShop();
+    replaceLogByAnUnwatchedTenant();
     shop.pollAndPassMinutes(1);
     shop.monitor.failCheckOf("t0");
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
@@ -723,8 +754,10 @@ class ReplacementDecisionOutageTest {
 
   @Test
   void aReleasedVolumeInAnotherNamespaceNeedNotWork() {
-    watchOnlyTheShop();
+    replaceLogByAnUnwatchedTenant();
     shop.set(VOLUMES, shop.volumeOf("t0"), "/status", "{'phase': 'Released'}");
+    // log-db-0 returns, and fails with data-db-0. So the driver has another volume, but none that
+    // works. That is safe only because no bound volume is left outside the domain of db-0.
     shop.addClaim("shop", "log-db-0");
     shop.storeHealthAndPoll("log-db-0", INACCESSIBLE);
     fixture.failVolumeForTenMinutes();
@@ -755,7 +788,7 @@ class ReplacementDecisionOutageTest {
   @Test
   void aVolumeInAnotherNamespaceNeedNotWorkIfItIsDeletedOrHasAnotherDriver() {
     shop.addClaim("bank", "elsewhere", "other-driver");
-    watchOnlyTheShop();
+    replaceLogByAnUnwatchedTenant();
     shop.remove(VOLUMES, shop.volumeOf("t0"));
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
@@ -763,7 +796,7 @@ class ReplacementDecisionOutageTest {
 
   @Test
   void aVolumeInAnotherNamespaceMustHaveWorkedSinceTheMinimumAge() {
-    watchOnlyTheShop();
+    replaceLogByAnUnwatchedTenant();
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(4);
     shop.monitor.poll(); // t0 last works a minute before the minimum age of five.
@@ -781,7 +814,7 @@ class ReplacementDecisionOutageTest {
   })
   void onlyATrustedHeartbeatOfTheDriverShowsAWorkingVolume(
       String namespace, String driver, Reason reason) {
-    watchOnlyTheShop();
+    replaceLogByAnUnwatchedTenant();
     shop.monitor.failCheckOf("t0");
     fixture.failVolumeForTenMinutes();
     shop.monitor.poll();
@@ -791,6 +824,9 @@ class ReplacementDecisionOutageTest {
   }
 
   // The settle time
+  //
+  // The monitor has contact while its polls find a working volume. If it has had none for more
+  // than two poll intervals plus a minute, the next contact starts the settle time.
 
   @Test
   void aRecoveryOnTheSameNodeStartsTheSettleTime() {
@@ -810,18 +846,18 @@ class ReplacementDecisionOutageTest {
 
   @ParameterizedTest
   @CsvSource({
-    // gap, otherVolumes, reason after nine minutes
+    // interruption, otherVolumes, reason after nine minutes
     "restart, 1, SETTLING",
     "restart, 0, SAFE",
     "relist, 1, SETTLING",
     "relist, 0, SAFE"
   })
   void aGapInTheWatchStartsTheSettleTimeOnlyIfTheDriverHasOtherVolumes(
-      String gap, int otherVolumes, Reason reason) {
+      String interruption, int otherVolumes, Reason reason) {
     shop.remove(CLAIMS, "log-db-0");
     shop.addTenants(otherVolumes);
     fixture.failVolumeForTenMinutes();
-    if (gap.equals("restart")) {
+    if (interruption.equals("restart")) {
       shop.restart();
     } else {
       shop.view.listStarted(CLAIMS);
@@ -871,7 +907,10 @@ class ReplacementDecisionOutageTest {
     fixture.pollAndExpect(Reason.SAFE);
   }
 
-  /** A PV has "claim" while its PVC is being replaced, and "awaiting-ready" only afterwards. */
+  /**
+   * A replacement annotates the old PV with "claim" while it deletes the PVC. "awaiting-ready"
+   * comes only once there is a new PVC, so it does not explain a deletion.
+   */
   @ParameterizedTest
   @CsvSource({
     // the annotation on the PV of t0, isTerminating (or else gone), reason
@@ -923,7 +962,7 @@ class ReplacementDecisionOutageTest {
   @Test
   void aPeriodWithoutAWorkingVolumeInAnotherNamespaceStartsTheSettleTime() {
     shop.monitor.setPollInterval(Duration.ofMinutes(1));
-    watchOnlyTheShop();
+    replaceLogByAnUnwatchedTenant();
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SETTLING, "found no working volume");
   }
@@ -932,7 +971,9 @@ class ReplacementDecisionOutageTest {
   void theOnlyVolumeOfADriverNeedsNoSettleTime() {
     shop.monitor.setPollInterval(Duration.ofMinutes(1));
     shop.remove(CLAIMS, "log-db-0");
-    shop.monitor.poll();
+    shop.monitor.poll(); // Creates the Lease.
+    // No poll runs for five minutes before the failure, and for ten after it. Both pauses exceed
+    // the limit of three. With another working volume, the next poll would start the settle time.
     shop.pollAndPassMinutes(5);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
@@ -984,7 +1025,6 @@ class ReplacementDecisionOutageTest {
     fixture.pollAndExpect(reason);
   }
 
-  /** A monitor has <em>contact</em> while its polls find a working volume. */
   @Test
   void aRestoredContactCountsNoLaterThanFromTheRenewalOfItsLease() {
     fixture.failVolumeForTenMinutes();

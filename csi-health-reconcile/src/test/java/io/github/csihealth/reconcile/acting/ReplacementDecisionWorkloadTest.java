@@ -72,7 +72,7 @@ class ReplacementDecisionWorkloadTest {
    * Creates the database, fails data-db-0 for ten minutes, and sets the policy {@link
    * #OF_DATABASE}. The empty kind means no owner.
    */
-  private void failDatabase(String ownerKind, int replicas) {
+  private void createAndFailDatabase(String ownerKind, int replicas) {
     fixture.usePolicy(OF_DATABASE);
     shop.withDatabase(owner(ownerKind), replicas, "data");
     fixture.failVolumeForTenMinutes();
@@ -115,7 +115,7 @@ class ReplacementDecisionWorkloadTest {
     "kruise/Job, UNKNOWN_WORKLOAD, SAFE"
   })
   void onlyKnownOwnersHaveReplicas(String kind, Reason byDefault, Reason ifThePolicyNamesIt) {
-    failDatabase(kind, /* replicas= */ 2);
+    createAndFailDatabase(kind, /* replicas= */ 2);
     fixture.usePolicy(POLICY);
     fixture.pollAndExpect(byDefault);
     fixture.usePolicy(POLICY.withReplicaOwners("Other"::equals));
@@ -128,7 +128,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void aStatefulSetMustWantThePodAndHaveAllOthers() {
-    failDatabase("StatefulSet", /* replicas= */ 2);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 2);
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 3}");
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "lacks the pod");
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
@@ -151,7 +151,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void aStatefulSetMustWantEachPodThatSharesThePvc() {
-    failDatabase("StatefulSet", /* replicas= */ 2);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 2);
     fixture.usePolicy(POLICY.allowingOnlyCopy());
     shop.putPod("db-1", STATEFUL_SET, DATA);
     fixture.pollAndExpect(Reason.SAFE);
@@ -161,7 +161,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void aPodsStatefulSetIsFoundByItsUid() {
-    failDatabase("StatefulSet", /* replicas= */ 2);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 2);
     shop.put(STATEFUL_SETS, Shop.json("{'metadata': {'name': 'cache'}}"));
     fixture.pollAndExpect(Reason.SAFE);
     shop.set(STATEFUL_SETS, "db", "/metadata", "{'uid': 'recreated'}");
@@ -170,7 +170,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void aWorkloadRunsUntilAllPodsOfThePvcAreBeingDeleted() {
-    failDatabase("ReplicaSet", /* replicas= */ 1);
+    createAndFailDatabase("ReplicaSet", /* replicas= */ 1);
     fixture.usePolicy(POLICY.allowingOnlyCopy());
     shop.putPod("next", owner("ReplicaSet"), DATA);
     shop.terminate(PODS, "db-0");
@@ -181,7 +181,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void aPodThatHasLostItsStatefulSetBlocks() {
-    failDatabase("", /* replicas= */ 2);
+    createAndFailDatabase("", /* replicas= */ 2);
     fixture.usePolicy(POLICY.allowingOnlyCopy());
     fixture.pollAndExpect(Reason.SAFE);
     // A StatefulSet sets this label, and it stays on an orphan.
@@ -195,7 +195,7 @@ class ReplacementDecisionWorkloadTest {
   @ParameterizedTest
   @ValueSource(strings = {"ReplicaSet", "Job", ""})
   void aStrayPodBlocks(String kind) {
-    failDatabase("StatefulSet", /* replicas= */ 2);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 2);
     fixture.usePolicy(POLICY.allowingOnlyCopy());
     shop.putPod("rescue", owner(kind), DATA);
     fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "different owners");
@@ -216,7 +216,7 @@ class ReplacementDecisionWorkloadTest {
     "Failed, false, SAFE"
   })
   void aStrayPodBlocksUntilItHasEnded(String phase, boolean isTerminating, Reason reason) {
-    failDatabase("StatefulSet", /* replicas= */ 2);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 2);
     shop.addClaim("shop", "target");
     shop.putPod("rescue", Shop.NO_OWNER, "target", DATA);
     shop.setPodStatus("rescue", phase);
@@ -228,7 +228,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void aPodOfAnotherOwnerOfTheSameKindIsAStrayPod() {
-    failDatabase("Database", /* replicas= */ 2);
+    createAndFailDatabase("Database", /* replicas= */ 2);
     shop.putPod("rescue", ANOTHER_DATABASE, DATA);
     fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "different owners");
   }
@@ -246,18 +246,22 @@ class ReplacementDecisionWorkloadTest {
     fixture.pollAndExpect(reason);
   }
 
+  /**
+   * The policy says that a Database owns the workload's pods. So a one-off pod cannot be the
+   * workload, and may have been started to rescue the data.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"", "Job"})
   void aOneOffPodMayBeRescuingIfThePolicyNamesAnotherKindOfOwner(String kind) {
-    failDatabase(kind, /* replicas= */ 1);
+    createAndFailDatabase(kind, /* replicas= */ 1);
     fixture.usePolicy(OF_DATABASE.allowingOnlyCopy());
     fixture.pollAndExpect(Reason.UNKNOWN_WORKLOAD, "may be rescuing");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "Job"})
-  void aOneOffPodMayBeRescuingIfItCameAfterTheFailureOrDoesNotOwnThePvc(String kind) {
-    failDatabase(kind, /* replicas= */ 1);
+  void aOneOffPodMayBeRescuingIfItCameAfterTheFailureOrAnotherObjectOwnsThePvc(String kind) {
+    createAndFailDatabase(kind, /* replicas= */ 1);
     fixture.usePolicy(POLICY.allowingOnlyCopy());
     fixture.pollAndExpect(Reason.SAFE);
     shop.putPod("rescue", owner(kind), DATA);
@@ -270,7 +274,7 @@ class ReplacementDecisionWorkloadTest {
   @ParameterizedTest
   @ValueSource(strings = {"Pod", "Job"})
   void aOneOffPodIsTheWorkloadIfItOrItsJobOwnsThePvc(String kind) {
-    failDatabase("Job", /* replicas= */ 1);
+    createAndFailDatabase("Job", /* replicas= */ 1);
     fixture.usePolicy(POLICY.allowingOnlyCopy());
     String pointerToUid = kind.equals("Pod") ? "/metadata/uid" : "/metadata/ownerReferences/0/uid";
     shop.set(
@@ -284,8 +288,15 @@ class ReplacementDecisionWorkloadTest {
   }
 
   /**
-   * A replica is disrupted if it is Failed or has the condition DisruptionTarget. In the table,
-   * PodScheduled only stands for the lack of that condition.
+   * A pod is <em>disrupted</em> if it is Failed or has the condition DisruptionTarget. In the
+   * table, PodScheduled only stands for the lack of that condition.
+   *
+   * <ul>
+   *   <li>A Database counts as running only if its pod was disrupted, and so is expected back.
+   *   <li>A StatefulSet counts as running in each row, because its spec still wants the pod.
+   *   <li>A ReplicaSet counts as stopped even after a disruption. The exception is only for owners
+   *       whose pods may be replicas of each other.
+   * </ul>
    */
   @ParameterizedTest
   @CsvSource({
@@ -300,9 +311,9 @@ class ReplacementDecisionWorkloadTest {
     "ReplicaSet, Running, true, DisruptionTarget, WORKLOAD_STOPPED",
     "ReplicaSet, Failed, false, DisruptionTarget, WORKLOAD_STOPPED"
   })
-  void aDisruptedPodDoesNotCountAsAStoppedWorkload(
+  void whetherAnEndingPodMeansAStoppedWorkloadDependsOnItsOwner(
       String kind, String phase, boolean isTerminating, String condition, Reason reason) {
-    failDatabase(kind, /* replicas= */ 2);
+    createAndFailDatabase(kind, /* replicas= */ 2);
     fixture.usePolicy(fixture.policy().allowingOnlyCopy());
     shop.setPodStatus("db-0", phase, condition);
     if (isTerminating) {
@@ -315,6 +326,8 @@ class ReplacementDecisionWorkloadTest {
   void aFailedPodOfAnotherOwnerIsIgnored() {
     shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data");
     shop.putPod("backup", Shop.owner("example.com/v1", "Workflow"), DATA);
+    // This pod turned unready before db-1 was created. If it counted, db-1 would be too new to
+    // have a copy of the data.
     shop.set(
         PODS,
         "backup",
@@ -347,7 +360,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void aStatefulSetOfAnotherWorkloadDoesNotOwnThePvc() {
-    failDatabase("Database", /* replicas= */ 2);
+    createAndFailDatabase("Database", /* replicas= */ 2);
     shop.put(
         STATEFUL_SETS,
         Shop.json(
@@ -356,10 +369,15 @@ class ReplacementDecisionWorkloadTest {
   }
 
   // Other replicas, and their copies of the data
+  //
+  // All other replicas must be Ready, and one with working storage must have a copy of the data. A
+  // replica counts as a copy unless its PVC is newer than the first sign of trouble on data-db-0
+  // or its pods. The option withCopies replaces that rule. allowingOnlyCopy applies only if there
+  // is no other replica, or withCopies names none. It does not excuse a replica that is too new.
 
   @Test
   void aReplicaHasTheSameOwnerAndItsOwnPvcInTheSameVolume() {
-    failDatabase("Database", /* replicas= */ 1);
+    createAndFailDatabase("Database", /* replicas= */ 1);
     shop.passSeconds(-3600); // So that the next pods are older than the failure.
     shop.addReplica("foreign", Shop.owner("example.com/v1", "Other"), "data");
     shop.addReplica("namesake", ANOTHER_DATABASE, "data");
@@ -373,10 +391,11 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void newReplicasThatWaitForTheFailedPodAreNotWaitedFor() {
-    failDatabase("StatefulSet", /* replicas= */ 2);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 2);
     shop.makeUnready("db-0");
     shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 4}");
     shop.addClaim("shop", "data-db-4"); // Left over from more replicas.
+    // db-1 is declared a copy, so the age of its PVC plays no part in this test.
     fixture.usePolicy(fixture.policy().withCopies(pod -> true));
     fixture.pollAndExpect(Reason.SAFE);
 
@@ -422,7 +441,7 @@ class ReplacementDecisionWorkloadTest {
   })
   void aPvcOfAnyTemplateShowsThatAMissingReplicaHasRun(
       String namespace, String claim, Reason reason) {
-    failDatabase("StatefulSet", /* replicas= */ 2);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 2);
     shop.makeUnready("db-0");
     shop.set(
         STATEFUL_SETS,
@@ -435,7 +454,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void aMissingReplicaThatHasAPvcBlocksAnOrderedSet() {
-    failDatabase("StatefulSet", /* replicas= */ 4);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 4);
     shop.makeUnready("db-0");
     shop.remove(PODS, "db-3");
     fixture.pollAndExpect(
@@ -444,7 +463,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void aMissingReplicaBeforeARunningOneBlocksAnOrderedSet() {
-    failDatabase("StatefulSet", /* replicas= */ 4);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 4);
     shop.makeUnready("db-0");
     shop.remove(PODS, "db-2");
     shop.remove(CLAIMS, "data-db-2");
@@ -456,13 +475,14 @@ class ReplacementDecisionWorkloadTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   void scalingDownIsNotAdvisedIfNoReadyReplicaWouldRemain(int replicas) {
-    failDatabase("StatefulSet", replicas);
+    createAndFailDatabase("StatefulSet", replicas);
     shop.makeUnready("db-0");
     shop.remove(PODS, "db-1");
     fixture.pollAndExpect(
         Reason.REPLICA_UNAVAILABLE, "OrderedReady", "podManagementPolicy: Parallel");
   }
 
+  /** A new pod of the same owner takes the place of db-2 only if db-2 has ended. */
   @ParameterizedTest
   @CsvSource({
     // phase, its only condition (PodScheduled stands for not Ready), withANewPod
@@ -471,7 +491,7 @@ class ReplacementDecisionWorkloadTest {
     "Succeeded, DisruptionTarget, SAFE"
   })
   void aReplicaIsDownUntilANewPodHasItsPvc(String phase, String condition, Reason withANewPod) {
-    failDatabase("Database", /* replicas= */ 3);
+    createAndFailDatabase("Database", /* replicas= */ 3);
     shop.setPodStatus("db-2", phase, condition);
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE, "db-2 is not Ready");
     shop.putPod("stray", Shop.NO_OWNER, "data-db-2");
@@ -497,7 +517,7 @@ class ReplacementDecisionWorkloadTest {
   @ParameterizedTest
   @CsvSource({"True, SAFE", "False, REPLICA_UNAVAILABLE", "Unknown, REPLICA_UNAVAILABLE"})
   void aReplicaIsReadyOnlyIfItsReadyConditionIsTrue(String status, Reason reason) {
-    failDatabase("StatefulSet", /* replicas= */ 3);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 3);
     shop.set(
         PODS,
         "db-2",
@@ -510,7 +530,7 @@ class ReplacementDecisionWorkloadTest {
   /** db-1 has no working storage, and db-3 is too new to have the data. That leaves db-2. */
   @Test
   void oneCopyOnWorkingStorageIsEnough() {
-    failDatabase("Database", /* replicas= */ 3);
+    createAndFailDatabase("Database", /* replicas= */ 3);
     shop.terminate(CLAIMS, "data-db-1");
     shop.addReplica("db-3", DATABASE, "data");
     fixture.pollAndExpect(Reason.SAFE);
@@ -582,7 +602,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void noOptionWaivesAnUnreadyReplicaOrABudget() {
-    failDatabase("StatefulSet", /* replicas= */ 3);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 3);
     fixture.usePolicy(
         POLICY
             .allowingOnlyCopy()
@@ -599,7 +619,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void noOtherOptionAllowsTheOnlyCopyOrForbiddenCsiNodes() {
-    failDatabase("StatefulSet", /* replicas= */ 2);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 2);
     fixture.usePolicy(
         POLICY.allowingMissingHeartbeat().allowingForbiddenCsiNodes().withCopies(pod -> false));
     fixture.pollAndExpect(Reason.ONLY_COPY);
@@ -630,7 +650,7 @@ class ReplacementDecisionWorkloadTest {
   })
   void aReplicaMustBeOlderThanTheFirstSignOfTrouble(String sign, Reason reason) {
     shop.withDatabase(DATABASE, /* replicas= */ 1, "data");
-    fixture.usePolicy(OF_DATABASE.allowingOnlyCopy());
+    fixture.usePolicy(OF_DATABASE.allowingOnlyCopy()); // This does not excuse a new replica.
     switch (sign) {
       case "degraded" -> shop.storeHealthAndPoll(DATA, DEGRADED);
       case "dataLoss" -> shop.storeHealthAndPoll(DATA, DATA_LOSS);
@@ -662,7 +682,7 @@ class ReplacementDecisionWorkloadTest {
   void anEarlierFailureIsASignOfTroubleUnlessTheRecoveryLastedTenMinutes(
       int minutes, Reason reason) {
     shop.withDatabase(DATABASE, /* replicas= */ 1, "data");
-    fixture.usePolicy(OF_DATABASE.allowingOnlyCopy());
+    fixture.usePolicy(OF_DATABASE.allowingOnlyCopy()); // This does not excuse a new replica.
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(1);
     shop.addReplica("db-1", DATABASE, "data");
@@ -683,7 +703,7 @@ class ReplacementDecisionWorkloadTest {
   @CsvSource({"0, SAFE", "1, ONLY_COPY"})
   void aReplicaIsTooNewOneSecondAfterAnyPodOfThePvcTurnedUnready(int seconds, Reason reason) {
     Instant replicaCreation = shop.now();
-    failDatabase("Database", /* replicas= */ 2);
+    createAndFailDatabase("Database", /* replicas= */ 2);
     Instant unreadySince = replicaCreation.minusSeconds(seconds);
     shop.putPod("twin", DATABASE, DATA);
     shop.set(
@@ -697,7 +717,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void anOldReplicaThatIsBrokenDoesNotMakeANewOneCount() {
-    failDatabase("Database", /* replicas= */ 2);
+    createAndFailDatabase("Database", /* replicas= */ 2);
     shop.terminate(CLAIMS, "data-db-1");
     shop.addReplica("db-2", DATABASE, "data");
     fixture.pollAndExpect(Reason.ONLY_COPY, "withCopies");
@@ -705,7 +725,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void withCopiesDecidesWhichReplicasHaveTheData() {
-    failDatabase("Database", /* replicas= */ 3);
+    createAndFailDatabase("Database", /* replicas= */ 3);
     // Only db-1 has working storage.
     shop.terminate(CLAIMS, "data-db-2");
     fixture.usePolicy(OF_DATABASE.withCopies(pod -> pod.name().equals("db-1")));
@@ -721,7 +741,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void theCopiesPredicateIsCalledOnceAndWithoutTheLockOfTheView() {
-    failDatabase("Database", /* replicas= */ 2);
+    createAndFailDatabase("Database", /* replicas= */ 2);
     var heldLock = new ArrayList<Boolean>();
     fixture.usePolicy(
         OF_DATABASE.withCopies(
@@ -763,21 +783,21 @@ class ReplacementDecisionWorkloadTest {
   @ParameterizedTest
   @CsvSource({"disk, REPLICA_UNAVAILABLE", "nfs, SAFE"})
   void aFaultOfAReplicasNodeCountsForTheDriverOfItsVolume(String driver, Reason reason) {
-    failDatabase("StatefulSet", /* replicas= */ 2);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 2);
     shop.failNode("node-of-db-1", driver);
     fixture.pollAndExpect(reason);
   }
 
   @Test
   void anInlineVolumeOfTheSameNameIsNoCopy() {
-    failDatabase("Database", /* replicas= */ 2);
+    createAndFailDatabase("Database", /* replicas= */ 2);
     shop.set(PODS, "db-1", "/spec", "{'volumes': [{'name': 'data', 'csi': {'driver': 'disk'}}]}");
     fixture.pollAndExpect(Reason.ONLY_COPY);
   }
 
   @Test
   void aCompletedPodDoesNotCountAsAnUnavailableReplica() {
-    failDatabase("Database", /* replicas= */ 3);
+    createAndFailDatabase("Database", /* replicas= */ 3);
     shop.setPodStatus("db-2", "Succeeded");
     fixture.pollAndExpect(Reason.SAFE);
   }
@@ -790,8 +810,8 @@ class ReplacementDecisionWorkloadTest {
         "{'volumeHealth': [{'name': 'data', 'healthConditions': [{'status': 'Degraded', 'reason': 'X'}]}]}"
       })
   void aRecoveryOrAFaultWithoutATimeIsNoEarlierSignOfTrouble(String status) {
-    failDatabase("Database", /* replicas= */ 2);
-    // A status that has a time gets one before the creation of the replica.
+    createAndFailDatabase("Database", /* replicas= */ 2);
+    // If the status has a time, that time is an hour ago, before the replica was created.
     shop.set(PODS, "db-0", "/status", status, shop.now().minusSeconds(3600));
     fixture.pollAndExpect(Reason.SAFE);
   }
@@ -799,8 +819,13 @@ class ReplacementDecisionWorkloadTest {
   // PodDisruptionBudgets
 
   /**
-   * {@code EvictionRuleRealTest} has a real API server confirm these rules. The condition Other
-   * stands for a pod that is not Ready, and an observedGeneration of 1 for an outdated status.
+   * A Ready pod needs a budget with a current status that allows a disruption. So does an unready
+   * pod, unless the policy is AlwaysAllow, or the budget desires some healthy pods and has them. A
+   * Pending or ended pod needs nothing. {@code EvictionRuleRealTest} has a real API server confirm
+   * these rules.
+   *
+   * <p>The condition Other stands for a pod that is not Ready, and an observedGeneration of 1 for
+   * an outdated status.
    */
   @ParameterizedTest
   @CsvSource({
@@ -825,7 +850,7 @@ class ReplacementDecisionWorkloadTest {
       int desired,
       int allowed,
       boolean isEvicted) {
-    failDatabase("StatefulSet", /* replicas= */ 2);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 2);
     shop.setPodStatus("db-0", phase, condition);
     putBudget(
         "db",
@@ -837,7 +862,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void evictionsNeedOneBudgetThatCoversThemAll() {
-    failDatabase("Database", /* replicas= */ 2);
+    createAndFailDatabase("Database", /* replicas= */ 2);
     String allowsOne = "'observedGeneration': 2, 'disruptionsAllowed': 1";
     putBudget("db", "'selector': {}", allowsOne);
     shop.putPod("twin", DATABASE, DATA); // Now two pods must be evicted.
@@ -876,7 +901,7 @@ class ReplacementDecisionWorkloadTest {
         "{'matchExpressions': [{'key': 'app', 'operator': 'Future'}]} | true"
       })
   void aBudgetAppliesIfItSelectsThePod(String selector, boolean applies) {
-    failDatabase("StatefulSet", /* replicas= */ 2);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 2);
     // The budget allows no disruption. With an unknown operator, it is assumed to apply.
     putBudget("db", "'selector': " + selector, "'observedGeneration': 2");
     fixture.pollAndExpect(applies ? Reason.DISRUPTION_BUDGET : Reason.SAFE);
@@ -884,7 +909,7 @@ class ReplacementDecisionWorkloadTest {
 
   @Test
   void aBudgetMayHaveAsManyUnconfirmedEvictionsAsTheApiServerAllows() {
-    failDatabase("StatefulSet", /* replicas= */ 2);
+    createAndFailDatabase("StatefulSet", /* replicas= */ 2);
     putBudget("db", "'selector': {}", "'observedGeneration': 2, 'disruptionsAllowed': 1");
     ObjectNode unconfirmed = shop.get(DISRUPTION_BUDGETS, "db").withObject("/status/disruptedPods");
     IntStream.range(0, MAX_DISRUPTED_PODS).forEach(i -> unconfirmed.put("p" + i, ""));

@@ -115,7 +115,10 @@ final class ReplacementEngineFixture implements AfterEachCallback {
     engine = ReplacementEngine.on(shop.view);
   }
 
-  /** Removes the annotations that show who has created the volume, and who has chosen it. */
+  /**
+   * Removes the annotations which show that a provisioner has created the PV of data-db-0, and
+   * that Kubernetes has bound the two.
+   */
   void forgetOriginOfVolume() {
     shop.set(CLAIMS, DATA, "/metadata", "{'annotations': {'unrelated': 'x'}}");
     shop.set(VOLUMES, volume, "/metadata", "{'annotations': {'unrelated': 'x'}}");
@@ -152,7 +155,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
   }
 
   ReplacementStep reconcile(String claim, RequestSender sender) {
-    api.settle();
+    api.finishDeletions();
     return engine.reconcile("shop", claim, () -> decide(claim), sender, shop.now());
   }
 
@@ -200,7 +203,10 @@ final class ReplacementEngineFixture implements AfterEachCallback {
     step(Arrays.copyOf(stepsInOrder, stepsToStage));
   }
 
-  /** Replaces the PVC with a moving clock. Its pod is gone afterwards. */
+  /**
+   * Runs a replacement up to {@code REPLACED}, and moves the clock by 31 seconds. The pod db-0 is
+   * gone afterwards.
+   */
   void runUntilReplaced() {
     step(Kind.RETAINING_VOLUME);
     shop.passSeconds(1); // Now that the clock moves, the engine waits for Retain to last.
@@ -264,7 +270,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
   }
 
   void assertNothingIsDestroyed() {
-    api.settle();
+    api.finishDeletions();
     assertThat(api.destroyed).isEmpty();
   }
 

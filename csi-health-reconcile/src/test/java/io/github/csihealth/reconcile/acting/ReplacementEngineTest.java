@@ -180,6 +180,7 @@ class ReplacementEngineTest {
     shop.set(CLAIMS, DATA, "/metadata", "{'finalizers': ['example.com/backup']}");
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     shop.remove(PODS, "db-0");
+    // This calls the engine directly, because the fixture would first finish the PVC's deletion.
     assertThat(fixture.engine().reconcile("shop", DATA, () -> SAFE, api, shop.now()).message())
         .contains("finalizers", "example.com/backup");
   }
@@ -198,7 +199,7 @@ class ReplacementEngineTest {
           """)
   void aReplacementEndsWithItsNamespace(int status, String body, Kind kind) {
     fixture.runUntil(Stage.POD_EVICTED);
-    api.settle();
+    api.finishDeletions();
     var response = new ApiAnswer(status, Map.of(), Shop.json(body).toString());
     fixture.stepThrough(fixture.rejectingPostTo("claims", response), kind);
     assertThat(fixture.volumeMetadata().path("annotations").has("csihealth.github.io/claim"))
@@ -517,7 +518,10 @@ class ReplacementEngineTest {
     fixture.step(Kind.EVICTING_POD);
   }
 
-  /** Format 3 of the record, which clusters still hold, does not say who deleted the PVC. */
+  /**
+   * Earlier releases wrote the record in format 3, which does not say who deleted the PVC. The
+   * engine takes such a deletion for its own.
+   */
   @Test
   void aDeletionInFormat3IsFinished() {
     fixture.setReclaimPolicy("Retain");

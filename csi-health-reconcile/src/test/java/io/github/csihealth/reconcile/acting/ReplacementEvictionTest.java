@@ -27,7 +27,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When the engine evicts the pods of a deleted PVC, and how often. */
+/**
+ * When the engine evicts the pods of a deleted PVC, and how often. It allows one eviction for each
+ * pod that the PVC had, and two more. A volume is <em>local</em> if it is pinned to one node.
+ */
 class ReplacementEvictionTest {
 
   @RegisterExtension final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
@@ -37,7 +40,7 @@ class ReplacementEvictionTest {
   @Test
   void evictionsEndIfEachPodHasASuccessorWithANode() {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    for (int i = 0; i < 3; i++) { // One eviction for the pod, and two to spare.
+    for (int i = 0; i < 3; i++) { // One eviction for db-0, and the two extra ones.
       fixture.step(Kind.EVICTING_POD);
       shop.putPod("next-" + i, STATEFUL_SET, DATA);
     }
@@ -51,7 +54,7 @@ class ReplacementEvictionTest {
   void aSharedVolumeGetsOnlyTwoMoreEvictionsThanItHadPods() {
     shop.putPod("reader", STATEFUL_SET, DATA);
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
-    for (int i = 0; i < 4; i++) { // Two evictions for the pods, and two to spare.
+    for (int i = 0; i < 4; i++) { // One eviction for each of the pods, and the two extra ones.
       fixture.step(Kind.EVICTING_POD);
       shop.putPod("next-" + i, STATEFUL_SET, DATA);
     }
@@ -201,7 +204,7 @@ class ReplacementEvictionTest {
     shop.addClaim("shop", "cache");
     shop.putPod("reader", STATEFUL_SET, DATA, "cache");
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD);
-    shop.putPod("db-0", STATEFUL_SET, DATA); // It returns, and is listed before reader.
+    shop.putPod("db-0", STATEFUL_SET, DATA); // db-0 returns, and is listed before reader.
     shop.terminate(CLAIMS, "cache");
     fixture.step(DATA, Kind.BLOCKED, Reason.NOT_REVERSIBLE, "its PVC cache");
   }
@@ -222,6 +225,7 @@ class ReplacementEvictionTest {
     assertThat(api.writes).contains("EVICT backup", "EVICT db-0");
   }
 
+  /** After an eviction, the engine updates a count on the PV. Here that update is forbidden. */
   @Test
   void anEvictionThatCannotBeCountedIsNotReportedAsRejected() {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
@@ -294,7 +298,7 @@ class ReplacementEvictionTest {
     RequestSender overtaken =
         request -> {
           if (request.path().contains("/pods?")) {
-            shop.addClaim("shop", DATA);
+            shop.addClaim("shop", DATA); // The PVC is recreated while the engine lists the pods.
           }
           return api.send(request);
         };

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A replacement acts only on responses that are the API server's own. A <em>bare</em> response has
  * no Status in its body. Users' tests run on a <em>mock</em> API server that may send such a 403,
- * 404 or 429, so the engine believes one if it comes again.
+ * 404 or 429, so the engine believes a bare response if a repeated request gets it too.
  *
  * <p>Before it deletes a PVC, the engine lists the StatefulSets to <em>check</em> their template,
  * and skips that check if RBAC forbids the list. It also tries the eviction as a <em>dry run</em>.
@@ -52,8 +52,9 @@ class ReplacementGatewayTest {
   private final FakeShopApiServer api = fixture.api;
 
   /**
-   * Each response, for one to four requests in a row. Four reach from a read to the last request
-   * that confirms its 404: a list of its kind, a list of the pods, and a second read.
+   * Each response of a gateway, with the number of requests in a row that get it. The engine
+   * confirms the 404 of a read with up to three more requests: a list of that kind of object, a
+   * list of the pods, and a second read. So an outage lasts for one to four requests.
    */
   static Stream<Arguments> outages() {
     return Gateways.successesAndNotFounds()
@@ -62,7 +63,7 @@ class ReplacementGatewayTest {
                 IntStream.rangeClosed(1, 4).mapToObj(count -> Arguments.of(response, count)));
   }
 
-  /** A gateway responds to so many requests, beginning with the first whose path matches. */
+  /** A gateway responds to {@code count} requests in a row, from the first whose path matches. */
   private RequestSender outageFrom(String pathRegex, ApiAnswer response, int count) {
     var sent = new AtomicInteger();
     return request -> {
@@ -430,7 +431,7 @@ class ReplacementGatewayTest {
   void aDeletionThatTakesEffectAfterAGatewayHasGivenUpIsFinished(int status) {
     fixture.step(Kind.RETAINING_VOLUME);
     fixture.reconcile(fixture.responding("DELETE", Gateways.page(status)));
-    shop.terminate(CLAIMS, DATA);
+    shop.terminate(CLAIMS, DATA); // The engine's deletion takes effect.
 
     fixture.step(Kind.EVICTING_POD);
   }

@@ -27,9 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * What is checked before a PVC is deleted: whether it can go, and a usable one can come.
  *
- * <p>Without an obstacle, the first step is {@code RETAINING_VOLUME}. Tests that go on to add one
- * decline each step, so that nothing is written. There, {@code DECLINED} means that all checks have
- * passed.
+ * <p>Without an obstacle, the first step is {@code RETAINING_VOLUME}. Some tests add an obstacle
+ * only later, and decline each step so that nothing is written before. In those tests, {@code
+ * DECLINED} means that all checks have passed.
  */
 class ReplacementObstaclesTest {
   private static final String OTHER_VOLUME_MODE = "{'volumeMode': 'Other'}";
@@ -41,7 +41,7 @@ class ReplacementObstaclesTest {
   private final Shop shop = fixture.shop;
   private final FakeShopApiServer api = fixture.api;
 
-  /** These tests say themselves who has created the volume, and who has chosen it. */
+  /** The shop's volumes look provisioned. This removes those marks, so each test sets its own. */
   @BeforeEach
   void forgetOriginOfVolume() {
     fixture.forgetOriginOfVolume();
@@ -67,7 +67,10 @@ class ReplacementObstaclesTest {
         dataSpec);
   }
 
-  /** The template of log comes first and fits no PVC, so a check of the wrong one would show. */
+  /**
+   * Also gives log a template that fits no PVC. It is listed first, so a test fails if the engine
+   * checks the wrong template.
+   */
   private void setTemplateOfData(String spec) {
     setTemplates(/* logSpec= */ OTHER_VOLUME_MODE, /* dataSpec= */ spec);
   }
@@ -606,7 +609,11 @@ class ReplacementObstaclesTest {
     fixture.step(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "allow get on volumesnapshots");
   }
 
-  // The supply of the next volume. The StorageClass "" is none, and a pool is a class's free PVs.
+  // The supply of the next volume
+  //
+  // The StorageClass "" means no class, and the free PVs of a class are its pool. A static PV is
+  // "chosen by hand" if a user has set the PVC's volumeName or the PV's claimRef. The next PVC
+  // then needs a provisioner, a reserved PV, or a pool whose PVs can be assumed to be empty.
 
   @ParameterizedTest
   @ValueSource(strings = {"", "missing", "manual"})

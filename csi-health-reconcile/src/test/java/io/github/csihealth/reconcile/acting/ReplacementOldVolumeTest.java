@@ -41,7 +41,7 @@ class ReplacementOldVolumeTest {
   @ValueSource(booleans = {true, false})
   void anOldVolumeThatVanishesIsReportedForAnHour(boolean hasNewClaim) {
     fixture.runUntil(Stage.POD_EVICTED);
-    api.settle(); // The pod and the old PVC are gone.
+    api.finishDeletions(); // The pod and the old PVC are gone.
     if (hasNewClaim) {
       fixture.step(Kind.CREATING_CLAIM, Kind.REPLACED);
     }

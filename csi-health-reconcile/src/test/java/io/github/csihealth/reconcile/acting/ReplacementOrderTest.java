@@ -2,7 +2,6 @@ package io.github.csihealth.reconcile.acting;
 
 import static io.github.csihealth.reconcile.ClusterSnapshot.Resource.PODS;
 import static io.github.csihealth.reconcile.acting.ReplacementEngineFixture.DATA;
-import static io.github.csihealth.reconcile.fixtures.Shop.DATABASE;
 import static io.github.csihealth.reconcile.fixtures.Shop.STATEFUL_SET;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,6 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * shows that the replacement would not have to wait.
  */
 class ReplacementOrderTest {
+  /** An owner other than the StatefulSet, which owns db-0 and db-1 at the start. */
+  private static final String ANOTHER_WORKLOAD = Shop.DATABASE;
+
   private static final int STEPS_UNTIL_EVICTED = 3;
   private static final int STEPS_UNTIL_REPLACED = 5;
 
@@ -46,6 +48,7 @@ class ReplacementOrderTest {
     fixture.recordOnVolumeOf(claim, "replaced-since", shop.now());
   }
 
+  /** The engine appends the PV's resourceVersion to "requested-", but reads only that prefix. */
   private void recordDeletionRequested(String claim) {
     fixture.recordOnVolumeOf(claim, "deletion", "requested-1");
   }
@@ -70,7 +73,10 @@ class ReplacementOrderTest {
     }
   }
 
-  /** The overtaker takes so many steps just before this request of the overtaken replacement. */
+  /**
+   * The overtaker takes its steps just before the overtaken replacement sends the request with
+   * this number.
+   */
   private static void assertOnlyOneIsReplaced(
       String overtaken, String overtaker, int requestNumber, int stepsOfOvertaker) {
     var cluster = new ReplacementEngineFixture();
@@ -164,8 +170,8 @@ class ReplacementOrderTest {
 
   @Test
   void otherWorkloadsDoNotWaitUnlessTheirOwnerIsUnknown() {
-    // The new pod lacks log-db-1, so no pod tells the owner of that PVC.
-    shop.putPod("db-1", DATABASE, "data-db-1");
+    // The new pod lacks log-db-1, so the workload of that PVC is unknown.
+    shop.putPod("db-1", ANOTHER_WORKLOAD, "data-db-1");
     fixture.step(Kind.RETAINING_VOLUME);
     fixture.step("log-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, fixture.volume);
     fixture.step("data-db-1", Kind.RETAINING_VOLUME);
@@ -182,8 +188,8 @@ class ReplacementOrderTest {
 
   @Test
   void aPvcOfTwoWorkloadsTakesTurnsWithTheSecondToo() {
-    shop.putPod("reader", DATABASE, DATA);
-    shop.putPod("db-1", DATABASE, "data-db-1");
+    shop.putPod("reader", ANOTHER_WORKLOAD, DATA);
+    shop.putPod("db-1", ANOTHER_WORKLOAD, "data-db-1");
     fixture.step(Kind.RETAINING_VOLUME);
     fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, fixture.volume);
   }
@@ -191,7 +197,7 @@ class ReplacementOrderTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void oneAtATimeTakesTurnsWithOtherWorkloadsInBothDirections(boolean isOptionOnFirstEngine) {
-    shop.putPod("db-1", DATABASE, "data-db-1");
+    shop.putPod("db-1", ANOTHER_WORKLOAD, "data-db-1");
     ReplacementEngine plain = fixture.engine();
     fixture.useEngine(isOptionOnFirstEngine ? plain.oneAtATime() : plain);
     fixture.step(Kind.RETAINING_VOLUME);

@@ -28,9 +28,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * One failed request of a replacement costs only itself, for each request and each response. A
- * <em>verdict</em> is a response that the engine may act on instead of retrying; see {@link
- * FailedResponse#isVerdict}.
+ * Lets each request of a replacement fail with each kind of response. No failure may destroy a
+ * volume. A <em>verdict</em> is a response that the engine may act on instead of retrying; see
+ * {@link FailedResponse#isVerdict}.
  */
 @Tag("exhaustive")
 class ReplacementResponseTableTest {
@@ -99,7 +99,7 @@ class ReplacementResponseTableTest {
 
   @ParameterizedTest
   @MethodSource("requests")
-  void aLastingFailureDestroysNothingAndIsReportedWithoutAnUncheckedCause(String request) {
+  void aLastingFailureDestroysNothingAndIsReportedWithoutAGuessedCause(String request) {
     FailedResponse.checkEach(
         LASTING,
         response -> {
@@ -110,9 +110,11 @@ class ReplacementResponseTableTest {
           if (last.reason() == Reason.SAFE) {
             return; // The replacement has gone on without the request, so it reports no failure.
           }
+          // The message must not blame a cause that the response does not show, such as a webhook.
+          String guessedCauses = response.uncheckedCauses();
           assertThat(last.message())
               .containsPattern(response.inMessage() + "|not a Kubernetes object")
-              .doesNotContainPattern(response.uncheckedCauses());
+              .doesNotContainPattern(guessedCauses);
           // A 403 or 429 rejects an eviction even without a Status, for the sake of the mock
           // API servers in users' tests.
           boolean mayRejectEviction =

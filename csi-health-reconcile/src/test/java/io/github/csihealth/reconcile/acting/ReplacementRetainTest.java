@@ -47,10 +47,12 @@ class ReplacementRetainTest {
     fixture.useEngine(ReplacementEngine.on(shop.view));
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.passSeconds(failureSeconds);
+    // The step that sets Retain always asks for the next one after a second, whatever the hold is.
     assertThat(fixture.step(DATA, Kind.RETAINING_VOLUME).checkAgain())
         .contains(Duration.ofSeconds(1));
     shop.passSeconds(holdSeconds - 1);
-    assertThat(fixture.step(DATA, Kind.IN_PROGRESS).checkAgain()).contains(Duration.ofSeconds(1));
+    Duration restOfHold = Duration.ofSeconds(1);
+    assertThat(fixture.step(DATA, Kind.IN_PROGRESS).checkAgain()).contains(restOfHold);
     shop.passSeconds(1);
     fixture.step(Kind.DELETING_CLAIM, Kind.EVICTING_POD);
   }
@@ -148,6 +150,10 @@ class ReplacementRetainTest {
     fixture.step(Kind.EVICTING_POD);
   }
 
+  /**
+   * The PV records when the replacement began. Setting the clock back puts that time in the
+   * future. The engine skips the hold if the time is so far ahead that it must be wrong.
+   */
   @ParameterizedTest
   @CsvSource({"30, IN_PROGRESS", "31, DELETING_CLAIM"})
   void retainMustLastIfTheClockOfTheRecordIsAtMostThirtySecondsAhead(int seconds, Kind kind) {
@@ -183,7 +189,7 @@ class ReplacementRetainTest {
     api.stopUndoingRetain();
     fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
     assertThat(fixture.volumeMetadata().path("labels")).isEmpty();
-    // It undoes Retain in the write that precedes the deletion.
+    // The webhook undoes Retain in the write that precedes the deletion.
     api.startUndoingRetain();
     fixture.setReclaimPolicy("Retain");
     fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
@@ -191,7 +197,7 @@ class ReplacementRetainTest {
     api.stopUndoingRetain();
     fixture.setReclaimPolicy("Retain");
     fixture.step(Kind.DELETING_CLAIM);
-    // It undoes each write that restores Retain before the eviction.
+    // The webhook undoes each write that restores Retain before the eviction.
     fixture.setReclaimPolicy("Delete");
     api.startUndoingRetain();
     fixture.step(Kind.RETAINING_VOLUME, Kind.RETAINING_VOLUME);

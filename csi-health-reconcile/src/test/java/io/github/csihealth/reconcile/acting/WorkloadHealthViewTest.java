@@ -35,7 +35,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a {@link ClusterView} shows about the storage of pods and PVCs. */
+/**
+ * What a {@link ClusterView} shows about the storage of pods and PVCs. Each condition that a test
+ * stores in a PVC has the reason Fault.
+ *
+ * <p>A PVC that turns stale still counts as healthy for a <em>grace period</em> of 30 seconds. A
+ * <em>former pod</em> has ended or was deleted. The view remembers it, so that a fault of its PVC
+ * still counts for its workload.
+ */
 class WorkloadHealthViewTest {
   private static final String DATA = "data-db-0";
   private static final String PROVISIONER = "volume.kubernetes.io/storage-provisioner";
@@ -157,7 +164,7 @@ class WorkloadHealthViewTest {
   @Test
   void aStaleHeartbeatCountsForATrustedDriverToo() {
     shop.view.setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
-    shop.pollAndPassMinutes(2);
+    shop.pollAndPassMinutes(2); // The heartbeat expires after one minute.
     assertThat(reasonOfDatabase()).isEqualTo("HealthStale");
   }
 
@@ -194,8 +201,8 @@ class WorkloadHealthViewTest {
     if (provisioner != null) {
       shop.set(CLAIMS, DATA, "/metadata/annotations", "{'%s': '%s'}", PROVISIONER, provisioner);
     }
-    shop.pollAndPassMinutes(1);
-    shop.monitor.poll();
+    shop.pollAndPassMinutes(1); // Past the grace period, in which the PVC would count as healthy.
+    shop.monitor.poll(); // Renews the heartbeat, which has expired in that minute.
     shop.view.setVolumesForbidden();
     shop.view.setUnmonitoredDrivers(Set.of("")); // Volumes without a CSI driver.
     assertThat(reason(ofClaims("app=db"))).isEqualTo(reason);
@@ -260,7 +267,7 @@ class WorkloadHealthViewTest {
     assertThat(takeChangedPods()).containsExactly("db-0");
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-1");
     setAppLabel(DATA, "other");
-    assertThat(takeChangedPods()).isEmpty();
+    assertThat(takeChangedPods()).as("only new health of the PVC changes its former pod").isEmpty();
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     assertThat(takeChangedPods()).containsExactly("db-0");
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-1", "pvc/" + DATA);
