@@ -19,8 +19,12 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Some clients have classes without the field healthStatus, so the PVCs that they return lack it.
- * To see the real PVC, the writer plans a <em>read</em>: a patch that changes nothing. So a read is
- * the {@code write()} of its plan too. Times are seconds.
+ * To see the real PVC, the writer plans a <em>read</em>, which is a patch that changes nothing. A
+ * plan returns it from {@code write()}, like any other patch.
+ *
+ * <p>The writer reads a PVC if only its managedFields show health, and no response has shown that
+ * version yet. It also reads a PVC that is still older than the last response after a minute.
+ * Times are seconds.
  */
 class ClientThatDropsHealthTest {
   private static final VolumeHealthStatus SLOW =
@@ -138,9 +142,10 @@ class ClientThatDropsHealthTest {
   void aRecoveryIsWrittenEvenIfTheInformerHasStalled() {
     String old = claimWithoutHealth();
     pvc.send(fixture.planAt(0, degraded("Slow"), old));
-    Plan read = fixture.planAt(2 * 3600, HEALTHY, old);
+    int longAfterTheWrite = 2 * 3600; // Far beyond the minute for which the cache may lag.
+    Plan read = fixture.planAt(longAfterTheWrite, HEALTHY, old);
     assertThat(respond(read, 200, pvc.claim()).reason()).isEqualTo(Reason.CLIENT_DROPS_HEALTH);
-    pvc.send(fixture.planAt(2 * 3600, HEALTHY, old));
+    pvc.send(fixture.planAt(longAfterTheWrite, HEALTHY, old));
     assertThat(pvc.health()).isEqualTo(VolumeHealthStatus.ABSENT);
   }
 }

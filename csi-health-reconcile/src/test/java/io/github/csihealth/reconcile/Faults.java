@@ -101,7 +101,10 @@ final class Faults {
         .toList();
   }
 
-  /** Asserts that faults are lost only from a full report, in which none is milder. */
+  /**
+   * Asserts that a fault is missing from {@code out} only if that list is full, and each condition
+   * in it is at least as severe as the missing fault.
+   */
   static <C extends HealthCondition<C>> void assertWorstStay(List<C> faults, List<C> out) {
     List<C> lost = lost(faults, out);
     for (C fault : lost) {

@@ -220,7 +220,11 @@ class HealthReconcilerTest {
 
   /** A stored time that is up to 300 seconds ahead is kept. A later one is replaced by now. */
   @ParameterizedTest
-  @CsvSource({"300, 300", "301, 0"})
+  @CsvSource({
+    // secondsAhead, expectedSeconds
+    "300, 300",
+    "301, 0"
+  })
   void everyKindOfTransitionToleratesClockSkew(int secondsAhead, int expectedSeconds) {
     Instant ahead = T0.plusSeconds(secondsAhead);
 

@@ -30,8 +30,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 /**
- * Each reported fault is stored, and stays while a check fails. Only the limit of 16 displaces a
- * fault, and then the worst ones stay.
+ * Each reported fault is stored, and stays while a check fails. A status holds at most 16
+ * conditions. Only that limit displaces a fault, and then the worst ones stay.
  */
 class NoFaultVanishesFromTheEngineTest {
   private static final String SEED = "1432";

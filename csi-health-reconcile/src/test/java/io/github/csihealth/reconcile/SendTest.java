@@ -29,6 +29,11 @@ class SendTest {
     return new ApiAnswer(200, Map.of(), pvc.patch(patch));
   }
 
+  /** A broken sender. Its null counts as a failed request. */
+  private static ApiAnswer returnNull(ClaimWrite patch) {
+    return null;
+  }
+
   @Test
   void sendStoresThePatchThroughTheSender() {
     assertThat(fixture.planAt(0, degraded("Slow")).send(this::store))
@@ -39,7 +44,8 @@ class SendTest {
   @Test
   void sendInlineUsesTheCallingThread() {
     Thread caller = Thread.currentThread();
-    assertThat(fixture.planAt(0, degraded("Slow")).sendInline(patch -> null).reason())
+    assertThat(fixture.planAt(0, degraded("Slow")).sendInline(SendTest::returnNull).reason())
+        .as("the outcome if the sender below is called on another thread")
         .isEqualTo(Reason.UNAVAILABLE);
     assertThat(
             fixture
@@ -51,7 +57,7 @@ class SendTest {
   @Test
   void aPlanWithoutAWriteReturnsItself() {
     Plan plan = fixture.planAt(0, HEALTHY);
-    assertThat(plan.send(patch -> null)).isSameAs(plan);
+    assertThat(plan.send(SendTest::returnNull)).isSameAs(plan);
   }
 
   @Test
@@ -84,7 +90,7 @@ class SendTest {
                 });
     assertThat(next.problem().orElseThrow()).endsWith("java.io.IOException: reset");
     assertThat(next.lookAgain()).hasValue(Duration.ofSeconds(1));
-    assertThat(fixture.planAt(1, degraded("Slow")).send(patch -> null).problem().orElseThrow())
+    assertThat(fixture.planAt(1, degraded("Slow")).send(SendTest::returnNull).problem().orElseThrow())
         .endsWith("NullPointerException: answer");
   }
 

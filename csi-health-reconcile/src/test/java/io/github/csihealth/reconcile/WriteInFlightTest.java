@@ -14,7 +14,11 @@ import io.github.csihealth.reconcile.fixtures.WriterFixture;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A PVC that is planned again before the response to its last write is known. */
+/**
+ * A PVC that is planned again before the response to its last write is known. A write counts as in
+ * flight for at most 30 seconds. The writer forgets idle PVCs once a minute, counted from its
+ * first plan. Times are seconds.
+ */
 class WriteInFlightTest {
   private static final Plan BUSY = waitSeconds(1, Reason.BUSY);
 
@@ -25,8 +29,8 @@ class WriteInFlightTest {
   @Test
   void nothingIsWrittenWhileAWriteIsInFlight() {
     Plan first = fixture.planAt(0, degraded("Slow"));
-    assertThat(fixture.planAt(0, HEALTHY))
-        .isEqualTo(BUSY); // It would get lost if this said "up to date".
+    // If this plan were UP_TO_DATE, the caller would not plan again, and lose the recovery.
+    assertThat(fixture.planAt(0, HEALTHY)).isEqualTo(BUSY);
     pvc.send(first);
     fixture.writeAt(1, HEALTHY);
     assertThat(pvc.health()).isEqualTo(VolumeHealthStatus.ABSENT);
@@ -79,7 +83,6 @@ class WriteInFlightTest {
     assertThat(fixture.planAt(31, degraded("Latest"))).isEqualTo(BUSY);
   }
 
-  /** The writer forgets idle PVCs once a minute, counted from its first plan. */
   @Test
   void aWriteInFlightIsNotForgottenWithTheIdlePvcs() {
     fixture.planAt(0, HEALTHY);

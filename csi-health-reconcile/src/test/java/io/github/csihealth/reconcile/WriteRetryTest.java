@@ -252,7 +252,15 @@ class WriteRetryTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"401, {}", "403, blocked", "404, {}", "409, {}", "422, blocked", "503, {}"})
+  @CsvSource({
+    // status, body
+    "401, {}",
+    "403, blocked",
+    "404, {}",
+    "409, {}",
+    "422, blocked",
+    "503, {}"
+  })
   void eachTransitionDuringAnOutageIsSentAfterTwoSeconds(int status, String body) {
     fixture.writeAt(0, degraded("Slow"));
     for (long second : new long[] {0, 1, 3, 7, 15}) {
@@ -283,7 +291,7 @@ class WriteRetryTest {
     assertThat(respond(fixture.planAt(17, degraded("Down")), 429, headers, "{}").lookAgain())
         .hasValue(ofSeconds(120));
     assertThat(fixture.planAt(18, degraded("Gone")))
-        .isEqualTo(waitSeconds(120 - 1, Reason.UNAVAILABLE));
+        .isEqualTo(waitSeconds(17 + 120 - 18, Reason.UNAVAILABLE));
   }
 
   @Test
@@ -294,6 +302,7 @@ class WriteRetryTest {
         .hasValue(ofSeconds(32));
   }
 
+  /** The retry is due at second 31, and the writer remembers the failures for another minute. */
   @Test
   void aLateRetryContinuesTheBackoff() {
     failFiveTimes(degraded("Slow"));
@@ -441,7 +450,7 @@ class WriteRetryTest {
 
   @Test
   void aMissingNamespaceIsNamedInTheProblem() {
-    // It has the name of the PVC, so only the kind shows that the 404 is not about the PVC.
+    // This namespace has the PVC's name, so only the kind shows that the 404 is not about the PVC.
     String body = "{\"details\": {\"name\": \"data\", \"kind\": \"namespaces\"}}";
     assertThat(respond(fixture.planAt(0, degraded("Slow")), 404, body).problem().orElseThrow())
         .contains("the namespace does not exist");
@@ -454,6 +463,7 @@ class WriteRetryTest {
   @Test
   void a404OfAGatewayHoldsBackOtherContentToo() {
     respond(fixture.planAt(0, degraded("Slow")), 404, "");
+    // The second failure delays even a new fault for two seconds, until second 3.
     respond(fixture.planAt(1, degraded("Slow")), 404, "");
     assertThat(fixture.planAt(2, degraded("Down"))).isEqualTo(waitSeconds(1, Reason.UNAVAILABLE));
   }

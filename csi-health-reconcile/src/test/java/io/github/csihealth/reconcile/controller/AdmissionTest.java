@@ -14,9 +14,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A webhook that drops or rejects the health of some PVCs holds up no others. A <em>trial</em> is a
- * write that tests whether health is stored again. The PVC legacy.0 is in the namespace legacy, and
- * one without a dot in shop. The controller sends five patches per second.
+ * A webhook that drops or rejects the health of some PVCs holds up no others. The PVC legacy.0 is
+ * in the namespace legacy, and a PVC without a dot is in shop. The controller sends five patches
+ * per second.
+ *
+ * <p>Dropped writes of two PVCs pause the writes in their namespace, and drops in three namespaces
+ * pause them in the whole cluster. During a pause, one write in five minutes tests whether health
+ * is stored again. That write is a <em>trial</em>.
  */
 class AdmissionTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture();
@@ -87,7 +91,10 @@ class AdmissionTest {
     assertThat(fixture.stored("new.data").conditions()).isEqualTo(SLOW.conditions());
   }
 
-  /** The drops suffice to pause the cluster in the first row, and ns0 in the second. */
+  /**
+   * In the first row, enough writes are dropped to pause the cluster. In the second row, enough
+   * are dropped to pause the namespace ns0.
+   */
   @ParameterizedTest
   @CsvSource({
     // namespaces, pvcsPerNamespace
@@ -111,7 +118,7 @@ class AdmissionTest {
     assertThat(fixture.stored("ns0.other").conditions()).isEqualTo(SLOW.conditions());
   }
 
-  /** Drops for two PVCs pause their namespace. A third PVC gets the next trial. */
+  /** The first two PVCs pause their namespace. The third PVC gets the next trial. */
   @Test
   void pvcsOfOneNamespaceTakeTurnsAtTrials() {
     fixture.api.strippingWebhook().select("one", "two");

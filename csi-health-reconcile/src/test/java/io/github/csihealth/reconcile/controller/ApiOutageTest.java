@@ -15,12 +15,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The PVC controller on an API server that fails for a long time, or for many PVCs. */
+/**
+ * The PVC controller on an API server that fails for a long time, or for many PVCs. The controller
+ * has ten slots for concurrent patches. A patch without a response holds its slot for 30 seconds.
+ */
 class ApiOutageTest {
   /** In place of a status code, this stands for a request that gets no response. */
   private static final int SILENT = -1;
 
-  /** With a backoff of up to 256 seconds, an hour has room for 22 attempts. */
+  /** The backoff leaves room for 22 attempts in an hour. The other three are slack. */
   private static final int MAX_ATTEMPTS_IN_AN_HOUR = 25;
 
   private final ClaimControllerFixture fixture = new ClaimControllerFixture();
@@ -59,8 +62,8 @@ class ApiOutageTest {
     assertThat(fixture.warnings).as("far fewer lines than PVCs").hasSizeBetween(2, 25);
 
     fixture.healNetwork();
-    // An invalid patch is retried after an hour, which has passed, plus up to 720 seconds of
-    // jitter. Other retries are due within the longest backoff, which is 310 seconds.
+    // Each retry is due within the longest backoff, which is about five minutes. That holds for
+    // the 422 too, because its body is no Status, so its extra time is only slack.
     fixture.runSeconds(status == 422 ? 1000 : 360);
     for (String name : names) {
       assertThat(fixture.stored(name).conditions()).isEqualTo(LOST.conditions());
@@ -79,7 +82,7 @@ class ApiOutageTest {
     down.forEach(name -> fixture.report(name, LOST));
     fixture.runSeconds(1200);
 
-    // At this rate, 100 requests take 500 seconds, and twice as long with every other turn.
+    // At this rate, 100 patches take 500 seconds, or 1000 if retries get half of the turns.
     up.forEach(name -> fixture.report(name, SLOW));
     fixture.clearSent();
     fixture.runSeconds(1100);
@@ -87,7 +90,7 @@ class ApiOutageTest {
       assertThat(fixture.stored(name).conditions()).isEqualTo(SLOW.conditions());
       assertThat(fixture.events(name)).isNotEmpty();
     }
-    // The retries go on too: they get about every other one of the 220 turns.
+    // The rate allows 220 patches in 1100 seconds, and the retries get about half of them.
     assertThat(fixture.sent("/down/persistentvolumeclaims/").size()).isGreaterThan(90);
   }
 
@@ -98,7 +101,9 @@ class ApiOutageTest {
     fixture.restart();
     failRequests("/down/", SILENT);
     down.forEach(name -> fixture.report(name, LOST));
-    fixture.runSeconds(1210); // Each has had its first attempt, so only retries are left.
+    // First attempts get at least five slots, so all 200 are sent within 1200 seconds. After that,
+    // only retries are left.
+    fixture.runSeconds(1210);
     up.forEach(name -> fixture.report(name, SLOW));
     fixture.clearSent();
     fixture.runSeconds(3);
@@ -110,8 +115,9 @@ class ApiOutageTest {
   }
 
   /**
-   * The first patch is a trial of the feature gate. The others wait for it for five seconds, and
-   * then none waits for another trial.
+   * The first patch is a trial, which tests the feature gate while the other PVCs wait. If it has
+   * no response after five seconds, all PVCs go ahead, instead of waiting for one trial after
+   * another.
    */
   @Test
   void trialsOfTheFeatureGateThatHangDoNotHoldUpOtherPvcsOneAfterAnother() {

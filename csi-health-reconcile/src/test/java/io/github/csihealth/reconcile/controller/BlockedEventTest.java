@@ -26,12 +26,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * An Event that keeps failing is overtaken by the next one, and an outage loses no Event.
+ * An Event that keeps failing is overtaken by the next one, and an outage loses no Event. From bad
+ * to worst, the states are Slow, Offline and Lost.
  *
  * <p>A state is <em>missed</em> if it ends before its Event is stored. The controller keeps the
- * worst missed state, and sends its Event first. If that has failed three times, the Event of the
- * current state <em>overtakes</em> it. The missed Event then gets three more attempts, and is given
- * up. From bad to worst, the states are Slow, Offline and Lost.
+ * worst missed state. When a new state begins, it always tries the missed Event first. If that
+ * attempt fails too, and there have been at least three failures in a row, the Event of the
+ * current state <em>overtakes</em> it. Once the current Event is stored, the missed Event gets
+ * three more attempts, and is then given up.
  */
 class BlockedEventTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
@@ -47,11 +49,10 @@ class BlockedEventTest {
     fixture.runSeconds(seconds);
   }
 
-  /** Lost has failed far more than three times when Slow begins. Only later attempts count. */
   @Test
   void anEventIsTriedOnceBeforeItIsOvertakenAndThreeTimesAfterwards() {
     blockEventsThatContain("Lost");
-    reportAndRunSeconds(LOST, 600);
+    reportAndRunSeconds(LOST, 600); // The Event fails far more than three times.
     fixture.clearSent();
 
     reportAndRunSeconds(SLOW, 600);
@@ -59,14 +60,15 @@ class BlockedEventTest {
     assertThat(fixture.eventMessages("data")).containsExactly("The driver reports Degraded/Slow");
     assertThat(fixture.sent(EVENTS))
         .filteredOn(sent -> sent.request().body().contains("Lost"))
+        .as("the attempts for Lost since Slow began")
         .hasSize(1 + 3);
     assertThat(fixture.controller.snapshot().pendingEvents()).isZero();
   }
 
   /**
-   * The first attempts of the Event Lost fail. After three failures the Event Slow overtakes it,
-   * and then it gets three more attempts. Slow is then repeated, to be the last Event. That happens
-   * even if all three fail, because the API server may have stored one of them.
+   * The Event Lost fails as often as the first column says. If Slow overtakes it, Slow is repeated
+   * after the last attempt for Lost, so that Slow is the last Event. That happens even if all
+   * attempts for Lost have failed, because the API server may have stored one of them.
    */
   @ParameterizedTest
   @CsvSource({
@@ -119,7 +121,10 @@ class BlockedEventTest {
     assertThat(fixture.eventMessages("data")).contains("The driver reports DataLoss/Lost");
   }
 
-  /** Slow is accepted after Lost was missed. That is no overtaking, so Lost is not given up. */
+  /**
+   * The Event Slow is sent before Lost is missed, and accepted afterwards. Slow has not overtaken
+   * Lost, so Lost is not given up after three failures.
+   */
   @Test
   void anEventThatWasMerelyInFlightOvertakesNoOther() {
     fixture.hang(EVENTS);
@@ -162,8 +167,8 @@ class BlockedEventTest {
   }
 
   /**
-   * Each length is tried, so one outage ends just before the recovery would overtake the Warning.
-   * If it has overtaken, it is repeated, and has the count 2.
+   * The loop tries each length, so one of the outages ends just before the recovery would overtake
+   * the Warning. A recovery that has overtaken the Warning is repeated, so its count is 2.
    */
   @ParameterizedTest
   @ValueSource(ints = {403, 503})
@@ -184,10 +189,11 @@ class BlockedEventTest {
     }
   }
 
+  /** The missed Event is tried first, and that attempt succeeds, so nothing overtakes it. */
   @Test
   void aTransitionJustAfterAnOutageKeepsTheOrder() {
     fixture.respondTo(EVENTS, Gateways.page(503));
-    reportAndRunSeconds(LOST, 55); // The Event has failed often enough to be overtaken.
+    reportAndRunSeconds(LOST, 55); // The Event fails more than three times.
     fixture.healNetwork();
 
     reportAndRunSeconds(HEALTHY, 10);
@@ -195,7 +201,10 @@ class BlockedEventTest {
     assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1");
   }
 
-  /** The outage lasts 42 seconds. The backoff is then 32 seconds, as without transitions. */
+  /**
+   * The outage lasts 42 seconds. Without transitions, the backoff would have grown to 32 seconds
+   * by then, so the retries must arrive within 40 seconds, which includes the jitter.
+   */
   @Test
   void transitionsDuringAnOutageDoNotLengthenTheBackoff() {
     fixture.respondTo(ALL_REQUESTS, Gateways.page(503));
@@ -225,12 +234,16 @@ class BlockedEventTest {
     assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1");
   }
 
-  /** All responses are lost. The recovery is stored during the outage, and Lost after it. */
+  /**
+   * During the outage, the Event of the fault never reaches the API server. The Event of the
+   * recovery overtakes it and is stored, but the controller gets only a 502.
+   */
   @Test
-  void theCurrentStateIsLastEvenIfItsLostAttemptCameFirst() {
+  void theCurrentStateIsLastEvenIfItWasStoredFirstWithoutAResponse() {
     fixture.respondWith(
         request -> {
-          if (!request.body().contains("Lost")) {
+          boolean isAboutTheFault = request.body().contains("Lost");
+          if (!isAboutTheFault) {
             fixture.api.handle(request);
           }
           return Gateways.page(502);

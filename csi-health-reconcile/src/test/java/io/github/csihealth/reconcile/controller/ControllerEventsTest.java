@@ -33,7 +33,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The Events that the PVC controller emits, retries and renews. A Warning is renewed every 25
- * minutes.
+ * minutes, or after five if its message has changed.
+ *
+ * <p>An Event is <em>waiting</em> from its report until the controller next runs. From bad to
+ * worst, the faults are SLOW, OFFLINE and LOST.
  */
 class ControllerEventsTest {
   private static final int NO_RESPONSE = 0;
@@ -60,7 +63,7 @@ class ControllerEventsTest {
     fixture.runSeconds(40);
     assertThat(fixture.api.events().all()).hasSize(1 + 2000);
     assertThat(fixture.sent(PATCHES))
-        .as("the first, and ten in each 30 seconds")
+        .as("the patch of data, ten that hang, and ten more once those time out after 30 seconds")
         .hasSize(1 + 2 * 10);
   }
 
@@ -86,7 +89,7 @@ class ControllerEventsTest {
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
     assertThat(fixture.controller.snapshot().pendingEvents()).isZero();
 
-    fixture.runSeconds(RENEWAL_SECONDS - 120);
+    fixture.runSeconds(RENEWAL_SECONDS - 120); // Until shortly before the renewal is due.
     assertThat(fixture.events("data")).as("no early renewal").containsExactly("Abnormal 1");
   }
 
@@ -189,7 +192,11 @@ class ControllerEventsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, NotFound", "false, UnknownCondition"})
+  @CsvSource({
+    // isMissing, reason of the Event
+    "true, NotFound",
+    "false, UnknownCondition"
+  })
   void theWarningOfAMissingOrUnknownVolumeIsRenewedAfter25Minutes(
       boolean isMissing, String reason) {
     if (isMissing) {
@@ -224,7 +231,11 @@ class ControllerEventsTest {
         .doesNotContain("not written");
   }
 
-  /** An Event's name keeps 200 characters of the PVC's, less the hyphen in which they end. */
+  /**
+   * An Event's name starts with the first 200 characters of the PVC's name. Here the 200th is a
+   * hyphen, which is removed because it must not precede the dot. A message has at most 1024
+   * characters.
+   */
   @Test
   void longNamesAndMessagesStayValid() {
     String name = "a".repeat(199) + "-" + "b".repeat(53);
@@ -278,6 +289,7 @@ class ControllerEventsTest {
 
   @Test
   void aMessageThatReadsLikeAConditionIsAnnotatedWithTheRealOnes() {
+    // This is one condition, with the reason A and a message that contains ", Degraded/B".
     fixture.reportAndSettle("data", degraded("A:first, Degraded/B: second"));
     assertThat(fixture.api.eventsOf("data").get(0).at("/metadata/annotations"))
         .isEqualTo(Shop.json("{'csihealth.github.io/conditions': 'Degraded/A'}"));
@@ -421,14 +433,18 @@ class ControllerEventsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"403, Slow", "500, Lost"})
+  @CsvSource({
+    // response to the Event Lost, the Event that is then sent first
+    "403, Slow",
+    "500, Lost"
+  })
   void onlyTheRetryOfARejectedEventYieldsToOthers(int code, String first) {
     fixture.respondTo(EVENTS, FakeApiServer.status(code));
     fixture.report("data", LOST);
     fixture.runNow();
     fixture.healNetwork();
     fixture.clearSent();
-    fixture.skipSeconds(2);
+    fixture.skipSeconds(2); // The retry of Lost is due.
     fixture.createAndReportMany(1, SLOW);
     fixture.runNow();
     assertThat(fixture.sent(EVENTS).get(0).request().body()).contains(first);
@@ -444,7 +460,7 @@ class ControllerEventsTest {
     fixture.report("data", LOST);
     fixture.runNow();
     fixture.healNetwork();
-    fixture.runSeconds(2);
+    fixture.runSeconds(2); // Enough only for the shortest backoff, which is one second.
     assertThat(fixture.eventMessages("data")).hasSize(2);
   }
 

@@ -26,8 +26,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A gateway's response costs a controller only a retry, which comes within two seconds. Only the
- * API server itself can reject a request for longer, with a Status. Unlike {@code
- * ClaimHealthWriter}, a controller does not take the body <code>{}</code> for one.
+ * API server itself can reject a request for longer, with a Status. Such a rejection is a
+ * <em>verdict</em>.
+ *
+ * <p>A body counts as a Status if it is JSON with a field of one, such as "message". Unlike {@code
+ * ClaimHealthWriter}, a controller does not take the body <code>{}</code> for a Status. The 404 of
+ * a patch must also name the PVC, or else it may be from a gateway.
  */
 class ControllerGatewayTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
@@ -230,7 +234,13 @@ class ControllerGatewayTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"/leases, 429", "/leases, 503", "/events?, 429", "/events?, 503"})
+  @CsvSource({
+    // part of the path, status
+    "/leases, 429",
+    "/leases, 503",
+    "/events?, 429",
+    "/events?, 503"
+  })
   void theHeartbeatAndTheListOfEventsWaitForRetryAfter(String path, int status) {
     fixture.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
     fixture.respondTo(
@@ -309,6 +319,10 @@ class ControllerGatewayTest {
     assertThat(fixture.sent(EVENT_LISTS)).hasSize(2);
   }
 
+  /**
+   * The last two rows stand for the API server: a 403 with a Status, and a list. The other codes
+   * with a Status report temporary problems, so they are no rejections.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

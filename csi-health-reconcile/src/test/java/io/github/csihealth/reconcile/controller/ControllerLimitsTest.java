@@ -23,8 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The order, rate and concurrency of a controller's requests. Most PVCs are named after their
- * change. {@code restartAndStoreFirstHealth} makes the PVC data Degraded.
+ * The order, rate and concurrency of a controller's requests. By default, it sends a burst of ten
+ * patches, and then five per second. Most PVCs are named after the report that they get. {@code
+ * restartAndStoreFirstHealth} makes the PVC data Degraded.
  */
 class ControllerLimitsTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
@@ -128,12 +129,12 @@ class ControllerLimitsTest {
     fixture.respondTo(PATCHES, FakeApiServer.status(500));
     fixture.createAndReport("degraded", SLOW);
     fixture.runNow();
-    fixture.setClock(fixture.now().plusMillis(500));
+    fixture.setClock(fixture.now().plusMillis(500)); // So the retry of lost is due later.
     fixture.createAndReport("lost", LOST);
     fixture.runNow();
     fixture.healNetwork();
     fixture.clearSent();
-    fixture.skipSeconds(10);
+    fixture.skipSeconds(10); // Both retries are due.
     fixture.runNow();
     assertThat(patchedPvcs()).containsExactly("lost", "degraded");
   }
@@ -148,7 +149,7 @@ class ControllerLimitsTest {
     fixture.healNetwork();
     fixture.clearSent();
     fixture.skipSeconds(10);
-    fixture.touch("rejected"); // A change makes the retry due at once.
+    fixture.touch("rejected"); // A change of the PVC makes the retry due at once.
     fixture.createAndReport("degraded", SLOW);
     fixture.runNow();
     assertThat(patchedPvcs()).containsExactly("degraded", "rejected");
@@ -270,11 +271,11 @@ class ControllerLimitsTest {
     fixture.restartAndStoreFirstHealth("data");
     fixture.createAndReportMany(35, SLOW);
     fixture.runNow();
-    assertThat(fixture.sent(PATCHES)).hasSize(2);
-    assertThat(fixture.sent(EVENTS)).hasSize(20);
+    assertThat(fixture.sent(PATCHES)).as("the burst").hasSize(2);
+    assertThat(fixture.sent(EVENTS)).hasSize(10 * 2);
     fixture.runSeconds(2);
-    assertThat(fixture.sent(PATCHES)).hasSize(3);
-    assertThat(fixture.sent(EVENTS)).hasSize(30);
+    assertThat(fixture.sent(PATCHES)).as("the burst, and one in two seconds").hasSize(3);
+    assertThat(fixture.sent(EVENTS)).hasSize(10 * 3);
   }
 
   @Test
@@ -327,6 +328,7 @@ class ControllerLimitsTest {
     fixture.controller.completed(request, fixture.api.handle(request), failure);
     assertThat(fixture.controller.next(failure)).isEmpty();
     assertThat(fixture.controller.nextWakeUp().orElseThrow())
+        .as("a backoff of one second, plus up to 20 percent of jitter")
         .isBetween(failure.plusSeconds(1), failure.plusMillis(1200));
     assertThat(fixture.controller.snapshot().failingWrites()).isOne();
     assertThat(fixture.onlyWarning()).contains("no response", "reset");

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * One failed request of a controller costs only itself, for each kind of request and response. A
+ * A failed request of a controller holds up nothing else, for each kind of request and response. A
  * <em>verdict</em> is a rejection by the API server itself, which need not be retried soon. A
  * <em>later fault</em> is one that is reported after the failure.
  */
@@ -88,7 +88,7 @@ class ControllerResponseTableTest {
           var controller = new FaultyController(kind, response, LASTING);
           controller.runSecondsExpectingFailure(1);
           controller.fixture.healNetwork();
-          controller.runSecondsExpectingFailure(SOON_SECONDS);
+          controller.fixture.runSeconds(SOON_SECONDS);
           assertThat(controller.isDone() || response.isVerdict()).as("done").isTrue();
         });
   }
@@ -138,7 +138,7 @@ class ControllerResponseTableTest {
     void checkLog() {
       // An Event that has expired is simply created again.
       boolean isExpiry = kind == PVC_EVENT_UPDATE && response.status() == 404;
-      // A Lease that seems to be missing is created, and the conflict is what fails.
+      // After a 404, the controller creates the Lease. The Lease exists, so the log has a 409.
       boolean isFalseAbsence =
           kind == ControllerRequestKind.HEARTBEAT_READ && response.status() == 404;
       if (isExpiry) {

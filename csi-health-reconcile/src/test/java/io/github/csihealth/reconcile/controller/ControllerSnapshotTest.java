@@ -74,7 +74,8 @@ class ControllerSnapshotTest {
     fixture.respondTo(PATCHES, FakeApiServer.status(500));
     fixture.createAndReportMany(2, LOST);
     fixture.reportAndSettle("data", HEALTHY);
-    // The PVC data still stores Slow, but its report counts. Without its PV, a PVC does not count.
+    // The PVC data still stores Slow, but the snapshot goes by its healthy report. The PVC many-1
+    // loses its PV, so it is no longer monitored.
     fixture.controller.forgetVolume("many-1");
     assertThat(fixture.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/many-0");
 

@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * How the PVC controller continues its Events after a restart. Tests disable the feature gate where
- * only the Events may show the earlier health. A Warning is renewed after 1500 seconds. An Event is
- * <em>forged</em> if the controller has not written it that way.
+ * How the PVC controller continues its Events after a restart. Some tests disable the feature
+ * gate, so that the PVC stores no health and only the Events show it. A Warning is renewed after
+ * 1500 seconds. An Event is <em>forged</em> if the controller has not written it that way.
  */
 class EventHistoryTest {
   private static final int RENEWAL_SECONDS = 25 * 60;
@@ -87,7 +87,12 @@ class EventHistoryTest {
    * not know of the Warning, and announces no recovery.
    */
   @ParameterizedTest
-  @CsvSource({"200, Recovered 1", "500, Recovered 1", "403, Abnormal 1"})
+  @CsvSource({
+    // response to the first list, last Event
+    "200, Recovered 1",
+    "500, Recovered 1",
+    "403, Abnormal 1"
+  })
   void aFailedListOfEventsIsRetriedUnlessItIsRejected(int code, String lastEvent) {
     fixture.api.disableGate();
     fixture.reportAndSettle("data", SLOW);
@@ -120,7 +125,11 @@ class EventHistoryTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, NotFound 1", "false, UnknownCondition 1"})
+  @CsvSource({
+    // isMissing, Event
+    "true, NotFound 1",
+    "false, UnknownCondition 1"
+  })
   void aMissingOrUnknownVolumeIsNotAnnouncedAgainAfterARestart(boolean isMissing, String event) {
     for (int restarts = 0; restarts < 2; restarts++) {
       fixture.restart();
@@ -170,7 +179,11 @@ class EventHistoryTest {
 
   /** A time in the future counts as now, and an unreadable one makes the renewal due at once. */
   @ParameterizedTest
-  @CsvSource({"2036-01-01T00:00:00Z, 1500", "never, 0"})
+  @CsvSource({
+    // lastTimestamp, secondsUntilRenewal
+    "2036-01-01T00:00:00Z, 1500",
+    "never, 0"
+  })
   void aForgedTimeDoesNotPutOffTheRenewal(String lastTimestamp, int secondsUntilRenewal) {
     fixture.reportAndSettle("data", SLOW);
     forgeEvent("{'lastTimestamp': '%s'}", lastTimestamp);
@@ -212,7 +225,10 @@ class EventHistoryTest {
     assertThat(fixture.events("data")).containsExactly("Recovered 1", "Abnormal 1");
   }
 
-  /** The ten minutes count from the restart, which is ten seconds after the Warning: hence 610. */
+  /**
+   * If Events cannot be listed, the Warning is emitted anew 600 seconds after the restart. The
+   * restart is ten seconds after the first Warning.
+   */
   @ParameterizedTest
   @CsvSource({
     // mayList, secondsAfterTheWarning, last Event
@@ -259,6 +275,7 @@ class EventHistoryTest {
     assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1");
   }
 
+  /** A successor repeats an inherited Warning, because another replica may have emitted Events. */
   @Test
   void aWarningIsHandedOnThroughASuccessorThatGotNoReportAndIsThenRepeated() {
     fixture.api.disableGate();

@@ -31,11 +31,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * When a controller writes its heartbeat, and what that says about its polls. The annotation
- * "unchecked" has an entry {@code id:start-end} for each volume that polls have not confirmed. Its
- * times are epoch seconds, and its end is empty while the volume is unchecked. "last-contact" is
- * when a volume last worked, and "contact-restored" when one worked again after a long period
- * without any. The poll interval is a minute, and the Lease is renewed every 20 seconds.
+ * When a controller writes its heartbeat, and what that says about its polls. A call of {@code
+ * confirm} ends a poll, and names the volumes that it has checked. The poll interval is a minute.
+ * The Lease is renewed every 20 seconds. It is written as early as one second after the last write
+ * if a PVC turns stale, and five seconds after it if a PVC turns fresh.
+ *
+ * <p>The annotation "unchecked" has an entry {@code id:start-end} for each volume that a poll has
+ * not checked. Its times are epoch seconds, and its end is empty while the volume is unchecked.
+ *
+ * <p>The annotation "last-contact" is when a poll last found a working volume. Until then, it is
+ * the time at which the Lease was created, which is T0. The annotation "contact-restored" is when
+ * a volume worked again after a long period in which none did.
  */
 class HeartbeatLeaseTest {
   /** How many entries fit into the annotation "unchecked". */
@@ -55,7 +61,7 @@ class HeartbeatLeaseTest {
     fixture.runSeconds(20);
   }
 
-  /** Afterwards, no routine renewal falls into the next second. */
+  /** Runs until the next renewal, so that a write in the second after it cannot be a renewal. */
   private void runNextRenewal() {
     fixture.setClock(fixture.controller.nextWakeUp().orElseThrow());
     fixture.runNow();
@@ -93,6 +99,7 @@ class HeartbeatLeaseTest {
   @CsvSource(
       nullValues = "null",
       value = {
+        // shard, name of the Lease
         "'',          volume-health-disk-example-com-ad03bab0",
         "null,        volume-health-disk-example-com-82de0885",
         "tier=gold,   volume-health-disk-example-com-b785c5b5",
@@ -121,7 +128,8 @@ class HeartbeatLeaseTest {
     fixture.clearSent();
     fixture.api.create("unbound");
     fixture.api.patch("unbound", "{'status': {'phase': 'Pending'}}");
-    // The fake creates PVCs as Bound; the controller must not see that.
+    // The fake creates each PVC as Bound. Discard that watch event, so that the controller sees
+    // the PVC only as Pending.
     fixture.api.takeClaimChange().orElseThrow();
     for (int i = 0; i < 4; i++) {
       fixture.controller.confirm(volume -> true, fixture.now());
@@ -196,7 +204,7 @@ class HeartbeatLeaseTest {
     pollAndRun20Seconds("data", "other");
     assertThat(annotation("unchecked"))
         .matches("\\w+:%s-%s".formatted(T0.getEpochSecond(), T0.getEpochSecond() + 40));
-    fixture.setClock(T0.plusSeconds(40 + 3599)); // The gap ended with the third poll, at second 40.
+    fixture.setClock(T0.plusSeconds(40 + 3599)); // The entry ended at second 40.
     pollAndRun20Seconds("data", "other");
     assertThat(annotation("unchecked")).isNotEmpty();
     pollAndRun20Seconds("data", "other");
@@ -221,7 +229,11 @@ class HeartbeatLeaseTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"180, false", "181, true"})
+  @CsvSource({
+    // seconds without a working volume, isRecorded
+    "180, false",
+    "181, true"
+  })
   void aPeriodWithoutAWorkingVolumeIsRecordedIfItExceedsTwoIntervalsAndAMinute(
       int seconds, boolean isRecorded) {
     pollAndRun20Seconds("data");
@@ -246,14 +258,18 @@ class HeartbeatLeaseTest {
   @ValueSource(booleans = {true, false})
   void afterARestoreOfTheClusterTheHeartbeatCoversNoFutureVersions(boolean isPvcInTheBackup) {
     ObjectNode backup = fixture.api.claimJson("other");
-    fixture.touch("other");
+    fixture.touch("other"); // The restore will take back this version, which is the highest.
     pollAndRun20Seconds("data", "other");
+
+    // The watch shows the restore: the PVC other goes back to its old version, or disappears.
     if (isPvcInTheBackup) {
       fixture.controller.observe(Claim.fromTree(backup));
     } else {
       fixture.controller.forgetClaim(fixture.api.claim("other").uid());
     }
     pollAndRun20Seconds("data", "other");
+
+    // The PVC other was created after data, so even its old version is the higher one.
     Claim newest = isPvcInTheBackup ? Claim.fromTree(backup) : fixture.api.claim("data");
     assertThat(annotation("claims-up-to")).isEqualTo(newest.resourceVersion());
   }
@@ -285,7 +301,11 @@ class HeartbeatLeaseTest {
 
   /** With polls every 5 minutes, the limit is 11 minutes, or 660 seconds. */
   @ParameterizedTest
-  @CsvSource({"659, FRESH", "660, STALE"})
+  @CsvSource({
+    // seconds since the last poll, freshness
+    "659, FRESH",
+    "660, STALE"
+  })
   void pvcsAreStaleOnceNoPollHasEndedForTwoIntervalsAndAMinute(int seconds, Freshness expected) {
     fixture.options.heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
     fixture.restart();
@@ -296,7 +316,11 @@ class HeartbeatLeaseTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"59, false", "60, true"})
+  @CsvSource({
+    // secondsAhead, isExpired
+    "59, false",
+    "60, true"
+  })
   void aRenewalThatIsAMinuteInTheFutureCountsAsExpired(int secondsAhead, boolean isExpired) {
     Heartbeat heartbeat = fixture.api.lease().heartbeats().get(0);
     assertThat(heartbeat.isExpired(T0.minusSeconds(secondsAhead))).isEqualTo(isExpired);
@@ -393,7 +417,8 @@ class HeartbeatLeaseTest {
     VolumeHealthReport found = reportOf(status);
     fixture.report("data", hasFailedCheck ? withFailedCheck(found) : found);
     pollAndRun20Seconds("data");
-    assertThat(annotation("last-contact")).isEqualTo(T0.plusSeconds(works ? 60 : 0).toString());
+    Instant timeOfThePoll = T0.plusSeconds(60);
+    assertThat(annotation("last-contact")).isEqualTo((works ? timeOfThePoll : T0).toString());
   }
 
   @Test
@@ -404,7 +429,7 @@ class HeartbeatLeaseTest {
     fixture.runSeconds(20);
     assertThat(annotation("unchecked").split(" "))
         .hasSize(MAX_UNCHECKED)
-        .filteredOn(gap -> gap.endsWith("-"))
+        .filteredOn(entry -> entry.endsWith("-"))
         .as("the entry of data, which has no end")
         .hasSize(1);
   }
@@ -415,6 +440,6 @@ class HeartbeatLeaseTest {
     pollAndRun20Seconds("data", "other");
     pollAndRun20Seconds(); // Now data and other are unchecked too, but not since T0.
     assertThat(annotation("unchecked").split(" "))
-        .allMatch(gap -> gap.endsWith(":" + T0.getEpochSecond() + "-"));
+        .allMatch(entry -> entry.endsWith(":" + T0.getEpochSecond() + "-"));
   }
 }

@@ -119,7 +119,7 @@ class NodeHealthControllerTest {
 
   // Events and the log
 
-  /** The count is 1 for the fault, 2 for its renewal, and 3 for its return. */
+  /** The Event has the count 1 for the fault, 2 after its renewal, and 3 once the fault returns. */
   @Test
   void anEventIsAnnotatedWhenItsStateReturnsButNotWhenItIsRenewed() {
     String sinceAnnotation = "/metadata/annotations/csihealth.github.io~1since";
@@ -493,7 +493,6 @@ class NodeHealthControllerTest {
 
   @Test
   void anUnreadablePodAnnotationStaysUnknownUntilThereIsAResult() {
-
     var truncated = JsonNodeFactory.instance.objectNode();
     truncated.withObject("/metadata/annotations").put(PodHealthAnnotation.NAME, "{\"podUid\": \"u");
     fixture.api.patchNodeObject("web", truncated);
@@ -507,7 +506,7 @@ class NodeHealthControllerTest {
     assertThat(fixture.pod("web").problems()).isEmpty();
   }
 
-  // Checks that fail, and whose result is therefore UNRECOGNIZED
+  // Checks that fail. The report UNRECOGNIZED stands for the result of such a check.
 
   @Test
   void aCheckThatFailsOrIsOmittedKeepsOnlyItsOwnConditions() {
@@ -659,7 +658,6 @@ class NodeHealthControllerTest {
 
   @Test
   void aPodThatIsReplacedUnderItsNameIsForgotten() {
-
     String oldUid = fixture.pod("web").uid();
     fixture.report("web", "data", Map.of("mount", SLOW));
     fixture.runSeconds(10);

@@ -56,7 +56,11 @@ class ObjectLifetimeTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"599, true", "600, false"})
+  @CsvSource({
+    // seconds until the PVC is created, isStored
+    "599, true",
+    "600, false"
+  })
   void aReportWaitsTenMinutesForItsPvc(int seconds, boolean isStored) {
     fixture.report("late", SLOW);
     fixture.runSeconds(seconds);

@@ -17,6 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@link HealthController#sendDue} sends the due requests on the calling thread. */
 class SendDueTest {
+  /** The first retry is due one second after a failure at T0, plus jitter. */
+  private static final Instant AFTER_THE_FIRST_BACKOFF = T0.plusSeconds(2);
+
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
   @Test
@@ -34,7 +37,11 @@ class SendDueTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"9999, 2", "10000, 1"})
+  @CsvSource({
+    // millisPerRequest, requests
+    "9999, 2",
+    "10000, 1"
+  })
   void sendDueStartsAnotherRequestOnlyWithinTenSeconds(long millisPerRequest, int requests) {
     fixture.restartAndStoreFirstHealth("data");
     fixture.createAndReportMany(5, SLOW);
@@ -66,6 +73,10 @@ class SendDueTest {
     assertThat(attempts).hasValue(1);
   }
 
+  /**
+   * Both the sender and the log throw. The sender throws an InterruptedException, so {@code
+   * sendDue} must also restore the interrupt status of the calling thread.
+   */
   @Test
   void sendDueUsesTheCallingThreadAndSurvivesExceptions() {
     fixture.options.log(
@@ -83,7 +94,7 @@ class SendDueTest {
         () -> T0);
     assertThat(Thread.interrupted()).isTrue();
     assertThat(threads).containsExactly(Thread.currentThread());
-    fixture.controller.sendDue(fixture.api::handle, () -> T0.plusSeconds(2));
+    fixture.controller.sendDue(fixture.api::handle, () -> AFTER_THE_FIRST_BACKOFF);
     assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
   }
@@ -104,9 +115,12 @@ class SendDueTest {
         () -> T0);
 
     assertThat(fixture.controller.snapshot().failingWrites()).isOne();
-    assertThat(fixture.warnings).hasSize(2).allMatch(line -> line.contains("Exception: reset"));
+    assertThat(fixture.warnings)
+        .as("one for the patch, and one for the Event")
+        .hasSize(2)
+        .allMatch(line -> line.contains("Exception: reset"));
 
-    fixture.controller.sendDue(fixture.api::handle, () -> T0.plusSeconds(2));
+    fixture.controller.sendDue(fixture.api::handle, () -> AFTER_THE_FIRST_BACKOFF);
 
     assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");

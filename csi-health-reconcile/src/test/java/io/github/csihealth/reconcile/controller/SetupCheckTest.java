@@ -23,13 +23,16 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A setup that can never work says so once, and one that can is silent. */
+/**
+ * A controller warns once if its setup can never work, and is silent otherwise. The PVC controller
+ * checks its setup once a minute, and warns if two checks in a row find a problem.
+ */
 class SetupCheckTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture();
 
   @BeforeEach
   void createPvc() {
-    fixture.pauseWatch();
+    fixture.pauseWatch(); // Each test decides which objects the controller sees.
     fixture.api.create("data");
   }
 

@@ -18,8 +18,9 @@ import java.util.Map;
 /** What must hold once the PVC controller of a {@link ClaimSimulation} has caught up. */
 final class ClaimInvariants {
   /**
-   * The limit for ten minutes. A write that a webhook denies with 403 is retried every four to five
-   * minutes, and a <em>trial</em> tests every five minutes whether dropped health is stored again.
+   * The most patches that a PVC may get in ten minutes. A write that a webhook denies with 403 is
+   * retried every four to five minutes. A dropped write is repeated every five minutes, as a
+   * <em>trial</em> of whether health is stored again.
    */
   private static final int MAX_PATCHES_PER_PVC = 3;
 
@@ -73,7 +74,7 @@ final class ClaimInvariants {
     }
   }
 
-  /** Passes if the PVC has no Event, because a deleted one returns only with the next renewal. */
+  /** Passes if the PVC has no Event, because a deleted Event returns only with the next renewal. */
   void assertLastEventIsCurrent(String name) {
     List<String> messages = fixture.eventMessages(name);
     if (messages.isEmpty()) {
@@ -100,8 +101,8 @@ final class ClaimInvariants {
             .filter(name -> !fixture.stored(name).conditions().equals(expected(name)))
             .count();
     // A rejected write can be pending although the stored conditions are right, as when their
-    // transition time is outdated.
-    // By now, the rejecting webhook selects at most the namespace lab, which has one PVC.
+    // transition time is outdated. The rejecting webhook now selects at most the namespace lab,
+    // which has one PVC, so the number of its scopes is the number of rejected PVCs.
     int rejectedPvcs = fixture.api.rejectingWebhook().scopeCount();
     long blocked = unstored + rejectedPvcs;
     assertThat(snapshot.pendingWrites()).as("pending writes").isLessThanOrEqualTo(blocked);

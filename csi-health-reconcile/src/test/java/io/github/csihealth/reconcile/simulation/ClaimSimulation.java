@@ -73,7 +73,10 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     return request.path().contains("/shop/");
   }
 
-  /** The check is of Events, because admission or the feature gate may keep health from a PVC. */
+  /**
+   * The failing half is shop, so this returns a check of the other PVCs. It looks only at their
+   * Events, because a webhook or the feature gate may keep their health from being stored.
+   */
   @Override
   Runnable reportAll() {
     NAMES.forEach(name -> truth.put(name, pick(REPORTS)));
@@ -121,7 +124,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
       case 4 -> logAndRun("recreate " + name, () -> fixture.create(name));
       case 5 -> logAndRun("delete Events", this::deleteEvents);
       case 6 -> logAndRun("late responses", () -> lateResponses.forEach(Runnable::run));
-      case 7 -> logAndRun("failed poll", () -> poll(volume -> random.nextInt(4) == 0));
+      case 7 -> logAndRun("failed poll", () -> poll(/* responds= */ volume -> random.nextInt(4) == 0));
       case 8 -> logAndRun("unknown " + name, () -> fixture.report(name, UNRECOGNIZED));
       case 9 ->
           logAndRun(
@@ -132,12 +135,15 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
       case 11 ->
           logAndRun(
               "toggle rejection of " + scope, () -> fixture.api.rejectingWebhook().toggle(scope));
-      case 12 -> logAndRun("toggle the selection of " + name, () -> toggleSelection(name));
+      case 12 -> logAndRun("toggle the selection of " + name, () -> toggleSelectionAndCheck(name));
       case 13 -> logAndRun("a check of " + name + " fails", () -> failOneCheck(name));
-      case 14 -> logAndRun("half of the volumes fail", () -> poll(OUTSIDE_SHOP::contains));
+      case 14 ->
+          logAndRun("the volumes in shop fail", () -> poll(/* responds= */ OUTSIDE_SHOP::contains));
       default -> {
         truth.put(name, pick(REPORTS));
-        logAndRun(name + " is " + truth.get(name), () -> poll(volume -> random.nextInt(5) > 0));
+        logAndRun(
+            name + " is " + truth.get(name),
+            () -> poll(/* responds= */ volume -> random.nextInt(5) > 0));
       }
     }
   }
@@ -149,18 +155,26 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
 
   /**
    * Moves the PVC out of the selector, or back in, and removes its health as another monitor may.
-   * Its Events go too: the controller forgets them, so only stored health could tell it that a
-   * Warning still needs its recovery. The controller may then hold health for the PVC only if it is
-   * selected, and has had a report since the last toggle and in the last 10 minutes.
    */
-  private void toggleSelection(String name) {
+  private void toggleSelectionAndCheck(String name) {
     fixture.toggleSelection(name);
+    // The controller forgets the Events of a deselected PVC. Without stored health, it could not
+    // know that an old Warning still needs its recovery, so delete the Events too.
     fixture.api.eventsOf(name).forEach(fixture.api.events()::delete);
     fixture.api.stripHealth(name);
     // A new label makes the watch deliver the PVC, even if it had no health to remove.
     fixture.api.patch(name, "{'metadata': {'labels': {'step': '" + steps.size() + "'}}}");
     fixture.deliverEvenIfPaused();
-    Instant last = reportedAt.remove(name);
+    assertNoHealthWithoutARecentReport(name);
+    reportedAt.remove(name); // The next toggle considers only the reports from now on.
+  }
+
+  /**
+   * The controller may hold health only for a PVC that is selected and has a recent report. A
+   * report is recent if it came after the previous toggle, and within the last ten minutes.
+   */
+  private void assertNoHealthWithoutARecentReport(String name) {
+    Instant last = reportedAt.get(name);
     boolean hasRecentReport = last != null && last.plusSeconds(600).isAfter(fixture.now());
     if (!fixture.isSelected(name) || !hasRecentReport) {
       assertThat(fixture.healthInSnapshot(name))
@@ -205,19 +219,25 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     }
   }
 
-  /** The selector and some webhooks stay, and must not hold up the other PVCs. */
+  /**
+   * Deselected PVCs stay deselected, and webhooks may go on blocking some PVCs. The other PVCs
+   * must get their health all the same.
+   */
   @Override
   void checkConvergence() {
     fixture.healNetwork();
     fixture.resumeWatch();
+    // Writes may still be rejected only for lab.e, as assertOnlyBlockedWritesArePending assumes.
     fixture.api.rejectingWebhook().deselectAllBut("lab");
-    fixture.api.strippingWebhook().deselect("shop"); // Any other scope may stay stripped.
+    // The PVC c is no scope of its own, so this leaves at least one PVC that no webhook selects.
+    fixture.api.strippingWebhook().deselect("shop");
     List<String> writable =
         NAMES.stream()
             .filter(
                 name -> fixture.isSelected(name) && !fixture.api.rejectingWebhook().selects(name))
             .toList();
-    pollForMinutes(20); // Too short for wrong Events to expire.
+    // Events expire after an hour. Check them before that, so that expiry hides no wrong Event.
+    pollForMinutes(20);
     writable.forEach(invariants::assertLastEventIsCurrent);
     NAMES.forEach(invariants::assertFreshHealthDiffersAtMostInMessages);
 

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 
 /**
  * A history of two checks per volume that fail or are omitted, pods that are replaced under their
- * names, an admission policy, stale informers and restarts.
+ * names, an admission webhook, stale informers and restarts.
  */
 final class NodeSimulation extends Simulation<NodeControllerFixture> {
   /** The mount check reports only this reason, and the driver never does. */
@@ -72,7 +72,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
       case 0 -> logAndRun("restart", fixture::restart);
       case 1 -> logAndRun("toggle the watch", fixture::toggleWatch);
       case 2 -> logAndRun("one watch event", fixture::deliverOne);
-      case 3 -> logAndRun("strip " + pod, () -> strip(pod));
+      case 3 -> logAndRun("strip " + pod, () -> stripHealth(pod));
       case 4 -> logAndRun("replace " + pod, () -> fixture.createPod(pod));
       case 5 -> logAndRun("late responses", () -> lateResponses.forEach(Runnable::run));
       case 6 ->
@@ -84,7 +84,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
       case 8, 9 ->
           logAndRun(
               "the driver's check of " + pod + "/" + volume + " fails",
-              () -> failDriver(pod, volume));
+              () -> failDriverAndCheck(pod, volume));
       default -> {
         var checks = Map.of("mount", pick(OF_MOUNTS), "driver", pick(OF_DRIVERS));
         logAndRun(
@@ -99,6 +99,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     return request.path().contains("/db") || subjectOf(request).equals("db");
   }
 
+  /** Returns a check that web has stored the reports. The other pod, db, is the failing half. */
   @Override
   Runnable reportAll() {
     var checks = Map.of("mount", pick(OF_MOUNTS), "driver", pick(OF_DRIVERS));
@@ -121,7 +122,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     var before = Maps.toMap(PODS, this::faultsOfDriver);
     for (int minute = 0; minute < 60; minute += 5) {
       for (String pod : PODS) {
-        VOLUMES.forEach(volume -> failDriver(pod, volume));
+        VOLUMES.forEach(volume -> failDriverAndCheck(pod, volume));
       }
       fixture.runSeconds(300);
     }
@@ -144,15 +145,18 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
         .conditions();
   }
 
-  private void strip(String pod) {
+  private void stripHealth(String pod) {
     fixture.api.patchNodeObject(
         pod,
         Response.parse(
             "{\"metadata\": {\"annotations\": null}, \"status\": {\"volumeHealth\": null, \"volumeStatuses\": null}}"));
   }
 
-  /** What the mount check finds is reported, and what the driver found earlier stays. */
-  private void failDriver(String pod, String volume) {
+  /**
+   * Lets the driver's check fail or be omitted. Checks that the result of the mount check is
+   * applied, and that the faults which the driver found earlier stay.
+   */
+  private void failDriverAndCheck(String pod, String volume) {
     if (!fixture.controller.pods().stream()
         .map(Pod::uid)
         .toList()
@@ -161,7 +165,6 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     }
     var ofDriver = faultsOfDriver(pod, volume);
     // The first report gives the mount check a fault, which the second must be able to clear.
-
     fixture.report(pod, volume, Map.of("mount", SLOW, "driver", UNRECOGNIZED));
     VolumeHealthReport mount = pick(OF_MOUNTS);
     fixture.report(
@@ -173,7 +176,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     assertThat(fixture.knownConditions(pod, volume)).isEqualTo(mount.addedTo(ofDriver));
   }
 
-  /** The policy goes on rejecting one pod, which must not hold up the other. */
+  /** The webhook may go on rejecting the pod db, which must not hold up the pod web. */
   @Override
   void checkConvergence() {
     fixture.healNetwork();
@@ -221,17 +224,17 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
         .as("writes in steady state")
         .allMatch(sent -> isDbRejected && sent.request().path().contains("/db/"));
     for (ControllerFixture.Sent renewal : fixture.sent("/events")) {
-      String name = renewal.request().path().replaceFirst(".*/", "");
-      JsonNode event =
-          fixture
-              .api
-              .events()
-              .named(name)
-              .orElseGet(() -> Response.parse(renewal.request().body()));
+      JsonNode event = eventOf(renewal.request());
       assertThat(PODS)
           .as("the pod of a renewed Event")
           .anyMatch(pod -> fixture.pod(pod).uid().equals(event.at("/involvedObject/uid").asText()));
     }
+  }
+
+  /** An update names a stored Event in its path. A creation has the whole Event in its body. */
+  private JsonNode eventOf(ControllerRequest request) {
+    String lastSegment = request.path().replaceFirst(".*/", "");
+    return fixture.api.events().named(lastSegment).orElseGet(() -> Response.parse(request.body()));
   }
 
   @Override
@@ -241,6 +244,8 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
 
   @Override
   boolean isAboutAnObject(String text) {
+    // A pod with or without its namespace, the namespace, a volume, or a reason from the driver.
+    // The reason Slow is left out, because the controller keeps it for the option reasonsOf.
     return text.matches("(shop/)?(web|db)|shop|data|logs|Offline|Lost");
   }
 }

@@ -42,7 +42,10 @@ abstract class Simulation<R extends ControllerFixture> {
           SLOW.plus(OFFLINE),
           degraded("Slow:other message"));
 
-  /** A loose limit: about 20 attempts fit into an hour, and the Events of an object add up. */
+  /**
+   * A loose limit. The backoff allows about 20 attempts in an hour, but the attempts to create
+   * different Events of one object are counted together.
+   */
   private static final int MAX_ATTEMPTS_IN_AN_HOUR = 50;
 
   /** A loose limit: a throttled kind of problem gets six lines in an hour. */
@@ -50,7 +53,7 @@ abstract class Simulation<R extends ControllerFixture> {
 
   private static final int NO_RESPONSE = 0;
 
-  /** How a peer behaves in an outage. */
+  /** How the API server behaves in an outage: it responds with 503, or not at all. */
   enum Trouble {
     REFUSING,
     SILENT
@@ -147,7 +150,8 @@ abstract class Simulation<R extends ControllerFixture> {
 
   /** The 200 is an error too, because its body is not the object. */
   private static List<Integer> errorsFor(ControllerRequest request) {
-    // Listing Events stays permitted: without it, a recovery during a restart cannot be known.
+    // A GET is never rejected. Without the list of Events, a restarted controller could not know
+    // that a Warning still needs its recovery.
     return request.method().equals("GET")
         ? List.of(429, 500)
         : List.of(200, 401, 403, 404, 409, 422, 429, 500);

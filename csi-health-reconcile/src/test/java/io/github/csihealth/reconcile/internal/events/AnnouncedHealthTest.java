@@ -28,6 +28,9 @@ class AnnouncedHealthTest {
     return emitted(event, /* source= */ "", /* version= */ "");
   }
 
+  /**
+   * Builds the Event as a controller sends it, gives it this resourceVersion, and reads it back.
+   */
   private static AnnouncedHealth emitted(HealthEvent event, String source, String version) {
     var json =
         Response.parse(
@@ -69,11 +72,15 @@ class AnnouncedHealthTest {
   }
 
   @Test
-  void anEventWithoutARecognizedConditionIsReadAsUnknown() {
+  void anEventAboutUnknownHealthKeepsTheLastKnownFault() {
     VolumeHealthStatus lastKnown = health(SLOW);
     assertThat(emitted(HealthEvent.unknown(lastKnown)).conditions())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Degraded", "Unknown");
+  }
+
+  @Test
+  void anEventWithoutARecognizedConditionIsReadAsUnknown() {
     assertThat(emitted(HealthEvent.NOT_FOUND).conditions())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Unknown");
@@ -83,6 +90,10 @@ class AnnouncedHealthTest {
                 .orElseThrow())
         .map(VolumeHealthCondition::statusText)
         .containsExactly("Unknown");
+  }
+
+  @Test
+  void anEventWhoseReasonIsNotAboutHealthIsIgnored() {
     assertThat(HealthEventParser.parse("Provisioning", /* message= */ "", /* conditionKeys= */ ""))
         .isEmpty();
   }
@@ -92,13 +103,13 @@ class AnnouncedHealthTest {
     var warning = emitted(HealthEvent.of(health(SLOW)), "agent", "9");
     var recovery = emitted(HealthEvent.of(health()), "agent", "10");
     assertThat(AnnouncedHealth.latest(List.of(recovery, warning))).containsExactly(recovery);
-    assertThat(
-            AnnouncedHealth.latest(
-                List.of(warning, emitted(HealthEvent.of(health()), "other", "10"))))
-        .contains(warning);
-    assertThat(
-            AnnouncedHealth.latest(
-                List.of(emitted(HealthEvent.of(health()), "agent", ""), warning)))
+
+    var recoveryOfAnotherSource = emitted(HealthEvent.of(health()), "other", "10");
+    assertThat(AnnouncedHealth.latest(List.of(warning, recoveryOfAnotherSource))).contains(warning);
+
+    // Without a version, the times decide. They are equal here, and a tie keeps the Warning.
+    var recoveryWithoutAVersion = emitted(HealthEvent.of(health()), "agent", /* version= */ "");
+    assertThat(AnnouncedHealth.latest(List.of(recoveryWithoutAVersion, warning)))
         .containsExactly(warning);
   }
 
@@ -121,7 +132,7 @@ class AnnouncedHealthTest {
 
   @ParameterizedTest
   @CsvSource({
-    // The versions and times of a Warning and a recovery, and whether the Warning is current.
+    // warningVersion, recoveryVersion, warnedAt, recoveredAt, whether the Warning is current
     "9, 10, 2, 1, false",
     "10, 9, 1, 2, true",
     "'', 10, 2, 1, true",
@@ -149,7 +160,11 @@ class AnnouncedHealthTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"Node, disk", "PersistentVolumeClaim, ''"})
+  @CsvSource({
+    // kind, the volume or driver that is read from the field path
+    "Node, disk",
+    "PersistentVolumeClaim, ''"
+  })
   void theFieldPathIsReadOnlyForAPodOrANode(String kind, String volume) {
     String json =
         """

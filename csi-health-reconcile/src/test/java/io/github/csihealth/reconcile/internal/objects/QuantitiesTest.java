@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** {@link Quantities#isLess} is false if either text is no quantity. */
 class QuantitiesTest {
 
   @ParameterizedTest
@@ -45,7 +46,7 @@ class QuantitiesTest {
     assertThat(Quantities.isLess("1", "9".repeat(1001))).isFalse();
   }
 
-  /** In quadratic time, this would take days. */
+  /** A parser that needs quadratic time would exceed the timeout. */
   @Test
   @Timeout(value = 2, unit = MINUTES, threadMode = SEPARATE_THREAD)
   void aLongTextIsNoQuantity() {

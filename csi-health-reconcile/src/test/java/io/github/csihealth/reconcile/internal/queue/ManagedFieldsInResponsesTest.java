@@ -29,6 +29,7 @@ class ManagedFieldsInResponsesTest {
     assertThat(response.object().at("/metadata/managedFields/0")).isEqualTo(Response.parse(ENTRY));
   }
 
+  /** JSON may be nested 20,000 levels deep, which includes the levels around managedFields. */
   @Test
   void theLimitOnDepthAlsoHoldsForWhatIsSkipped() {
     assertThat(ok(nested(10_000)).objectWithoutManagedFields().isObject()).isTrue();
