@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
  * plan returns it from {@code write()}, like any other patch.
  *
  * <p>The writer reads a PVC if only its managedFields show health, and no response has shown that
- * version yet. It also reads a PVC that is still older than the last response after a minute.
- * Times are seconds.
+ * version yet. It also reads a PVC that is still older than the last response after a minute. Times
+ * are seconds.
  */
 class ClientThatDropsHealthTest {
   private static final VolumeHealthStatus SLOW =

@@ -90,7 +90,8 @@ class SendTest {
                 });
     assertThat(next.problem().orElseThrow()).endsWith("java.io.IOException: reset");
     assertThat(next.lookAgain()).hasValue(Duration.ofSeconds(1));
-    assertThat(fixture.planAt(1, degraded("Slow")).send(SendTest::returnNull).problem().orElseThrow())
+    assertThat(
+            fixture.planAt(1, degraded("Slow")).send(SendTest::returnNull).problem().orElseThrow())
         .endsWith("NullPointerException: answer");
   }
 

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A PVC that is planned again before the response to its last write is known. A write counts as in
- * flight for at most 30 seconds. The writer forgets idle PVCs once a minute, counted from its
- * first plan. Times are seconds.
+ * flight for at most 30 seconds. The writer forgets idle PVCs once a minute, counted from its first
+ * plan. Times are seconds.
  */
 class WriteInFlightTest {
   private static final Plan BUSY = waitSeconds(1, Reason.BUSY);

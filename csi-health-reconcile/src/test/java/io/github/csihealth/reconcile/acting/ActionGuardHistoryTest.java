@@ -31,8 +31,8 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
 /**
- * Plays random histories in which a controller replaces each PVC that the default guard calls
- * safe. The guard sees only stored health, while the test knows which disks are really dead.
+ * Plays random histories in which a controller replaces each PVC that the default guard calls safe.
+ * The guard sees only stored health, while the test knows which disks are really dead.
  */
 @Tag("exhaustive")
 @SuppressWarnings("deprecation") // Released API must keep working.
@@ -133,8 +133,8 @@ class ActionGuardHistoryTest {
     }
 
     /**
-     * Fails the volumes one by one, less than the minimum age apart. Later, those that are not
-     * dead recover one by one, less than the settle time apart.
+     * Fails the volumes one by one, less than the minimum age apart. Later, those that are not dead
+     * recover one by one, less than the settle time apart.
      */
     private void outage(List<String> volumes) {
       for (String uid : volumes) {

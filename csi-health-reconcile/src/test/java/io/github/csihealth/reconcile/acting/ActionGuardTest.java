@@ -49,8 +49,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  *   <li>more than ten have failed;
  *   <li>at least two have failed, and they are more than half of all. Tests add healthy PVCs to
  *       avoid this case;
- *   <li>another failure began less than a day from the checked one. This ends once the volumes
- *       that have recovered from the outage outnumber those that are still failed.
+ *   <li>another failure began less than a day from the checked one. This ends once the volumes that
+ *       have recovered from the outage outnumber those that are still failed.
  * </ul>
  *
  * <p>After another volume fails or recovers, the guard waits for its <em>settle time</em> of 10

@@ -38,8 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Whether a reader may trust the health that a PVC stores. A PVC is <em>fresh</em> if the
- * controller's heartbeat Lease covers it. For that, the last poll must have checked its volume,
- * and the PVC must store the result. {@code confirm} ends a poll, and says which volumes it has
+ * controller's heartbeat Lease covers it. For that, the last poll must have checked its volume, and
+ * the PVC must store the result. {@code confirm} ends a poll, and says which volumes it has
  * checked.
  *
  * <p>Each test starts with two fresh PVCs: data stores the condition Inaccessible, and other is
@@ -275,8 +275,8 @@ class FreshnessTest {
   }
 
   /**
-   * One of two checks has an unknown result, so the report clears no stored condition. If the
-   * other check finds only Degraded, a stored Inaccessible or DataLoss may be outdated.
+   * One of two checks has an unknown result, so the report clears no stored condition. If the other
+   * check finds only Degraded, a stored Inaccessible or DataLoss may be outdated.
    */
   @ParameterizedTest
   @CsvSource({

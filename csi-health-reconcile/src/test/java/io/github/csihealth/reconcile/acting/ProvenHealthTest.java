@@ -67,10 +67,8 @@ class ProvenHealthTest {
   @Test
   void withoutGetTwoCompleteListsInARowProveARecovery() {
     assertThat(completeAListThatOmits("v1")).isEmpty();
-    assertThat(completeAListThatOmits("v1"))
-        .isEqualTo(Map.of("v1", HEALTHY));
-    assertThat(completeAListThatOmits("v1"))
-        .isEqualTo(Map.of("v1", HEALTHY));
+    assertThat(completeAListThatOmits("v1")).isEqualTo(Map.of("v1", HEALTHY));
+    assertThat(completeAListThatOmits("v1")).isEqualTo(Map.of("v1", HEALTHY));
   }
 
   @Test

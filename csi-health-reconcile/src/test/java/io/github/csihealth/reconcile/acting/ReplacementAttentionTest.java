@@ -80,7 +80,8 @@ class ReplacementAttentionTest {
   void aForbiddenListNeedsAttention() {
     decider.failVolumeForTenMinutes();
     shop.forbid(Resource.STATEFUL_SETS);
-    assertReasonAndUseDecision(decider.pollAndDecide(DATA, decider.policy()), Reason.INCOMPLETE_VIEW);
+    assertReasonAndUseDecision(
+        decider.pollAndDecide(DATA, decider.policy()), Reason.INCOMPLETE_VIEW);
     assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isTrue();
   }
 
@@ -96,7 +97,8 @@ class ReplacementAttentionTest {
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(minutesFailed);
     shop.view.listStarted(Resource.CLAIMS);
-    assertReasonAndUseDecision(shop.check(claim, ReplacementDecisionFixture.POLICY), Reason.INCOMPLETE_VIEW);
+    assertReasonAndUseDecision(
+        shop.check(claim, ReplacementDecisionFixture.POLICY), Reason.INCOMPLETE_VIEW);
     assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isEqualTo(needsAttention);
   }
 

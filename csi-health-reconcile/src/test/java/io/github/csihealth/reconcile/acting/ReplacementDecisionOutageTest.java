@@ -38,8 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * to be replaced, and log-db-0. The settle time is ten minutes. The driver is disk, and only
  * heartbeats in the namespace storage are trusted.
  *
- * <p>The decision counts <em>domains</em>: the volumes of one node are one domain, and so are
- * those of one pod. There is an outage if:
+ * <p>The decision counts <em>domains</em>: the volumes of one node are one domain, and so are those
+ * of one pod. There is an outage if:
  *
  * <ul>
  *   <li>more than ten domains have failed;
@@ -505,8 +505,8 @@ class ReplacementDecisionOutageTest {
   }
 
   /**
-   * A heartbeat lists up to 32 gaps, and these began too early to count. A further stale volume
-   * has no known start, so the decision assumes that it turned stale with the failure.
+   * A heartbeat lists up to 32 gaps, and these began too early to count. A further stale volume has
+   * no known start, so the decision assumes that it turned stale with the failure.
    */
   @ParameterizedTest
   @CsvSource({"31, SAFE", "32, SAFE", "33, OUTAGE", "40, OUTAGE"})

@@ -116,8 +116,8 @@ final class ReplacementEngineFixture implements AfterEachCallback {
   }
 
   /**
-   * Removes the annotations which show that a provisioner has created the PV of data-db-0, and
-   * that Kubernetes has bound the two.
+   * Removes the annotations which show that a provisioner has created the PV of data-db-0, and that
+   * Kubernetes has bound the two.
    */
   void forgetOriginOfVolume() {
     shop.set(CLAIMS, DATA, "/metadata", "{'annotations': {'unrelated': 'x'}}");

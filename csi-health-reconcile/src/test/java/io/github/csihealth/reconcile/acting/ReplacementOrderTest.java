@@ -74,8 +74,8 @@ class ReplacementOrderTest {
   }
 
   /**
-   * The overtaker takes its steps just before the overtaken replacement sends the request with
-   * this number.
+   * The overtaker takes its steps just before the overtaken replacement sends the request with this
+   * number.
    */
   private static void assertOnlyOneIsReplaced(
       String overtaken, String overtaker, int requestNumber, int stepsOfOvertaker) {

@@ -151,8 +151,8 @@ class ReplacementRetainTest {
   }
 
   /**
-   * The PV records when the replacement began. Setting the clock back puts that time in the
-   * future. The engine skips the hold if the time is so far ahead that it must be wrong.
+   * The PV records when the replacement began. Setting the clock back puts that time in the future.
+   * The engine skips the hold if the time is so far ahead that it must be wrong.
    */
   @ParameterizedTest
   @CsvSource({"30, IN_PROGRESS", "31, DELETING_CLAIM"})

@@ -92,8 +92,8 @@ class AdmissionTest {
   }
 
   /**
-   * In the first row, enough writes are dropped to pause the cluster. In the second row, enough
-   * are dropped to pause the namespace ns0.
+   * In the first row, enough writes are dropped to pause the cluster. In the second row, enough are
+   * dropped to pause the namespace ns0.
    */
   @ParameterizedTest
   @CsvSource({

@@ -31,9 +31,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>A state is <em>missed</em> if it ends before its Event is stored. The controller keeps the
  * worst missed state. When a new state begins, it always tries the missed Event first. If that
- * attempt fails too, and there have been at least three failures in a row, the Event of the
- * current state <em>overtakes</em> it. Once the current Event is stored, the missed Event gets
- * three more attempts, and is then given up.
+ * attempt fails too, and there have been at least three failures in a row, the Event of the current
+ * state <em>overtakes</em> it. Once the current Event is stored, the missed Event gets three more
+ * attempts, and is then given up.
  */
 class BlockedEventTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
@@ -202,8 +202,8 @@ class BlockedEventTest {
   }
 
   /**
-   * The outage lasts 42 seconds. Without transitions, the backoff would have grown to 32 seconds
-   * by then, so the retries must arrive within 40 seconds, which includes the jitter.
+   * The outage lasts 42 seconds. Without transitions, the backoff would have grown to 32 seconds by
+   * then, so the retries must arrive within 40 seconds, which includes the jitter.
    */
   @Test
   void transitionsDuringAnOutageDoNotLengthenTheBackoff() {

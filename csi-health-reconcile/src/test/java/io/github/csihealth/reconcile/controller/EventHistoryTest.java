@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * How the PVC controller continues its Events after a restart. Some tests disable the feature
- * gate, so that the PVC stores no health and only the Events show it. A Warning is renewed after
- * 1500 seconds. An Event is <em>forged</em> if the controller has not written it that way.
+ * How the PVC controller continues its Events after a restart. Some tests disable the feature gate,
+ * so that the PVC stores no health and only the Events show it. A Warning is renewed after 1500
+ * seconds. An Event is <em>forged</em> if the controller has not written it that way.
  */
 class EventHistoryTest {
   private static final int RENEWAL_SECONDS = 25 * 60;

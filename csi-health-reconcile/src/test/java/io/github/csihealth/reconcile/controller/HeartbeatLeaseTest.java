@@ -40,8 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * not checked. Its times are epoch seconds, and its end is empty while the volume is unchecked.
  *
  * <p>The annotation "last-contact" is when a poll last found a working volume. Until then, it is
- * the time at which the Lease was created, which is T0. The annotation "contact-restored" is when
- * a volume worked again after a long period in which none did.
+ * the time at which the Lease was created, which is T0. The annotation "contact-restored" is when a
+ * volume worked again after a long period in which none did.
  */
 class HeartbeatLeaseTest {
   /** How many entries fit into the annotation "unchecked". */

@@ -124,7 +124,8 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
       case 4 -> logAndRun("recreate " + name, () -> fixture.create(name));
       case 5 -> logAndRun("delete Events", this::deleteEvents);
       case 6 -> logAndRun("late responses", () -> lateResponses.forEach(Runnable::run));
-      case 7 -> logAndRun("failed poll", () -> poll(/* responds= */ volume -> random.nextInt(4) == 0));
+      case 7 ->
+          logAndRun("failed poll", () -> poll(/* responds= */ volume -> random.nextInt(4) == 0));
       case 8 -> logAndRun("unknown " + name, () -> fixture.report(name, UNRECOGNIZED));
       case 9 ->
           logAndRun(
@@ -220,8 +221,8 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   }
 
   /**
-   * Deselected PVCs stay deselected, and webhooks may go on blocking some PVCs. The other PVCs
-   * must get their health all the same.
+   * Deselected PVCs stay deselected, and webhooks may go on blocking some PVCs. The other PVCs must
+   * get their health all the same.
    */
   @Override
   void checkConvergence() {

@@ -66,8 +66,8 @@ class DirectReadTest {
 
   /**
    * Starts a read that fills its buffer with the number of the disk, and hangs until {@link
-   * #devicesRespond} is released. The read then fails if another read has overwritten the buffer.
-   * A real read would fail too, because the kernel verifies checksums in that buffer.
+   * #devicesRespond} is released. The read then fails if another read has overwritten the buffer. A
+   * real read would fail too, because the kernel verifies checksums in that buffer.
    */
   private Future<?> startHungRead(byte disk, boolean hangsInItsRetry) throws InterruptedException {
     var isHanging = new CountDownLatch(1);
