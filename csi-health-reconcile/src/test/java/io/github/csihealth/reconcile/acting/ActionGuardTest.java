@@ -2,7 +2,7 @@ package io.github.csihealth.reconcile.acting;
 
 import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
-import static io.github.csihealth.reconcile.fixtures.Conditions.reportOf;
+import static io.github.csihealth.reconcile.fixtures.Conditions.conditionsOf;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.at;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.failedAndDegradedSince;
 import static io.github.csihealth.reconcile.fixtures.Pvcs.failedSince;
@@ -112,7 +112,7 @@ class ActionGuardTest {
 
   private static Claim withStatusesSince(
       String uid, int since, VolumeHealthStatusType... statuses) {
-    var health = new VolumeHealthStatus(reportOf(statuses).conditions(), at(since));
+    var health = new VolumeHealthStatus(conditionsOf(statuses), at(since));
     return boundClaim(uid, health);
   }
 

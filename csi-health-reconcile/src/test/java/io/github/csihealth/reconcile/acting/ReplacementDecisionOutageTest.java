@@ -971,11 +971,11 @@ class ReplacementDecisionOutageTest {
   void theOnlyVolumeOfADriverNeedsNoSettleTime() {
     shop.monitor.setPollInterval(Duration.ofMinutes(1));
     shop.remove(CLAIMS, "log-db-0");
-    shop.monitor.poll(); // Creates the Lease.
-    // No poll runs for five minutes before the failure, and for ten after it. Both pauses exceed
-    // the limit of three. With another working volume, the next poll would start the settle time.
+    // No poll runs for five minutes, so the next one ends a period without a working volume.
     shop.pollAndPassMinutes(5);
-    fixture.failVolumeForTenMinutes();
+    shop.pollAndPassMinutes(1);
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.pollAndPassMinutes(6); // The failure is old enough, but the settle time has not passed.
     fixture.pollAndExpect(Reason.SAFE);
   }
 

@@ -62,9 +62,8 @@ class ApiOutageTest {
     assertThat(fixture.warnings).as("far fewer lines than PVCs").hasSizeBetween(2, 25);
 
     fixture.healNetwork();
-    // Each retry is due within the longest backoff, which is about five minutes. That holds for
-    // the 422 too, because its body is no Status, so its extra time is only slack.
-    fixture.runSeconds(status == 422 ? 1000 : 360);
+    // Each retry is due within the longest backoff, which is about five minutes.
+    fixture.runSeconds(360);
     for (String name : names) {
       assertThat(fixture.stored(name).conditions()).isEqualTo(LOST.conditions());
       assertThat(fixture.events(name)).isNotEmpty();
