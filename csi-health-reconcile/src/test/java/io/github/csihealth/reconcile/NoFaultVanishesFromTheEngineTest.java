@@ -126,7 +126,7 @@ class NoFaultVanishesFromTheEngineTest {
     fixture.runSeconds(60);
 
     Faults.assertWorstStay(faults.all(), fixture.stored("data").conditions());
-    assertThat(fixture.warnings.toString().contains("only the worst 16"))
+    assertThat(fixture.warnings().toString().contains("only the worst 16"))
         .isEqualTo(faults.all().size() > 16);
   }
 
@@ -167,7 +167,7 @@ class NoFaultVanishesFromTheEngineTest {
     Faults.assertWorstStay(faults.all(), stored);
     List<VolumeHealthCondition> logged =
         faults.all().stream()
-            .filter(fault -> fixture.warnings.toString().contains(Faults.label(fault)))
+            .filter(fault -> fixture.warnings().toString().contains(Faults.label(fault)))
             .toList();
     assertThat(logged).isEqualTo(Faults.lost(faults.all(), stored));
   }
@@ -192,7 +192,7 @@ class NoFaultVanishesFromTheEngineTest {
       @ForAll boolean restarts) {
     NodeControllerFixture fixture = nodeFixture(HealthPlace.STATUS, version);
     for (StorageHealthReport report : storageReports(faults)) {
-      fixture.controller.reportStorage("disk", report, fixture.now());
+      fixture.controller().reportStorage("disk", report, fixture.now());
       fixture.runSeconds(60);
       if (restarts) {
         fixture.restart();

@@ -17,7 +17,10 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@link Plan#send} sends the patch through the caller's sender, and survives its failures. */
+/**
+ * {@link Plan#send} sends the patch through the caller's sender, and survives its failures. Times
+ * are seconds. A failed write may be retried a second later.
+ */
 @Timeout(600)
 @SuppressWarnings("deprecation") // Released API must keep working.
 class SendTest {
@@ -45,8 +48,9 @@ class SendTest {
   void sendInlineUsesTheCallingThread() {
     Thread caller = Thread.currentThread();
     assertThat(fixture.planAt(0, degraded("Slow")).sendInline(SendTest::returnNull).reason())
-        .as("the outcome if the sender below is called on another thread")
+        .as("a null response is a failure")
         .isEqualTo(Reason.UNAVAILABLE);
+    // On another thread this sender returns null, so the write would fail.
     assertThat(
             fixture
                 .planAt(1, degraded("Slow"))
@@ -89,7 +93,8 @@ class SendTest {
                   throw new IOException("reset");
                 });
     assertThat(next.problem().orElseThrow()).endsWith("java.io.IOException: reset");
-    assertThat(next.lookAgain()).hasValue(Duration.ofSeconds(1));
+    assertThat(next.lookAgain()).as("the first backoff").hasValue(Duration.ofSeconds(1));
+    // A null response is reported like an exception.
     assertThat(
             fixture.planAt(1, degraded("Slow")).send(SendTest::returnNull).problem().orElseThrow())
         .endsWith("NullPointerException: answer");

@@ -55,7 +55,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>After another volume fails or recovers, the guard waits for its <em>settle time</em> of 10
  * minutes. A list does not show what happened before it. So a failure that comes from a list, or
- * <em>counts as listed</em>, starts the settle time too, if the driver has other volumes.
+ * <em>counts as listed</em>, starts the settle time too, if the driver has other volumes. The first
+ * watch event of a PVC counts as listed if it comes in the guard's first minute, or if the failure
+ * is over a minute old.
  */
 @SuppressWarnings("deprecation") // Released API must keep working.
 class ActionGuardTest {
@@ -141,7 +143,7 @@ class ActionGuardTest {
     assertThat(checkAt(2, claim).message())
         .as("the message does not change with time")
         .isEqualTo(checkAt(3, claim).message());
-    assertThat(checkAt(2, claim).checkAgain()).contains(Duration.ofMinutes(3));
+    assertThat(checkAt(2, claim).checkAgain()).as("until minute 5").contains(Duration.ofMinutes(3));
     assertReasonAt(5, claim, Reason.SAFE);
   }
 
@@ -417,7 +419,7 @@ class ActionGuardTest {
     watchAt(1, failedSince("a1", 1));
     assertReasonAt(5000, claim, Reason.OUTAGE);
     watchAt(5000, healthy("a1"));
-    assertThat(checkAt(5001, claim).checkAgain()).contains(Duration.ofMinutes(9));
+    assertThat(checkAt(5001, claim).checkAgain()).contains(Duration.ofMinutes(SETTLE_TIME - 1));
     assertReasonAt(5010, claim, Reason.SAFE);
   }
 

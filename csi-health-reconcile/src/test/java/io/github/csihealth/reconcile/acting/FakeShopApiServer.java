@@ -15,6 +15,7 @@ import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,20 +32,15 @@ final class FakeShopApiServer implements RequestSender {
 
   private final Shop shop;
 
-  /** Each write that had an effect, such as {@code DELETE data-db-0}. */
-  final List<String> writes = new ArrayList<>();
-
-  /** The PVCs whose volumes were deleted with them. */
-  final List<String> destroyed = new ArrayList<>();
+  private final List<String> writes = new ArrayList<>();
+  private final List<String> destroyed = new ArrayList<>();
 
   /** Objects of the kinds that a shop lacks, by a path such as {@code replicasets/db}. */
   private final Map<String, JsonNode> others = new HashMap<>();
 
   private final Set<String> forbidden = new HashSet<>();
 
-  /** The last PVC that was created, before it was bound. */
-  JsonNode created;
-
+  private JsonNode lastCreatedClaim;
   private int evictionStatus = 201;
   private boolean podsEnd = true;
   private boolean claimsEnd = true;
@@ -52,6 +48,25 @@ final class FakeShopApiServer implements RequestSender {
 
   FakeShopApiServer(Shop shop) {
     this.shop = shop;
+  }
+
+  /** Returns each write that had an effect, since the last {@link #clearWrites}. */
+  List<String> writes() {
+    return Collections.unmodifiableList(writes);
+  }
+
+  void clearWrites() {
+    writes.clear();
+  }
+
+  /** Returns the PVCs whose volumes were deleted with them. */
+  List<String> destroyed() {
+    return Collections.unmodifiableList(destroyed);
+  }
+
+  /** Returns the last PVC that was created, as it was before it was bound. */
+  JsonNode lastCreatedClaim() {
+    return lastCreatedClaim;
   }
 
   /** Serves an object of a kind that a shop lacks, at a path such as {@code replicasets/db}. */
@@ -210,7 +225,7 @@ final class FakeShopApiServer implements RequestSender {
     if (shop.get(CLAIMS, name) != null) {
       return status(409);
     }
-    created = claim.deepCopy();
+    lastCreatedClaim = claim.deepCopy();
     shop.put(CLAIMS, claim);
     shop.bind(name, Shop.DRIVER);
     writes.add("POST " + name);

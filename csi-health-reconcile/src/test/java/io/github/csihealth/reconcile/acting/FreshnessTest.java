@@ -47,7 +47,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * covering a PVC.
  */
 class FreshnessTest {
-  /** The Bloom filter of a heartbeat takes 11,000 characters, however many PVCs there are. */
+  /**
+   * The Lease holds the PVCs that it does not cover in a Bloom filter. That filter takes 11,000
+   * characters, however many PVCs there are.
+   */
   private static final int MAX_LEASE_LENGTH = 12_000;
 
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data", "other");
@@ -65,7 +68,7 @@ class FreshnessTest {
 
   private static void failDataAndConfirmAllVolumes(ClaimControllerFixture fixture) {
     fixture.report("data", OFFLINE);
-    fixture.controller.confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now());
     fixture.runSeconds(10);
   }
 
@@ -96,15 +99,15 @@ class FreshnessTest {
 
   @Test
   void aVolumeThatAPollDidNotConfirmIsStale() {
-    fixture.controller.confirm("other"::equals, fixture.now());
+    fixture.controller().confirm("other"::equals, fixture.now());
     assertOnlyDataIsStaleASecondLater();
   }
 
   @Test
   void aFailedCallMakesItsPvcStaleBeforeThePollEnds() {
-    fixture.controller.reportFailure("data", fixture.now());
+    fixture.controller().reportFailure("data", fixture.now());
     assertOnlyDataIsStaleASecondLater();
-    fixture.controller.confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now());
     fixture.runSeconds(10);
     assertThat(fixture.freshness("data")).isEqualTo(FRESH);
   }
@@ -124,7 +127,7 @@ class FreshnessTest {
 
   @Test
   void aDeselectedPvcIsStale() {
-    fixture.controller.forgetClaim(fixture.api.claim("data").uid());
+    fixture.controller().forgetClaim(fixture.api.claim("data").uid());
     assertOnlyDataIsStaleASecondLater();
   }
 
@@ -144,6 +147,9 @@ class FreshnessTest {
     forged.withObject("/metadata").put("namespace", "shop");
     forged.withObject("/spec").put("renewTime", fixture.now().toString());
     assertThat(freshnessTrusting(Set.of("shop"), forged)).isEqualTo(FRESH);
+    // If only storage is trusted, the forged Lease is ignored. If no namespace is trusted, any
+    // Lease can make the PVC stale, but none can make it fresh. So in both cases the forged Lease
+    // alone counts as no heartbeat, and the expired real one makes the PVC stale.
     for (Set<String> trusted : List.of(Set.of("storage"), Set.<String>of())) {
       assertThat(freshnessTrusting(trusted, forged)).isEqualTo(NO_HEARTBEAT);
       assertThat(freshnessTrusting(trusted, forged, fixture.api.lease().copy())).isEqualTo(STALE);
@@ -168,7 +174,7 @@ class FreshnessTest {
     fixture.runSeconds(60);
     assertThat(fixture.sent())
         .as("one renewal in 20 seconds")
-        .hasSize(3)
+        .hasSize(60 / 20)
         .allMatch(sent -> sent.request().body().length() < MAX_LEASE_LENGTH);
     assertThat(fixture.freshness("data")).isEqualTo(FRESH);
     assertThat(fixture.freshness("many-7")).as("no poll has confirmed it").isEqualTo(STALE);
@@ -200,8 +206,8 @@ class FreshnessTest {
   /** The driver's list omits both volumes. That confirms only the PVC that is stored as healthy. */
   @Test
   void absenceFromAListDoesNotConfirmAFault() {
-    fixture.controller.report(Map.of(), fixture.now());
-    fixture.controller.confirm(volume -> true, fixture.now());
+    fixture.controller().report(Map.of(), fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now());
     assertOnlyDataIsStaleASecondLater();
   }
 
@@ -292,7 +298,7 @@ class FreshnessTest {
     fixture.report("data", reportOf(stored));
     fixture.runSeconds(10);
     fixture.report("data", VolumeHealthReport.combine(List.of(reportOf(found), UNRECOGNIZED)));
-    fixture.controller.confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now());
     fixture.runSeconds(10);
     assertThat(fixture.freshness("data")).isEqualTo(expected);
   }
@@ -315,7 +321,7 @@ class FreshnessTest {
     fixture.report("data", HEALTHY);
     fixture.runSeconds(10);
     fixture.report("data", OFFLINE);
-    fixture.controller.confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now());
     fixture.runSeconds(10);
     assertOnlyDataIsStaleASecondLater();
   }
@@ -325,7 +331,7 @@ class FreshnessTest {
     Claim old = fixture.api.claim("data");
     fixture.pauseWatch();
     fixture.report("data", SLOW);
-    fixture.controller.confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now());
     fixture.runSeconds(10);
     assertThat(freshnessOf(old, fixture.api.volume("data"))).isEqualTo(STALE);
   }

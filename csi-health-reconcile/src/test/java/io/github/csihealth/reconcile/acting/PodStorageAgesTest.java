@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Times are minutes. */
+/**
+ * When each finding of a pod began. The stored time of a volume moves whenever a condition is added
+ * or removed, so {@link PodStorageAges} remembers the start of each status. Times are minutes.
+ */
 class PodStorageAgesTest {
   private final PodStorageAges ages = new PodStorageAges();
 

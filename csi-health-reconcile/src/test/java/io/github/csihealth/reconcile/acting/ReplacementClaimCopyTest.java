@@ -87,7 +87,7 @@ class ReplacementClaimCopyTest {
         "{'dataSource': %1$s, 'dataSourceRef': %1$s}",
         "{'kind': 'PersistentVolumeClaim', 'name': 'data-db-1'}");
     assertThat(createCopy()).contains("starts empty");
-    assertThat(api.created.path("spec").fieldNames())
+    assertThat(api.lastCreatedClaim().path("spec").fieldNames())
         .toIterable()
         .doesNotContain("dataSource", "dataSourceRef");
   }
@@ -100,7 +100,7 @@ class ReplacementClaimCopyTest {
         "/spec",
         "{'dataSourceRef': {'kind': 'VolumeSnapshot', 'namespace': 'bank', 'name': 'golden'}}");
     assertThat(createCopy()).contains("starts with the data of");
-    assertThat(api.created.at("/spec/dataSourceRef"))
+    assertThat(api.lastCreatedClaim().at("/spec/dataSourceRef"))
         .isEqualTo(Shop.json("{'kind': 'VolumeSnapshot', 'namespace': 'bank', 'name': 'golden'}"));
   }
 
@@ -109,7 +109,7 @@ class ReplacementClaimCopyTest {
     api.forbid("volumesnapshots");
     shop.set(CLAIMS, DATA, "/spec", "{'dataSource': {'kind': 'VolumeSnapshot', 'name': 'golden'}}");
     assertThat(createCopy()).contains("starts with the data of", "allow get on volumesnapshots");
-    assertThat(api.created.at("/spec/dataSource"))
+    assertThat(api.lastCreatedClaim().at("/spec/dataSource"))
         .isEqualTo(Shop.json("{'kind': 'VolumeSnapshot', 'name': 'golden'}"));
   }
 

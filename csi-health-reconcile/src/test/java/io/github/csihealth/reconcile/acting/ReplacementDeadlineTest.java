@@ -40,7 +40,7 @@ class ReplacementDeadlineTest {
   /** Expects the same wait for ten minutes from now, and then that the replacement is blocked. */
   private void assertStallsAfterTenMinutes(RequestSender sender, Kind wait, String... parts) {
     Instant since = shop.now();
-    for (int seconds : List.of(0, 599)) {
+    for (int seconds : List.of(0, 599)) { // At once, and a second before the deadline.
       shop.passSeconds(seconds);
       ReplacementStep step = fixture.reconcile(sender);
       assertThat(step.kind()).as(step.message()).isEqualTo(wait);
@@ -289,9 +289,9 @@ class ReplacementDeadlineTest {
       shop.makeUnready("db-0");
       fixture.failNewClaim();
     }
-    api.writes.clear();
+    api.clearWrites();
     fixture.step(DATA, Kind.BLOCKED, Reason.STALLED, "replaced 2 times without a Ready pod");
-    assertThat(api.writes).isEmpty();
+    assertThat(api.writes()).isEmpty();
 
     // A user removes the record of the first replacement.
     shop.set(VOLUMES, fixture.volume, "/metadata", "{'annotations': {}}");
@@ -336,6 +336,7 @@ class ReplacementDeadlineTest {
     }
   }
 
+  /** The replacement of an ephemeral volume waits for no Ready pod, so it is never unsuccessful. */
   @Test
   void replacementsOfAnEphemeralVolumeDoNotCount() {
     for (int i = 0; i < 3; i++) {

@@ -50,6 +50,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * waits, and only a renewal after it shows that the monitor runs. So a check matters even if a test
  * ignores its result. A <em>failed check</em> is something else: one of the driver's health checks
  * of a volume has no result.
+ *
+ * <p>A <em>waiver</em> is an option of the policy that does without some evidence, such as {@code
+ * allowingMissingHeartbeat}.
  */
 class ReplacementDecisionEvidenceTest {
   private static final String POLL_START = "csihealth.github.io/poll-start";
@@ -92,8 +95,9 @@ class ReplacementDecisionEvidenceTest {
     var lists = new ArrayList<Resource>();
     while (true) {
       Optional<Resource> next =
-          shop.view.neededList(
-              "shop", DATA, fixture.policy(), shop.snapshot(Set.copyOf(lists)), shop.now());
+          shop.view()
+              .neededList(
+                  "shop", DATA, fixture.policy(), shop.snapshot(Set.copyOf(lists)), shop.now());
       if (next.isEmpty()) {
         return lists;
       }
@@ -111,7 +115,7 @@ class ReplacementDecisionEvidenceTest {
     shop.addTenants(2);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
-    shop.view.forget(CLAIMS, "bank", claim, shop.now());
+    shop.view().forget(CLAIMS, "bank", claim, shop.now());
   }
 
   // The failure
@@ -396,7 +400,7 @@ class ReplacementDecisionEvidenceTest {
     shop.monitor.stop();
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.NO_HEARTBEAT, "trustWithoutHeartbeat");
-    shop.view.setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
+    shop.view().setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
     fixture.pollAndExpect(Reason.SAFE);
   }
 
@@ -451,7 +455,7 @@ class ReplacementDecisionEvidenceTest {
     ClusterSnapshot without = shop.snapshot(EnumSet.complementOf(EnumSet.of(resource)));
     fixture.usePolicy(POLICY.allowingMissingHeartbeat().allowingForbiddenCsiNodes());
     assertDecision(
-        shop.view.checkReplacement("shop", DATA, fixture.policy(), without, shop.now()),
+        shop.view().checkReplacement("shop", DATA, fixture.policy(), without, shop.now()),
         Reason.INCOMPLETE_VIEW,
         "list of " + resource);
 
@@ -482,7 +486,7 @@ class ReplacementDecisionEvidenceTest {
         .as("without a replica, no CSINodes")
         .endsWith(Resource.DISRUPTION_BUDGETS, CLAIMS);
 
-    shop.view.listStarted(CLAIMS);
+    shop.view().listStarted(CLAIMS);
     assertThat(neededLists()).as("while the view is incomplete").isEmpty();
   }
 
@@ -543,8 +547,8 @@ class ReplacementDecisionEvidenceTest {
         // Without a UID, the deleted PVC cannot be matched with the listed one.
         ObjectNode withoutUid = shop.get(CLAIMS, "t0");
         withoutUid.withObject("/metadata").remove("uid");
-        shop.view.observe(CLAIMS, withoutUid, shop.now());
-        shop.view.forget(CLAIMS, "bank", "t0", shop.now());
+        shop.view().observe(CLAIMS, withoutUid, shop.now());
+        shop.view().forget(CLAIMS, "bank", "t0", shop.now());
       }
       default -> throw new AssertionError(missed);
     }
@@ -555,9 +559,10 @@ class ReplacementDecisionEvidenceTest {
   void aListInProgressOrAMissingPvBlocks() {
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
-    shop.view.listStarted(CLAIMS);
+    shop.view().listStarted(CLAIMS);
     fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "being listed");
-    shop.view.listEnded(CLAIMS, shop.now());
+    shop.view().listEnded(CLAIMS, shop.now());
+    // The list may have hidden an outage, so the settle time of ten minutes starts.
     fixture.pollAndExpect(Reason.SETTLING, "not watched");
     shop.pollAndPassMinutes(10);
     shop.remove(VOLUMES, shop.volumeOf(DATA));
@@ -608,21 +613,21 @@ class ReplacementDecisionEvidenceTest {
 
   @Test
   void duringAListAHealthyPvcIsStillReportedAsNotFailed() {
-    shop.view.listStarted(CLAIMS);
+    shop.view().listStarted(CLAIMS);
     assertDecision(fixture.check(), Reason.NOT_FAILED);
     shop.terminate(CLAIMS, DATA);
     assertDecision(fixture.check(), Reason.INCOMPLETE_VIEW, "being listed");
-    shop.view.setVolumesForbidden();
+    shop.view().setVolumesForbidden();
     assertDecision(fixture.check(), Reason.INCOMPLETE_VIEW, "RBAC");
   }
 
   @Test
   void aMissingOrTerminatingPvcIsRecognizedWithoutPvs() {
     shop.restartWithoutListing(/* settleTime= */ Duration.ZERO);
-    shop.view.setVolumesForbidden();
+    shop.view().setVolumesForbidden();
     assertDecision(shop.check("new", fixture.policy()), Reason.INCOMPLETE_VIEW);
 
-    shop.view.listEnded(CLAIMS, shop.now());
+    shop.view().listEnded(CLAIMS, shop.now());
     assertDecision(shop.check("new", fixture.policy()), Reason.NO_CLAIM);
     fixture.failVolumeForTenMinutes();
     assertDecision(fixture.check(), Reason.INCOMPLETE_VIEW, "RBAC");

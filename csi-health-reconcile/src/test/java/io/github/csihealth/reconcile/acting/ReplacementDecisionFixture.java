@@ -71,7 +71,7 @@ final class ReplacementDecisionFixture {
 
   /** Checks with only what the view has watched, so without any request. */
   Decision checkWithoutLists() {
-    return shop.view.checkReplacement("shop", DATA, policy, ClusterSnapshot.EMPTY, shop.now());
+    return shop.view().checkReplacement("shop", DATA, policy, ClusterSnapshot.EMPTY, shop.now());
   }
 
   static void assertDecision(Decision decision, Reason reason, String... messageParts) {

@@ -65,7 +65,10 @@ class ReplacementDecisionOutageTest {
   /** How many unchecked volumes a heartbeat can list. */
   private static final int HEARTBEAT_LIMIT = 32;
 
-  /** The Bloom filter takes 11,000 characters, which leaves 2,000 for the rest of the Lease. */
+  /**
+   * A heartbeat's Lease holds the stale PVCs in a Bloom filter of 11,000 characters. This limit
+   * leaves 2,000 for the gaps and the rest of the Lease.
+   */
   private static final int MAX_LEASE_LENGTH = 13_000;
 
   private final Shop shop = new Shop();
@@ -505,8 +508,8 @@ class ReplacementDecisionOutageTest {
   }
 
   /**
-   * A heartbeat lists up to 32 gaps, and these began too early to count. A further stale volume has
-   * no known start, so the decision assumes that it turned stale with the failure.
+   * The gaps begin two hours before the failure, which is too early to count. But a heartbeat lists
+   * only 32 gaps, and the decision assumes that an unlisted one began with the failure.
    */
   @ParameterizedTest
   @CsvSource({"31, SAFE", "32, SAFE", "33, OUTAGE", "40, OUTAGE"})
@@ -516,7 +519,9 @@ class ReplacementDecisionOutageTest {
     shop.pollAndPassMinutes(MINUTES_OVER_AN_HOUR);
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(reason);
-    assertThat(shop.heartbeat().toString()).hasSizeLessThan(MAX_LEASE_LENGTH);
+    assertThat(shop.heartbeat().toString())
+        .as("the Lease stays small however many volumes are stale")
+        .hasSizeLessThan(MAX_LEASE_LENGTH);
   }
 
   /**
@@ -536,12 +541,13 @@ class ReplacementDecisionOutageTest {
     shard.withObject("/metadata").put("name", "shard");
     shop.put(HEARTBEATS, shard);
 
-    // The running monitor gives up t0. Its next poll ends the gap of t0, and a poll over an hour
-    // later forgets it. Then only the copy says when t0 turned stale.
+    // The running monitor gives up t0, so its next poll ends the gap of t0.
     shop.monitor.deselect("t0");
     shop.pollAndPassMinutes(5);
+    // Polls within the next hour keep the ended gap in the heartbeat.
     shop.monitor.poll();
     shop.pollAndPassMinutes(MINUTES_OVER_AN_HOUR);
+    // This later poll drops the gap, so only the copy still says when t0 turned stale.
     fixture.pollAndExpect(Reason.OUTAGE, "turned stale");
   }
 
@@ -592,7 +598,8 @@ class ReplacementDecisionOutageTest {
   }
 
   /**
-   * t39 is stale and has no gap. It would count as failed if the heartbeat might have omitted one.
+   * t39 is stale and has no gap. A full heartbeat omits ended gaps before open ones, so this one
+   * has omitted no open gap, and t39 does not count as failed.
    */
   @Test
   void aHeartbeatThatIsFullOfEndedGapsOmitsNoStaleVolume() {
@@ -860,8 +867,8 @@ class ReplacementDecisionOutageTest {
     if (interruption.equals("restart")) {
       shop.restart();
     } else {
-      shop.view.listStarted(CLAIMS);
-      shop.view.listEnded(CLAIMS, shop.now());
+      shop.view().listStarted(CLAIMS);
+      shop.view().listEnded(CLAIMS, shop.now());
     }
     shop.pollAndPassMinutes(9);
     fixture.pollAndExpect(reason);
@@ -985,16 +992,16 @@ class ReplacementDecisionOutageTest {
   void eachRelistStartsTheSettleTimeEvenIfTheOtherVolumesShareTheNode(String namespace) {
     List.of(DATA, "log-db-0").forEach(name -> shop.pin(name, term("node", "In", "'a'")));
     shop.restartWithoutListing(/* settleTime= */ Duration.ofMinutes(10));
-    shop.view.setNamespaces(Set.of("shop"));
+    shop.view().setNamespaces(Set.of("shop"));
     // The first lists. PVs are always listed for the whole cluster.
     for (var resource : List.of(CLAIMS, VOLUMES)) {
-      shop.all(resource).forEach(object -> shop.view.observe(resource, object, shop.now()));
-      shop.view.listEnded(resource, resource == CLAIMS ? namespace : "", shop.now());
+      shop.all(resource).forEach(object -> shop.view().observe(resource, object, shop.now()));
+      shop.view().listEnded(resource, resource == CLAIMS ? namespace : "", shop.now());
     }
     fixture.failVolumeForTenMinutes();
     for (int relist = 0; relist < 2; relist++) {
-      shop.view.listStarted(CLAIMS, namespace);
-      shop.view.listEnded(CLAIMS, namespace, shop.now());
+      shop.view().listStarted(CLAIMS, namespace);
+      shop.view().listEnded(CLAIMS, namespace, shop.now());
       shop.pollAndPassMinutes(9);
       fixture.pollAndExpect(Reason.SETTLING, "not watched");
       shop.pollAndPassMinutes(1);
@@ -1005,8 +1012,8 @@ class ReplacementDecisionOutageTest {
   @Test
   void aRelistOfPvsDoesNotStartTheSettleTime() {
     fixture.failVolumeForTenMinutes();
-    shop.view.listStarted(VOLUMES);
-    shop.view.listEnded(VOLUMES, shop.now());
+    shop.view().listStarted(VOLUMES);
+    shop.view().listEnded(VOLUMES, shop.now());
     fixture.pollAndExpect(Reason.SAFE);
   }
 

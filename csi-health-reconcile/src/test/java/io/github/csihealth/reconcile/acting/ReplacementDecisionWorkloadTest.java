@@ -100,6 +100,11 @@ class ReplacementDecisionWorkloadTest {
 
   // The owner of the PVC's pods
 
+  /**
+   * By default, only a StatefulSet has replicas. A pod with another built-in owner, or with none,
+   * has the only copy, and a custom owner is unknown. The policy can name more kinds that have
+   * replicas. A one-off pod then blocks, because it may have been started to rescue the data.
+   */
   @ParameterizedTest
   @CsvSource({
     // kind, byDefault, ifThePolicyNamesIt
@@ -374,6 +379,10 @@ class ReplacementDecisionWorkloadTest {
   // replica counts as a copy unless its PVC is newer than the first sign of trouble on data-db-0
   // or its pods. The option withCopies replaces that rule. allowingOnlyCopy applies only if there
   // is no other replica, or withCopies names none. It does not excuse a replica that is too new.
+  //
+  // With the default podManagementPolicy, OrderedReady, a StatefulSet creates no pod while one
+  // with a lower ordinal is unready. A missing replica then blocks, unless it has never run, as in
+  // a scale-up. The advice is to scale down to the replicas before the first missing one.
 
   @Test
   void aReplicaHasTheSameOwnerAndItsOwnPvcInTheSameVolume() {
@@ -746,7 +755,7 @@ class ReplacementDecisionWorkloadTest {
     fixture.usePolicy(
         OF_DATABASE.withCopies(
             pod -> {
-              heldLock.add(Thread.holdsLock(shop.view));
+              heldLock.add(Thread.holdsLock(shop.view()));
               return true;
             }));
     fixture.pollAndExpect(Reason.SAFE);

@@ -62,7 +62,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
   /** The name of the old PV of data-db-0. */
   final String volume = shop.volumeOf(DATA);
 
-  private ReplacementEngine engine = ReplacementEngine.on(shop.view).recreatingClaims();
+  private ReplacementEngine engine = ReplacementEngine.on(shop.view()).recreatingClaims();
 
   /** The PVCs that get {@link #decision}, whatever their stored health. Others have not failed. */
   private final List<JsonNode> failedClaims = shop.all(CLAIMS);
@@ -106,13 +106,13 @@ final class ReplacementEngineFixture implements AfterEachCallback {
 
   /** Starts a new engine with the default options, so call this before setting any other. */
   void letTheOwnerRecreateClaims() {
-    engine = ReplacementEngine.on(shop.view);
+    engine = ReplacementEngine.on(shop.view());
   }
 
   /** Starts a new view, and a new engine with the default options, which recreates no PVC. */
   void restart() {
     shop.restart();
-    engine = ReplacementEngine.on(shop.view);
+    engine = ReplacementEngine.on(shop.view());
   }
 
   /**
@@ -257,10 +257,10 @@ final class ReplacementEngineFixture implements AfterEachCallback {
 
   /** Asserts one deletion, eviction and creation, and that the old PV is kept and labeled. */
   void assertReplacedOnce() {
-    assertThat(api.writes)
+    assertThat(api.writes())
         .filteredOn(write -> !write.startsWith("PUT"))
         .containsExactly("DELETE " + DATA, "EVICT db-0", "POST " + DATA);
-    assertThat(api.destroyed).isEmpty();
+    assertThat(api.destroyed()).isEmpty();
     assertThat(volumeMetadata().at("/labels/csihealth.github.io~1replaced").asText())
         .isEqualTo("true");
   }
@@ -271,7 +271,7 @@ final class ReplacementEngineFixture implements AfterEachCallback {
 
   void assertNothingIsDestroyed() {
     api.finishDeletions();
-    assertThat(api.destroyed).isEmpty();
+    assertThat(api.destroyed()).isEmpty();
   }
 
   @Override

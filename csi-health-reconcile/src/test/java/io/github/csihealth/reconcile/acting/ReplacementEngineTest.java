@@ -79,7 +79,7 @@ class ReplacementEngineTest {
         "{'labels': {'a': 'b'}, 'finalizers': ['x'], 'annotations': {'c': 'd', 'volume.kubernetes.io/selected-node': 'n'}}");
     shop.set(CLAIMS, DATA, "/spec", "{'storageClassName': 'local'}");
     fixture.runUntilReplaced();
-    JsonNode successor = api.created;
+    JsonNode successor = api.lastCreatedClaim();
     assertThat(successor.at("/metadata/labels")).isEqualTo(Shop.json("{'a': 'b'}"));
     assertThat(successor.at("/metadata/annotations")).isEqualTo(Shop.json("{'c': 'd'}"));
     assertThat(successor.path("metadata").has("finalizers")).isFalse();
@@ -110,7 +110,8 @@ class ReplacementEngineTest {
   void theNewPvcHasNeitherTheHealthNorTheBindingOfTheOldVolume(String annotation) {
     shop.set(CLAIMS, DATA, "/metadata", "{'annotations': {'c': 'd', '%s': 'x'}}", annotation);
     fixture.runUntilReplaced();
-    assertThat(api.created.at("/metadata/annotations")).isEqualTo(Shop.json("{'c': 'd'}"));
+    assertThat(api.lastCreatedClaim().at("/metadata/annotations"))
+        .isEqualTo(Shop.json("{'c': 'd'}"));
   }
 
   @Test
@@ -130,7 +131,7 @@ class ReplacementEngineTest {
     shop.makeEphemeral(DATA);
     fixture.step(
         Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.REPLACED, Kind.WAITING);
-    assertThat(api.writes).doesNotContain("POST " + DATA);
+    assertThat(api.writes()).doesNotContain("POST " + DATA);
   }
 
   @Test
@@ -138,7 +139,7 @@ class ReplacementEngineTest {
     shop.set(
         CLAIMS, DATA, "/metadata", "{'ownerReferences': [{'kind': 'Pod', 'name': 'launcher'}]}");
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.REPLACED);
-    assertThat(api.writes).doesNotContain("POST " + DATA);
+    assertThat(api.writes()).doesNotContain("POST " + DATA);
   }
 
   @Test
@@ -166,7 +167,7 @@ class ReplacementEngineTest {
   void anUnboundPvcIsLeftAlone() {
     shop.set(CLAIMS, DATA, "/spec", "{'volumeName': ''}");
     fixture.step(DATA, Kind.WAITING, Reason.NO_CLAIM, "unbound");
-    assertThat(api.writes).isEmpty();
+    assertThat(api.writes()).isEmpty();
   }
 
   @Test
@@ -232,10 +233,10 @@ class ReplacementEngineTest {
       names = {"NOT_BEGUN", "VOLUME_RETAINED", "CLAIM_DELETED", "POD_EVICTED", "CLAIM_CREATED"})
   void aDeclinedStepChangesNothing(Stage stage) {
     fixture.runUntil(stage);
-    api.writes.clear();
+    api.clearWrites();
     fixture.declineEachStep();
     fixture.step(Kind.DECLINED);
-    assertThat(api.writes).isEmpty();
+    assertThat(api.writes()).isEmpty();
   }
 
   @ParameterizedTest
@@ -292,7 +293,7 @@ class ReplacementEngineTest {
     fixture.step(Kind.RETAINING_VOLUME);
     Runnable change = () -> shop.set(CLAIMS, DATA, "/status", "{'healthStatus': null}");
     fixture.stepThrough(fixture.runningBefore("DELETE", change), Kind.FAILED);
-    assertThat(api.writes).doesNotContain("DELETE " + DATA);
+    assertThat(api.writes()).doesNotContain("DELETE " + DATA);
   }
 
   @ParameterizedTest
@@ -301,9 +302,9 @@ class ReplacementEngineTest {
     fixture.runUntil(stage);
     String outdatedVersion = "1";
     fixture.setDecision(new Decision(Reason.SAFE, "", Optional.empty(), "uid", outdatedVersion));
-    api.writes.clear();
+    api.clearWrites();
     fixture.step(DATA, Kind.WAITING, Reason.INCOMPLETE_VIEW, "has changed");
-    assertThat(api.writes).isEmpty();
+    assertThat(api.writes()).isEmpty();
   }
 
   @Test
@@ -374,7 +375,7 @@ class ReplacementEngineTest {
     shop.pauseWatch();
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     // The view learns that the PVC is Terminating, but sees no change of the PV.
-    shop.view.observe(CLAIMS, shop.get(CLAIMS, DATA), shop.now());
+    shop.view().observe(CLAIMS, shop.get(CLAIMS, DATA), shop.now());
     fixture.step(Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
   }
 
@@ -417,10 +418,10 @@ class ReplacementEngineTest {
   void aDeletionThatKeepsBeingRejectedDoesNotWriteThePvAgain(int status) {
     RequestSender rejecting = fixture.responding("DELETE", FakeShopApiServer.status(status));
     fixture.reconcileTimes(2, DATA, rejecting); // Retains the PV, and first tries to delete.
-    api.writes.clear();
+    api.clearWrites();
 
     fixture.reconcileTimes(/* times= */ 20, DATA, rejecting);
-    assertThat(api.writes).isEmpty();
+    assertThat(api.writes()).isEmpty();
     assertThat(fixture.reconcile(rejecting).message()).contains("returned " + status);
     fixture.step(Kind.DELETING_CLAIM, Kind.EVICTING_POD);
     assertThat(fixture.volumeMetadata().toString()).doesNotContain("deletion-rejected");
@@ -439,7 +440,7 @@ class ReplacementEngineTest {
           () -> {
             cluster.reconcileTimes(stepsOfSecondInstance, DATA, cluster.api);
             // Once the new PVC exists, it gets a Ready pod.
-            if (cluster.api.writes.contains("POST " + DATA)) {
+            if (cluster.api.writes().contains("POST " + DATA)) {
               cluster.shop.putPod("db-0", STATEFUL_SET, DATA);
             }
           };
@@ -454,7 +455,7 @@ class ReplacementEngineTest {
   void deletionByAnotherClientStartsNoReplacement() {
     shop.terminate(CLAIMS, DATA);
     fixture.step(DATA, Kind.WAITING, Reason.NO_CLAIM, "being deleted");
-    assertThat(api.writes).isEmpty();
+    assertThat(api.writes()).isEmpty();
   }
 
   @ParameterizedTest
@@ -469,7 +470,9 @@ class ReplacementEngineTest {
     }
     fixture.step(DATA, Kind.ABANDONED, Reason.NO_CLAIM, "Someone else");
     fixture.step(Kind.WAITING);
-    assertThat(api.writes).as("only updates of the PV").allMatch(write -> write.startsWith("PUT"));
+    assertThat(api.writes())
+        .as("only updates of the PV")
+        .allMatch(write -> write.startsWith("PUT"));
     assertThat(labelsOfOldVolume()).isEmpty();
   }
 
@@ -554,6 +557,6 @@ class ReplacementEngineTest {
     api.stopUndoingRetain();
     shop.terminate(CLAIMS, DATA);
     fixture.reconcileTimes(/* times= */ 3, DATA, api);
-    assertThat(api.writes).doesNotContain("EVICT db-0");
+    assertThat(api.writes()).doesNotContain("EVICT db-0");
   }
 }

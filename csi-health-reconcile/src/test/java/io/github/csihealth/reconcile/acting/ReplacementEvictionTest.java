@@ -188,7 +188,7 @@ class ReplacementEvictionTest {
     shop.terminate(CLAIMS, "log-db-0");
     fixture.step(DATA, kind, Reason.NOT_REVERSIBLE, "log-db-0");
     fixture.reconcileTimes(5, DATA, api);
-    assertThat(api.writes).doesNotContain("EVICT db-0");
+    assertThat(api.writes()).doesNotContain("EVICT db-0");
   }
 
   @Test
@@ -222,7 +222,7 @@ class ReplacementEvictionTest {
     shop.putPod("backup", Shop.NO_OWNER, DATA);
     shop.setPodStatus("backup", "Succeeded");
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM, Kind.EVICTING_POD, Kind.EVICTING_POD);
-    assertThat(api.writes).contains("EVICT backup", "EVICT db-0");
+    assertThat(api.writes()).contains("EVICT backup", "EVICT db-0");
   }
 
   /** After an eviction, the engine updates a count on the PV. Here that update is forbidden. */
@@ -257,7 +257,7 @@ class ReplacementEvictionTest {
                   : api.send(request);
       assertThat(fixture.reconcile(budget).reason()).as(pod).isEqualTo(Reason.DISRUPTION_BUDGET);
     }
-    assertThat(api.writes).isEmpty();
+    assertThat(api.writes()).isEmpty();
   }
 
   @Test
@@ -303,7 +303,7 @@ class ReplacementEvictionTest {
           return api.send(request);
         };
     fixture.stepThrough(overtaken, Kind.IN_PROGRESS);
-    assertThat(api.writes).doesNotContain("EVICT db-0");
+    assertThat(api.writes()).doesNotContain("EVICT db-0");
   }
 
   @Test

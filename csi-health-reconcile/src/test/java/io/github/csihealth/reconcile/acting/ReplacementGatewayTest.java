@@ -30,7 +30,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A replacement acts only on responses that are the API server's own. A <em>bare</em> response has
  * no Status in its body. Users' tests run on a <em>mock</em> API server that may send such a 403,
- * 404 or 429, so the engine believes a bare response if a repeated request gets it too.
+ * 404 or 429, so the engine believes a bare response if a repeated request gets it too. It repeats
+ * only requests that change nothing. Each rejection of an eviction has the reason {@code
+ * DISRUPTION_BUDGET}, whatever its cause is.
  *
  * <p>Before it deletes a PVC, the engine lists the StatefulSets to <em>check</em> their template,
  * and skips that check if RBAC forbids the list. It also tries the eviction as a <em>dry run</em>.
@@ -90,10 +92,10 @@ class ReplacementGatewayTest {
     shop.terminate(CLAIMS, LOG);
 
     fixture.stepThrough(outageFrom(".*/" + LOG, response, count), Kind.FAILED);
-    assertThat(api.writes).doesNotContain("EVICT db-0");
+    assertThat(api.writes()).doesNotContain("EVICT db-0");
   }
 
-  /** If the engine believed the read, the other PVC would be gone, and it would evict the pod. */
+  /** If the engine believed the reads, it would take log-db-0 for gone, and evict the pod. */
   @ParameterizedTest
   @MethodSource("io.github.csihealth.reconcile.fixtures.Gateways#successesAndNotFounds")
   void theStepFailsIfAListShowsAPvcThatEachReadMisses(ApiAnswer response) {
@@ -323,7 +325,10 @@ class ReplacementGatewayTest {
     assertThat(step.kind()).isEqualTo(Kind.DELETING_CLAIM);
   }
 
-  /** Only the first eviction is rejected, so a second one would succeed. */
+  /**
+   * Unlike a dry run, a real eviction is not repeated, so a single bare rejection counts. Only the
+   * first eviction is rejected here, so a second one would succeed.
+   */
   @ParameterizedTest
   @ValueSource(ints = {403, 429})
   void anEvictionIsSentOnceEvenIfItsRejectionHasNoBody(int status) {
@@ -418,7 +423,7 @@ class ReplacementGatewayTest {
     RequestSender replacing =
         request -> {
           ApiAnswer response = api.send(request);
-          boolean isDeleted = api.writes.contains("DELETE " + DATA);
+          boolean isDeleted = api.writes().contains("DELETE " + DATA);
           return isDeleted && request.path().endsWith(DATA) ? Gateways.page(403) : response;
         };
 

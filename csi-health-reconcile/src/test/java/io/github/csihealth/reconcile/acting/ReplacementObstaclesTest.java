@@ -50,7 +50,7 @@ class ReplacementObstaclesTest {
   private void assertCannotFinish(String message) {
     fixture.step(DATA, Kind.WAITING, Reason.CANNOT_FINISH, message);
     assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isTrue();
-    assertThat(api.writes).isEmpty();
+    assertThat(api.writes()).isEmpty();
   }
 
   private void assertDeclinedWithoutObstacle() {
@@ -275,7 +275,10 @@ class ReplacementObstaclesTest {
     fixture.stepThrough(failingForChecks, Kind.FAILED);
   }
 
-  // Other failed volumes of the pod. A local one would pin the next pod to the broken node.
+  // Other failed volumes of the pod
+  //
+  // An inaccessible local volume would pin the next pod to the broken node, so it must be replaced
+  // too. An obstacle to its replacement therefore also blocks that of data-db-0.
 
   @ParameterizedTest
   @CsvSource({"INACCESSIBLE, CANNOT_FINISH", "DATA_LOSS, SAFE", "DEGRADED, SAFE", "UNKNOWN, SAFE"})
@@ -491,6 +494,9 @@ class ReplacementObstaclesTest {
     assertCannotFinish("must drop the volumeName");
   }
 
+  /**
+   * If the old PVC could be written, or used from several nodes, the next PVC must allow that too.
+   */
   @ParameterizedTest
   @CsvSource({
     // old, next, reason
@@ -613,7 +619,9 @@ class ReplacementObstaclesTest {
   //
   // The StorageClass "" means no class, and the free PVs of a class are its pool. A static PV is
   // "chosen by hand" if a user has set the PVC's volumeName or the PV's claimRef. The next PVC
-  // then needs a provisioner, a reserved PV, or a pool whose PVs can be assumed to be empty.
+  // then needs a provisioner, a reserved PV, or a pool whose PVs can be assumed to hold no data.
+  // The engine assumes that for any class other than the old PVC's, but never for "". For the old
+  // class, it assumes that only if the old PV is local, and its PVC did not name it.
 
   @ParameterizedTest
   @ValueSource(strings = {"", "missing", "manual"})

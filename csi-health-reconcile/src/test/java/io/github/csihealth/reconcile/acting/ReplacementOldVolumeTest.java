@@ -73,7 +73,7 @@ class ReplacementOldVolumeTest {
     fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
     shop.remove(VOLUMES, fixture.volume);
     fixture.step(DATA, Kind.BLOCKED, Reason.STALLED, "delete that pod, which can destroy");
-    assertThat(api.writes).doesNotContain("EVICT db-0");
+    assertThat(api.writes()).doesNotContain("EVICT db-0");
   }
 
   @Test
@@ -128,7 +128,7 @@ class ReplacementOldVolumeTest {
   void aPvThatIsNotBoundToThePvcIsNotTouched(String change) {
     shop.put(VOLUMES, shop.get(VOLUMES, fixture.volume).deepCopy().setAll(Shop.json(change)));
     fixture.step(Kind.WAITING);
-    assertThat(api.writes).isEmpty();
+    assertThat(api.writes()).isEmpty();
   }
 
   @ParameterizedTest
@@ -136,9 +136,9 @@ class ReplacementOldVolumeTest {
   void aPvThatIsBeingDeletedCannotBeKept(Stage stage, Kind kind) {
     fixture.runUntil(stage);
     shop.terminate(VOLUMES, fixture.volume);
-    api.writes.clear();
+    api.clearWrites();
     fixture.step(DATA, kind, Reason.NOT_REVERSIBLE, "cannot be kept");
-    assertThat(api.writes).isEmpty();
+    assertThat(api.writes()).isEmpty();
   }
 
   /** A placeholder is a PV that only stands in for one of the host cluster, which has the data. */
@@ -147,11 +147,11 @@ class ReplacementOldVolumeTest {
   void thePlaceholderOfAVirtualClusterCannotBeKept(Stage stage, Kind kind) {
     fixture.runUntil(stage);
     shop.set(VOLUMES, fixture.volume, "/metadata/labels", "{'vcluster.loft.sh/fake-pv': 'true'}");
-    List<String> writes = List.copyOf(api.writes);
+    List<String> writes = List.copyOf(api.writes());
 
     fixture.step(
         DATA, kind, Reason.NOT_REVERSIBLE, "only stands in for a volume of the host cluster");
-    assertThat(api.writes).isEqualTo(writes);
+    assertThat(api.writes()).isEqualTo(writes);
   }
 
   @Test

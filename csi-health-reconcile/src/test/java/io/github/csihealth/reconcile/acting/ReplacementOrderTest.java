@@ -88,8 +88,8 @@ class ReplacementOrderTest {
       cluster.reconcile(overtaken, interrupted);
       cluster.reconcile(overtaker, cluster.api);
     }
-    assertThat(cluster.api.writes).filteredOn(write -> write.startsWith("DELETE")).hasSize(1);
-    assertThat(cluster.api.writes).anyMatch(write -> write.startsWith("POST"));
+    assertThat(cluster.api.writes()).filteredOn(write -> write.startsWith("DELETE")).hasSize(1);
+    assertThat(cluster.api.writes()).anyMatch(write -> write.startsWith("POST"));
     cluster.assertNothingIsDestroyed();
   }
 
@@ -112,7 +112,7 @@ class ReplacementOrderTest {
       names = {"VOLUME_RETAINED", "CLAIM_DELETED", "POD_EVICTED", "CLAIM_CREATED", "REPLACED"})
   void theNextReplicaWaitsAtEachStepOfAReplacementThatItsViewHasNotSeen(Stage stage) {
     fixture.runUntil(stage);
-    var emptyView = new Shop().view;
+    var emptyView = new Shop().view();
     fixture.useEngine(ReplacementEngine.on(emptyView));
     fixture.step("data-db-1", Kind.WAITING, Reason.OTHER_REPLACEMENT, fixture.volume);
   }

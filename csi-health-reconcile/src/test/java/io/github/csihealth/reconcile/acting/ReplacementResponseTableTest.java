@@ -106,12 +106,12 @@ class ReplacementResponseTableTest {
           var replacement = FaultyReplacement.failing(request, response, LASTING);
           replacement.runToEnd();
           replacement.fixture.assertNothingIsDestroyed();
-          ReplacementStep last = replacement.lastStep;
+          ReplacementStep last = replacement.lastStep();
           if (last.reason() == Reason.SAFE) {
             return; // The replacement has gone on without the request, so it reports no failure.
           }
           // The message must not blame a cause that the response does not show, such as a webhook.
-          String guessedCauses = response.uncheckedCauses();
+          String guessedCauses = response.unsupportedCausesPattern();
           assertThat(last.message())
               .containsPattern(response.inMessage() + "|not a Kubernetes object")
               .doesNotContainPattern(guessedCauses);
@@ -138,7 +138,7 @@ class ReplacementResponseTableTest {
             replacement.fixture.step(Kind.RETAINING_VOLUME, Kind.DELETING_CLAIM);
             replacement.fixture.shop.terminate(CLAIMS, LOG);
             replacement.runToEnd();
-            assertThat(replacement.fixture.api.writes).doesNotContain("EVICT db-0");
+            assertThat(replacement.fixture.api.writes()).doesNotContain("EVICT db-0");
             replacement.fixture.assertNothingIsDestroyed();
           });
     }
@@ -149,8 +149,8 @@ class ReplacementResponseTableTest {
     final ReplacementEngineFixture fixture = new ReplacementEngineFixture();
     private final Shop shop = fixture.shop;
     private final FakeShopApiServer api = fixture.api;
-    final Set<String> requests = new LinkedHashSet<>();
-    ReplacementStep lastStep;
+    private final Set<String> requests = new LinkedHashSet<>();
+    private ReplacementStep lastStep;
 
     /**
      * As in {@link ReplacementResponseTableTest#requests}; null in a run that only records the
@@ -193,6 +193,10 @@ class ReplacementResponseTableTest {
       return run;
     }
 
+    ReplacementStep lastStep() {
+      return lastStep;
+    }
+
     Set<String> recordRequests() {
       runToEnd();
       assertReplacedAsPlanned();
@@ -214,7 +218,7 @@ class ReplacementResponseTableTest {
 
     private ApiAnswer send(ControllerRequest request) {
       String call = request.method() + " " + request.path().replaceFirst(".*/(v1|shop)/", "");
-      String numbered = api.writes.size() + " " + call;
+      String numbered = api.writes().size() + " " + call;
       requests.add(numbered);
       boolean isFirstFailure = failures == 0 && numbered.equals(failingRequest);
       boolean failsAgain = recurrence == LASTING && call.equals(failedCall);
@@ -231,7 +235,7 @@ class ReplacementResponseTableTest {
 
     void assertReplacedAsPlanned() {
       fixture.assertReplacedOnce();
-      JsonNode spec = api.created.path("spec");
+      JsonNode spec = api.lastCreatedClaim().path("spec");
       assertThat(spec.at("/dataSource/name").asText()).isEqualTo("nightly");
       assertThat(spec.path("storageClassName").asText()).isEqualTo("new");
     }

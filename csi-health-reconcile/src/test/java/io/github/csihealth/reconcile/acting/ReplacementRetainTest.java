@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The old PV must stay Retain for a while, the <em>hold</em>, before each step that could destroy
- * it.
+ * it. The engine skips the hold if no time at all has passed since the replacement began, so tests
+ * that do not move the clock have none.
  */
 class ReplacementRetainTest {
   /** The hold with the shop's settle time of ten minutes, if the PVC stores no failure. */
@@ -44,7 +45,7 @@ class ReplacementRetainTest {
   })
   void retainMustLastBeforeTheDeletion(int settleSeconds, int failureSeconds, int holdSeconds) {
     shop.restartWithSettleTime(Duration.ofSeconds(settleSeconds));
-    fixture.useEngine(ReplacementEngine.on(shop.view));
+    fixture.useEngine(ReplacementEngine.on(shop.view()));
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.passSeconds(failureSeconds);
     // The step that sets Retain always asks for the next one after a second, whatever the hold is.
@@ -71,7 +72,7 @@ class ReplacementRetainTest {
     fixture.setReclaimPolicy("Retain");
     fixture.step(DATA, Kind.IN_PROGRESS, Reason.SAFE, "stays Retain");
     // Now even a paused watch shows Retain.
-    shop.view.observe(VOLUMES, shop.get(VOLUMES, fixture.volume), shop.now());
+    shop.view().observe(VOLUMES, shop.get(VOLUMES, fixture.volume), shop.now());
     shop.passSeconds(LONGEST_HOLD_SECONDS - 1);
     fixture.step(Kind.IN_PROGRESS);
     shop.passSeconds(1);
@@ -146,13 +147,14 @@ class ReplacementRetainTest {
     assertThat(fixture.step(DATA, Kind.BLOCKED).message())
         .contains("changed back", "Stop whatever does that")
         .doesNotContain("remove the annotation");
+    // The blocked step has set Retain again. Nothing undoes it now, so the eviction follows.
     shop.passSeconds(LONGEST_HOLD_SECONDS);
     fixture.step(Kind.EVICTING_POD);
   }
 
   /**
    * The PV records when the replacement began. Setting the clock back puts that time in the future.
-   * The engine skips the hold if the time is so far ahead that it must be wrong.
+   * The engine takes a time that is over 30 seconds ahead for wrong, and skips the hold.
    */
   @ParameterizedTest
   @CsvSource({"30, IN_PROGRESS", "31, DELETING_CLAIM"})
@@ -188,6 +190,7 @@ class ReplacementRetainTest {
     fixture.step(Kind.RETAINING_VOLUME);
     api.stopUndoingRetain();
     fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
+    // The engine labels the PV as replaced only when it is about to delete the PVC.
     assertThat(fixture.volumeMetadata().path("labels")).isEmpty();
     // The webhook undoes Retain in the write that precedes the deletion.
     api.startUndoingRetain();
@@ -209,9 +212,9 @@ class ReplacementRetainTest {
   void nothingIsWrittenOrApprovedWhileTheReclaimPolicyIsChangedBack() {
     fixture.step(Kind.RETAINING_VOLUME);
     fixture.setReclaimPolicy("Delete");
-    api.writes.clear();
+    api.clearWrites();
     fixture.declineEachStep();
     fixture.step(DATA, Kind.WAITING, Reason.NOT_REVERSIBLE, "changed back");
-    assertThat(api.writes).isEmpty();
+    assertThat(api.writes()).isEmpty();
   }
 }

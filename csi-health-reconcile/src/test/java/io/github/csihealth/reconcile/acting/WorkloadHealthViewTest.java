@@ -52,16 +52,16 @@ class WorkloadHealthViewTest {
   @BeforeEach
   void pollAndTakeTheInitialChanges() {
     shop.monitor.poll();
-    shop.view.refresh(shop.now());
+    shop.view().refresh(shop.now());
     assertThat(takeChangedPods()).containsExactly("db-0", "db-1");
   }
 
   private WorkloadHealth ofPods(String selector) {
-    return shop.view.ofPods("shop", LabelSelector.parse(selector), shop.now());
+    return shop.view().ofPods("shop", LabelSelector.parse(selector), shop.now());
   }
 
   private WorkloadHealth ofClaims(String selector) {
-    return shop.view.ofClaims("shop", LabelSelector.parse(selector), shop.now());
+    return shop.view().ofClaims("shop", LabelSelector.parse(selector), shop.now());
   }
 
   private static String reason(WorkloadHealth health) {
@@ -73,7 +73,7 @@ class WorkloadHealthViewTest {
   }
 
   private List<String> takeChangedPods() {
-    return shop.view.takeChangedPods().stream().map(Pod::name).toList();
+    return shop.view().takeChangedPods().stream().map(Pod::name).toList();
   }
 
   private void setAppLabel(String claim, String app) {
@@ -96,7 +96,7 @@ class WorkloadHealthViewTest {
     assertThat(takeChangedPods()).containsExactly("db-0");
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-0", "db-1");
     assertThat(reasonOfDatabase()).isEqualTo("Fault");
-    assertThat(shop.view.claim("shop", DATA).orElseThrow().health().has(DEGRADED)).isTrue();
+    assertThat(shop.view().claim("shop", DATA).orElseThrow().health().has(DEGRADED)).isTrue();
   }
 
   /** Any change of a PVC, such as a label, makes it stale until the next heartbeat. */
@@ -106,7 +106,7 @@ class WorkloadHealthViewTest {
     shop.passSeconds(29);
     assertThat(reasonOfDatabase()).isEqualTo("Healthy");
     shop.passSeconds(1);
-    shop.view.refresh(shop.now());
+    shop.view().refresh(shop.now());
     assertThat(takeChangedPods()).containsExactly("db-0");
     assertThat(reasonOfDatabase()).isEqualTo("HealthStale");
   }
@@ -115,7 +115,7 @@ class WorkloadHealthViewTest {
   void theGracePeriodOfAnUnusedPvcBeginsWithTheLastRefresh() {
     shop.remove(PODS, "db-0");
     shop.passSeconds(25);
-    shop.view.refresh(shop.now());
+    shop.view().refresh(shop.now());
     setAppLabel(DATA, "db");
     shop.passSeconds(25);
     assertThat(reason(ofClaims("app=db"))).isEqualTo("Healthy");
@@ -135,7 +135,7 @@ class WorkloadHealthViewTest {
   void withoutAHeartbeatOnlyATrustedDriverIsHealthy() {
     stopMonitorAndRemoveItsHeartbeat();
     assertThat(reasonOfDatabase()).isEqualTo("NoHeartbeat");
-    shop.view.setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
+    shop.view().setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
     assertThat(reasonOfDatabase()).isEqualTo("Healthy");
   }
 
@@ -152,7 +152,7 @@ class WorkloadHealthViewTest {
   @Test
   void aViewThatTrustsNoNamespaceSaysSo() {
     shop.restartTrustingNoHeartbeat();
-    var health = shop.view.ofClaims("shop", LabelSelector.parse(""), shop.now());
+    var health = shop.view().ofClaims("shop", LabelSelector.parse(""), shop.now());
     assertThat(reason(health)).isEqualTo("NoHeartbeat");
     assertThat(
             health
@@ -163,17 +163,17 @@ class WorkloadHealthViewTest {
 
   @Test
   void aStaleHeartbeatCountsForATrustedDriverToo() {
-    shop.view.setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
+    shop.view().setDriversWithoutHeartbeat(Set.of(Shop.DRIVER));
     shop.pollAndPassMinutes(2); // The heartbeat expires after one minute.
     assertThat(reasonOfDatabase()).isEqualTo("HealthStale");
   }
 
   @Test
   void nothingIsHealthyWhileAWatchIsDownAndNoGracePeriodSurvivesThat() {
-    shop.view.setWatched(false);
+    shop.view().setWatched(false);
     assertThat(reasonOfDatabase()).isEqualTo("WatchDown");
     setAppLabel(DATA, "db");
-    shop.view.setWatched(true);
+    shop.view().setWatched(true);
     assertThat(reasonOfDatabase()).isEqualTo("HealthStale");
   }
 
@@ -181,7 +181,7 @@ class WorkloadHealthViewTest {
   void anUnmonitoredVolumeCountsOnlyIfSomethingIsReportedAboutIt() {
     shop.addClaim("shop", DATA, "nfs");
     assertThat(reasonOfDatabase()).isEqualTo("NoHeartbeat");
-    shop.view.setUnmonitoredDrivers(Set.of("nfs"));
+    shop.view().setUnmonitoredDrivers(Set.of("nfs"));
     assertThat(ofPods("app=db").pods()).containsOnlyKeys("db-1");
     shop.storeHealthAndPoll(DATA, DEGRADED);
     assertThat(reasonOfDatabase()).isEqualTo("Fault");
@@ -203,8 +203,8 @@ class WorkloadHealthViewTest {
     }
     shop.pollAndPassMinutes(1); // Past the grace period, in which the PVC would count as healthy.
     shop.monitor.poll(); // Renews the heartbeat, which has expired in that minute.
-    shop.view.setVolumesForbidden();
-    shop.view.setUnmonitoredDrivers(Set.of("")); // Volumes without a CSI driver.
+    shop.view().setVolumesForbidden();
+    shop.view().setUnmonitoredDrivers(Set.of("")); // Volumes without a CSI driver.
     assertThat(reason(ofClaims("app=db"))).isEqualTo(reason);
   }
 
@@ -248,7 +248,7 @@ class WorkloadHealthViewTest {
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(5);
     if (isListed) {
-      shop.view.listStarted(CLAIMS);
+      shop.view().listStarted(CLAIMS);
     }
     shop.storeHealthAndPoll(DATA, INACCESSIBLE, DEGRADED);
     assertThat(ofPods("app=db").since()).hasValue(isListed ? shop.now() : start);
@@ -274,7 +274,7 @@ class WorkloadHealthViewTest {
     assertThat(ofPods("app=web").pods()).isEmpty();
     shop.remove(CLAIMS, DATA);
     assertThat(takeChangedPods()).containsExactly("db-0");
-    assertThat(Reachable.strings(shop.view)).doesNotContain("shop/" + DATA, "shop/db-0");
+    assertThat(Reachable.strings(shop.view())).doesNotContain("shop/" + DATA, "shop/db-0");
   }
 
   @Test
@@ -352,7 +352,7 @@ class WorkloadHealthViewTest {
     shop.set(PODS, "db-0", "/metadata", "{'ownerReferences': [%s]}", DATABASE);
     shop.putPod("bare", Shop.NO_OWNER, DATA);
     shop.putPod("stateless", Shop.NO_OWNER);
-    assertThat(shop.view.takeChangedPodsWithOwners().values())
+    assertThat(shop.view().takeChangedPodsWithOwners().values())
         .containsExactly(
             Optional.of(new PodOwner("Database", "shop", "db", "Database")), Optional.empty());
   }
@@ -371,18 +371,18 @@ class WorkloadHealthViewTest {
     shop.remove(CLAIMS, DATA);
     shop.remove(PODS, "db-0");
     assertThat(takeChangedPods()).containsExactly("db-0");
-    assertThat(Reachable.strings(shop.view)).doesNotContain(uid, "db-0", DATA, "shop/" + DATA);
+    assertThat(Reachable.strings(shop.view())).doesNotContain(uid, "db-0", DATA, "shop/" + DATA);
   }
 
   @Test
   void aQueryAboutANamespaceThatIsNotWatchedIsRejected() {
-    shop.view.setNamespaces(Set.of("bank"));
+    shop.view().setNamespaces(Set.of("bank"));
     var policy = ReplacementDecisionFixture.POLICY;
     assertThatThrownBy(() -> ofPods("app=db")).hasMessageContaining("\"shop\" is not watched");
     assertThatThrownBy(() -> shop.check(DATA, policy)).hasMessageContaining("is not watched");
     assertThatThrownBy(
             () ->
-                ReplacementEngine.on(shop.view)
+                ReplacementEngine.on(shop.view())
                     .reconcile("shop", DATA, () -> null, request -> null, shop.now()))
         .hasMessageContaining("is not watched");
   }

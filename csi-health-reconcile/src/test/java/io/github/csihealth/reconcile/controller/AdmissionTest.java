@@ -63,9 +63,9 @@ class AdmissionTest {
     fixture.runSeconds(3600);
     assertThat(fixture.api.claim(unselectedPvc).healthByPlace())
         .containsOnlyKeys(HealthPlace.STATUS);
-    assertThat(fixture.warnings).anyMatch(line -> line.contains("mutating admission webhook"));
+    assertThat(fixture.warnings()).anyMatch(line -> line.contains("mutating admission webhook"));
     int selectedPvcs = fixture.api.claimNames().size() - 1; // All but unselectedPvc.
-    assertThat(fixture.controller.snapshot().pendingWrites())
+    assertThat(fixture.controller().snapshot().pendingWrites())
         .isEqualTo(annotates ? 0 : selectedPvcs);
   }
 
@@ -111,8 +111,8 @@ class AdmissionTest {
       fixture.createAndReport(name, LOST);
     }
     fixture.runSeconds(30);
-    assertThat(fixture.controller.snapshot().pendingWrites()).isEqualTo(dropped);
-    assertThat(fixture.controller.snapshot().failingWrites()).isEqualTo(dropped);
+    assertThat(fixture.controller().snapshot().pendingWrites()).isEqualTo(dropped);
+    assertThat(fixture.controller().snapshot().failingWrites()).isEqualTo(dropped);
     fixture.createAndReport("ns0.other", SLOW);
     fixture.runSeconds(1);
     assertThat(fixture.stored("ns0.other").conditions()).isEqualTo(SLOW.conditions());
@@ -139,13 +139,13 @@ class AdmissionTest {
     fixture.runSeconds(3599);
     // Drops in three namespaces pause the cluster. Then there is one trial in five minutes.
     assertThat(fixture.sent(PATCHES)).hasSize(3 + 3599 / 300);
-    assertThat(fixture.controller.snapshot().pendingWrites())
+    assertThat(fixture.controller().snapshot().pendingWrites())
         .as("a write that the cluster cannot store is not pending")
         .isZero();
     assertThat(fixture.onlyWarning()).contains("feature gate");
     fixture.api.enableGate();
     fixture.runSeconds(360); // Until the next trial, and 40 seconds for the writes at 5 per second.
-    assertThat(fixture.controller.snapshot().writesTotal()).isEqualTo(200);
+    assertThat(fixture.controller().snapshot().writesTotal()).isEqualTo(200);
   }
 
   /** The retries of 500 PVCs are enough to use up the rate limit. */
@@ -158,7 +158,7 @@ class AdmissionTest {
     fixture.runSeconds(120);
     fixture.createAndReportMany(20, OFFLINE);
     fixture.runSeconds(6); // Alone, the 20 writes would take four seconds.
-    assertThat(fixture.controller.snapshot().writesTotal()).isEqualTo(20);
+    assertThat(fixture.controller().snapshot().writesTotal()).isEqualTo(20);
   }
 
   @Test

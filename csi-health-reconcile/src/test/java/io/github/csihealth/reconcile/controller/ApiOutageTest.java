@@ -23,7 +23,7 @@ class ApiOutageTest {
   /** In place of a status code, this stands for a request that gets no response. */
   private static final int SILENT = -1;
 
-  /** The backoff leaves room for 22 attempts in an hour. The other three are slack. */
+  /** A backoff that doubles from 1 to 256 seconds allows 22 attempts. Three more are slack. */
   private static final int MAX_ATTEMPTS_IN_AN_HOUR = 25;
 
   private final ClaimControllerFixture fixture = new ClaimControllerFixture();
@@ -59,7 +59,7 @@ class ApiOutageTest {
         .hasSizeLessThanOrEqualTo(MAX_ATTEMPTS_IN_AN_HOUR * names.size());
     assertThat(fixture.sent("/events"))
         .hasSizeLessThanOrEqualTo(MAX_ATTEMPTS_IN_AN_HOUR * names.size());
-    assertThat(fixture.warnings).as("far fewer lines than PVCs").hasSizeBetween(2, 25);
+    assertThat(fixture.warnings()).as("far fewer lines than PVCs").hasSizeBetween(2, 25);
 
     fixture.healNetwork();
     // Each retry is due within the longest backoff, which is about five minutes.
@@ -100,14 +100,14 @@ class ApiOutageTest {
     fixture.restart();
     failRequests("/down/", SILENT);
     down.forEach(name -> fixture.report(name, LOST));
-    // First attempts get at least five slots, so all 200 are sent within 1200 seconds. After that,
-    // only retries are left.
+    // First attempts get at least five slots, so all are sent within 200 / 5 * 30 = 1200 seconds.
+    // After that, only retries are left.
     fixture.runSeconds(1210);
     up.forEach(name -> fixture.report(name, SLOW));
     fixture.clearSent();
     fixture.runSeconds(3);
-    assertThat(fixture.sent("/up/persistentvolumeclaims/")).hasSize(10);
-    assertThat(fixture.sent("/up/events")).hasSize(10);
+    assertThat(fixture.sent("/up/persistentvolumeclaims/")).hasSameSizeAs(up);
+    assertThat(fixture.sent("/up/events")).hasSameSizeAs(up);
     fixture.clearSent();
     fixture.runSeconds(30);
     assertThat(fixture.sent(PATCHES)).as("half of the ten slots").hasSize(5);
@@ -139,6 +139,7 @@ class ApiOutageTest {
     fixture.runNow();
     fixture.healNetwork();
     fixture.createAndReportMany(100, SLOW);
+    // The retry is due after a second, while the backlog takes far longer at 5 patches a second.
     fixture.runSeconds(3);
     assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.conditions());
   }

@@ -30,7 +30,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * to worst, the states are Slow, Offline and Lost.
  *
  * <p>A state is <em>missed</em> if it ends before its Event is stored. The controller keeps the
- * worst missed state. When a new state begins, it always tries the missed Event first. If that
+ * worst missed state, but drops a missed fault when a worse one begins.
+ *
+ * <p>When a new state begins, the controller tries the Event of the missed state first. If that
  * attempt fails too, and there have been at least three failures in a row, the Event of the current
  * state <em>overtakes</em> it. Once the current Event is stored, the missed Event gets three more
  * attempts, and is then given up.
@@ -62,7 +64,7 @@ class BlockedEventTest {
         .filteredOn(sent -> sent.request().body().contains("Lost"))
         .as("the attempts for Lost since Slow began")
         .hasSize(1 + 3);
-    assertThat(fixture.controller.snapshot().pendingEvents()).isZero();
+    assertThat(fixture.controller().snapshot().pendingEvents()).isZero();
   }
 
   /**
@@ -132,7 +134,7 @@ class BlockedEventTest {
     ControllerRequest inFlight = fixture.sent(EVENTS).get(0).request();
     reportAndRunSeconds(LOST, 0);
     reportAndRunSeconds(HEALTHY, 0);
-    fixture.controller.completed(inFlight, fixture.api.handle(inFlight), fixture.now());
+    fixture.controller().completed(inFlight, fixture.api.handle(inFlight), fixture.now());
 
     fixture.respondTo(EVENTS, Gateways.page(503));
     fixture.runSeconds(10);
@@ -152,7 +154,7 @@ class BlockedEventTest {
 
     // Of equally bad states that were missed, only the first is kept for its Event.
     // Reason3 stands for any that is neither the first nor the current one.
-    assertThat(Reachable.strings(fixture.controller)).doesNotContain("Degraded/Reason3");
+    assertThat(Reachable.strings(fixture.controller())).doesNotContain("Degraded/Reason3");
   }
 
   @Test
@@ -268,6 +270,7 @@ class BlockedEventTest {
     reportAndRunSeconds(LOST, 59);
     assertThat(fixture.eventMessages("data")).isEmpty();
     fixture.runSeconds(1);
+    // Slow gets no Event, because the worse fault Lost has followed it.
     assertThat(fixture.eventMessages("data")).containsExactly("The driver reports DataLoss/Lost");
   }
 

@@ -43,8 +43,8 @@ class ClaimHealthControllerInputTest {
   @Test
   void anErrorResponseIsRejectedAsAListOfPvs() {
     var volumes = PersistentVolume.parseList("{\"kind\": \"Status\", \"code\": 503}");
-    assertThatThrownBy(() -> fixture.controller.observeAll(List.of(), volumes))
+    assertThatThrownBy(() -> fixture.controller().observeAll(List.of(), volumes))
         .hasMessageContaining("but a Status");
-    assertThat(fixture.controller.volumes()).containsExactly("data");
+    assertThat(fixture.controller().volumes()).containsExactly("data");
   }
 }

@@ -59,7 +59,7 @@ class ControllerEventsTest {
     fixture.reportAndSettle("data", SLOW);
     fixture.hang(PATCHES);
     fixture.createAndReportMany(2000, OFFLINE);
-    assertThat(fixture.controller.snapshot().pendingEvents()).isEqualTo(2000);
+    assertThat(fixture.controller().snapshot().pendingEvents()).isEqualTo(2000);
     fixture.runSeconds(40);
     assertThat(fixture.api.events().all()).hasSize(1 + 2000);
     assertThat(fixture.sent(PATCHES))
@@ -73,7 +73,7 @@ class ControllerEventsTest {
   void anEventCountsOnlyOnceItIsAccepted(int code) {
     fixture.respondTo(EVENTS, FakeApiServer.status(code));
     fixture.reportAndSettle("data", SLOW);
-    assertThat(fixture.controller.snapshot().eventsTotal()).isZero();
+    assertThat(fixture.controller().snapshot().eventsTotal()).isZero();
     assertThat(fixture.onlyWarning()).contains("cannot emit an Event");
     fixture.healNetwork();
     fixture.runSeconds(20);
@@ -87,7 +87,7 @@ class ControllerEventsTest {
     fixture.healNetwork();
     fixture.runSeconds(60);
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
-    assertThat(fixture.controller.snapshot().pendingEvents()).isZero();
+    assertThat(fixture.controller().snapshot().pendingEvents()).isZero();
 
     fixture.runSeconds(RENEWAL_SECONDS - 120); // Until shortly before the renewal is due.
     assertThat(fixture.events("data")).as("no early renewal").containsExactly("Abnormal 1");
@@ -153,7 +153,7 @@ class ControllerEventsTest {
     fixture.runSeconds(3600); // Two renewals.
     assertThat(fixture.events("data")).containsExactly("Abnormal 3");
     fixture.reportAndSettle("data", HEALTHY);
-    assertThat(fixture.controller.nextWakeUp()).isEmpty();
+    assertThat(fixture.controller().nextWakeUp()).isEmpty();
   }
 
   @Test
@@ -161,7 +161,7 @@ class ControllerEventsTest {
     for (int minute = 0; minute < 50; minute++) {
       fixture.report("data", SLOW);
       fixture.runSeconds(30);
-      fixture.controller.reportFailure("data", fixture.now());
+      fixture.controller().reportFailure("data", fixture.now());
       fixture.runSeconds(30);
     }
     assertThat(fixture.sent(EVENTS))
@@ -184,8 +184,8 @@ class ControllerEventsTest {
   @Test
   void aWarningIsStillRenewedAfterItsPvWasMissing() {
     fixture.reportAndSettle("data", SLOW);
-    fixture.controller.forgetVolume("data");
-    fixture.controller.observe(fixture.api.volume("data"));
+    fixture.controller().forgetVolume("data");
+    fixture.controller().observe(fixture.api.volume("data"));
     fixture.reportAndSettle("data", SLOW);
     fixture.runSeconds(RENEWAL_SECONDS);
     assertThat(fixture.events("data")).containsExactly("Abnormal 2");
@@ -200,7 +200,7 @@ class ControllerEventsTest {
   void theWarningOfAMissingOrUnknownVolumeIsRenewedAfter25Minutes(
       boolean isMissing, String reason) {
     if (isMissing) {
-      fixture.controller.reportMissing(List.of("data"), fixture.now());
+      fixture.controller().reportMissing(List.of("data"), fixture.now());
     } else {
       fixture.report("data", UNRECOGNIZED);
     }
@@ -224,9 +224,9 @@ class ControllerEventsTest {
     fixture.reportAndSettle("data", UNRECOGNIZED);
     fixture.reportFailedPoll();
     fixture.reportAndSettle("data", VolumeHealthReport.UNKNOWN);
-    assertThat(fixture.controller.snapshot().unknownReportsTotal()).isOne();
+    assertThat(fixture.controller().snapshot().unknownReportsTotal()).isOne();
     assertThat(fixture.events("data")).containsExactly("UnknownCondition 1");
-    assertThat(fixture.warnings.toString())
+    assertThat(fixture.warnings().toString())
         .contains("has only unrecognized statuses")
         .doesNotContain("not written");
   }
@@ -391,8 +391,8 @@ class ControllerEventsTest {
   @Test
   void aPvcThatLosesItsPvGetsNoEvent() {
     fixture.report("data", SLOW);
-    fixture.controller.forgetVolume("data");
-    assertThat(fixture.controller.snapshot().pendingEvents()).isZero();
+    fixture.controller().forgetVolume("data");
+    assertThat(fixture.controller().snapshot().pendingEvents()).isZero();
     fixture.runSeconds(60);
     assertThat(fixture.api.events().all()).isEmpty();
   }
@@ -402,7 +402,7 @@ class ControllerEventsTest {
     fixture.reportAndSettle("data", SLOW);
     fixture.clearSent();
     fixture.report("data", LOST);
-    fixture.controller.forgetClaim(fixture.api.claim("data").uid());
+    fixture.controller().forgetClaim(fixture.api.claim("data").uid());
     fixture.runSeconds(2 * RENEWAL_SECONDS);
     assertThat(fixture.sent()).isEmpty();
   }
@@ -486,6 +486,6 @@ class ControllerEventsTest {
   void everChangingReasonsDoNotFillTheMemory() {
     IntStream.range(0, 8).forEach(i -> fixture.reportAndSettle("data", degraded("Reason" + i)));
     // Only the last four Events are remembered.
-    assertThat(Reachable.strings(fixture.controller)).doesNotContain("Degraded/Reason0");
+    assertThat(Reachable.strings(fixture.controller())).doesNotContain("Degraded/Reason0");
   }
 }

@@ -43,7 +43,7 @@ class ControllerGatewayTest {
     fixture.restart();
     fixture.respondTo(ALL_REQUESTS, response);
     fixture.report("data", SLOW);
-    fixture.controller.confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now());
     fixture.runSeconds(5);
 
     fixture.healNetwork();
@@ -110,7 +110,7 @@ class ControllerGatewayTest {
     fixture.runSeconds(10);
 
     assertThat(fixture.sent(EVENTS)).hasSize(1);
-    assertThat(fixture.warnings).isEmpty();
+    assertThat(fixture.warnings()).isEmpty();
   }
 
   static Stream<ApiAnswer> failedReads() {
@@ -167,7 +167,7 @@ class ControllerGatewayTest {
     repeatFaultAndRespondToUpdate(Gateways.of(status, body));
 
     assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1", "Abnormal 1");
-    assertThat(fixture.warnings).hasSize(warnings);
+    assertThat(fixture.warnings()).hasSize(warnings);
   }
 
   @ParameterizedTest
@@ -214,7 +214,7 @@ class ControllerGatewayTest {
 
     fixture.runSeconds(14); // The attempts are at seconds 0, 1, 3, 7 and 15, plus jitter.
     assertThat(fixture.sent(PATCHES)).hasSize(4);
-    assertThat(fixture.warnings).isEmpty();
+    assertThat(fixture.warnings()).isEmpty();
     fixture.runSeconds(5);
     assertThat(fixture.onlyWarning()).contains("returned 409");
   }

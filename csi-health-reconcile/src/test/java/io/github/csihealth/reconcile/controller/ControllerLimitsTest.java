@@ -101,7 +101,7 @@ class ControllerLimitsTest {
     fixture.createAndReport("degraded", SLOW);
     fixture.report("data", HEALTHY); // A recovery.
     fixture.create("missing");
-    fixture.controller.reportMissing(List.of("missing"), fixture.now());
+    fixture.controller().reportMissing(List.of("missing"), fixture.now());
     fixture.createAndReport("lost", LOST);
     fixture.runNow();
     assertThat(fixture.api.events().all())
@@ -253,7 +253,7 @@ class ControllerLimitsTest {
           .as("most of the 20 retries have a time of their own")
           .hasSizeGreaterThan(15);
     }
-    assertThat(fixture.warnings).as("one for patches, and one for Events").hasSize(2);
+    assertThat(fixture.warnings()).as("one for patches, and one for Events").hasSize(2);
   }
 
   @Test
@@ -262,7 +262,7 @@ class ControllerLimitsTest {
     fixture.runSeconds(1);
     fixture.setClock(fixture.now().minus(Duration.ofDays(1)));
     fixture.runSeconds(10);
-    assertThat(fixture.controller.snapshot().writesTotal()).isEqualTo(50);
+    assertThat(fixture.controller().snapshot().writesTotal()).isEqualTo(50);
   }
 
   @Test
@@ -299,7 +299,9 @@ class ControllerLimitsTest {
     assertThat(fixture.sent(EVENTS)).hasSize(2);
     fixture.runSeconds(1);
     assertThat(patchedPvcs()).containsExactly("many-0", "many-1", "many-2", "many-3");
-    assertThat(fixture.warnings).hasSize(2).allMatch(line -> line.contains("timed out after 30 s"));
+    assertThat(fixture.warnings())
+        .hasSize(2)
+        .allMatch(line -> line.contains("timed out after 30 s"));
   }
 
   @Test
@@ -324,13 +326,13 @@ class ControllerLimitsTest {
     fixture.runSeconds(10);
     ControllerRequest request = fixture.sent(PATCHES).get(0).request();
     Instant failure = fixture.now().plusSeconds(5);
-    fixture.controller.failed(request, new IOException("reset"), failure);
-    fixture.controller.completed(request, fixture.api.handle(request), failure);
-    assertThat(fixture.controller.next(failure)).isEmpty();
-    assertThat(fixture.controller.nextWakeUp().orElseThrow())
+    fixture.controller().failed(request, new IOException("reset"), failure);
+    fixture.controller().completed(request, fixture.api.handle(request), failure);
+    assertThat(fixture.controller().next(failure)).isEmpty();
+    assertThat(fixture.controller().nextWakeUp().orElseThrow())
         .as("a backoff of one second, plus up to 20 percent of jitter")
         .isBetween(failure.plusSeconds(1), failure.plusMillis(1200));
-    assertThat(fixture.controller.snapshot().failingWrites()).isOne();
+    assertThat(fixture.controller().snapshot().failingWrites()).isOne();
     assertThat(fixture.onlyWarning()).contains("no response", "reset");
   }
 }

@@ -24,7 +24,7 @@ class ControllerMissingVolumeTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
 
   private void reportMissingAndRunAMinute() {
-    fixture.controller.reportMissing(List.of("data", "unbound"), fixture.now());
+    fixture.controller().reportMissing(List.of("data", "unbound"), fixture.now());
     fixture.runSeconds(60);
   }
 
@@ -41,14 +41,14 @@ class ControllerMissingVolumeTest {
     fixture.runSeconds(600);
     reportMissingAndRunAMinute();
     assertThat(fixture.events("data")).containsExactly("NotFound 1");
-    assertThat(fixture.controller.snapshot().missingClaims()).containsExactly("shop/data");
-    assertThat(fixture.controller.snapshot().unhealthyClaims()).isEmpty();
-    assertThat(fixture.controller.snapshot().unknownReportsTotal()).isZero();
-    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("data");
+    assertThat(fixture.controller().snapshot().missingClaims()).containsExactly("shop/data");
+    assertThat(fixture.controller().snapshot().unhealthyClaims()).isEmpty();
+    assertThat(fixture.controller().snapshot().unknownReportsTotal()).isZero();
+    assertThat(fixture.controller().unhealthyVolumes()).containsExactly("data");
 
     reportAndRunAMinute(VolumeHealthReport.HEALTHY);
     assertThat(fixture.events("data")).containsExactly("NotFound 1", "Recovered 1");
-    assertThat(fixture.controller.snapshot().missingClaims()).isEmpty();
+    assertThat(fixture.controller().snapshot().missingClaims()).isEmpty();
     assertThat(fixture.sent(PATCHES)).isEmpty();
   }
 
@@ -74,12 +74,12 @@ class ControllerMissingVolumeTest {
     reportAndRunAMinute(SLOW);
     fixture.restart();
 
-    fixture.controller.reportMissing(List.of("unbound", "data", "logs"), fixture.now());
+    fixture.controller().reportMissing(List.of("unbound", "data", "logs"), fixture.now());
     fixture.runSeconds(60);
 
     assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
     assertThat(fixture.stored("logs").conditions()).isEmpty();
-    assertThat(fixture.controller.snapshot().missingClaims())
+    assertThat(fixture.controller().snapshot().missingClaims())
         .containsExactlyInAnyOrder("shop/data", "shop/logs");
   }
 
@@ -94,7 +94,7 @@ class ControllerMissingVolumeTest {
     assertThat(fixture.stored("data").conditions())
         .extracting(condition -> condition.status() + "/" + condition.reason())
         .containsExactly("INACCESSIBLE/Offline", "INACCESSIBLE/VolumeNotFound");
-    assertThat(fixture.controller.snapshot().missingClaims()).containsExactly("shop/data");
+    assertThat(fixture.controller().snapshot().missingClaims()).containsExactly("shop/data");
   }
 
   @ParameterizedTest
@@ -114,7 +114,7 @@ class ControllerMissingVolumeTest {
   }
 
   private Freshness freshnessAfterAPoll() {
-    fixture.controller.confirm(volume -> true, fixture.now(), fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now(), fixture.now());
     fixture.runSeconds(60);
     return fixture.freshness("data");
   }

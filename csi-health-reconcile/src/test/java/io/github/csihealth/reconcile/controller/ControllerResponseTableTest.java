@@ -73,7 +73,7 @@ class ControllerResponseTableTest {
           var controller = new FaultyController(kind, response, LASTING);
           controller.runSecondsExpectingFailure(2 * LONGEST_BACKOFF_SECONDS);
           // The backoff doubles from 1 second, so ten minutes have room for about ten attempts.
-          assertThat(controller.failures).as("attempts").isLessThanOrEqualTo(12);
+          assertThat(controller.failures()).as("attempts").isLessThanOrEqualTo(12);
           controller.checkLog();
           controller.reportAndCheckLaterFault(/* mayHoldUpPatch= */ READS.contains(kind));
         });
@@ -95,12 +95,12 @@ class ControllerResponseTableTest {
 
   /** A controller whose requests of one kind get a failed response, once or each time. */
   private static final class FaultyController {
-    final List<String> log = new ArrayList<>();
-    final ControllerRequestKind kind;
-    final FailedResponse response;
-    final Situation situation;
+    private final List<String> log = new ArrayList<>();
+    private final ControllerRequestKind kind;
+    private final FailedResponse response;
+    private final Situation situation;
     final ControllerFixture fixture;
-    int failures;
+    private int failures;
 
     FaultyController(ControllerRequestKind kind, FailedResponse response, Recurrence recurrence) {
       this.kind = kind;
@@ -130,6 +130,10 @@ class ControllerResponseTableTest {
       assertThat(failures).as("failed requests").isPositive();
     }
 
+    int failures() {
+      return failures;
+    }
+
     boolean isDone() {
       return situation.isDone().getAsBoolean();
     }
@@ -149,7 +153,8 @@ class ControllerResponseTableTest {
       }
       assertThat(log)
           .filteredOn(line -> line.contains(response.inMessage()))
-          .allSatisfy(line -> assertThat(line).doesNotContainPattern(response.uncheckedCauses()));
+          .allSatisfy(
+              line -> assertThat(line).doesNotContainPattern(response.unsupportedCausesPattern()));
     }
 
     void reportAndCheckLaterFault(boolean mayHoldUpPatch) {

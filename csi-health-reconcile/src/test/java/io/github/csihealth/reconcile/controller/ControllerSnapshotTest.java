@@ -24,7 +24,7 @@ class ControllerSnapshotTest {
     fixture.restart();
     fixture.reportAndSettle("data", SLOW);
     fixture.report("data", LOST);
-    assertThat(fixture.controller.snapshot().pendingWrites()).isOne();
+    assertThat(fixture.controller().snapshot().pendingWrites()).isOne();
   }
 
   @Test
@@ -37,7 +37,7 @@ class ControllerSnapshotTest {
     fixture.createAndReportMany(1, SLOW);
     fixture.runSeconds(10);
     fixture.report("data", LOST);
-    assertThat(fixture.controller.snapshot().pendingWrites()).isOne();
+    assertThat(fixture.controller().snapshot().pendingWrites()).isOne();
   }
 
   @Test
@@ -48,7 +48,7 @@ class ControllerSnapshotTest {
     fixture.storeByAnotherWriter("data", LOST);
     fixture.runSeconds(10);
     assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
-    ControllerSnapshot snapshot = fixture.controller.snapshot();
+    ControllerSnapshot snapshot = fixture.controller().snapshot();
     assertThat(snapshot.unhealthyClaims()).containsOnlyKeys("shop/data");
     assertThat(snapshot.monitoredClaims()).as("data and other").isEqualTo(2);
     assertThat(snapshot.writesTotal()).as("Slow, and its restoration").isEqualTo(2);
@@ -62,7 +62,7 @@ class ControllerSnapshotTest {
   void withoutAReportStoredHealthCountsAndIsNoConflict() {
     fixture.storeByAnotherWriter("data", LOST);
     fixture.runSeconds(10);
-    ControllerSnapshot snapshot = fixture.controller.snapshot();
+    ControllerSnapshot snapshot = fixture.controller().snapshot();
     assertThat(snapshot.unhealthyClaims()).containsOnlyKeys("shop/data");
     assertThat(snapshot.conflictsTotal()).isZero();
     assertThat(snapshot.pendingWrites()).isZero();
@@ -76,17 +76,17 @@ class ControllerSnapshotTest {
     fixture.reportAndSettle("data", HEALTHY);
     // The PVC data still stores Slow, but the snapshot goes by its healthy report. The PVC many-1
     // loses its PV, so it is no longer monitored.
-    fixture.controller.forgetVolume("many-1");
-    assertThat(fixture.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/many-0");
+    fixture.controller().forgetVolume("many-1");
+    assertThat(fixture.controller().snapshot().unhealthyClaims()).containsOnlyKeys("shop/many-0");
 
-    fixture.controller.forgetVolume("data");
-    assertThat(fixture.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/many-0");
+    fixture.controller().forgetVolume("data");
+    assertThat(fixture.controller().snapshot().unhealthyClaims()).containsOnlyKeys("shop/many-0");
   }
 
   @Test
   void aWriteThatOnlyWaitsIsNotFailing() {
     fixture.report("data", SLOW); // The controller does not run, so nothing is sent.
-    assertThat(fixture.controller.snapshot().failingWrites()).isZero();
+    assertThat(fixture.controller().snapshot().failingWrites()).isZero();
   }
 
   @Test
@@ -97,8 +97,8 @@ class ControllerSnapshotTest {
     fixture.report("data", HEALTHY);
     fixture.runNow();
     assertThat(fixture.sent(PATCHES)).hasSize(1);
-    assertThat(fixture.controller.snapshot().failingWrites()).isZero();
-    assertThat(fixture.controller.snapshot().pendingWrites()).isZero();
+    assertThat(fixture.controller().snapshot().failingWrites()).isZero();
+    assertThat(fixture.controller().snapshot().pendingWrites()).isZero();
   }
 
   @Test
@@ -107,11 +107,11 @@ class ControllerSnapshotTest {
     fixture.restart();
     fixture.reportAndSettle("data", UNRECOGNIZED);
     assertThat(fixture.stored("data").state()).isEqualTo(HealthState.UNKNOWN);
-    assertThat(fixture.controller.snapshot().pendingWrites()).isZero();
+    assertThat(fixture.controller().snapshot().pendingWrites()).isZero();
     fixture.restart();
-    assertThat(fixture.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
-    assertThat(fixture.controller.snapshot().pendingWrites()).isZero();
+    assertThat(fixture.controller().snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
+    assertThat(fixture.controller().snapshot().pendingWrites()).isZero();
     fixture.report("data", HEALTHY);
-    assertThat(fixture.controller.snapshot().pendingWrites()).isOne();
+    assertThat(fixture.controller().snapshot().pendingWrites()).isOne();
   }
 }

@@ -40,13 +40,13 @@ class EventHistoryTest {
     fixture.api.disableGate();
     fixture.reportAndSettle("data", SLOW);
     fixture.restart();
-    assertThat(fixture.controller.snapshot().unhealthyClaims())
+    assertThat(fixture.controller().snapshot().unhealthyClaims())
         .as("an Event is no report")
         .isEmpty();
-    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("data");
+    assertThat(fixture.controller().unhealthyVolumes()).containsExactly("data");
     fixture.reportAndSettle("data", HEALTHY);
     assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1");
-    assertThat(fixture.controller.unhealthyVolumes()).isEmpty();
+    assertThat(fixture.controller().unhealthyVolumes()).isEmpty();
   }
 
   @ParameterizedTest
@@ -59,7 +59,7 @@ class EventHistoryTest {
     fixture.restart();
     fixture.reportAndSettle("data", SLOW);
     assertThat(fixture.sent("/shop/")).as("one Event and one patch").hasSize(2);
-    assertThat(fixture.warnings).isEmpty();
+    assertThat(fixture.warnings()).isEmpty();
   }
 
   @Test
@@ -67,10 +67,10 @@ class EventHistoryTest {
     fixture.hang(EVENT_LISTS);
     fixture.restart();
     fixture.reportAndSettle("data", SLOW);
-    assertThat(fixture.controller.isReadyToPoll()).isFalse();
+    assertThat(fixture.controller().isReadyToPoll()).isFalse();
     assertThat(fixture.api.events().all()).isEmpty();
     fixture.runSeconds(30 - SETTLE_SECONDS); // The list times out after 30 seconds.
-    assertThat(fixture.controller.isReadyToPoll()).isTrue();
+    assertThat(fixture.controller().isReadyToPoll()).isTrue();
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
   }
 
@@ -78,7 +78,7 @@ class EventHistoryTest {
   void withoutTheEventHistoryNothingIsListed() {
     fixture.options.eventHistory(false);
     fixture.restart();
-    assertThat(fixture.controller.isReadyToPoll()).isTrue();
+    assertThat(fixture.controller().isReadyToPoll()).isTrue();
     assertThat(fixture.sent()).isEmpty();
   }
 
@@ -112,7 +112,7 @@ class EventHistoryTest {
     IntStream.range(0, 5).forEach(i -> fixture.report("many-" + i, HEALTHY));
     fixture.runSeconds(1);
     fixture.restart();
-    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("many-5");
+    assertThat(fixture.controller().unhealthyVolumes()).containsExactly("many-5");
   }
 
   @Test
@@ -121,7 +121,7 @@ class EventHistoryTest {
     fixture.reportAndSettle("data", SLOW);
     forgeEvent("{'reason': 'Resized'}");
     fixture.restart();
-    assertThat(fixture.controller.unhealthyVolumes()).isEmpty();
+    assertThat(fixture.controller().unhealthyVolumes()).isEmpty();
   }
 
   @ParameterizedTest
@@ -134,7 +134,7 @@ class EventHistoryTest {
     for (int restarts = 0; restarts < 2; restarts++) {
       fixture.restart();
       if (isMissing) {
-        fixture.controller.reportMissing(List.of("data"), fixture.now());
+        fixture.controller().reportMissing(List.of("data"), fixture.now());
       } else {
         fixture.report("data", UNRECOGNIZED);
       }
@@ -163,7 +163,7 @@ class EventHistoryTest {
     fixture.clearSent();
     fixture.runSeconds(10);
     assertThat(fixture.sent(EVENT_LISTS).get(0).request().path()).doesNotContain("continue=");
-    assertThat(fixture.controller.unhealthyVolumes()).hasSize(EVENTS_PER_PAGE + 1);
+    assertThat(fixture.controller().unhealthyVolumes()).hasSize(EVENTS_PER_PAGE + 1);
   }
 
   @Test
@@ -210,7 +210,7 @@ class EventHistoryTest {
     fixture.restart();
     fixture.reportAndSettle("data", UNRECOGNIZED);
     assertThat(fixture.stored("data").conditions()).isEmpty();
-    assertThat(fixture.controller.snapshot().unhealthyClaims()).isEmpty();
+    assertThat(fixture.controller().snapshot().unhealthyClaims()).isEmpty();
   }
 
   @Test
@@ -220,7 +220,7 @@ class EventHistoryTest {
     fixture.restart();
     fixture.runSeconds(10);
     assertThat(fixture.stored("data").conditions()).isEqualTo(LOST.conditions());
-    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("data");
+    assertThat(fixture.controller().unhealthyVolumes()).containsExactly("data");
     fixture.reportAndSettle("data", LOST);
     assertThat(fixture.events("data")).containsExactly("Recovered 1", "Abnormal 1");
   }
@@ -268,9 +268,9 @@ class EventHistoryTest {
     fixture.create("healthy");
     fixture.report("healthy", HEALTHY);
     fixture.reportAndSettle("data", SLOW);
-    fixture.options.after(fixture.controller);
+    fixture.options.after(fixture.controller());
     fixture.restart();
-    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("data");
+    assertThat(fixture.controller().unhealthyVolumes()).containsExactly("data");
     fixture.reportAndSettle("data", HEALTHY);
     assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Recovered 1");
   }
@@ -282,10 +282,10 @@ class EventHistoryTest {
     fixture.api.events().forbidListing();
     fixture.reportAndSettle("data", SLOW);
     for (int restarts = 0; restarts < 2; restarts++) {
-      fixture.options.after(fixture.controller);
+      fixture.options.after(fixture.controller());
       fixture.restart();
     }
-    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("data");
+    assertThat(fixture.controller().unhealthyVolumes()).containsExactly("data");
     fixture.reportAndSettle("data", SLOW);
     assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Abnormal 1");
   }

@@ -57,13 +57,13 @@ class HeartbeatLeaseTest {
 
   /** Ends a poll that has checked only these volumes, and runs past the next renewal. */
   private void pollAndRun20Seconds(String... confirmed) {
-    fixture.controller.confirm(Set.of(confirmed)::contains, fixture.now(), fixture.now());
+    fixture.controller().confirm(Set.of(confirmed)::contains, fixture.now(), fixture.now());
     fixture.runSeconds(20);
   }
 
   /** Runs until the next renewal, so that a write in the second after it cannot be a renewal. */
   private void runNextRenewal() {
-    fixture.setClock(fixture.controller.nextWakeUp().orElseThrow());
+    fixture.setClock(fixture.controller().nextWakeUp().orElseThrow());
     fixture.runNow();
   }
 
@@ -114,7 +114,7 @@ class HeartbeatLeaseTest {
 
   @Test
   void aPvcIsFreshSoonAfterTheFirstPollAndAfterAChange() {
-    fixture.controller.confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now());
     fixture.runSeconds(1);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.FRESH);
     fixture.touch("data");
@@ -132,7 +132,7 @@ class HeartbeatLeaseTest {
     // the PVC only as Pending.
     fixture.api.takeClaimChange().orElseThrow();
     for (int i = 0; i < 4; i++) {
-      fixture.controller.confirm(volume -> true, fixture.now());
+      fixture.controller().confirm(volume -> true, fixture.now());
       fixture.runSeconds(5);
     }
     assertThat(leaseMethods()).as("only the routine renewal").containsExactly("PUT");
@@ -141,9 +141,9 @@ class HeartbeatLeaseTest {
   @Test
   void aVolumeThatIsCheckedAgainIsFreshWithinFiveSeconds() {
     pollAndRun20Seconds("data", "other");
-    fixture.controller.reportFailure("data", fixture.now());
+    fixture.controller().reportFailure("data", fixture.now());
     fixture.runSeconds(1);
-    fixture.controller.confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now());
     fixture.runSeconds(1);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.STALE);
     fixture.runSeconds(4);
@@ -153,10 +153,10 @@ class HeartbeatLeaseTest {
   @Test
   void aWithdrawalMakesPvcsStaleAtOnceButCannotOverwriteASuccessor() {
     pollAndRun20Seconds("data", "other");
-    ControllerRequest withdrawal = fixture.controller.withdrawHeartbeat().orElseThrow();
+    ControllerRequest withdrawal = fixture.controller().withdrawHeartbeat().orElseThrow();
     assertThat(fixture.api.handle(withdrawal).status()).isEqualTo(200);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.STALE);
-    ClaimHealthController predecessor = fixture.controller;
+    ClaimHealthController predecessor = fixture.controller();
     fixture.restart();
     assertThat(fixture.api.handle(predecessor.withdrawHeartbeat().orElseThrow()).status())
         .isEqualTo(409);
@@ -172,7 +172,7 @@ class HeartbeatLeaseTest {
   void aFailedUpdateIsLoggedAndTheLeaseIsReadAgainWithBackoff(int code) {
     for (int outage = 0; outage < 3; outage++) {
       fixture.clearSent();
-      fixture.setClock(fixture.controller.nextWakeUp().orElseThrow()); // The next renewal is due.
+      fixture.setClock(fixture.controller().nextWakeUp().orElseThrow()); // The next renewal is due.
       fixture.respondTo(LEASES, FakeApiServer.status(code));
       fixture.runNow();
       fixture.healNetwork();
@@ -187,10 +187,10 @@ class HeartbeatLeaseTest {
 
   @Test
   void aPollWithoutAStartCountsFromTheEndOfThePollBefore() {
-    fixture.controller.confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now());
     fixture.runSeconds(60);
     assertThat(Instant.parse(annotation("poll-start"))).as("no poll came before").isBefore(T0);
-    fixture.controller.confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now());
     fixture.runSeconds(20);
     assertThat(annotation("poll-start")).isEqualTo(T0.toString());
   }
@@ -216,7 +216,7 @@ class HeartbeatLeaseTest {
     Instant pollStart = T0;
     fixture.runSeconds(20);
     fixture.create("new");
-    fixture.controller.confirm(Set.of("data", "other")::contains, pollStart, fixture.now());
+    fixture.controller().confirm(Set.of("data", "other")::contains, pollStart, fixture.now());
     fixture.runSeconds(20);
     assertThat(annotation("unchecked")).isEmpty();
   }
@@ -247,7 +247,7 @@ class HeartbeatLeaseTest {
 
   @Test
   void aDriverWithoutVolumesHasNoOutage() {
-    fixture.controller.observeAll(List.of(), List.of());
+    fixture.controller().observeAll(List.of(), List.of());
     fixture.runSeconds(60);
     pollAndRun20Seconds();
     assertThat(annotation("last-contact")).isEqualTo(T0.plusSeconds(60).toString());
@@ -263,9 +263,9 @@ class HeartbeatLeaseTest {
 
     // The watch shows the restore: the PVC other goes back to its old version, or disappears.
     if (isPvcInTheBackup) {
-      fixture.controller.observe(Claim.fromTree(backup));
+      fixture.controller().observe(Claim.fromTree(backup));
     } else {
-      fixture.controller.forgetClaim(fixture.api.claim("other").uid());
+      fixture.controller().forgetClaim(fixture.api.claim("other").uid());
     }
     pollAndRun20Seconds("data", "other");
 
@@ -283,20 +283,20 @@ class HeartbeatLeaseTest {
 
   @Test
   void aFailedCallMakesItsPvcStaleWithinASecondOfTheLastWrite() {
-    fixture.controller.confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now());
     fixture.runSeconds(1);
-    fixture.controller.reportFailure("data", fixture.now());
+    fixture.controller().reportFailure("data", fixture.now());
     fixture.runSeconds(1);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.STALE);
   }
 
   @Test
   void failedCallsCostAtMostOneLeaseUpdatePerSecond() {
-    fixture.controller.confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now());
     fixture.runSeconds(1);
-    fixture.controller.reportFailure("data", fixture.now());
-    assertThat(fixture.controller.next(fixture.now().plusMillis(999))).isEmpty();
-    assertThat(fixture.controller.next(fixture.now().plusSeconds(1))).isPresent();
+    fixture.controller().reportFailure("data", fixture.now());
+    assertThat(fixture.controller().next(fixture.now().plusMillis(999))).isEmpty();
+    assertThat(fixture.controller().next(fixture.now().plusSeconds(1))).isPresent();
   }
 
   /** With polls every 5 minutes, the limit is 11 minutes, or 660 seconds. */
@@ -355,7 +355,7 @@ class HeartbeatLeaseTest {
   @Test
   void theLeaseHasTheStartOfThePollAndNotItsEnd() {
     fixture.runSeconds(30);
-    fixture.controller.confirm(volume -> true, T0.plusSeconds(5), fixture.now());
+    fixture.controller().confirm(volume -> true, T0.plusSeconds(5), fixture.now());
     fixture.runSeconds(20);
     assertThat(annotation("poll-start")).isEqualTo(T0.plusSeconds(5).toString());
   }
@@ -365,7 +365,7 @@ class HeartbeatLeaseTest {
     pollAndRun20Seconds("data", "other");
     runNextRenewal();
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.FRESH);
-    fixture.controller.reportFailure("data", fixture.now());
+    fixture.controller().reportFailure("data", fixture.now());
     fixture.touch("other");
     fixture.runSeconds(1);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.STALE);
@@ -377,7 +377,7 @@ class HeartbeatLeaseTest {
     pollAndRun20Seconds("data", "other");
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.FRESH);
     runNextRenewal();
-    fixture.controller.reportFailure("data", fixture.now());
+    fixture.controller().reportFailure("data", fixture.now());
     fixture.runSeconds(1);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.STALE);
   }
@@ -425,7 +425,7 @@ class HeartbeatLeaseTest {
   void aVolumeThatIsUncheckedNowDisplacesOneThatWasCheckedAgain() {
     fixture.createAndReportMany(MAX_UNCHECKED, SLOW);
     pollAndRun20Seconds("data", "other");
-    fixture.controller.confirm(volume -> !volume.equals("data"), fixture.now(), fixture.now());
+    fixture.controller().confirm(volume -> !volume.equals("data"), fixture.now(), fixture.now());
     fixture.runSeconds(20);
     assertThat(annotation("unchecked").split(" "))
         .hasSize(MAX_UNCHECKED)

@@ -83,7 +83,7 @@ class NodeHealthControllerTest {
 
   private void restartWithEventHistory() {
     fixture.restart();
-    fixture.controller.loadEventHistory();
+    fixture.controller().loadEventHistory();
     fixture.runSeconds(1);
   }
 
@@ -97,7 +97,7 @@ class NodeHealthControllerTest {
   }
 
   private void reportStorageAndRun(StorageHealthReport report) {
-    fixture.controller.reportStorage("disk", report, fixture.now());
+    fixture.controller().reportStorage("disk", report, fixture.now());
     fixture.runSeconds(1);
   }
 
@@ -147,15 +147,15 @@ class NodeHealthControllerTest {
   @Test
   void byDefaultAFaultGetsOnlyAnEventOnItsVolumeAndALogLine() {
     fixture.report("web", "data", Map.of("mount", degraded("Full:no space")));
-    assertThat(fixture.controller.pendingEvents()).isOne();
-    assertThat(fixture.controller.pendingWrites()).isZero();
+    assertThat(fixture.controller().pendingEvents()).isOne();
+    assertThat(fixture.controller().pendingWrites()).isZero();
     fixture.runSeconds(1);
     JsonNode event = Iterables.getOnlyElement(fixture.api.events().all());
     assertThat(event.path("type").asText()).isEqualTo("Warning");
     assertThat(event.path("message").asText())
         .isEqualTo("Volume data (PVC data) has Degraded/Full: no space");
     assertThat(event.at("/involvedObject/fieldPath").asText()).isEqualTo("spec.volumes{data}");
-    assertThat(fixture.controller.pendingEvents()).isZero();
+    assertThat(fixture.controller().pendingEvents()).isZero();
     reportAndRun(degraded("Full:still no space"));
     reportAndRun(HEALTHY);
     assertThat(events()).containsExactly("VolumeHealthAbnormal 1", "VolumeHealthRecovered 1");
@@ -164,7 +164,7 @@ class NodeHealthControllerTest {
             "Pod shop/web: Volume data (PVC data) has Degraded/Full: no space",
             "Pod shop/web: Volume data (PVC data) has no condition");
     assertThat(fixture.sent(POD)).isEmpty();
-    assertThat(fixture.warnings).isEmpty();
+    assertThat(fixture.warnings()).isEmpty();
   }
 
   @Test
@@ -182,7 +182,7 @@ class NodeHealthControllerTest {
     fixture.restart();
     List.of("data", "logs").forEach(volume -> fixture.report("web", volume, Map.of("mount", SLOW)));
     List.of("disk", "file")
-        .forEach(driver -> fixture.controller.reportStorage(driver, PATH_LOST, fixture.now()));
+        .forEach(driver -> fixture.controller().reportStorage(driver, PATH_LOST, fixture.now()));
     fixture.runSeconds(RENEWAL_SECONDS - 1);
     assertThat(events())
         .as("two volumes and two backends")
@@ -244,9 +244,9 @@ class NodeHealthControllerTest {
   void aFaultIsStoredOnceAndKeepsItsTimeAcrossARestart(HealthPlace place) {
     fixture.restartStoringIn(place);
     fixture.report("web", "data", Map.of("mount", SLOW));
-    assertThat(fixture.controller.pendingWrites()).isOne();
+    assertThat(fixture.controller().pendingWrites()).isOne();
     fixture.runSeconds(1);
-    assertThat(fixture.controller.pendingWrites()).isZero();
+    assertThat(fixture.controller().pendingWrites()).isZero();
     fixture.restart();
     assertThat(fixture.knownConditions("web", "data")).isEqualTo(SLOW.conditions());
     reportAndRun(SLOW);
@@ -256,7 +256,7 @@ class NodeHealthControllerTest {
     reportAndRun(HEALTHY);
     assertThat(fixture.stored("web", "data", place).conditions()).isEmpty();
     assertThat(events()).containsExactly("VolumeHealthAbnormal 1", "VolumeHealthRecovered 1");
-    assertThat(fixture.warnings).isEmpty();
+    assertThat(fixture.warnings()).isEmpty();
   }
 
   @ParameterizedTest
@@ -267,7 +267,7 @@ class NodeHealthControllerTest {
     List.of("1", "2", "3").forEach(message -> reportAndRun(degraded("Slow:" + message)));
     assertThat(fixture.stored("web", "data", place).conditions())
         .isEqualTo(degraded("Slow:2").conditions());
-    assertThat(fixture.controller.pendingWrites()).isZero();
+    assertThat(fixture.controller().pendingWrites()).isZero();
     fixture.runSeconds(300);
     assertThat(fixture.stored("web", "data", place))
         .isEqualTo(new VolumeHealthStatus(degraded("Slow:3").conditions(), T0));
@@ -405,7 +405,7 @@ class NodeHealthControllerTest {
             "PATCH /api/v1/namespaces/shop/pods/web/status");
     assertThat(fixture.stored("web", "data", HealthPlace.STATUS).conditions())
         .isEqualTo(SLOW.conditions());
-    assertThat(fixture.warnings).isEmpty();
+    assertThat(fixture.warnings()).isEmpty();
   }
 
   @Test
@@ -443,9 +443,9 @@ class NodeHealthControllerTest {
         .hasMessageContaining("typo");
     for (String metadata : List.of("{'uid': 'u'}", "{'resourceVersion': '1'}")) {
       JsonNode object = Shop.json("{'metadata': %s}", metadata);
-      assertThatThrownBy(() -> fixture.controller.observePod(object))
+      assertThatThrownBy(() -> fixture.controller().observePod(object))
           .hasMessageContaining("missing");
-      assertThatThrownBy(() -> fixture.controller.observeCsiNode(object))
+      assertThatThrownBy(() -> fixture.controller().observeCsiNode(object))
           .hasMessageContaining("missing");
     }
   }
@@ -568,7 +568,7 @@ class NodeHealthControllerTest {
   void anIgnoredVolumeLosesItsAnnotationWithoutAnEventUntilItsNextReport() {
     fixture.restartStoringIn(HealthPlace.ANNOTATION);
     reportAndRun(SLOW);
-    fixture.controller.ignore(podUid(), "data");
+    fixture.controller().ignore(podUid(), "data");
     assertThat(fixture.knownConditions("web", "data")).isEmpty();
     fixture.runSeconds(2 * RENEWAL_SECONDS);
     assertThat(fixture.pod("web").annotatedHealth()).isEmpty();
@@ -582,9 +582,9 @@ class NodeHealthControllerTest {
   void aCompletedPodLosesItsAnnotationWithoutAnEventAndIgnoresReports() {
     fixture.restartStoringIn(HealthPlace.ANNOTATION);
     reportAndRun(SLOW);
-    assertThat(fixture.controller.podsWithMounts()).hasSize(1);
+    assertThat(fixture.controller().podsWithMounts()).hasSize(1);
     fixture.patchAndRun("web", "{'status': {'phase': 'Succeeded'}}");
-    assertThat(fixture.controller.podsWithMounts()).isEmpty();
+    assertThat(fixture.controller().podsWithMounts()).isEmpty();
     reportAndRun(OFFLINE);
     fixture.runSeconds(2 * RENEWAL_SECONDS);
     assertThat(fixture.pod("web").annotatedHealth()).isEmpty();
@@ -599,7 +599,7 @@ class NodeHealthControllerTest {
     fixture.restart();
     reportAndRun(SLOW);
     fixture.patchAndRun("web", "{'metadata': {'deletionTimestamp': '%s'}}", fixture.now());
-    assertThat(fixture.controller.podsWithMounts()).hasSize(isEnabled ? 1 : 0);
+    assertThat(fixture.controller().podsWithMounts()).hasSize(isEnabled ? 1 : 0);
     assertThat(fixture.pod("web").annotatedHealth()).hasSize(isEnabled ? 1 : 0);
   }
 
@@ -610,20 +610,20 @@ class NodeHealthControllerTest {
     fixture.restart();
     fixture.report("web", "data", Map.of("mount", OFFLINE));
     fixture.clearSent();
-    fixture.controller.forgetPod(podUid());
+    fixture.controller().forgetPod(podUid());
     fixture.runSeconds(2 * RENEWAL_SECONDS);
     assertThat(fixture.sent()).isEmpty();
-    assertThat(Reachable.strings(fixture.controller)).doesNotContain(podUid(), "shop/web");
+    assertThat(Reachable.strings(fixture.controller())).doesNotContain(podUid(), "shop/web");
   }
 
   @Test
   void theObjectsOfAnotherNodeAreIgnored() {
     fixture.restartStoringIn(HealthPlace.STATUS);
-    fixture.controller.forgetPod(podUid());
+    fixture.controller().forgetPod(podUid());
     fixture.patchAndRun("web", "{'spec': {'nodeName': 'node-2'}}");
     fixture.createCsiNode("node-2");
     fixture.deliver();
-    assertThat(fixture.controller.pods()).isEmpty();
+    assertThat(fixture.controller().pods()).isEmpty();
     reportStorageAndRun(PATH_LOST);
     assertThat(fixture.sent())
         .extracting(sent -> sent.request().toString())
@@ -644,8 +644,8 @@ class NodeHealthControllerTest {
 
   @Test
   void theDeletionOfAnUnknownPodChangesNothing() {
-    fixture.controller.forgetPod("unknown");
-    assertThat(fixture.controller.pods()).hasSize(1);
+    fixture.controller().forgetPod("unknown");
+    assertThat(fixture.controller().pods()).hasSize(1);
   }
 
   @Test
@@ -653,7 +653,7 @@ class NodeHealthControllerTest {
     fixture.options.terminatingPods(true);
     fixture.restart();
     fixture.patchAndRun("web", "{'status': {'phase': 'Succeeded'}}");
-    assertThat(fixture.controller.podsWithMounts()).isEmpty();
+    assertThat(fixture.controller().podsWithMounts()).isEmpty();
   }
 
   @Test
@@ -662,9 +662,9 @@ class NodeHealthControllerTest {
     fixture.report("web", "data", Map.of("mount", SLOW));
     fixture.runSeconds(10);
     fixture.createPod("web"); // With another UID.
-    assertThat(fixture.controller.pods()).containsExactly(fixture.pod("web"));
-    assertThat(fixture.controller.nextWakeUp()).isEmpty();
-    assertThat(Reachable.strings(fixture.controller)).doesNotContain(oldUid);
+    assertThat(fixture.controller().pods()).containsExactly(fixture.pod("web"));
+    assertThat(fixture.controller().nextWakeUp()).isEmpty();
+    assertThat(Reachable.strings(fixture.controller())).doesNotContain(oldUid);
   }
 
   // The storage backend
@@ -684,15 +684,15 @@ class NodeHealthControllerTest {
   @Test
   void aBackendIsStoredWhileItsDriverIsRegistered() {
     fixture.restartStoringIn(HealthPlace.STATUS);
-    fixture.controller.reportStorage("disk", PATH_LOST, fixture.now());
-    assertThat(fixture.controller.pendingWrites()).isOne();
+    fixture.controller().reportStorage("disk", PATH_LOST, fixture.now());
+    assertThat(fixture.controller().pendingWrites()).isOne();
     fixture.runSeconds(1);
     assertThat(fixture.storedBackend().conditions()).hasToString("[StorageDegraded/PathLost]");
     fixture.patchAndRun(NodeControllerFixture.NODE, "{'spec': {'drivers': []}}");
     assertThat(fixture.storedBackend().conditions()).isEmpty();
-    assertThat(fixture.controller.storageHealth().get("disk").state()).isEqualTo(UNHEALTHY);
+    assertThat(fixture.controller().storageHealth().get("disk").state()).isEqualTo(UNHEALTHY);
     assertThat(events()).isEmpty();
-    assertThat(fixture.warnings).isEmpty();
+    assertThat(fixture.warnings()).isEmpty();
   }
 
   @Test
@@ -737,7 +737,7 @@ class NodeHealthControllerTest {
     assertThat(Iterables.getLast(fixture.api.events().all()).path("type").asText())
         .isEqualTo("Normal");
     assertThat(fixture.sent(CSI_NODE)).isEmpty();
-    assertThat(fixture.warnings).isEmpty();
+    assertThat(fixture.warnings()).isEmpty();
   }
 
   @Test
@@ -767,15 +767,15 @@ class NodeHealthControllerTest {
   void aRepairDuringARestartIsAnnouncedOnceACheckHasAResult() {
     reportAndRun(SLOW);
     restartWithEventHistory();
-    assertThat(fixture.controller.earlierWarning(podUid(), "data"))
+    assertThat(fixture.controller().earlierWarning(podUid(), "data"))
         .isEqualTo(new VolumeHealthStatus(SLOW.conditions(), T0));
-    assertThat(fixture.controller.earlierWarning(podUid(), "logs"))
+    assertThat(fixture.controller().earlierWarning(podUid(), "logs"))
         .isEqualTo(VolumeHealthStatus.ABSENT);
     reportAndRun(UNRECOGNIZED);
     assertThat(events()).containsExactly("VolumeHealthAbnormal 1");
     reportAndRun(HEALTHY);
     assertThat(events()).containsExactly("VolumeHealthAbnormal 1", "VolumeHealthRecovered 1");
-    assertThat(fixture.controller.earlierWarning(podUid(), "data"))
+    assertThat(fixture.controller().earlierWarning(podUid(), "data"))
         .isEqualTo(VolumeHealthStatus.ABSENT);
   }
 
@@ -785,11 +785,11 @@ class NodeHealthControllerTest {
     restartWithEventHistory();
     fixture.runSeconds(3600 - 100);
     fixture.runNow(); // An idle controller tidies up only when it is called.
-    assertThat(fixture.controller.earlierWarning(podUid(), "data"))
+    assertThat(fixture.controller().earlierWarning(podUid(), "data"))
         .isEqualTo(new VolumeHealthStatus(SLOW.conditions(), T0));
     fixture.runSeconds(100 + 1);
     fixture.runNow();
-    assertThat(fixture.controller.earlierWarning(podUid(), "data"))
+    assertThat(fixture.controller().earlierWarning(podUid(), "data"))
         .isEqualTo(VolumeHealthStatus.ABSENT);
   }
 
@@ -797,11 +797,11 @@ class NodeHealthControllerTest {
   void eventsAreListedOnlyInTheNamespacesOfPodsWithVolumes() {
     fixture.createPod("plain");
     fixture.patchAndRun("plain", "{'metadata': {'namespace': 'bank'}, 'spec': {'volumes': []}}");
-    assertThat(fixture.controller.isLoadingEventHistory()).isFalse();
-    fixture.controller.loadEventHistory();
-    assertThat(fixture.controller.isLoadingEventHistory()).isTrue();
+    assertThat(fixture.controller().isLoadingEventHistory()).isFalse();
+    fixture.controller().loadEventHistory();
+    assertThat(fixture.controller().isLoadingEventHistory()).isTrue();
     fixture.runSeconds(1);
-    assertThat(fixture.controller.isLoadingEventHistory()).isFalse();
+    assertThat(fixture.controller().isLoadingEventHistory()).isFalse();
     assertThat(fixture.sent())
         .extracting(sent -> sent.request().path())
         .containsExactly(

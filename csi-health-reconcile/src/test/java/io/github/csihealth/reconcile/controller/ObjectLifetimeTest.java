@@ -29,15 +29,16 @@ class ObjectLifetimeTest {
     fixture.runSeconds(10);
     fixture.pauseWatch();
     if (isPvcForgotten) {
-      fixture.controller.forgetClaim(fixture.api.claim("data").uid());
+      fixture.controller().forgetClaim(fixture.api.claim("data").uid());
     } else {
-      fixture.controller.forgetVolume("data");
+      fixture.controller().forgetVolume("data");
     }
     fixture.api.stripHealth("data");
     fixture.clearSent();
     fixture.runSeconds(24 * 3600);
-    fixture.controller.observeAll(
-        List.of(fixture.api.claim("data")), List.of(fixture.api.volume("data")));
+    fixture
+        .controller()
+        .observeAll(List.of(fixture.api.claim("data")), List.of(fixture.api.volume("data")));
     fixture.runSeconds(600);
     assertThat(fixture.sent()).isEmpty();
   }
@@ -49,10 +50,10 @@ class ObjectLifetimeTest {
     fixture.runSeconds(60);
     fixture.create("soon");
     fixture.runSeconds(3600);
-    assertThat(Reachable.strings(fixture.controller)).doesNotContain("late");
+    assertThat(Reachable.strings(fixture.controller())).doesNotContain("late");
     fixture.create("late");
     fixture.runSeconds(60);
-    assertThat(fixture.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/soon");
+    assertThat(fixture.controller().snapshot().unhealthyClaims()).containsOnlyKeys("shop/soon");
   }
 
   @ParameterizedTest
@@ -76,29 +77,29 @@ class ObjectLifetimeTest {
     fixture.report("data", SLOW);
     fixture.runSeconds(10);
     fixture.api.deleteAllClaims();
-    fixture.options.after(fixture.controller);
+    fixture.options.after(fixture.controller());
     fixture.restart();
     fixture.runSeconds(3600 - 100);
     fixture.runNow(); // An idle controller tidies up only when it is called.
-    assertThat(Reachable.strings(fixture.controller)).contains("data");
+    assertThat(Reachable.strings(fixture.controller())).contains("data");
     fixture.runSeconds(100 + 1);
     fixture.runNow();
-    assertThat(Reachable.strings(fixture.controller)).doesNotContain("data");
+    assertThat(Reachable.strings(fixture.controller())).doesNotContain("data");
   }
 
   @Test
   void theDeletionOfAnUnknownObjectChangesNothing() {
-    fixture.controller.forgetClaim("unknown");
-    fixture.controller.forgetVolume("unknown");
-    assertThat(fixture.controller.volumes()).containsExactly("data");
+    fixture.controller().forgetClaim("unknown");
+    fixture.controller().forgetVolume("unknown");
+    assertThat(fixture.controller().volumes()).containsExactly("data");
   }
 
   @Test
   void aPvThatIsRecreatedWithAnotherHandleLeavesNothingOfTheOldOne() {
     fixture.observeVolume("data", FakeApiServer.DRIVER, "old-handle", /* isBound= */ true);
     fixture.observeVolume("data", FakeApiServer.DRIVER, "new-handle", /* isBound= */ true);
-    assertThat(fixture.controller.volumes()).containsExactly("new-handle");
-    assertThat(Reachable.strings(fixture.controller)).doesNotContain("old-handle");
+    assertThat(fixture.controller().volumes()).containsExactly("new-handle");
+    assertThat(Reachable.strings(fixture.controller())).doesNotContain("old-handle");
   }
 
   @ParameterizedTest
@@ -111,18 +112,20 @@ class ObjectLifetimeTest {
     fixture.report("data", OFFLINE);
     fixture.runSeconds(10);
     fixture.observeVolume("data", driver, "data", isBound);
-    fixture.controller.forgetClaim(fixture.api.claim("data").uid());
+    fixture.controller().forgetClaim(fixture.api.claim("data").uid());
     fixture.runSeconds(10);
-    assertThat(fixture.warnings).isEmpty();
+    assertThat(fixture.warnings()).isEmpty();
   }
 
   @Test
   void aReportWithoutAPvcIsDroppedOnceAPollOmitsItOrItsVolumeIsMissing() {
-    fixture.controller.report(Map.of("omitted", SLOW, "missing", SLOW), fixture.now());
-    fixture.controller.reportMissing(List.of("missing"), fixture.now());
-    assertThat(Reachable.strings(fixture.controller)).contains("omitted").doesNotContain("missing");
-    fixture.controller.report(Map.of(), fixture.now()); // A poll without any volume.
-    assertThat(Reachable.strings(fixture.controller)).doesNotContain("omitted");
+    fixture.controller().report(Map.of("omitted", SLOW, "missing", SLOW), fixture.now());
+    fixture.controller().reportMissing(List.of("missing"), fixture.now());
+    assertThat(Reachable.strings(fixture.controller()))
+        .contains("omitted")
+        .doesNotContain("missing");
+    fixture.controller().report(Map.of(), fixture.now()); // A poll without any volume.
+    assertThat(Reachable.strings(fixture.controller())).doesNotContain("omitted");
   }
 
   @Test
@@ -130,17 +133,18 @@ class ObjectLifetimeTest {
     fixture.report("data", SLOW);
     fixture.observeVolume("data", FakeApiServer.DRIVER, "data", /* isBound= */ false);
     fixture.observeVolume("data", FakeApiServer.DRIVER, "data", /* isBound= */ true);
-    assertThat(fixture.controller.snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
+    assertThat(fixture.controller().snapshot().unhealthyClaims()).containsOnlyKeys("shop/data");
   }
 
   @Test
   void observeAllForgetsTheObjectsThatItOmits() {
     fixture.create("kept");
     fixture.reportAndSettle("data", SLOW);
-    fixture.controller.observeAll(
-        List.of(fixture.api.claim("kept")), List.of(fixture.api.volume("kept")));
-    assertThat(fixture.controller.volumes()).containsExactly("kept");
-    assertThat(fixture.controller.nextWakeUp()).isEmpty();
+    fixture
+        .controller()
+        .observeAll(List.of(fixture.api.claim("kept")), List.of(fixture.api.volume("kept")));
+    assertThat(fixture.controller().volumes()).containsExactly("kept");
+    assertThat(fixture.controller().nextWakeUp()).isEmpty();
   }
 
   @Test
@@ -149,12 +153,12 @@ class ObjectLifetimeTest {
     String oldUid = fixture.api.claim("data").uid();
     fixture.api.create("data"); // With a new UID, which the controller's PV does not name yet.
     fixture.runSeconds(60);
-    assertThat(fixture.controller.volumes()).isEmpty();
-    assertThat(fixture.controller.snapshot().unhealthyClaims()).isEmpty();
-    fixture.controller.observe(fixture.api.volume("data"));
+    assertThat(fixture.controller().volumes()).isEmpty();
+    assertThat(fixture.controller().snapshot().unhealthyClaims()).isEmpty();
+    fixture.controller().observe(fixture.api.volume("data"));
     fixture.runSeconds(60);
     assertThat(fixture.stored("data").conditions()).isEmpty();
-    assertThat(Reachable.strings(fixture.controller)).doesNotContain(oldUid);
+    assertThat(Reachable.strings(fixture.controller())).doesNotContain(oldUid);
   }
 
   @Test
@@ -167,26 +171,26 @@ class ObjectLifetimeTest {
     fixture.restart();
     fixture.reportAndSettle("data", HEALTHY, SLOW);
     String uid = fixture.api.claim("data").uid();
-    fixture.controller.observeAll(List.of(), List.of());
-    assertThat(Reachable.strings(fixture.controller))
+    fixture.controller().observeAll(List.of(), List.of());
+    assertThat(Reachable.strings(fixture.controller()))
         .doesNotContain(uid, "data", "shop/data", "shop");
   }
 
   @Test
   void aReportDoesNotWaitForItsPvcBeyondTenMinutesOrTheNextPoll() {
     fixture.report("omitted", SLOW);
-    fixture.controller.report(Map.of("late", SLOW), fixture.now()); // A poll without "omitted".
+    fixture.controller().report(Map.of("late", SLOW), fixture.now()); // A poll without "omitted".
     fixture.create("omitted");
     // This unrelated report only tells the controller that ten minutes have passed.
-    fixture.controller.report("data", HEALTHY, T0.plusSeconds(600));
+    fixture.controller().report("data", HEALTHY, T0.plusSeconds(600));
     fixture.create("late");
-    assertThat(fixture.controller.snapshot().unhealthyClaims()).isEmpty();
+    assertThat(fixture.controller().snapshot().unhealthyClaims()).isEmpty();
   }
 
   @Test
   void unrelatedAnnotationsAreNotKeptInMemory() {
     fixture.api.patch("data", "{'metadata': {'annotations': {'last-applied': 'large'}}}");
     fixture.deliver();
-    assertThat(Reachable.strings(fixture.controller)).doesNotContain("large");
+    assertThat(Reachable.strings(fixture.controller())).doesNotContain("large");
   }
 }

@@ -23,8 +23,8 @@ class PollOrderTest {
   void volumesWithoutAReportArePolledFirst() {
     fixture.create("other");
     fixture.reportAndSettle("data", HEALTHY);
-    assertThat(fixture.controller.volumes()).containsExactly("other", "data");
-    assertThat(fixture.controller.unhealthyVolumes()).isEmpty();
+    assertThat(fixture.controller().volumes()).containsExactly("other", "data");
+    assertThat(fixture.controller().unhealthyVolumes()).isEmpty();
   }
 
   @Test
@@ -34,16 +34,16 @@ class PollOrderTest {
     List.of("marked", "slow", "unknown").forEach(fixture::create);
     fixture.report("marked", HEALTHY); // This PVC is marked Healthy now, and needs no more polls.
     fixture.runSeconds(1);
-    fixture.controller.report(Map.of("slow", SLOW, "unknown", UNRECOGNIZED), fixture.now());
+    fixture.controller().report(Map.of("slow", SLOW, "unknown", UNRECOGNIZED), fixture.now());
 
     // The PVC data has had no report, so it has yet to be marked Healthy.
-    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("slow", "unknown", "data");
+    assertThat(fixture.controller().unhealthyVolumes()).containsExactly("slow", "unknown", "data");
   }
 
   @Test
   void aRecoveredVolumeIsPolledUntilItsRecoveryIsStored() {
     fixture.reportAndSettle("data", SLOW);
     fixture.report("data", HEALTHY);
-    assertThat(fixture.controller.unhealthyVolumes()).containsExactly("data");
+    assertThat(fixture.controller().unhealthyVolumes()).containsExactly("data");
   }
 }

@@ -27,12 +27,14 @@ class SendDueTest {
     fixture.restartAndStoreFirstHealth("data");
     fixture.createAndReportMany(5, SLOW);
     Instant start = fixture.now();
-    fixture.controller.sendDue(
-        request -> {
-          fixture.skipSeconds(4);
-          return fixture.api.handle(request);
-        },
-        () -> fixture.now());
+    fixture
+        .controller()
+        .sendDue(
+            request -> {
+              fixture.skipSeconds(4);
+              return fixture.api.handle(request);
+            },
+            () -> fixture.now());
     assertThat(fixture.now()).isEqualTo(start.plusSeconds(12)); // After the third request.
   }
 
@@ -47,13 +49,15 @@ class SendDueTest {
     fixture.createAndReportMany(5, SLOW);
     var attempts = new AtomicInteger();
 
-    fixture.controller.sendDue(
-        request -> {
-          attempts.incrementAndGet();
-          fixture.setClock(fixture.now().plusMillis(millisPerRequest));
-          return fixture.api.handle(request);
-        },
-        () -> fixture.now());
+    fixture
+        .controller()
+        .sendDue(
+            request -> {
+              attempts.incrementAndGet();
+              fixture.setClock(fixture.now().plusMillis(millisPerRequest));
+              return fixture.api.handle(request);
+            },
+            () -> fixture.now());
 
     assertThat(attempts).hasValue(requests);
   }
@@ -63,12 +67,14 @@ class SendDueTest {
     fixture.restartAndStoreFirstHealth("data");
     fixture.createAndReportMany(5, SLOW);
     var attempts = new AtomicInteger();
-    fixture.controller.sendDue(
-        request -> {
-          attempts.incrementAndGet();
-          throw new InterruptedException();
-        },
-        () -> fixture.now());
+    fixture
+        .controller()
+        .sendDue(
+            request -> {
+              attempts.incrementAndGet();
+              throw new InterruptedException();
+            },
+            () -> fixture.now());
     assertThat(Thread.interrupted()).isTrue();
     assertThat(attempts).hasValue(1);
   }
@@ -86,15 +92,17 @@ class SendDueTest {
     fixture.restart();
     fixture.report("data", SLOW);
     var threads = new HashSet<Thread>();
-    fixture.controller.sendDue(
-        request -> {
-          threads.add(Thread.currentThread());
-          throw new InterruptedException();
-        },
-        () -> T0);
+    fixture
+        .controller()
+        .sendDue(
+            request -> {
+              threads.add(Thread.currentThread());
+              throw new InterruptedException();
+            },
+            () -> T0);
     assertThat(Thread.interrupted()).isTrue();
     assertThat(threads).containsExactly(Thread.currentThread());
-    fixture.controller.sendDue(fixture.api::handle, () -> AFTER_THE_FIRST_BACKOFF);
+    fixture.controller().sendDue(fixture.api::handle, () -> AFTER_THE_FIRST_BACKOFF);
     assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");
   }
@@ -105,22 +113,24 @@ class SendDueTest {
     fixture.restart();
     fixture.report("data", SLOW);
 
-    fixture.controller.sendDue(
-        request -> {
-          if (isChecked) {
-            throw new IOException("reset");
-          }
-          throw new IllegalStateException("reset");
-        },
-        () -> T0);
+    fixture
+        .controller()
+        .sendDue(
+            request -> {
+              if (isChecked) {
+                throw new IOException("reset");
+              }
+              throw new IllegalStateException("reset");
+            },
+            () -> T0);
 
-    assertThat(fixture.controller.snapshot().failingWrites()).isOne();
-    assertThat(fixture.warnings)
+    assertThat(fixture.controller().snapshot().failingWrites()).isOne();
+    assertThat(fixture.warnings())
         .as("one for the patch, and one for the Event")
         .hasSize(2)
         .allMatch(line -> line.contains("Exception: reset"));
 
-    fixture.controller.sendDue(fixture.api::handle, () -> AFTER_THE_FIRST_BACKOFF);
+    fixture.controller().sendDue(fixture.api::handle, () -> AFTER_THE_FIRST_BACKOFF);
 
     assertThat(fixture.stored("data").conditions()).isEqualTo(SLOW.conditions());
     assertThat(fixture.events("data")).containsExactly("Abnormal 1");

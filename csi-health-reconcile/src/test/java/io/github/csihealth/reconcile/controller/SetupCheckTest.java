@@ -39,21 +39,21 @@ class SetupCheckTest {
   /** Polls for half an hour with these reports, and returns all warnings so far. */
   private List<String> warningsAfterPolling(Map<String, VolumeHealthReport> reports) {
     for (int poll = 0; poll < 60; poll++) {
-      fixture.controller.report(reports, fixture.now());
+      fixture.controller().report(reports, fixture.now());
       fixture.runSeconds(30);
     }
-    return fixture.warnings;
+    return fixture.warnings();
   }
 
   private void observePvcAndPv() {
-    fixture.controller.observeAll(
-        List.of(fixture.api.claim("data")), List.of(fixture.api.volume("data")));
+    fixture
+        .controller()
+        .observeAll(List.of(fixture.api.claim("data")), List.of(fixture.api.volume("data")));
   }
 
   @Test
   void aWrongDriverNameIsLoggedOnce() {
-    fixture.controller =
-        ClaimHealthController.builder("dsik.example.com").log(fixture::log).build();
+    fixture.replaceController(ClaimHealthController.builder("dsik.example.com"));
     observePvcAndPv();
     assertThat(warningsAfterPolling(Map.of()))
         .singleElement()
@@ -63,7 +63,7 @@ class SetupCheckTest {
 
   @Test
   void pvsThatAreNeverObservedAreLoggedOnce() {
-    fixture.controller.observe(fixture.api.claim("data"));
+    fixture.controller().observe(fixture.api.claim("data"));
     assertThat(warningsAfterPolling(Map.of()))
         .singleElement()
         .asString()
@@ -72,19 +72,19 @@ class SetupCheckTest {
 
   @Test
   void aWrongSetupIsLoggedAMinuteAfterTheStart() {
-    fixture.controller.observe(fixture.api.claim("data"));
+    fixture.controller().observe(fixture.api.claim("data"));
     fixture.runSeconds(59);
     fixture.runNow(); // An idle controller checks its setup only when it is called.
-    assertThat(fixture.warnings).isEmpty();
+    assertThat(fixture.warnings()).isEmpty();
 
     fixture.runSeconds(1);
     fixture.runNow();
-    assertThat(fixture.warnings).hasSize(1);
+    assertThat(fixture.warnings()).hasSize(1);
   }
 
   @Test
   void pvcsThatAreNeverObservedAreLoggedOnce() {
-    fixture.controller.observe(fixture.api.volume("data"));
+    fixture.controller().observe(fixture.api.volume("data"));
     assertThat(warningsAfterPolling(Map.of("data", SLOW)))
         .singleElement()
         .asString()
@@ -103,7 +103,7 @@ class SetupCheckTest {
   @Test
   void anEmptyClusterAHealthyOneAndALateInformerCauseNoWarning() {
     assertThat(warningsAfterPolling(Map.of())).isEmpty();
-    fixture.controller.observe(fixture.api.claim("data"));
+    fixture.controller().observe(fixture.api.claim("data"));
     fixture.runSeconds(30);
     observePvcAndPv();
     fixture.resumeWatch();
@@ -114,7 +114,7 @@ class SetupCheckTest {
   @Test
   void twoBriefProblemsCauseNoWarning() {
     for (int i = 0; i < 2; i++) {
-      fixture.controller.observeAll(List.of(fixture.api.claim("data")), List.of());
+      fixture.controller().observeAll(List.of(fixture.api.claim("data")), List.of());
       fixture.skipSeconds(60);
       fixture.runNow();
       observePvcAndPv();
@@ -126,7 +126,7 @@ class SetupCheckTest {
   void aSelectorThatMatchesOnlySomePvcsCausesNoWarning() {
     observePvcAndPv();
     fixture.api.create("other");
-    fixture.controller.observe(fixture.api.volume("other"));
+    fixture.controller().observe(fixture.api.volume("other"));
     assertThat(warningsAfterPolling(Map.of())).isEmpty();
     assertThat(warningsAfterPolling(Map.of("other", SLOW, "without-a-pv", SLOW))).isEmpty();
   }
@@ -141,15 +141,17 @@ class SetupCheckTest {
   @Test
   void aReportForTheVolumeOfAnotherDriverProvesNothing() {
     observePvcAndPv();
-    fixture.controller.observe(
-        new PersistentVolume(
-            "pv",
-            "other.example.com",
-            "foreign",
-            "",
-            /* isBound= */ false,
-            Set.of(),
-            VolumeMode.BLOCK));
+    fixture
+        .controller()
+        .observe(
+            new PersistentVolume(
+                "pv",
+                "other.example.com",
+                "foreign",
+                "",
+                /* isBound= */ false,
+                Set.of(),
+                VolumeMode.BLOCK));
     assertThat(warningsAfterPolling(Map.of("foreign", SLOW)))
         .singleElement()
         .asString()
@@ -159,17 +161,13 @@ class SetupCheckTest {
   @Test
   void aWrongNodeNameAndAMissingCsiNodeAreEachLoggedOnce() {
     var node = new NodeControllerFixture();
-    node.controller =
-        NodeHealthController.builder("node-2")
-            .status(KubernetesVersion.V1_37)
-            .log(node::log)
-            .build();
+    node.replaceController(NodeHealthController.builder("node-2").status(KubernetesVersion.V1_37));
     node.createPod("web");
     for (int i = 0; i < 2; i++) {
       node.report("web", "data", Map.of("mount", SLOW));
-      node.controller.reportStorage("disk", StorageHealthReport.HEALTHY, node.now());
+      node.controller().reportStorage("disk", StorageHealthReport.HEALTHY, node.now());
     }
-    assertThat(node.warnings)
+    assertThat(node.warnings())
         .satisfiesExactly(
             line -> assertThat(line).contains("no pod of node \"node-2\""),
             line -> assertThat(line).contains("observeCsiNode"));
@@ -181,12 +179,12 @@ class SetupCheckTest {
     node.restartStoringIn(HealthPlace.STATUS);
     node.createPod("web");
     for (int i = 0; i < 2; i++) {
-      node.controller.observePod(objectOf("PersistentVolumeClaim", "shop", "web"));
-      node.controller.observeCsiNode(objectOf("Node", "", NodeControllerFixture.NODE));
-      node.controller.reportStorage("disk", StorageHealthReport.HEALTHY, node.now());
+      node.controller().observePod(objectOf("PersistentVolumeClaim", "shop", "web"));
+      node.controller().observeCsiNode(objectOf("Node", "", NodeControllerFixture.NODE));
+      node.controller().reportStorage("disk", StorageHealthReport.HEALTHY, node.now());
     }
-    assertThat(node.controller.pods()).hasSize(1);
-    assertThat(node.warnings)
+    assertThat(node.controller().pods()).hasSize(1);
+    assertThat(node.warnings())
         .satisfiesExactly(
             line ->
                 assertThat(line)
@@ -198,9 +196,9 @@ class SetupCheckTest {
   @Test
   void anObjectWithoutAKindCausesNoWarning() {
     var node = new NodeControllerFixture();
-    node.controller.observePod(objectOf("", "shop", "web").without("kind"));
-    node.controller.observeCsiNode(objectOf("", "", NodeControllerFixture.NODE).putNull("kind"));
-    assertThat(node.warnings).isEmpty();
+    node.controller().observePod(objectOf("", "shop", "web").without("kind"));
+    node.controller().observeCsiNode(objectOf("", "", NodeControllerFixture.NODE).putNull("kind"));
+    assertThat(node.warnings()).isEmpty();
   }
 
   private static ObjectNode objectOf(String kind, String namespace, String name) {
@@ -216,9 +214,9 @@ class SetupCheckTest {
 
   @Test
   void aPendingPvcOrAPvWithoutCsiCausesNoWarningUntilThereIsAReport() {
-    fixture.controller.observe(Claim.parse("{\"metadata\": {\"uid\": \"pending\"}}"));
+    fixture.controller().observe(Claim.parse("{\"metadata\": {\"uid\": \"pending\"}}"));
     assertThat(warningsAfterPolling(Map.of())).isEmpty();
-    fixture.controller.observe(PersistentVolume.parse("{\"metadata\": {\"name\": \"nfs\"}}"));
+    fixture.controller().observe(PersistentVolume.parse("{\"metadata\": {\"name\": \"nfs\"}}"));
     assertThat(warningsAfterPolling(Map.of())).isEmpty();
     assertThat(warningsAfterPolling(Map.of("data", SLOW)))
         .singleElement()
@@ -228,15 +226,17 @@ class SetupCheckTest {
 
   @Test
   void aReleasedPvWithAReportCausesNoWarning() {
-    fixture.controller.observe(
-        new PersistentVolume(
-            "pv",
-            FakeApiServer.DRIVER,
-            "old",
-            "",
-            /* isBound= */ false,
-            Set.of(),
-            VolumeMode.BLOCK));
+    fixture
+        .controller()
+        .observe(
+            new PersistentVolume(
+                "pv",
+                FakeApiServer.DRIVER,
+                "old",
+                "",
+                /* isBound= */ false,
+                Set.of(),
+                VolumeMode.BLOCK));
     assertThat(warningsAfterPolling(Map.of("old", SLOW))).isEmpty();
   }
 }

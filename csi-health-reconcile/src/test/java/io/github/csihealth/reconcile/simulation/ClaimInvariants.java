@@ -95,15 +95,15 @@ final class ClaimInvariants {
   }
 
   void assertOnlyBlockedWritesArePending() {
-    ControllerSnapshot snapshot = fixture.controller.snapshot();
+    ControllerSnapshot snapshot = fixture.controller().snapshot();
     long unstored =
         truth.keySet().stream()
             .filter(name -> !fixture.stored(name).conditions().equals(expected(name)))
             .count();
     // A rejected write can be pending although the stored conditions are right, as when their
-    // transition time is outdated. The rejecting webhook now selects at most the namespace lab,
-    // which has one PVC, so the number of its scopes is the number of rejected PVCs.
-    int rejectedPvcs = fixture.api.rejectingWebhook().scopeCount();
+    // transition time is outdated.
+    long rejectedPvcs =
+        truth.keySet().stream().filter(fixture.api.rejectingWebhook()::selects).count();
     long blocked = unstored + rejectedPvcs;
     assertThat(snapshot.pendingWrites()).as("pending writes").isLessThanOrEqualTo(blocked);
     assertThat(snapshot.failingWrites()).as("failing writes").isLessThanOrEqualTo(blocked);

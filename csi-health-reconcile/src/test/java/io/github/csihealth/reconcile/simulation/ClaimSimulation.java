@@ -56,7 +56,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
         .explicitHealth(random.nextInt(4) == 0)
         .rateLimit(/* qps= */ pick(List.of(0.2, 5.0)), /* burst= */ 1)
         .heartbeat("storage", /* pollInterval= */ Duration.ofMinutes(5));
-    steps.add(
+    logSettings(
         "annotations "
             + annotates
             + ", lists "
@@ -123,7 +123,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
       case 3 -> logAndRun("strip " + name, () -> fixture.api.stripHealth(name));
       case 4 -> logAndRun("recreate " + name, () -> fixture.create(name));
       case 5 -> logAndRun("delete Events", this::deleteEvents);
-      case 6 -> logAndRun("late responses", () -> lateResponses.forEach(Runnable::run));
+      case 6 -> logAndRun("late responses", this::deliverLateResponses);
       case 7 ->
           logAndRun("failed poll", () -> poll(/* responds= */ volume -> random.nextInt(4) == 0));
       case 8 -> logAndRun("unknown " + name, () -> fixture.report(name, UNRECOGNIZED));
@@ -164,7 +164,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
     fixture.api.eventsOf(name).forEach(fixture.api.events()::delete);
     fixture.api.stripHealth(name);
     // A new label makes the watch deliver the PVC, even if it had no health to remove.
-    fixture.api.patch(name, "{'metadata': {'labels': {'step': '" + steps.size() + "'}}}");
+    fixture.api.patch(name, "{'metadata': {'labels': {'step': '" + steps().size() + "'}}}");
     fixture.deliverEvenIfPaused();
     assertNoHealthWithoutARecentReport(name);
     reportedAt.remove(name); // The next toggle considers only the reports from now on.
@@ -187,7 +187,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   /** One check finds Slow and another fails, so Slow is added and nothing is cleared. */
   private void failOneCheck(String name) {
     List<VolumeHealthCondition> before = fixture.healthInSnapshot(name);
-    boolean isMonitored = fixture.controller.volumes().contains(name);
+    boolean isMonitored = fixture.controller().volumes().contains(name);
     fixture.report(name, VolumeHealthReport.combine(List.of(SLOW, UNRECOGNIZED)));
     reportedAt.put(name, fixture.now());
     assertThat(fixture.healthInSnapshot(name))
@@ -202,15 +202,15 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   private void poll(Predicate<String> responds) {
     List<String> responding = NAMES.stream().filter(responds).toList();
     List<String> asked =
-        listsUnhealthy ? fixture.controller.unhealthyVolumes() : fixture.controller.volumes();
+        listsUnhealthy ? fixture.controller().unhealthyVolumes() : fixture.controller().volumes();
     Predicate<String> isListed = name -> listsUnhealthy && !truth.get(name).isHealthy();
     Map<String, VolumeHealthReport> reports =
         Maps.filterKeys(
             truth,
             name -> responding.contains(name) && (asked.contains(name) || isListed.test(name)));
-    fixture.controller.report(reports, fixture.now());
+    fixture.controller().report(reports, fixture.now());
     reports.keySet().forEach(name -> reportedAt.put(name, fixture.now()));
-    fixture.controller.confirm(responding::contains, fixture.now());
+    fixture.controller().confirm(responding::contains, fixture.now());
   }
 
   private void pollForMinutes(int minutes) {
@@ -228,7 +228,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   void checkConvergence() {
     fixture.healNetwork();
     fixture.resumeWatch();
-    // Writes may still be rejected only for lab.e, as assertOnlyBlockedWritesArePending assumes.
+    // From now on, writes may be rejected only for lab.e.
     fixture.api.rejectingWebhook().deselectAllBut("lab");
     // The PVC c is no scope of its own, so this leaves at least one PVC that no webhook selects.
     fixture.api.strippingWebhook().deselect("shop");
@@ -256,8 +256,8 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   @Override
   void deleteAll() {
     for (String name : NAMES) {
-      fixture.controller.forgetClaim(fixture.api.claim(name).uid());
-      fixture.controller.forgetVolume(name);
+      fixture.controller().forgetClaim(fixture.api.claim(name).uid());
+      fixture.controller().forgetVolume(name);
     }
   }
 

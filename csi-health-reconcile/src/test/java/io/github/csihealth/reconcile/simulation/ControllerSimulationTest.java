@@ -32,7 +32,7 @@ class ControllerSimulationTest {
         history.checkNothingIsRetained();
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError(
-            "-Dcsihealth.seed=" + seed + " " + history.steps + e.getMessage(), e);
+            "-Dcsihealth.seed=" + seed + " " + history.steps() + e.getMessage(), e);
       }
     }
   }

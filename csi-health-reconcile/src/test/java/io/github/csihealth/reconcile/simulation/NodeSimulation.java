@@ -51,7 +51,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
   NodeSimulation(long seed) {
     super(seed, new NodeControllerFixture());
     annotates = random.nextBoolean();
-    steps.add("annotations " + annotates);
+    logSettings("annotations " + annotates);
     if (annotates) {
       fixture.options.annotations();
     } else {
@@ -74,13 +74,13 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
       case 2 -> logAndRun("one watch event", fixture::deliverOne);
       case 3 -> logAndRun("strip " + pod, () -> stripHealth(pod));
       case 4 -> logAndRun("replace " + pod, () -> fixture.createPod(pod));
-      case 5 -> logAndRun("late responses", () -> lateResponses.forEach(Runnable::run));
+      case 5 -> logAndRun("late responses", this::deliverLateResponses);
       case 6 ->
           logAndRun("toggle rejection of " + pod, () -> fixture.api.rejectingWebhook().toggle(pod));
       case 7 ->
           logAndRun(
               "storage",
-              () -> fixture.controller.reportStorage("disk", pick(OF_STORAGE), fixture.now()));
+              () -> fixture.controller().reportStorage("disk", pick(OF_STORAGE), fixture.now()));
       case 8, 9 ->
           logAndRun(
               "the driver's check of " + pod + "/" + volume + " fails",
@@ -157,7 +157,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
    * applied, and that the faults which the driver found earlier stay.
    */
   private void failDriverAndCheck(String pod, String volume) {
-    if (!fixture.controller.pods().stream()
+    if (!fixture.controller().pods().stream()
         .map(Pod::uid)
         .toList()
         .contains(fixture.pod(pod).uid())) {
@@ -194,7 +194,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
       }
     }
     StorageHealthReport storage = pick(OF_STORAGE);
-    fixture.controller.reportStorage("disk", storage, fixture.now());
+    fixture.controller().reportStorage("disk", storage, fixture.now());
     fixture.runSeconds(700); // More than twice the longest backoff.
 
     for (String pod :
@@ -208,10 +208,12 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
     // The health of a backend has no annotation, so it is stored only in the status.
     assertThat(fixture.storedBackend().conditions())
         .hasSameSizeAs(annotates ? List.of() : storage.conditions());
-    assertThat(fixture.controller.pendingEvents()).as("pending Events").isZero();
-    assertThat(fixture.controller.pendingWrites())
+    assertThat(fixture.controller().pendingEvents()).as("pending Events").isZero();
+    // A pod counts as one pending write, however many volumes it has.
+    long rejectedPods = PODS.stream().filter(fixture.api.rejectingWebhook()::selects).count();
+    assertThat(fixture.controller().pendingWrites())
         .as("pending writes")
-        .isLessThanOrEqualTo(fixture.api.rejectingWebhook().scopeCount());
+        .isLessThanOrEqualTo(rejectedPods);
     checkSteadyState();
   }
 
@@ -239,7 +241,7 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
 
   @Override
   void deleteAll() {
-    PODS.forEach(pod -> fixture.controller.forgetPod(fixture.pod(pod).uid()));
+    PODS.forEach(pod -> fixture.controller().forgetPod(fixture.pod(pod).uid()));
   }
 
   @Override

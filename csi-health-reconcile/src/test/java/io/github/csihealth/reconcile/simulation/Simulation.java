@@ -73,11 +73,10 @@ abstract class Simulation<R extends ControllerFixture> {
               Collections.nCopies(6, Fate.SUCCESS).stream())
           .toList();
 
-  /** What has happened so far, for the message of a failure. */
-  final List<String> steps = new ArrayList<>();
+  private final List<String> steps = new ArrayList<>();
 
-  /** Each delivers a response that was held back. A random step of the subclass runs them. */
-  final List<Runnable> lateResponses = new ArrayList<>();
+  /** Each delivers a response that was held back. */
+  private final List<Runnable> lateResponses = new ArrayList<>();
 
   final SplittableRandom random;
   final R fixture;
@@ -122,6 +121,21 @@ abstract class Simulation<R extends ControllerFixture> {
     assertThat(Reachable.strings(fixture.controller()))
         .as("retained")
         .noneMatch(this::isAboutAnObject);
+  }
+
+  /** Returns what has happened so far, for the message of a failure. */
+  List<String> steps() {
+    return List.copyOf(steps);
+  }
+
+  /** Adds the randomly chosen settings to the {@link #steps()}. */
+  void logSettings(String settings) {
+    steps.add(settings);
+  }
+
+  /** Delivers each response that was ever held back, even if it has been delivered before. */
+  void deliverLateResponses() {
+    lateResponses.forEach(Runnable::run);
   }
 
   <T> T pick(List<T> choices) {
@@ -199,7 +213,7 @@ abstract class Simulation<R extends ControllerFixture> {
     failRequests(trouble, request -> true);
     reportAll();
     int requestsBefore = fixture.sent().size();
-    int warningsBefore = fixture.warnings.size();
+    int warningsBefore = fixture.warnings().size();
     fixture.runSeconds(3600);
     Map<String, Long> attempts =
         fixture.sent().stream()
@@ -210,7 +224,7 @@ abstract class Simulation<R extends ControllerFixture> {
     assertThat(attempts.values())
         .as("attempts " + attempts)
         .allMatch(count -> count <= MAX_ATTEMPTS_IN_AN_HOUR);
-    assertThat(fixture.warnings.size() - warningsBefore)
+    assertThat(fixture.warnings().size() - warningsBefore)
         .as("warnings in an hour")
         .isLessThanOrEqualTo(MAX_WARNINGS_IN_AN_HOUR);
   }
