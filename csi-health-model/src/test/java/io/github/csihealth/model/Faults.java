@@ -129,6 +129,7 @@ final class Faults {
     }
     // The property proves nothing unless some of its tries lose a fault.
     Statistics.label("loss").collect(!lost.isEmpty());
-    Statistics.label("loss").coverage(tries -> tries.check(true).count(count -> count >= 5));
+    Statistics.label("loss")
+        .coverage(tries -> tries.check(true).percentage(percent -> percent >= 5));
   }
 }

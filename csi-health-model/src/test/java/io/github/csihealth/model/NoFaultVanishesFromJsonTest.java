@@ -113,7 +113,7 @@ class NoFaultVanishesFromJsonTest {
     }
     boolean hasDroppedMessages = !pod.annotatedHealth().equals(health);
     Statistics.collect(hasDroppedMessages);
-    Statistics.coverage(tries -> tries.check(true).count(count -> count >= 5));
+    Statistics.coverage(tries -> tries.check(true).percentage(percent -> percent >= 5));
   }
 
   private static <C extends HealthCondition<C>> void assertAllKept(List<C> in, Health<C> out) {

@@ -178,6 +178,7 @@ public final class Faults {
   /** Records whether this try lost a fault. The property fails unless at least five tries do. */
   public static void requireLossesInSomeTries(List<?> lost) {
     Statistics.label("loss").collect(!lost.isEmpty());
-    Statistics.label("loss").coverage(tries -> tries.check(true).count(count -> count >= 5));
+    Statistics.label("loss")
+        .coverage(tries -> tries.check(true).percentage(percent -> percent >= 5));
   }
 }

@@ -115,6 +115,7 @@ final class Faults {
     }
     // The property fails unless at least five of its tries reach the limit.
     Statistics.label("loss").collect(!lost.isEmpty());
-    Statistics.label("loss").coverage(tries -> tries.check(true).count(count -> count >= 5));
+    Statistics.label("loss")
+        .coverage(tries -> tries.check(true).percentage(percent -> percent >= 5));
   }
 }
