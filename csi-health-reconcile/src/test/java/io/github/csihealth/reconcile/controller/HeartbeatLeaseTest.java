@@ -130,7 +130,7 @@ class HeartbeatLeaseTest {
     fixture.api.patch("unbound", "{'status': {'phase': 'Pending'}}");
     // The fake creates each PVC as Bound. Discard that watch event, so that the controller sees
     // the PVC only as Pending.
-    fixture.api.takeClaimChange().orElseThrow();
+    assertThat(fixture.api.takeClaimChange()).isPresent();
     for (int i = 0; i < 4; i++) {
       fixture.controller().confirm(volume -> true, fixture.now());
       fixture.runSeconds(5);
