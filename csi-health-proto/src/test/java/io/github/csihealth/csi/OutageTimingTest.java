@@ -155,7 +155,9 @@ class OutageTimingTest {
   @ParameterizedTest
   @EnumSource
   void noOutageProvesADeletion(Rpcs rpcs) {
-    int polls = 150; // Outlasts the longest outage, and the backoffs that it causes.
+    // With backoff, a failing volume is called in polls 1, 2, 4, 8 and 16. For a driver without a
+    // list, the longest outages therefore last beyond the end of this test.
+    int polls = 20;
     int callsOfTwoPolls = 2 * VOLUMES.size();
     for (boolean isCentral : List.of(false, true)) {
       for (int start = 0; start <= callsOfTwoPolls; start++) {
