@@ -44,7 +44,7 @@ abstract class Simulation<R extends ControllerFixture> {
 
   /**
    * A loose limit. The backoff allows about 20 attempts in an hour, but the attempts to create
-   * different Events of one object are counted together.
+   * different Events of one volume are counted together.
    */
   private static final int MAX_ATTEMPTS_IN_AN_HOUR = 50;
 
@@ -219,8 +219,7 @@ abstract class Simulation<R extends ControllerFixture> {
         fixture.sent().stream()
             .skip(requestsBefore)
             .filter(sent -> !sent.request().path().contains(LEASES))
-            .collect(
-                groupingBy(sent -> sent.request().path() + subjectOf(sent.request()), counting()));
+            .collect(groupingBy(sent -> targetOf(sent.request()), counting()));
     assertThat(attempts.values())
         .as("attempts " + attempts)
         .allMatch(count -> count <= MAX_ATTEMPTS_IN_AN_HOUR);
@@ -236,6 +235,12 @@ abstract class Simulation<R extends ControllerFixture> {
     Runnable checkWorkingHalf = reportAll();
     fixture.runSeconds(20 * 60);
     checkWorkingHalf.run();
+  }
+
+  /** Tells requests apart by their backoff. Each volume of a pod has its own for Events. */
+  private static String targetOf(ControllerRequest request) {
+    String volume = Response.parse(request.body()).at("/involvedObject/fieldPath").asText();
+    return request.path() + subjectOf(request) + volume;
   }
 
   /** Returns the name of the object that a request creates an Event for; empty for any other. */
