@@ -237,7 +237,10 @@ abstract class Simulation<R extends ControllerFixture> {
     checkWorkingHalf.run();
   }
 
-  /** Tells requests apart by their backoff. Each volume of a pod has its own for Events. */
+  /**
+   * Returns a key under which attempts are counted. The Events of each volume have their own key,
+   * because each volume has its own backoff.
+   */
   private static String targetOf(ControllerRequest request) {
     String volume = Response.parse(request.body()).at("/involvedObject/fieldPath").asText();
     return request.path() + subjectOf(request) + volume;
