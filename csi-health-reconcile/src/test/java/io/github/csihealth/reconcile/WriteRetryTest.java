@@ -449,6 +449,22 @@ class WriteRetryTest {
   }
 
   @Test
+  void theHourAfterARejectionWithRetryAfterHoldsBackNoOtherContent() {
+    respond(fixture.planAt(0, degraded("Slow")), 422, Map.of("Retry-After", List.of("30")), "{}");
+    assertThat(fixture.planAt(29, degraded("Down"))).isEqualTo(waitSeconds(1, Reason.REFUSED));
+    assertThat(fixture.planAt(30, degraded("Down")).write()).isPresent();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"400, 500", "422, 429", "413, 401", "400, 403"})
+  void theHourAfterARejectionEndsWithTheNextAttempt(int rejection, int failure) {
+    respond(fixture.planAt(0, degraded("Slow")), rejection, "{}");
+    assertThat(respond(fixture.planAt(10, degraded("Down")), failure, "{}").lookAgain())
+        .hasValue(ofSeconds(2));
+    assertThat(fixture.planAt(12, degraded("Down")).write()).isPresent();
+  }
+
+  @Test
   void aMissingNamespaceIsNamedInTheProblem() {
     // This namespace has the PVC's name, so only the kind shows that the 404 is not about the PVC.
     String body = "{\"details\": {\"name\": \"data\", \"kind\": \"namespaces\"}}";

@@ -105,7 +105,7 @@ public final class Timeline {
    * Returns the time after the delay, plus a jitter of up to 20%. The jitter differs between keys
    * and times, but is reproducible.
    */
-  Instant afterJittered(Duration delay, String key) {
+  public Instant afterJittered(Duration delay, String key) {
     if (!hasJitter) {
       return after(delay);
     }

@@ -159,7 +159,7 @@ public abstract class ObjectWriter<T, W extends Write> {
 
   /** Handles a write that failed, or whose response is not the object. */
   protected Step<W> onFailed(W write, Reason reason, Response response) {
-    return backOff(write, reason, response, response.retryAfter());
+    return backOff(write, reason, response, /* delayIfRejected= */ Duration.ZERO);
   }
 
   /** Records a copy from a watch or a list, which may lag behind a response. */
@@ -300,13 +300,14 @@ public abstract class ObjectWriter<T, W extends Write> {
   /**
    * Schedules the retry of a failed write with exponential backoff, unless the object is gone.
    *
-   * @param atLeast the minimum delay of the retry
+   * @param delayIfRejected the minimum delay if the API server itself has denied the write
    */
-  protected final Step<W> backOff(W write, Reason reason, Response response, Duration atLeast) {
+  protected final Step<W> backOff(
+      W write, Reason reason, Response response, Duration delayIfRejected) {
     if (reason == Reason.GONE) {
       return Step.done(reason);
     }
-    Duration delay = failures.recordFailure(write, reason, response, atLeast);
+    Duration delay = failures.recordFailure(write, reason, response, delayIfRejected);
     Step<W> wait = Step.after(delay, reason);
     boolean isConflict = reason == Reason.BUSY;
     if (isConflict && failures.failuresInARow(write) < CONFLICTS_UNTIL_WARNING) {

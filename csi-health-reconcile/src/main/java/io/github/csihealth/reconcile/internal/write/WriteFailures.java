@@ -1,5 +1,6 @@
 package io.github.csihealth.reconcile.internal.write;
 
+import com.google.common.collect.Comparators;
 import io.github.csihealth.reconcile.Plan.Reason;
 import io.github.csihealth.reconcile.internal.queue.Priority;
 import io.github.csihealth.reconcile.internal.queue.Response;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * annotation, and each part has a backoff of its own. That backoff delays only the retry of the
  * same write. A write of other conditions, or to another part, waits {@linkplain
  * Retry#dueForOtherRequest only briefly}.
+ *
+ * <p>A wait beyond the backoff belongs to one {@link Rejection}, so it delays no other content, and
+ * ends with the next attempt.
  */
 final class WriteFailures {
   /** The minimum time from a rejection to its early retry; see {@link #earliestTime}. */
@@ -30,8 +34,14 @@ final class WriteFailures {
    */
   private static final Duration RECENT_PERIOD = Duration.ofMinutes(1);
 
-  /** The content of a rejected write, and the resourceVersion that the object had at that time. */
-  private record Rejection(Object content, String version, Instant time) {}
+  /**
+   * A write that the API server itself has denied.
+   *
+   * @param version the resourceVersion that the object had at that time
+   * @param due when the write may be retried, if neither its content nor the object has changed
+   * @param dueAfterChange when it may be retried otherwise
+   */
+  private record Rejection(Object content, String version, Instant due, Instant dueAfterChange) {}
 
   /**
    * The last failure of a part, with the backoff of all its failures in a row.
@@ -52,6 +62,11 @@ final class WriteFailures {
     Failure outdated() {
       return new Failure(retry, reason, rejection, delaysOtherParts, /* isOutdated= */ true);
     }
+
+    /** When the same write may be retried. */
+    Instant due() {
+      return rejection == null ? retry.due() : rejection.due;
+    }
   }
 
   private final Timeline time;
@@ -63,15 +78,25 @@ final class WriteFailures {
     this.copies = copies;
   }
 
-  /** Records a failed write, and returns the delay of its retry: {@code atLeast} or more. */
-  Duration recordFailure(Write write, Reason reason, Response response, Duration atLeast) {
-    boolean delaysOtherParts = !isDenied(reason, response) && write.priority() != Priority.OPTIONAL;
+  /**
+   * Records a failed write, and returns the delay of its retry.
+   *
+   * @param delayIfRejected the minimum delay if the API server itself has denied the write
+   */
+  Duration recordFailure(Write write, Reason reason, Response response, Duration delayIfRejected) {
+    Retry retry = retryOf(write);
+    retry.backOff(response.retryAfter());
     Rejection rejection = null;
-    if (allowsEarlyRetry(reason, response)) {
-      rejection = new Rejection(write.content(), copies.newestVersion(), time.now());
+    if (isDenied(reason, response) && response.isVerdict()) {
+      rejection =
+          new Rejection(
+              write.content(),
+              copies.newestVersion(),
+              Comparators.max(retry.due(), time.afterJittered(delayIfRejected, copies.uid())),
+              time.after(Comparators.max(EARLY_RETRY_DELAY, response.retryAfter())));
     }
-    return backOff(
-        write, new Failure(retryOf(write), reason, rejection, delaysOtherParts), atLeast);
+    boolean delaysOtherParts = !isDenied(reason, response) && write.priority() != Priority.OPTIONAL;
+    return record(write, new Failure(retry, reason, rejection, delaysOtherParts));
   }
 
   /**
@@ -85,23 +110,15 @@ final class WriteFailures {
   }
 
   /**
-   * Whether the write may be retried before its backoff ends, once its content or the object
-   * changes. That requires a denial by the API server itself. A Retry-After header rules it out,
-   * because the server has asked for that delay whatever the content is.
-   */
-  private static boolean allowsEarlyRetry(Reason reason, Response response) {
-    return isDenied(reason, response) && response.isVerdict() && response.retryAfter().isZero();
-  }
-
-  /**
    * Records a write that the API server accepted but did not store, and returns the delay of its
    * retry.
    */
   Duration recordDropped(Write write) {
+    Retry retry = retryOf(write);
+    retry.backOff(Duration.ZERO);
     var failure =
-        new Failure(
-            retryOf(write), Reason.REFUSED, /* rejection= */ null, /* delaysOtherParts= */ false);
-    return backOff(write, failure, Duration.ZERO);
+        new Failure(retry, Reason.REFUSED, /* rejection= */ null, /* delaysOtherParts= */ false);
+    return record(write, failure);
   }
 
   private Retry retryOf(Write write) {
@@ -109,10 +126,9 @@ final class WriteFailures {
     return previous == null ? new Retry(time, copies.uid()) : previous.retry;
   }
 
-  private Duration backOff(Write write, Failure failure, Duration atLeast) {
-    failure.retry.backOff(atLeast);
+  private Duration record(Write write, Failure failure) {
     byPart.put(write.part(), failure);
-    return time.until(failure.retry.due());
+    return time.until(failure.due());
   }
 
   /** Ends the backoff of this write, because it has succeeded. */
@@ -152,8 +168,7 @@ final class WriteFailures {
     }
     Rejection rejection = failure.rejection;
     if (rejection != null) {
-      boolean hasChanged = hasChangedSince(rejection, write);
-      return hasChanged ? rejection.time.plus(EARLY_RETRY_DELAY) : failure.retry.due();
+      return hasChangedSince(rejection, write) ? rejection.dueAfterChange : rejection.due;
     }
     return failure.isOutdated ? failure.retry.dueForOtherRequest() : failure.retry.due();
   }
@@ -166,7 +181,7 @@ final class WriteFailures {
   /** Whether any retry is still to come, or was due within the last {@link #RECENT_PERIOD}. */
   boolean hasRecentFailure() {
     for (Failure failure : byPart.values()) {
-      if (!time.hasReached(failure.retry.due().plus(RECENT_PERIOD))) {
+      if (!time.hasReached(failure.due().plus(RECENT_PERIOD))) {
         return true;
       }
     }
