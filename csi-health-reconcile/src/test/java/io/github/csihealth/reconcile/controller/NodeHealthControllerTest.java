@@ -469,6 +469,18 @@ class NodeHealthControllerTest {
   }
 
   @Test
+  void aVolumeThatStaysUnknownDoesNotLiftTheBackoffOfItsPod() {
+    fixture.restartStoringIn(HealthPlace.STATUS);
+    fixture.respondTo(POD, FakeApiServer.status(503));
+    fixture.report("web", "data", Map.of("mount", SLOW));
+    for (int poll = 0; poll < 60; poll++) {
+      fixture.report("web", "logs", Map.of("mount", UNRECOGNIZED));
+      fixture.runSeconds(10);
+    }
+    assertThat(fixture.sent(POD)).as("attempts in ten minutes").hasSize(10);
+  }
+
+  @Test
   void aReadDoesNotResetTheBackoffOfConflicts() {
     fixture.restartStoringIn(HealthPlace.STATUS);
     fixture.respondIf(request -> request.path().endsWith("/status"), FakeApiServer.status(409));
