@@ -15,11 +15,13 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ControllerRequest;
 import io.github.csihealth.reconcile.fixtures.ClaimControllerFixture;
+import io.github.csihealth.reconcile.fixtures.FakeApiServer;
 import io.github.csihealth.reconcile.fixtures.Gateways;
 import io.github.csihealth.reconcile.fixtures.Reachable;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,8 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>When a new state begins, the controller tries the Event of the missed state first. If that
  * attempt fails too, and there have been at least three failures in a row, the Event of the current
- * state <em>overtakes</em> it. Once the current Event is stored, the missed Event gets three more
- * attempts, and is then given up.
+ * state <em>overtakes</em> it. Once the current Event is stored, the missed Event gets 20 more
+ * attempts, or three if a gateway blocks it, and is then given up. Throttled attempts do not count.
  */
 class BlockedEventTest {
   private final ClaimControllerFixture fixture = new ClaimControllerFixture("data");
@@ -69,8 +71,7 @@ class BlockedEventTest {
 
   /**
    * The Event Lost fails as often as the first column says. If Slow overtakes it, Slow is repeated
-   * after the last attempt for Lost, so that Slow is the last Event. That happens even if all
-   * attempts for Lost have failed, because the API server may have stored one of them.
+   * after the last attempt for Lost, so that Slow is the last Event.
    */
   @ParameterizedTest
   @CsvSource({
@@ -78,7 +79,7 @@ class BlockedEventTest {
     "2, 2, Lost Lost Lost Slow",
     "3, 2, Lost Lost Lost Slow Lost Slow",
     "5, 2, Lost Lost Lost Slow Lost Lost Lost Slow",
-    "6, 1, Lost Lost Lost Slow Lost Lost Lost Slow"
+    "6, 2, Lost Lost Lost Slow Lost Lost Lost Lost Slow"
   })
   void theCurrentStateIsRepeatedAfterTheOvertakenEvent(
       int failures, int storedEvents, String attempts) {
@@ -95,6 +96,81 @@ class BlockedEventTest {
     assertThat(fixture.eventMessages("data"))
         .hasSize(storedEvents)
         .endsWith("The driver reports Degraded/Slow");
+  }
+
+  /** The recovery is repeated at the end, because one of the attempts may have been stored. */
+  @Test
+  void anOvertakenEventIsGivenUpAndLoggedAfter20Failures() {
+    failEventsOfLostWith(Gateways.page(503));
+    fixture.report("data", LOST);
+
+    reportAndRunSeconds(HEALTHY, 4000);
+
+    assertThat(attemptedReasons()).filteredOn("Lost"::equals).hasSize(3 + 20);
+    assertThat(fixture.events("data")).containsExactly("Recovered 2");
+    assertThat(fixture.warnings())
+        .containsOnlyOnce(
+            "giving up an Event for PersistentVolumeClaim shop/data because it keeps failing"
+                + " although a later Event was accepted: The driver reports DataLoss/Lost");
+  }
+
+  @Test
+  void aThrottledEventIsNeverGivenUpAndTheCurrentWarningIsStillRenewed() {
+    failEventsOfLostWith(Gateways.page(429));
+    fixture.report("data", LOST);
+
+    reportAndRunSeconds(SLOW, 4 * 3600);
+    assertThat(fixture.eventMessages("data")).containsExactly("The driver reports Degraded/Slow");
+
+    fixture.healNetwork();
+    fixture.runSeconds(LONGEST_BACKOFF_SECONDS);
+    assertThat(fixture.eventMessages("data"))
+        .containsExactly("The driver reports DataLoss/Lost", "The driver reports Degraded/Slow");
+  }
+
+  @Test
+  void anOutageOfHoursGivesUpNoEvent() {
+    fixture.respondTo(EVENTS, Gateways.page(503));
+    fixture.report("data", LOST);
+    reportAndRunSeconds(HEALTHY, 6 * 3600);
+
+    fixture.healNetwork();
+    fixture.runSeconds(LONGEST_BACKOFF_SECONDS);
+
+    assertThat(fixture.eventMessages("data"))
+        .containsExactly("The driver reports DataLoss/Lost", "The driver reports no condition");
+  }
+
+  @Test
+  void eachRejectedEventOfAnEndedFaultIsLogged() {
+    failEventsOfLostWith(FakeApiServer.status(403));
+    fixture.createAndReportMany(30, LOST);
+    IntStream.range(0, 30).forEach(i -> fixture.report("many-" + i, HEALTHY));
+
+    fixture.runSeconds(60);
+
+    assertThat(fixture.warnings())
+        .filteredOn(line -> line.endsWith("has rejected it: The driver reports DataLoss/Lost"))
+        .hasSize(30);
+  }
+
+  @Test
+  void aWarningThatIsStillWaitingWhenItsPvcIsDeletedIsLogged() {
+    fixture.reportAndSettle("data", SLOW);
+    fixture.createAndReport("other", LOST);
+
+    fixture.controller().forgetClaim(fixture.api.claim("data").uid());
+    fixture.controller().forgetClaim(fixture.api.claim("other").uid());
+
+    assertThat(fixture.onlyWarning())
+        .isEqualTo(
+            "giving up an Event for PersistentVolumeClaim shop/other because the volume is no"
+                + " longer monitored: The driver reports DataLoss/Lost");
+  }
+
+  private void failEventsOfLostWith(ApiAnswer response) {
+    fixture.respondIf(
+        request -> request.path().contains(EVENTS) && request.body().contains("Lost"), response);
   }
 
   private List<String> attemptedReasons() {

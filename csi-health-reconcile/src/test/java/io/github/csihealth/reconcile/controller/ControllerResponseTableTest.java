@@ -73,7 +73,9 @@ class ControllerResponseTableTest {
           var controller = new FaultyController(kind, response, LASTING);
           controller.runSecondsExpectingFailure(2 * LONGEST_BACKOFF_SECONDS);
           // The backoff doubles from 1 second, so ten minutes have room for about ten attempts.
-          assertThat(controller.failures()).as("attempts").isLessThanOrEqualTo(12);
+          // The backoff of an ended fault's Event starts over when the recovery has overtaken it.
+          int maxAttempts = kind == ControllerRequestKind.PVC_EVENT_OF_AN_ENDED_FAULT ? 3 + 10 : 12;
+          assertThat(controller.failures()).as("attempts").isLessThanOrEqualTo(maxAttempts);
           controller.checkLog();
           controller.reportAndCheckLaterFault(/* mayHoldUpPatch= */ READS.contains(kind));
         });

@@ -13,6 +13,7 @@ import io.github.csihealth.reconcile.internal.queue.Response;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -20,7 +21,8 @@ import java.util.function.Consumer;
  * and count are fixed, so a retry after a lost response duplicates nothing.
  *
  * @param name the name of the Event object
- * @param time the time of the first attempt to send this occurrence, on the {@link Timeline}
+ * @param time the time of the first attempt to send this occurrence since an attempt for any other
+ *     state, on the {@link Timeline}
  * @param isReturn whether the state comes back after another one, as opposed to being renewed
  * @param isReworded whether an earlier attempt to send this occurrence had another message
  */
@@ -63,14 +65,9 @@ record EventOccurrence(
     return new EventOccurrence(event, prefix + "." + Long.toHexString(suffix), /* count= */ 1, now);
   }
 
-  /**
-   * Returns the next occurrence of this Event object, with the message of {@code current}.
-   *
-   * @param lastAnnounced the last Event of the subject, which may be about another state
-   */
-  EventOccurrence repeated(HealthEvent current, HealthEvent lastAnnounced, Instant now) {
-    boolean hasReturned = !current.isSameState(lastAnnounced);
-    return new EventOccurrence(current, name, count + 1, now, hasReturned, /* isReworded= */ false);
+  /** Returns the next occurrence of this Event object, with the message of {@code current}. */
+  EventOccurrence repeated(HealthEvent current, Instant now) {
+    return new EventOccurrence(current, name, count + 1, now);
   }
 
   /** Returns this occurrence with the message of another Event for the same state. */
@@ -79,8 +76,9 @@ record EventOccurrence(
     return new EventOccurrence(current, name, count, time, isReturn, isReworded || hasOtherMessage);
   }
 
-  boolean hasSameName(EventOccurrence other) {
-    return name.equals(other.name);
+  /** Returns this occurrence for a state that comes back now, after the Event of another state. */
+  EventOccurrence returningAt(Instant now) {
+    return new EventOccurrence(event, name, count, now, /* isReturn= */ true, isReworded);
   }
 
   boolean isFirst() {
@@ -102,7 +100,7 @@ record EventOccurrence(
       objectAt(json, "/metadata/annotations")
           .put(HealthEvent.KEYS_ANNOTATION, event.conditionKeys());
     }
-    if (isReturn) {
+    if (isReturn && !isFirst()) {
       objectAt(json, "/metadata/annotations").put(SINCE_ANNOTATION, timestamp);
     }
     if (!isFirst()) {
@@ -140,5 +138,18 @@ record EventOccurrence(
     }
     // AlreadyExists means that an earlier attempt succeeded, and its response was lost.
     return isFirst() && response.json().path("reason").asText().equals("AlreadyExists");
+  }
+
+  /**
+   * Returns the update that must follow this accepted occurrence, if any. {@code AlreadyExists}
+   * does not say which attempt was stored, so the Event may have an old message, or be older than
+   * the Event of another state.
+   */
+  Optional<EventOccurrence> correctionAfter(Response response, Instant now) {
+    if (response.isSuccess() || !(isReturn || isReworded)) {
+      return Optional.empty();
+    }
+    EventOccurrence update = repeated(event, now);
+    return Optional.of(isReturn ? update.returningAt(now) : update);
   }
 }

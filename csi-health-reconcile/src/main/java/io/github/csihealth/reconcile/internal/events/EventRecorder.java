@@ -81,8 +81,10 @@ public final class EventRecorder {
 
   /** Emits nothing more about the subject, and forgets its earlier Events. */
   public void forget(EventSubject subject) {
-    suspend(subject);
-    announcers.remove(subject);
+    Announcer announcer = announcers.remove(subject);
+    if (announcer != null) {
+      announcer.abandon();
+    }
     history.forget(subject);
   }
 

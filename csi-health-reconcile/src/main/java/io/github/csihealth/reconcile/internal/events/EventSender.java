@@ -60,6 +60,14 @@ final class EventSender {
     }
   }
 
+  /** Logs an Event that will not be emitted. Each needs a transition, so this is not throttled. */
+  void recordGivenUp(EventSubject subject, HealthEvent event, String cause) {
+    queue
+        .log()
+        .warn(
+            "giving up an Event for %s because %s: %s".formatted(subject, cause, event.message()));
+  }
+
   long accepted() {
     return accepted;
   }

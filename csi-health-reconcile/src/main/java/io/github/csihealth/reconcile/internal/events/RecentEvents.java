@@ -1,0 +1,68 @@
+package io.github.csihealth.reconcile.internal.events;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The Event objects of one subject's last few states. Each state keeps its object, whether or not a
+ * response has confirmed it, so neither a lost response nor a state that returns creates another.
+ */
+final class RecentEvents {
+  private static final int MAX_SIZE = 4;
+
+  private record Entry(EventOccurrence occurrence, boolean isAccepted) {
+    boolean shows(HealthEvent state) {
+      return occurrence.event().isSameState(state);
+    }
+  }
+
+  /** The last occurrence of each object, in the order in which they were sent. */
+  private final List<Entry> entries = new ArrayList<>(0);
+
+  /**
+   * Returns the occurrence to send for a state: a repetition if its last one was accepted, and
+   * otherwise a retry. The result is empty if the state has no Event object.
+   */
+  Optional<EventOccurrence> nextOccurrence(HealthEvent state, Instant now) {
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
+      if (entry.shows(state)) {
+        EventOccurrence last = entry.occurrence;
+        EventOccurrence next = entry.isAccepted ? last.repeated(state, now) : last.withEvent(state);
+        boolean wasSentLast = i == entries.size() - 1;
+        return Optional.of(wasSentLast ? next : next.returningAt(now));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Whether this state was sent at this time or later, and has not been accepted. */
+  boolean hasFailedSince(HealthEvent state, Instant time) {
+    return entries.stream()
+        .filter(entry -> entry.shows(state) && !entry.isAccepted)
+        .anyMatch(entry -> !entry.occurrence.time().isBefore(time));
+  }
+
+  void recordUnconfirmed(EventOccurrence occurrence) {
+    add(new Entry(occurrence, /* isAccepted= */ false));
+  }
+
+  void recordAccepted(EventOccurrence occurrence) {
+    add(new Entry(occurrence, /* isAccepted= */ true));
+  }
+
+  private void add(Entry entry) {
+    forget(entry.occurrence);
+    entries.add(entry);
+    if (entries.size() > MAX_SIZE) {
+      entries.remove(0);
+    }
+  }
+
+  /** Forgets the Event object of an occurrence, so that its state gets a new one. */
+  void forget(EventOccurrence occurrence) {
+    entries.removeIf(entry -> entry.occurrence.name().equals(occurrence.name()));
+  }
+}
