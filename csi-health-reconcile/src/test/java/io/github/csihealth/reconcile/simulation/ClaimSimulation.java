@@ -254,6 +254,28 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
   }
 
   @Override
+  List<SimulatedVolume> unblockAllVolumes() {
+    fixture.api.enableGate();
+    ADMISSION_SCOPES.forEach(fixture.api.strippingWebhook()::deselect);
+    ADMISSION_SCOPES.forEach(fixture.api.rejectingWebhook()::deselect);
+    return NAMES.stream().filter(fixture::isSelected).map(this::volumeOf).toList();
+  }
+
+  private SimulatedVolume volumeOf(String name) {
+    return new SimulatedVolume(
+        name,
+        /* fieldPath= */ "",
+        /* messagePrefix= */ "The driver reports",
+        report -> fixture.report(name, report),
+        () -> fixture.stored(name).conditions());
+  }
+
+  @Override
+  void restart() {
+    fixture.restart();
+  }
+
+  @Override
   void deleteAll() {
     for (String name : NAMES) {
       fixture.controller().forgetClaim(fixture.api.claim(name).uid());

@@ -29,6 +29,7 @@ class ControllerSimulationTest {
       try {
         history.play();
         history.checkConvergence();
+        history.checkMixedFailures();
         history.checkNothingIsRetained();
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError(

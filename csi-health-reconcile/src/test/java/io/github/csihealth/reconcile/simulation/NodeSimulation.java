@@ -240,6 +240,28 @@ final class NodeSimulation extends Simulation<NodeControllerFixture> {
   }
 
   @Override
+  List<SimulatedVolume> unblockAllVolumes() {
+    PODS.forEach(fixture.api.rejectingWebhook()::deselect);
+    return PODS.stream()
+        .flatMap(pod -> VOLUMES.stream().map(volume -> volumeOf(pod, volume)))
+        .toList();
+  }
+
+  private SimulatedVolume volumeOf(String pod, String volume) {
+    return new SimulatedVolume(
+        pod,
+        /* fieldPath= */ "spec.volumes{" + volume + "}",
+        /* messagePrefix= */ "Volume %s (PVC %s) has".formatted(volume, volume),
+        report -> fixture.report(pod, volume, Map.of("mount", HEALTHY, "driver", report)),
+        () -> stored(pod, volume));
+  }
+
+  @Override
+  void restart() {
+    fixture.restart();
+  }
+
+  @Override
   void deleteAll() {
     PODS.forEach(pod -> fixture.controller().forgetPod(fixture.pod(pod).uid()));
   }

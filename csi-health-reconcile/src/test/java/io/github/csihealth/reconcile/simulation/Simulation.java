@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * A seeded history on an API server that fails, and whose responses get lost or come late. It also
- * has outages: from the start, for an hour, and for half of the objects.
+ * has outages: from the start, for an hour, and for half of the objects. Each history ends with
+ * {@link MixedFailures}.
  */
 abstract class Simulation<R extends ControllerFixture> {
   static final List<VolumeHealthReport> REPORTS =
@@ -103,10 +104,20 @@ abstract class Simulation<R extends ControllerFixture> {
   /** Ends the faults, and checks that all is stored and announced, and that writes stop. */
   abstract void checkConvergence();
 
+  /** Removes whatever else keeps health from being stored, and returns the monitored volumes. */
+  abstract List<SimulatedVolume> unblockAllVolumes();
+
+  abstract void restart();
+
   abstract void deleteAll();
 
   /** Whether a string in the controller's memory belongs to an object, as its name or UID does. */
   abstract boolean isAboutAnObject(String text);
+
+  void checkMixedFailures() {
+    var mixed = new MixedFailures(fixture, random, unblockAllVolumes());
+    logAndRun("mixed failures: " + mixed, () -> mixed.playAndCheck(this::restart));
+  }
 
   void checkNothingIsRetained() {
     assertThat(Reachable.strings(fixture.controller()))
