@@ -14,8 +14,8 @@ import java.util.UUID;
 
 /**
  * The state that one replica keeps from one {@link LeaderElector} to the next: its identity, its
- * readiness as a standby, and its record of lost responses. This class is thread-safe, because the
- * election's threads write it and probes read it.
+ * readiness as a standby, its record of lost responses, and whether it has failed as leader. This
+ * class is thread-safe, because the election's threads write it and probes read it.
  */
 public final class Candidate {
   /** How long a standby stays ready while the API server is unreachable. */
@@ -24,6 +24,9 @@ public final class Candidate {
   /** After this many lost responses, the replica should leave the Lease to another. */
   private static final int MAX_LOST_RESPONSES = 2;
 
+  /** An outage counts as over once no leader has offered the Lease for this long. */
+  private static final Duration END_OF_OUTAGE = Duration.ofHours(1);
+
   /** Stays the same across terms, so that a former leader need not wait for its Lease to expire. */
   private final String identity =
       requireNonNullElse(System.getenv("HOSTNAME"), "") + "_" + UUID.randomUUID();
@@ -31,6 +34,13 @@ public final class Candidate {
   /** The time since the Lease was last accessed. It does not run before the first access. */
   @GuardedBy("this")
   private final Stopwatch sinceLeaseAccess;
+
+  /**
+   * The time since this replica has handed the Lease over, or has declined it. It runs only if the
+   * replica has failed as leader, and has not recovered since.
+   */
+  @GuardedBy("this")
+  private final Stopwatch sinceLastOffer;
 
   @GuardedBy("this")
   private ProbeResult readiness = ProbeResults.failing("waiting for the Lease");
@@ -50,9 +60,10 @@ public final class Candidate {
     this(Ticker.systemTicker());
   }
 
-  /** Creates a candidate whose grace period in an outage is measured by this ticker. */
+  /** Creates a candidate whose periods in an outage are measured by this ticker. */
   public Candidate(Ticker ticker) {
     sinceLeaseAccess = Stopwatch.createUnstarted(ticker);
+    sinceLastOffer = Stopwatch.createUnstarted(ticker);
   }
 
   String identity() {
@@ -85,6 +96,30 @@ public final class Candidate {
    */
   synchronized boolean keepsLosingResponses() {
     return keepsLosingResponses;
+  }
+
+  /** Records that this replica gives the Lease to a successor, because it cannot work. */
+  public synchronized void recordHandover() {
+    sinceLastOffer.reset().start();
+  }
+
+  /** Records that this replica can work again. */
+  public synchronized void recordRecovery() {
+    sinceLastOffer.reset();
+  }
+
+  /**
+   * Records that the leader offers the Lease, and returns whether to take it. A replica that has
+   * had its turn in the same outage declines, so that the Lease does not keep moving.
+   */
+  synchronized boolean tryAcceptOffer() {
+    boolean hasHadTurn =
+        sinceLastOffer.isRunning()
+            && Durations.elapsed(sinceLastOffer).compareTo(END_OF_OUTAGE) < 0;
+    if (hasHadTurn) {
+      sinceLastOffer.reset().start();
+    }
+    return !hasHadTurn;
   }
 
   /** Returns the readiness of a standby, which is ready only while it can access the Lease. */

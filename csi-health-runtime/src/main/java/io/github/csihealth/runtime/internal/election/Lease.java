@@ -3,12 +3,20 @@ package io.github.csihealth.runtime.internal.election;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.github.csihealth.runtime.internal.client.Json;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A mutable copy of a Lease's JSON, which keeps the fields that the election does not use. One
  * thread at a time uses an instance.
  */
 record Lease(ObjectNode json) {
+  /**
+   * The annotation of a handover. A leader that cannot work sets it to {@link #WANTED}, and a
+   * standby replaces that with its identity.
+   */
+  private static final String SUCCESSOR = "csihealth.github.io/successor";
+
+  private static final String WANTED = "wanted";
 
   /** Returns a Lease that has no holder, and is not stored yet. */
   static Lease unstored(String namespace, String name) {
@@ -52,7 +60,7 @@ record Lease(ObjectNode json) {
 
   /** Makes this identity the holder if it is not yet, and renews the Lease. */
   void acquireOrRenew(String identity, String now, Duration duration) {
-    ObjectNode spec = getOrCreateSpec();
+    ObjectNode spec = getOrCreate(json, "spec");
     if (!isHeldBy(identity)) {
       int transitions = isStored() ? spec.path("leaseTransitions").asInt() + 1 : 0;
       spec.put("holderIdentity", identity)
@@ -64,10 +72,41 @@ record Lease(ObjectNode json) {
 
   /** Removes the holder, and shortens the duration to one second, as client-go does. */
   void release() {
-    getOrCreateSpec().put("leaseDurationSeconds", 1).remove("holderIdentity");
+    getOrCreate(json, "spec").put("leaseDurationSeconds", 1).remove("holderIdentity");
   }
 
-  private ObjectNode getOrCreateSpec() {
-    return json.get("spec") instanceof ObjectNode spec ? spec : json.putObject("spec");
+  /** Whether the holder wants a successor, and no standby has volunteered yet. */
+  boolean isOffered() {
+    return successorAnnotation().equals(WANTED);
+  }
+
+  /** Returns the identity of the standby that has volunteered to succeed the holder. */
+  Optional<String> successor() {
+    return Optional.of(successorAnnotation()).filter(value -> !value.isEmpty() && !isOffered());
+  }
+
+  /** Asks for a successor, unless one has volunteered already. */
+  void offer() {
+    if (successor().isEmpty()) {
+      setSuccessor(WANTED);
+    }
+  }
+
+  void setSuccessor(String identity) {
+    getOrCreate(getOrCreate(json, "metadata"), "annotations").put(SUCCESSOR, identity);
+  }
+
+  void withdrawOffer() {
+    if (json.at("/metadata/annotations") instanceof ObjectNode annotations) {
+      annotations.remove(SUCCESSOR);
+    }
+  }
+
+  private String successorAnnotation() {
+    return json.at("/metadata/annotations").path(SUCCESSOR).asText("");
+  }
+
+  private static ObjectNode getOrCreate(ObjectNode parent, String field) {
+    return parent.get(field) instanceof ObjectNode child ? child : parent.putObject(field);
   }
 }

@@ -4,6 +4,7 @@ import io.github.csihealth.runtime.ProbeResult;
 import io.github.csihealth.runtime.internal.election.Candidate;
 import io.github.csihealth.runtime.internal.election.ElectionSettings;
 import io.github.csihealth.runtime.internal.election.LeaderElector;
+import io.github.csihealth.runtime.internal.monitor.Source.Contact;
 import io.github.csihealth.runtime.internal.supervision.Log;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -14,10 +15,16 @@ import org.jspecify.annotations.Nullable;
  * term ends when the Lease is lost, or when the leader <i>yields</i>: it releases the Lease because
  * it has stalled, cannot watch, or has lost its driver.
  *
+ * <p>A leader whose driver responds, but neither gives its name nor reports on any volume, only
+ * offers the Lease. The drivers of all replicas may be failing, and then one must stay the leader.
+ *
  * <p>The loop runs on the monitor's thread, and each term on a {@link TermThread}. Any thread may
  * call {@link #standbyReadiness}.
  */
 final class ElectionLoop {
+  private static final String DRIVER_FAILS =
+      "its driver neither gives its name nor reports on any volume";
+
   private final Settings settings;
   private final ElectionSettings election;
   private final TermRunner terms;
@@ -96,7 +103,13 @@ final class ElectionLoop {
 
   /** Checks whether this standby could work as leader. This may wait for the driver. */
   private boolean checkEligibility() {
-    return liveness.stall().isEmpty() && driver.checkAsStandby(election.leaseDuration());
+    if (liveness.stall().isPresent() || !driver.checkAsStandby(election.leaseDuration())) {
+      return false;
+    }
+    if (driver.hasBeen(Contact.NAMED, election.leaseDuration())) {
+      candidate.recordRecovery();
+    }
+    return true;
   }
 
   /**
@@ -112,7 +125,7 @@ final class ElectionLoop {
         term.rethrowFailure();
         return Optional.empty();
       }
-      Optional<String> yieldReason = checkMustYield();
+      Optional<String> yieldReason = checkMustYield().or(() -> offerLeaseIfDriverFails(elector));
       if (yieldReason.isPresent()) {
         term.forbidWrites();
         return yieldReason;
@@ -130,6 +143,21 @@ final class ElectionLoop {
     }
     if (!driver.checkAsLeader(election.leaseDuration())) {
       return Optional.of(DriverAvailability.LOST_MESSAGE);
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Offers the Lease while the driver fails. Returns the reason to yield once a standby wants it.
+   */
+  private Optional<String> offerLeaseIfDriverFails(LeaderElector elector) {
+    boolean isFailing =
+        driver.hasBeen(Contact.NAMELESS, election.leaseDuration())
+            && terms.current().filter(Term::hasCheckedNoVolume).isPresent();
+    elector.setOffering(isFailing);
+    if (isFailing && elector.hasSuccessor()) {
+      candidate.recordHandover();
+      return Optional.of(DRIVER_FAILS);
     }
     return Optional.empty();
   }

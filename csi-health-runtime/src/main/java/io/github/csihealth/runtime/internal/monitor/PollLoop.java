@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Polls the source again and again, and publishes each result. Only the term's thread uses it. */
+/** Polls the source again and again, and publishes each result. Only the term's thread runs it. */
 final class PollLoop {
   private final Settings settings;
   private final Source.Poller poller;
@@ -18,6 +18,7 @@ final class PollLoop {
   private final MissedPolls missedPolls = new MissedPolls();
 
   private boolean hasPolled;
+  private volatile boolean hasCheckedNoVolume;
 
   PollLoop(Settings settings, Source.Poller poller, PollContext context, MetricStore metrics) {
     this.settings = settings;
@@ -38,6 +39,11 @@ final class PollLoop {
         Thread.sleep(Math.max(0, pause.toMillis()));
       }
     }
+  }
+
+  /** Whether the last poll had volumes, and learned nothing about any. Any thread may call this. */
+  boolean hasCheckedNoVolume() {
+    return hasCheckedNoVolume;
   }
 
   /** Polls all volumes, and returns the pause until the next poll. */
@@ -62,6 +68,7 @@ final class PollLoop {
   /** Shows the result of a poll in the metrics and the log. */
   private void publishOutcome(Source.Poll poll, List<String> handles) {
     List<String> unchecked = handles.stream().filter(poll::leftUnchecked).toList();
+    hasCheckedNoVolume = !handles.isEmpty() && unchecked.size() == handles.size();
     missedPolls.record(unchecked);
     Set<String> overdue = missedPolls.overdue();
     metrics.setUncheckedVolumes(overdue.size());

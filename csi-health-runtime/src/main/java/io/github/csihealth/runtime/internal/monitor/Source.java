@@ -101,8 +101,20 @@ public abstract class Source {
     return Optional.empty();
   }
 
-  /** Whether the source responds within this time, for which the method may block. */
-  boolean respondsWithin(Duration time) {
-    return true;
+  /** What a replica knows about its source without polling it. */
+  enum Contact {
+    /** The source responds, and says which driver it is. */
+    NAMED,
+
+    /** The source responds, but not with its name. It may still report health. */
+    NAMELESS,
+
+    /** The source does not respond, so it cannot be polled. */
+    NONE
+  }
+
+  /** Contacts the source, and may block for this time. */
+  Contact contact(String driver, Duration time) {
+    return Contact.NAMED;
   }
 }

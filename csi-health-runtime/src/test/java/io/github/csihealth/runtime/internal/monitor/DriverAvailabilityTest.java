@@ -1,22 +1,24 @@
 package io.github.csihealth.runtime.internal.monitor;
 
 import static io.github.csihealth.runtime.MonitorFixture.DISK_SLOW;
+import static io.github.csihealth.testkit.driver.CsiMethods.CONTROLLER_GET_CAPABILITIES;
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_PLUGIN_INFO;
+import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.runtime.CsiSource;
 import io.github.csihealth.runtime.MonitorFixture;
+import io.github.csihealth.runtime.internal.monitor.Source.Contact;
 import io.github.csihealth.runtime.testing.Channels;
 import io.github.csihealth.runtime.testing.Leases;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
-import io.github.csihealth.testkit.driver.CsiMethods;
+import io.github.csihealth.testkit.driver.DriverFault;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.Status;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,16 +53,17 @@ class DriverAvailabilityTest {
     fixture.enableElection(SHORT_LEASE);
     startAndAwaitFirstPoll();
 
+    driver.fail(CONTROLLER_GET_CAPABILITIES, DriverFault.hang());
     driver.fail(GET_PLUGIN_INFO, Status.UNAVAILABLE);
     eventually(
         "it says why",
         () -> fixture.monitor().readiness().message().startsWith("waiting for the driver"));
     eventually("it has yielded", () -> !fixture.monitor().isLeader());
     int checks = driver.calls(GET_PLUGIN_INFO);
-    eventually("several more checks have failed", () -> driver.calls(GET_PLUGIN_INFO) > checks + 6);
+    eventually("several more checks have failed", () -> driver.calls(GET_PLUGIN_INFO) > checks + 2);
     assertThat(fixture.monitor().isLeader()).isFalse();
 
-    driver.healthy("data").recover(GET_PLUGIN_INFO);
+    driver.healthy("data").recover(CONTROLLER_GET_CAPABILITIES).recover(GET_PLUGIN_INFO);
     fixture.awaitHealthy("data");
     eventually("it is ready", () -> fixture.monitor().readiness().isOk());
   }
@@ -107,17 +110,36 @@ class DriverAvailabilityTest {
 
   @Test
   void anUnreadyDriverRespondsButAHungOneDoesNot() {
-    var source =
-        new DriverSource(
-            new DriverSource.Options(
-                driver.channel(),
-                poller -> poller,
-                /* perVolumeInterval= */ Optional.empty(),
-                /* usesVolumeSecrets= */ false,
-                /* listSecret= */ Optional.empty()));
+    var identity = new DriverIdentity(driver.channel());
     driver.ready(false);
-    assertThat(source.respondsWithin(Duration.ofMinutes(1))).isTrue();
-    driver.delay(CsiMethods.GET_PLUGIN_INFO, Duration.ofMinutes(10));
-    assertThat(source.respondsWithin(Duration.ofMillis(50))).isFalse();
+    assertThat(identity.contact(driver.name(), NEVER)).isEqualTo(Contact.NAMED);
+    driver.fail(GET_PLUGIN_INFO, DriverFault.hang());
+    driver.fail(CONTROLLER_GET_CAPABILITIES, DriverFault.hang());
+    assertThat(identity.contact(driver.name(), Duration.ofMillis(50))).isEqualTo(Contact.NONE);
+  }
+
+  @Test
+  void aKnownDriverOfWhichOnlyTheIdentityServiceHangsResponds() {
+    var identity = new DriverIdentity(driver.channel());
+    assertThat(identity.contact(driver.name(), NEVER)).isEqualTo(Contact.NAMED);
+
+    driver.fail(GET_PLUGIN_INFO, DriverFault.hang());
+
+    eventually(
+        "it responds", () -> identity.contact(driver.name(), SHORT_LEASE) == Contact.NAMELESS);
+  }
+
+  /** A stopped driver's channel fails with UNAVAILABLE too. */
+  @Test
+  void aKnownDriverThatReturnsUnavailableForAllCallsRespondsUntilItStops() {
+    var identity = new DriverIdentity(driver.channel());
+    assertThat(identity.contact(driver.name(), NEVER)).isEqualTo(Contact.NAMED);
+    driver.fail(GET_PLUGIN_INFO, Status.UNAVAILABLE);
+    driver.fail(CONTROLLER_GET_CAPABILITIES, Status.UNAVAILABLE);
+    assertThat(identity.contact(driver.name(), NEVER)).isEqualTo(Contact.NAMELESS);
+
+    driver.stop();
+
+    eventually("it is lost", () -> identity.contact(driver.name(), SHORT_LEASE) == Contact.NONE);
   }
 }
