@@ -10,9 +10,12 @@ import io.github.csihealth.csi.v1.ControllerGrpc;
 import io.github.csihealth.csi.v1.GetPluginInfoRequest;
 import io.github.csihealth.csi.v1.IdentityGrpc;
 import io.github.csihealth.csi.v1.ProbeRequest;
+import io.github.csihealth.csi.v1.ProbeResponse;
 import io.github.csihealth.examples.monitor.base.Errors;
 import io.github.csihealth.examples.monitor.base.ExitException;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
+import io.github.csihealth.examples.monitor.base.LogThrottle;
+import io.github.csihealth.examples.monitor.base.Loggers;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -21,15 +24,22 @@ import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
 
 /**
  * Waits for a CSI driver on a Unix socket, and reads its name and capabilities. If the driver
  * cannot be used, it diagnoses why.
+ *
+ * <p>{@code Probe} delays the start only with {@code ready: false}. An error may merely mean that a
+ * backend is down, which is when health matters most.
  */
 public final class DriverConnector {
+  private static final Logger LOG = Loggers.forCommand(DriverConnector.class);
+
   private static final int MAX_ERROR_LENGTH = 300;
   private static final Duration PROBE_INTERVAL = Duration.ofMillis(200);
 
@@ -41,6 +51,7 @@ public final class DriverConnector {
   private final UnixChannel socket;
   private final Duration timeout;
   private final Ticker ticker;
+  private final LogThrottle logThrottle = new LogThrottle(Duration.ofMinutes(10));
 
   /**
    * Creates a connector, which makes no call yet.
@@ -64,10 +75,7 @@ public final class DriverConnector {
    */
   public Driver connect() throws ExitException, InterruptedException {
     try {
-      awaitReady();
-      var driver = new Driver(readName(), readCapabilities());
-      driver.requireHealthCapability();
-      return driver;
+      return awaitDriver();
     } catch (StatusRuntimeException e) {
       if (Thread.interrupted()) {
         throw new InterruptedException(); // gRPC reports an interrupt as a failed call.
@@ -105,7 +113,7 @@ public final class DriverConnector {
         && STARTUP_CODES.contains(failure.getStatus().getCode());
   }
 
-  private void awaitReady() throws ExitException, InterruptedException {
+  private Driver awaitDriver() throws ExitException, InterruptedException {
     long deadline = ticker.read() + timeout.toNanos();
     // All probes share this stub's deadline.
     var identity =
@@ -114,20 +122,9 @@ public final class DriverConnector {
             .withDeadlineAfter(timeout);
     boolean hasResponded = false;
     do {
-      try {
-        var probe = identity.probe(ProbeRequest.getDefaultInstance());
-        // In CSI, an absent field means ready.
-        if (!probe.hasReady() || probe.getReady().getValue()) {
-          return;
-        }
-      } catch (StatusRuntimeException e) {
-        Status.Code code = e.getStatus().getCode();
-        boolean saysNotReady = code == Status.Code.FAILED_PRECONDITION;
-        // After an earlier "not ready", a timeout only means that the wait ended mid-probe.
-        boolean hasWaitEnded = hasResponded && code == Status.Code.DEADLINE_EXCEEDED;
-        if (!saysNotReady && !hasWaitEnded) {
-          throw e;
-        }
+      Optional<Driver> driver = readDriverIfReady(identity, hasResponded);
+      if (driver.isPresent()) {
+        return driver.get();
       }
       hasResponded = true;
       MILLISECONDS.sleep(PROBE_INTERVAL.toMillis());
@@ -136,6 +133,54 @@ public final class DriverConnector {
         Code.NOT_READY,
         "the driver on %s is not ready, even after %d ms: see its log, or increase --timeout"
             .formatted(socket.endpoint(), timeout.toMillis()));
+  }
+
+  /**
+   * Probes the driver once. Returns empty if it is still starting.
+   *
+   * @param hasResponded whether an earlier probe has found that the driver is still starting
+   */
+  private Optional<Driver> readDriverIfReady(
+      IdentityGrpc.IdentityBlockingStub identity, boolean hasResponded) throws ExitException {
+    ProbeResponse probe;
+    try {
+      probe = identity.probe(ProbeRequest.getDefaultInstance());
+    } catch (StatusRuntimeException e) {
+      // After an earlier "not ready", a timeout only means that the wait ended mid-probe.
+      boolean hasWaitEnded =
+          hasResponded && e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
+      return hasWaitEnded ? Optional.empty() : readDriverDespite(e);
+    }
+    // In CSI, an absent field means ready.
+    boolean isReady = !probe.hasReady() || probe.getReady().getValue();
+    return isReady ? Optional.of(readDriver()) : Optional.empty();
+  }
+
+  /**
+   * Reads a driver whose probe has failed. If it cannot be used, the probe's error says whether it
+   * is still starting. The result is then empty for {@code FAILED_PRECONDITION}.
+   */
+  private Optional<Driver> readDriverDespite(StatusRuntimeException probeError) {
+    try {
+      Driver driver = readDriver();
+      LOG.warn("the driver's Probe fails ({}); polling its health anyway", describe(probeError));
+      return Optional.of(driver);
+    } catch (StatusRuntimeException | ExitException e) {
+      if (probeError.getStatus().getCode() != Status.Code.FAILED_PRECONDITION) {
+        throw probeError;
+      }
+      String problem = describe(probeError);
+      if (logThrottle.tryAcquire("Probe", problem)) {
+        LOG.warn("the driver's Probe fails ({})", problem);
+      }
+      return Optional.empty();
+    }
+  }
+
+  private Driver readDriver() throws ExitException {
+    var driver = new Driver(readName(), readCapabilities());
+    driver.requireHealthCapability();
+    return driver;
   }
 
   private String readName() {
@@ -169,11 +214,13 @@ public final class DriverConnector {
     return new ExitException(
         Code.NOT_CSI,
         "the server on %s does not respond as a CSI driver (%s): check --csi-address"
-            .formatted(
-                socket.endpoint(),
-                Ascii.truncate(
-                    Errors.oneLine(String.valueOf(failure.getMessage())), MAX_ERROR_LENGTH, "...")),
+            .formatted(socket.endpoint(), describe(failure)),
         failure);
+  }
+
+  private static String describe(StatusRuntimeException failure) {
+    String message = Errors.oneLine(String.valueOf(failure.getMessage()));
+    return Ascii.truncate(message, MAX_ERROR_LENGTH, "...");
   }
 
   private String describeConnectFailure(IOException error) {

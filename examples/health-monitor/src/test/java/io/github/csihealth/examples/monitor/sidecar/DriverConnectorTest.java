@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.sidecar;
 
+import static io.github.csihealth.testkit.driver.CsiMethods.GET_PLUGIN_INFO;
 import static io.github.csihealth.testkit.driver.CsiMethods.PROBE;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the sidecar waits for its driver, and what it makes of the driver's capabilities. */
 @Timeout(600)
@@ -74,11 +77,11 @@ class DriverConnectorTest {
               }
             });
     awaitReason("no driver listens on " + fake.endpoint());
-    fake.fail(PROBE, Status.UNAVAILABLE).restart();
+    fake.fail(PROBE, Status.UNAVAILABLE).fail(GET_PLUGIN_INFO, Status.UNAVAILABLE).restart();
     awaitReason("does not respond as a CSI driver (UNAVAILABLE)");
-    fake.recover(PROBE).ready(false);
+    fake.ready(false).recover(PROBE);
     awaitReason("it is not ready yet");
-    fake.ready(true);
+    fake.recover(GET_PLUGIN_INFO).ready(true);
     assertThat(driver.join().name()).isEqualTo(fake.name());
   }
 
@@ -92,7 +95,7 @@ class DriverConnectorTest {
 
   @Test
   void doesNotWaitForAServerThatIsNotADriver() {
-    fake.fail(PROBE, Status.UNIMPLEMENTED);
+    fake.fail(PROBE, Status.UNIMPLEMENTED).fail(GET_PLUGIN_INFO, Status.UNIMPLEMENTED);
     assertThatThrownBy(
             () -> new DriverConnector(socket, SHORT_TIMEOUT).connectWhenReady(why -> reason = why))
         .isInstanceOfSatisfying(
@@ -101,7 +104,7 @@ class DriverConnectorTest {
 
   @Test
   void aMalformedResponseIsReportedWithoutAStackTrace() {
-    fake.fail(PROBE, DriverFault.garbage(0xff));
+    fake.fail(PROBE, DriverFault.garbage(0xff)).fail(GET_PLUGIN_INFO, DriverFault.garbage(0xff));
     assertThatThrownBy(
             () -> new DriverConnector(socket, SHORT_TIMEOUT).connectWhenReady(why -> reason = why))
         .isInstanceOf(ExitException.class)
@@ -109,12 +112,30 @@ class DriverConnectorTest {
         .hasMessageNotContaining("Exception");
   }
 
-  /** A driver may report with this error that it is not ready. */
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "OK")
+  void noErrorOfProbeKeepsAWorkingDriverFromBeingPolled(Status.Code code) throws Exception {
+    fake.fail(PROBE, code.toStatus());
+    assertThat(new DriverConnector(socket, ONE_HOUR).connect().name()).isEqualTo(fake.name());
+  }
+
   @Test
-  void failedPreconditionMeansNotReady() throws Exception {
+  void aProbeThatHangsDoesNotEither() throws Exception {
+    fake.fail(PROBE, DriverFault.hang());
     assertThat(new DriverConnector(socket, SHORT_TIMEOUT).connectWhenReady(why -> {}).name())
         .isEqualTo(fake.name());
+  }
+
+  /** A driver may report with this error that it is still starting. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void failedPreconditionMeansNotReadyIfTheDriverCannotBeUsed(boolean givesName) {
     fake.fail(PROBE, Status.FAILED_PRECONDITION);
+    if (givesName) {
+      fake.controllerCapabilities(); // None.
+    } else {
+      fake.fail(GET_PLUGIN_INFO, Status.INTERNAL);
+    }
     assertThatThrownBy(() -> new DriverConnector(socket, ONE_HOUR, timingOutWithAProbe()).connect())
         .isInstanceOfSatisfying(
             ExitException.class, end -> assertThat(end.code).isEqualTo(Code.NOT_READY));

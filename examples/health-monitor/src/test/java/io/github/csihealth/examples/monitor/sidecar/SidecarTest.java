@@ -185,6 +185,16 @@ class SidecarTest {
   }
 
   @Test
+  void aFaultIsStoredAndTheErrorLoggedIfProbeFailsFromTheStart() throws Exception {
+    server.boundClaim("shop", "data", driver.name(), "vol-1");
+    driver.setHealth("vol-1", SLOW);
+    driver.fail(CsiMethods.PROBE, Status.FAILED_PRECONDITION.withDescription("array 2 is down"));
+    start();
+    eventually("health is stored", () -> !server.claim("shop", "data").health().isHealthy());
+    assertThat(monitor.stop().err()).contains("Probe fails (FAILED_PRECONDITION: array 2 is down)");
+  }
+
+  @Test
   void aDriverThatDoesNotReportHealthIsWaitedFor() throws Exception {
     driver.controllerCapabilities(); // None.
     start();
@@ -240,15 +250,9 @@ class SidecarTest {
       assertThat(readiness()).startsWith("waiting for the driver");
       assertThat(page("/healthz")).startsWith("ok");
       assertThat(page("/metrics")).contains(leaderMetric + "0").doesNotContain("Degraded");
-      // A stopped driver cannot count calls, so this one runs and rejects them.
-      int checks = driver.calls(CsiMethods.GET_PLUGIN_INFO);
-      driver.fail(CsiMethods.GET_PLUGIN_INFO, Status.UNAVAILABLE).restart();
-      eventually(
-          "the sidecar keeps checking the driver",
-          () -> driver.calls(CsiMethods.GET_PLUGIN_INFO) > checks + 2);
       assertThat(leaderLease()).doesNotContain("holderIdentity");
 
-      driver.healthy("vol-1").recover(CsiMethods.GET_PLUGIN_INFO);
+      driver.healthy("vol-1").restart();
       eventually("it writes again", () -> server.claim("shop", "data").health().isHealthy());
       eventually("it is ready", () -> readiness().equals("ok\n"));
       eventually("it leads", () -> page("/metrics").contains(leaderMetric + "1"));

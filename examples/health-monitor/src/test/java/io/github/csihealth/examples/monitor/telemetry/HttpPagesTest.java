@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.telemetry;
 
+import static io.github.csihealth.testkit.driver.CsiMethods.GET_PLUGIN_INFO;
 import static io.github.csihealth.testkit.driver.CsiMethods.PROBE;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -82,12 +83,12 @@ class HttpPagesTest {
       assertThat(get("/healthz").statusCode()).isEqualTo(200);
       assertThat(get("/numbers").body())
           .contains("csi_health_monitor_leader{driver_name=\"\"} 0.0");
-      driver.fail(PROBE, Status.UNAVAILABLE);
+      driver.fail(GET_PLUGIN_INFO, Status.UNAVAILABLE).fail(PROBE, Status.UNAVAILABLE);
       String reason = "waiting for the driver: the server on " + driver.endpoint();
       eventually("it says why", () -> get("/readyz").body().startsWith(reason));
       assertThat(get("/healthz").statusCode()).isEqualTo(200);
 
-      driver.recover(PROBE);
+      driver.recover(PROBE).recover(GET_PLUGIN_INFO);
       driver.ready(true);
       eventually("it is ready", () -> isReady("ok"));
       assertThat(get("/readyz").statusCode()).isEqualTo(200);
