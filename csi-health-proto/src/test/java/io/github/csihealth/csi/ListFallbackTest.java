@@ -18,12 +18,16 @@ import static io.github.csihealth.csi.FakeControllerPlugin.LIST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.EnumSource.Mode.EXCLUDE;
 
+import io.github.csihealth.csi.internal.mapping.PartialReports;
 import io.github.csihealth.csi.v1.ControllerGetVolumeHealthResponse;
+import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.model.VolumeHealthStatusType;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -238,15 +242,47 @@ class ListFallbackTest {
   }
 
   /**
-   * v1 is passed as unhealthy, so the caller has stored faults for it. The poll returns no report
-   * to replace them, because the pages that did not arrive may have listed those faults.
+   * v1 is passed as unhealthy, so the caller has stored faults for it. The report is partly unknown
+   * and so keeps them, because the pages that did not arrive may have listed those faults.
    */
   @ParameterizedTest
   @ValueSource(strings = {"INTERNAL", "RESOURCE_EXHAUSTED"})
   void aFailedListDoesNotReplaceStoredFaults(Status.Code code) {
     driver.scriptGet("v1", Status.INTERNAL);
     driver.scriptPages(page("t1", degraded("v1", "B")), code.toStatus());
-    assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of("v1"))).doesNotContainKey("v1");
+    VolumeHealthReport report = poller.poll(VOLUMES, /* unhealthy= */ List.of("v1")).get("v1");
+    assertThat(report.conditions()).extracting(VolumeHealthCondition::reason).containsExactly("B");
+    assertThat(report.isUnknown()).isTrue();
+    assertThat(poller.isConfirmed("v1")).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {LEGACY_LIST, LEGACY_GET})
+  void aFailedLegacyListAddsToStoredFaults(int capability) {
+    driver.offer(LEGACY_CONDITION, LEGACY_LIST, capability);
+    driver.scriptGets(VOLUMES, volume -> Status.INTERNAL);
+    driver.scriptPages(legacyPage("t1", legacyAbnormal("v1", "full")), Status.INTERNAL);
+    VolumeHealthReport report = poller.poll(VOLUMES, /* unhealthy= */ List.of("v1")).get("v1");
+    assertThat(report.conditions()).singleElement().asString().contains("full");
+    assertThat(report.isUnknown()).isTrue();
+  }
+
+  @Test
+  void anUnknownResponseIsPublishedOnceWithTheFaultsOfTheFailedList() {
+    var published = new ArrayList<VolumeHealthReport>();
+    HealthPoller publishing = poller.onReport((volume, report) -> published.add(report));
+    driver.scriptGet("v1", HealthMapping.toMessage("v1", PartialReports.ofVolume(faults("A"))));
+    driver.scriptPages(page("t1", degraded("v1", "B")), Status.INTERNAL);
+    VolumeHealthReport report = publishing.poll(List.of("v1"), List.of("v1")).get("v1");
+    assertThat(report.conditions()).isEqualTo(faults("A", "B"));
+    assertThat(report.isUnknown()).isTrue();
+    assertThat(published).containsExactly(report);
+  }
+
+  private static List<VolumeHealthCondition> faults(String... reasons) {
+    return Stream.of(reasons)
+        .map(reason -> new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, reason, ""))
+        .toList();
   }
 
   @Test

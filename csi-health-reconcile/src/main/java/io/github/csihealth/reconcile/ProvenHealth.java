@@ -7,6 +7,7 @@ import io.github.csihealth.model.VolumeHealthReport;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -94,9 +95,10 @@ public final class ProvenHealth {
    * Set, Collection)}, whose memory is bounded.
    *
    * @param part the entries that were received before the failure, by volume handle
-   * @param unhealthy the handles of volumes with stored conditions. The entry for such a volume is
-   *     ignored unless it has an earlier report, because a partial report would replace all of its
-   *     stored conditions
+   * @param unhealthy the handles of volumes with stored conditions. If such a volume has no earlier
+   *     report, or an unknown one, its entry in {@code part} gives a {@linkplain
+   *     VolumeHealthReport#combine partly unknown} report, which adds to the stored conditions
+   *     instead of replacing them
    * @return the reports by volume handle; the same instance as last time if nothing changed
    */
   public Map<String, VolumeHealthReport> failed(
@@ -115,13 +117,15 @@ public final class ProvenHealth {
    *
    * @param part the entries that were received before the failure, by volume handle
    * @param responses the successful responses to {@code ControllerGetVolumeHealth} after the
-   *     failure, by volume handle. Each replaces the earlier report for its volume
+   *     failure, by volume handle. Each replaces the earlier report for its volume. An unknown
+   *     response keeps the conditions that {@code part} has for the volume
    * @param volumes the handles of all bound volumes. They serve to limit memory: the earlier report
    *     of a volume is kept only if the volume is in {@code volumes}, {@code unhealthy} or {@code
    *     part}, or had a report after the last complete list
-   * @param unhealthy the handles of volumes with stored conditions. The entry in {@code part} for
-   *     such a volume is ignored unless it has an earlier report, because a partial report would
-   *     replace all of its stored conditions
+   * @param unhealthy the handles of volumes with stored conditions. If such a volume has no earlier
+   *     report, or an unknown one, its entry in {@code part} gives a {@linkplain
+   *     VolumeHealthReport#combine partly unknown} report, which adds to the stored conditions
+   *     instead of replacing them
    * @return the reports by volume handle; the same instance as last time if nothing changed
    */
   public Map<String, VolumeHealthReport> failed(
@@ -138,13 +142,15 @@ public final class ProvenHealth {
     var merged = new HashMap<>(reports);
     part.forEach(
         (volume, report) -> {
-          boolean hasStoredConditions = unhealthySet.contains(volume);
-          // A report replaces the stored conditions, and this entry may have only some of them.
-          // So it is safe only if nothing is stored, or if it is added to an earlier report.
-          boolean keepsStoredConditions = !hasStoredConditions || reports.containsKey(volume);
-          if (keepsStoredConditions && !report.conditions().isEmpty()) {
-            merged.merge(volume, report, VolumeHealthReport::plus);
+          if (report.conditions().isEmpty()) {
+            return;
           }
+          // A known report replaces the stored conditions, and this entry may have only some of
+          // them. Unless an earlier report has the others, the result must be partly unknown.
+          boolean mayLackStoredConditions =
+              unhealthySet.contains(volume) && !hasKnownReport(volume);
+          VolumeHealthReport addition = mayLackStoredConditions ? partlyUnknown(report) : report;
+          merged.merge(volume, addition, VolumeHealthReport::plus);
         });
     // Limit memory while lists keep failing. A report is still needed if its volume is bound, has
     // stored conditions, is in this partial list, or had a report after the last complete list.
@@ -159,9 +165,18 @@ public final class ProvenHealth {
                       || volumesOfLastCompletePoll.contains(volume);
               return !isStillNeeded;
             });
-    merged.putAll(responses);
+    responses.forEach((volume, response) -> merged.put(volume, response.after(part.get(volume))));
     setReports(merged);
     return reports;
+  }
+
+  private boolean hasKnownReport(String volume) {
+    VolumeHealthReport report = reports.get(volume);
+    return report != null && !report.isUnknown();
+  }
+
+  private static VolumeHealthReport partlyUnknown(VolumeHealthReport report) {
+    return VolumeHealthReport.combine(List.of(report, VolumeHealthReport.UNKNOWN));
   }
 
   /** Returns the entries of both maps. For a volume that is in both, {@code overrides} wins. */

@@ -92,8 +92,42 @@ class ProvenHealthTest {
 
   /** A report replaces all stored conditions, and the entry of a failed list may lack some. */
   @Test
-  void aFailedListSaysNothingAboutStoredConditionsThatWereNeverReported() {
-    assertThat(health.failed(Map.of("v1", degraded("B")), List.of("v1"))).isEmpty();
+  void aFailedListAddsToStoredConditionsThatWereNeverReported() {
+    var first = health.failed(Map.of("v1", degraded("B")), List.of("v1"));
+    assertPartlyUnknown(first.get("v1"), degraded("B"));
+    assertThat(health.failed(Map.of("v1", degraded("B")), List.of("v1"))).isSameAs(first);
+
+    var later = health.failed(Map.of("v1", degraded("C")), List.of("v1"));
+    assertPartlyUnknown(later.get("v1"), degraded("B", "C"));
+    assertThat(health.completed(Map.of("v1", degraded("C")), NO_REPORTS, NO_VOLUMES))
+        .isEqualTo(Map.of("v1", degraded("C")));
+  }
+
+  @Test
+  void aFailedListAfterAnUnknownReportClearsNoStoredCondition() {
+    health.completed(Map.of("v1", UNRECOGNIZED), NO_REPORTS, NO_VOLUMES);
+    var reports = health.failed(Map.of("v1", degraded("B")), List.of("v1"));
+    assertPartlyUnknown(reports.get("v1"), degraded("B"));
+  }
+
+  @Test
+  void anEntryWithoutAFaultSaysNothingAboutStoredConditions() {
+    assertThat(health.failed(Map.of("v1", HEALTHY, "v2", UNRECOGNIZED), List.of("v1", "v2")))
+        .isEmpty();
+  }
+
+  @Test
+  void onlyAnUnknownResponseKeepsTheFaultsOfAFailedList() {
+    var part = Map.of("v1", degraded("A"), "v2", degraded("A"));
+    var responses = Map.of("v1", UNRECOGNIZED, "v2", HEALTHY, "v3", UNRECOGNIZED);
+    var reports = health.failed(part, responses, Set.of("v1", "v2", "v3"), NO_VOLUMES);
+    assertPartlyUnknown(reports.get("v1"), degraded("A"));
+    assertThat(reports).containsEntry("v2", HEALTHY).containsEntry("v3", UNRECOGNIZED);
+  }
+
+  private static void assertPartlyUnknown(VolumeHealthReport report, VolumeHealthReport found) {
+    assertThat(report.conditions()).isEqualTo(found.conditions());
+    assertThat(report.isUnknown()).as("unknown, so that stored conditions stay").isTrue();
   }
 
   @Test
