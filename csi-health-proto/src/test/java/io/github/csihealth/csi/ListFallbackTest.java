@@ -32,8 +32,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -283,6 +285,24 @@ class ListFallbackTest {
     return Stream.of(reasons)
         .map(reason -> new VolumeHealthCondition(VolumeHealthStatusType.DEGRADED, reason, ""))
         .toList();
+  }
+
+  static Stream<Arguments> restartsThatFail() {
+    Status tooLarge =
+        Status.RESOURCE_EXHAUSTED.withDescription("gRPC message exceeds maximum size 4194304");
+    return Stream.of(
+        Arguments.of(Status.ABORTED, Status.INTERNAL),
+        Arguments.of(tooLarge, Status.INTERNAL),
+        Arguments.of(Status.ABORTED, page("repeated token")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("restartsThatFail")
+  void aListThatFailsAfterARestartKeepsTheFaultsFromBeforeIt(Status restart, Object failure) {
+    driver.scriptGet("v1", Status.INTERNAL);
+    driver.scriptPages(page("t1", degraded("v1", "B")), restart, failure);
+    assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of()))
+        .containsEntry("v1", VolumeHealthReport.of(faults("B")));
   }
 
   @Test

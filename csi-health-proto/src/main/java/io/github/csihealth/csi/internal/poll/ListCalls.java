@@ -37,7 +37,8 @@ final class ListCalls {
 
   /**
    * Lists all volumes. If a page is too large for a message, the list restarts with smaller pages.
-   * If a token expires, the list restarts once.
+   * If a token expires, the list restarts once. If the list fails, the result also has the reports
+   * from before its restarts.
    */
   ListResult list(HealthRpcs rpcs, Problems problems) {
     Map<String, String> secrets;
@@ -55,13 +56,18 @@ final class ListCalls {
   private ListResult fetchWithRestarts(
       HealthRpcs rpcs, Map<String, String> secrets, Problems problems) {
     boolean hasRestartedAfterAbort = false;
+    ListResult failedAttempts = ListResult.incomplete(ImmutableMap.of(), Outcome.FAILED);
     while (true) {
       Set<String> receivedTokens = new HashSet<>();
       try {
-        return fetchAllPages(rpcs, secrets, receivedTokens, problems);
+        ListResult list = fetchAllPages(rpcs, secrets, receivedTokens, problems);
+        return list.isComplete() ? list : list.mergedWithFailed(failedAttempts);
       } catch (StatusRuntimeException e) {
         Status status = e.getStatus();
         Failure failure = Failure.of(status);
+        ListResult attempt =
+            ListResult.incomplete(listed.reportsOfCurrentList(), outcomeOf(failure));
+        failedAttempts = attempt.mergedWithFailed(failedAttempts);
         if (failure == Failure.TOO_LARGE && pageSize > MIN_PAGE_SIZE) {
           pageSize /= 2;
           continue;
@@ -74,7 +80,8 @@ final class ListCalls {
           continue;
         }
         problems.add(rpcs.listName(), status);
-        return ListResult.incomplete(listed.abandonList(), outcomeOf(failure));
+        listed.abandonList();
+        return failedAttempts;
       }
     }
   }
@@ -106,7 +113,9 @@ final class ListCalls {
       boolean isRepeated = !receivedTokens.add(token);
       if (isRepeated || receivedTokens.size() >= MAX_PAGES) {
         problems.add(rpcs.listName(), "pagination does not terminate");
-        return ListResult.incomplete(listed.abandonList(), Outcome.FAILED);
+        ListResult failed = ListResult.incomplete(listed.reportsOfCurrentList(), Outcome.FAILED);
+        listed.abandonList();
+        return failed;
       }
     }
   }

@@ -157,18 +157,17 @@ final class ListedHealth {
   }
 
   /**
-   * Ends a failed list, and returns the reports that it had so far. The stored entries are dropped,
-   * or they would accumulate while lists keep failing.
+   * Ends a failed list. The stored entries are dropped, or they would accumulate while lists keep
+   * failing.
    */
-  ImmutableMap<String, VolumeHealthReport> abandonList() {
-    ImmutableMap<String, VolumeHealthReport> part = reportsOfCurrentList();
+  void abandonList() {
     volumes.clear();
     volumesByPosition.clear();
     mayHaveChanged = true;
-    return part;
   }
 
-  private ImmutableMap<String, VolumeHealthReport> reportsOfCurrentList() {
+  /** Returns the reports that the current list has had so far. */
+  ImmutableMap<String, VolumeHealthReport> reportsOfCurrentList() {
     return ImmutableMap.copyOf(
         Maps.transformValues(
             Maps.filterValues(volumes, this::isInCurrentList), volume -> volume.report));
