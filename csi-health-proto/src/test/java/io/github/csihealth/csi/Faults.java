@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.HealthCondition;
-import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatusType;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -21,6 +20,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.statistics.Statistics;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Generates lists of faults for property tests, and asserts which of them a response may lose. Each
@@ -127,22 +127,19 @@ public final class Faults {
     var modes = new HashSet<String>();
     for (AccessMode accessMode : EnumSet.complementOf(EnumSet.of(AccessMode.UNKNOWN))) {
       for (VolumeMode volumeMode : List.of(VolumeMode.BLOCK, VolumeMode.FILESYSTEM)) {
-        // Of the volume, only the two modes matter to mayAffect.
-        var volume =
-            new PersistentVolume(
-                "pv",
-                "disk",
-                "vol-1",
-                "claim-uid",
-                /* isBound= */ true,
-                Set.of(accessMode),
-                volumeMode);
-        if (!(condition instanceof StorageHealthCondition storage) || storage.mayAffect(volume)) {
+        if (!(condition instanceof StorageHealthCondition storage)
+            || (covers(storage.accessMode(), accessMode)
+                && covers(storage.volumeMode(), volumeMode))) {
           modes.add(accessMode + " " + volumeMode);
         }
       }
     }
     return modes;
+  }
+
+  /** Returns whether a condition's mode is this one, or stands for all modes. */
+  private static <M extends Enum<M>> boolean covers(@Nullable M ofCondition, M mode) {
+    return ofCondition == null || ofCondition == mode || ofCondition.name().equals("UNKNOWN");
   }
 
   /**
