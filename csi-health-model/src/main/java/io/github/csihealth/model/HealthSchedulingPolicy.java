@@ -35,7 +35,7 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
    *
    * @param status the status that a condition must have; {@code UNKNOWN} never matches
    * @param accessModes limits the rule to volumes with one of these access modes; empty for all
-   *     volumes
+   *     volumes. Here, {@code ReadWriteOnce} does not include {@code ReadWriteOncePod}
    * @param volumeMode limits the rule to volumes of this mode; null for both modes
    */
   public record Rule(

@@ -158,6 +158,11 @@ public record StorageHealthCondition(
    * has its {@link #volumeMode}. If a mode of the condition is null or {@code UNKNOWN}, it matches
    * every PV.
    *
+   * <p>A condition for {@code ReadWriteOnce} also matches a {@code ReadWriteOncePod} PV. The
+   * kubelet publishes both in CSI's mode {@code SINGLE_NODE_WRITER}, unless the driver has the
+   * capability {@code SINGLE_NODE_MULTI_WRITER}. The stored condition does not show whether the
+   * driver has it.
+   *
    * <pre>{@code
    * boolean isAffected =
    *     csiNode.storageHealthOf(volume.driver()).conditions().stream()
@@ -179,11 +184,19 @@ public record StorageHealthCondition(
 
   /** Returns whether this condition may concern a volume with these modes, even without a PV. */
   boolean mayAffect(Set<AccessMode> accessModes, VolumeMode mode) {
-    boolean matchesAccessMode =
-        accessMode == null || accessMode == AccessMode.UNKNOWN || accessModes.contains(accessMode);
     boolean matchesVolumeMode =
         volumeMode == null || volumeMode == VolumeMode.UNKNOWN || volumeMode == mode;
-    return matchesAccessMode && matchesVolumeMode;
+    return matchesAccessMode(accessModes) && matchesVolumeMode;
+  }
+
+  private boolean matchesAccessMode(Set<AccessMode> accessModes) {
+    if (accessMode == null
+        || accessMode == AccessMode.UNKNOWN
+        || accessModes.contains(accessMode)) {
+      return true;
+    }
+    return accessMode == AccessMode.READ_WRITE_ONCE
+        && accessModes.contains(AccessMode.READ_WRITE_ONCE_POD);
   }
 
   @Override

@@ -125,6 +125,26 @@ class HealthConditionTest {
     }
   }
 
+  /** The kubelet can publish both single-node modes as CSI's SINGLE_NODE_WRITER. */
+  @ParameterizedTest
+  @CsvSource({
+    // mode of the condition, mode of the volume, may affect
+    "READ_WRITE_ONCE    , READ_WRITE_ONCE_POD, true",
+    "READ_WRITE_ONCE    , READ_ONLY_MANY     , false",
+    "READ_WRITE_ONCE    , READ_WRITE_MANY    , false",
+    "READ_WRITE_ONCE_POD, READ_WRITE_ONCE_POD, true",
+    "READ_WRITE_ONCE_POD, READ_WRITE_ONCE    , false",
+    "READ_ONLY_MANY     , READ_WRITE_ONCE_POD, false",
+    "READ_WRITE_MANY    , READ_WRITE_ONCE_POD, false"
+  })
+  void aConditionForReadWriteOnceAlsoAffectsReadWriteOncePod(
+      AccessMode ofCondition, AccessMode ofVolume, boolean mayAffect) {
+    var volume =
+        new PersistentVolume("pv", "disk", "v1", "", /* isBound= */ false, Set.of(ofVolume), BLOCK);
+    var condition = new StorageHealthCondition(STORAGE_DEGRADED, "R", "", ofCondition, null, null);
+    assertThat(condition.mayAffect(volume)).isEqualTo(mayAffect);
+  }
+
   private static VolumeHealthCondition volume(VolumeHealthStatusType status, String statusText) {
     return new VolumeHealthCondition(status, "R", "", statusText);
   }

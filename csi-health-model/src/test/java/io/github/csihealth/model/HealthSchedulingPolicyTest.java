@@ -59,6 +59,16 @@ class HealthSchedulingPolicyTest {
   }
 
   @Test
+  void aFaultForReadWriteOnceConcernsAReadWriteOncePodVolumeIfARuleCoversIt() {
+    String scope = "\"accessMode\": \"ReadWriteOnce\"";
+    PersistentVolume volume = volume("ReadWriteOncePod", "Filesystem");
+    CsiNode unreachable = node(condition("StorageUnreachable", scope));
+    CsiNode degraded = node(condition("StorageDegraded", scope));
+    assertThat(UNREACHABLE_OR_DEGRADED_RWO.avoids(unreachable, volume)).isTrue();
+    assertThat(UNREACHABLE_OR_DEGRADED_RWO.avoids(degraded, volume)).isFalse();
+  }
+
+  @Test
   void aHealthyNodeIsNotAvoided() {
     PersistentVolume volume = volume("ReadWriteOnce", "Filesystem");
     assertThat(UNREACHABLE.avoids(node(/* conditions= */ ""), volume)).isFalse();
