@@ -42,6 +42,21 @@ class ForeignAnnotationsTest {
     assertThat(claim.problems()).isEmpty();
   }
 
+  /** Go prints the offset for a zone that has no abbreviation. */
+  @ParameterizedTest
+  @CsvSource({
+    "Fri Apr  3 12:32:36 +03 2026",
+    "Fri Apr  3 06:32:36 -03 2026",
+    "Fri Apr  3 15:17:36 +0545 2026",
+    "Fri Apr  3 09:32:36 -00 2026",
+    "Fri Apr  3 11:32:36 CEST 2026"
+  })
+  void vsphereWritesItsLocalTime(String time) {
+    Claim claim = claim(Map.of(VSPHERE, "inaccessible", VSPHERE + "-timestamp", time));
+    assertThat(claim.health().lastTransitionTime()).isEqualTo(TIME);
+    assertThat(claim.problems()).isEmpty();
+  }
+
   @Test
   void vsphereReportsAnAccessibleVolume() {
     Claim claim = claim(Map.of(VSPHERE, "accessible"));
