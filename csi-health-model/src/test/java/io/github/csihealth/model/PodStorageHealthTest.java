@@ -236,6 +236,63 @@ class PodStorageHealthTest {
         .isEqualTo(HealthState.NOT_REPORTED);
   }
 
+  private static PodStorageHealth withVsphereHealth(String health, String time) {
+    String annotations =
+        """
+        'annotations': {'volumehealth.storage.kubernetes.io/health': '%s',
+                        'volumehealth.storage.kubernetes.io/health-timestamp': %s}
+        """
+            .formatted(health, time);
+    return PodStorageHealth.of(
+        pod(PVC, NONE), pvcCreatedAt(TIME, annotations, NONE), VOLUMES, NO_CSI_NODE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "null",
+        "5",
+        "''",
+        "'yesterday'",
+        "'Fri Apr  3 09:32:36 XYZT 2026'",
+        "'Fri Apr  3 09:32:36  2026'",
+        "'Thu Jan  1 00:00:00 UTC 1970'",
+        "'Mon Jan  1 00:00:00 UTC 0001'",
+        "'Tue Dec 31 23:59:59 UTC 2013'"
+      })
+  void vsphereHealthWithoutAUsableTimeShowsAFaultButProvesNoHealth(String time) {
+    assertThat(withVsphereHealth("inaccessible", time).findings())
+        .extracting(Finding::severity, Finding::source, Finding::since)
+        .containsExactly(tuple(INACCESSIBLE, Source.CONTROLLER, null));
+    assertThat(withVsphereHealth("accessible", time).state()).isEqualTo(HealthState.NOT_REPORTED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'Wed Jan  1 00:00:00 UTC 2014'", "'Sun Mar  1 12:59:59 +03 2026'"})
+  void aVsphereFaultFromBeforeThePvcIsUnknown(String time) {
+    assertThat(withVsphereHealth("inaccessible", time).findings())
+        .singleElement()
+        .hasToString("volume data: Unknown/CopiedHealth (NONE)");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "yesterday", "0001-01-01T00:00:00Z", "1970-01-01T00:00:00Z"})
+  void anOddTimeHidesNoFaultInTheOtherAnnotationsOfARestoredPvc(String time) {
+    String own =
+        "{'healthConditions': [{'status': 'Inaccessible', 'reason': 'Gone'}], 'lastTransitionTime': '%s'}"
+            .formatted(time);
+    String ofNode =
+        "{'node': 'n', 'state': 'unhealthy', 'since': '%s', 'lastChecked': '%s'}"
+            .formatted(time, time);
+    String metadata =
+        "'labels': {'velero.io/restore-name': 'r'}, 'annotations': {'%s': %s, %s}"
+            .formatted(HealthAnnotation.HEALTH, embedded(own), csiAddons("1", ofNode));
+    List<Claim> claims = pvcCreatedAt(TIME, metadata, NONE);
+    assertThat(PodStorageHealth.of(pod(PVC, NONE), claims, VOLUMES, NO_CSI_NODE).findings())
+        .extracting(Finding::severity, Finding::source)
+        .containsExactly(tuple(INACCESSIBLE, Source.CONTROLLER), tuple(DEGRADED, Source.NODE));
+  }
+
   /**
    * The pod runs on the node "n", and its PVC has two reports: the row's text, and a valid one of
    * the second node. The last column is the severity of the finding, or empty if there is none.

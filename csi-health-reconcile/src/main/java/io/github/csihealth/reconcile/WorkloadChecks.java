@@ -148,6 +148,9 @@ final class WorkloadChecks {
       if (lacksHeartbeat(each, dataClaims)) {
         return Optional.of("no current heartbeat covers PVC " + each.name());
       }
+      if (each.mayHaveCopiedHealth() && !each.health().isHealthy()) {
+        return Optional.of("PVC " + each.name() + " has conditions that may have come with a copy");
+      }
     }
     Set<VolumeHealthStatusType> symptoms = inputs.symptoms();
     // A PVC that was not observed is an UNKNOWN finding here, and UNKNOWN is always a symptom.

@@ -637,6 +637,25 @@ class ReplacementDecisionWorkloadTest {
     fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "allowingForbiddenCsiNodes");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    // the status of the restored replica, whose time is unreadable; reason
+    "Degraded, REPLICA_UNAVAILABLE",
+    "Healthy, SAFE"
+  })
+  void aReplicaWhoseFaultMayBeCopiedIsNotKnownToWork(String status, Reason reason) {
+    shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data");
+    shop.set(CLAIMS, "data-db-1", "/metadata", "{'labels': {'velero.io/restore-name': 'r'}}");
+    shop.set(
+        CLAIMS,
+        "data-db-1",
+        "/status",
+        "{'healthStatus': {'healthConditions': [{'status': '%s', 'reason': 'R'}], 'lastTransitionTime': 'odd'}}",
+        status);
+    fixture.failVolumeForTenMinutes();
+    fixture.pollAndExpect(reason);
+  }
+
   @Test
   void aDegradedReplicaCountsAsWorkingUnlessThePolicyActsOnDegraded() {
     shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data");
