@@ -114,6 +114,11 @@ final class ListPages {
         .asRuntimeException();
   }
 
+  /** Returns how many entries a page may have for this value of {@code max_entries}. */
+  static int entryLimit(int maxEntries) {
+    return maxEntries == NO_ENTRY_LIMIT ? Integer.MAX_VALUE : maxEntries;
+  }
+
   /**
    * Returns a page with as many of these volumes as fit.
    *
@@ -126,7 +131,7 @@ final class ListPages {
       int maxEntries,
       IntFunction<String> nextToken) {
     var page = ControllerListVolumeHealthResponse.newBuilder();
-    int limit = maxEntries == NO_ENTRY_LIMIT ? Integer.MAX_VALUE : maxEntries;
+    int limit = entryLimit(maxEntries);
     int bytes = 0;
     for (var volume : volumes) {
       if (page.getEntriesCount() == limit || bytes >= MAX_PAGE_BYTES) {

@@ -2,11 +2,13 @@ package io.github.csihealth.csi.driver;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Ordering;
 import com.google.common.hash.Hashing;
 import io.github.csihealth.model.VolumeHealthReport;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Stateless page tokens: each volume has one, and volumes are listed in the order of their tokens.
@@ -22,6 +24,11 @@ final class VolumeTokens {
    */
   private static final int MAX_BYTES = 128;
 
+  private record Volume(String token, String id, VolumeHealthReport report) {}
+
+  private static final Ordering<Volume> BY_TOKEN =
+      Ordering.from(Comparator.comparing(Volume::token));
+
   private VolumeTokens() {}
 
   /**
@@ -36,22 +43,30 @@ final class VolumeTokens {
   }
 
   /**
-   * Returns the volumes that are not healthy, in the order of their tokens, beginning at {@code
-   * start}. An empty {@code start} selects all of them.
+   * Returns the first volumes that are not healthy, in the order of their tokens, beginning at
+   * {@code start}. An empty {@code start} begins with the first of all.
+   *
+   * @param limit how many volumes to return at most. Only these are sorted
    */
   static List<Map.Entry<String, VolumeHealthReport>> unhealthyFrom(
-      String start, Map<String, VolumeHealthReport> reports) {
+      String start, int limit, Map<String, VolumeHealthReport> reports) {
     boolean isValid = start.isEmpty() || start.startsWith(BY_ID) || start.startsWith(BY_HASH);
     if (!isValid) {
       throw ListPages.invalidToken();
     }
-    var byToken = new TreeMap<String, Map.Entry<String, VolumeHealthReport>>();
+    var remaining = new ArrayList<Volume>();
     reports.forEach(
         (volumeId, report) -> {
-          if (!report.equals(VolumeHealthReport.HEALTHY)) {
-            byToken.put(of(volumeId), Map.entry(volumeId, report));
+          if (report.equals(VolumeHealthReport.HEALTHY)) {
+            return;
+          }
+          String token = of(volumeId);
+          if (token.compareTo(start) >= 0) {
+            remaining.add(new Volume(token, volumeId, report));
           }
         });
-    return List.copyOf(byToken.tailMap(start).values());
+    return BY_TOKEN.leastOf(remaining, limit).stream()
+        .map(volume -> Map.entry(volume.id(), volume.report()))
+        .toList();
   }
 }

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A driver that implements the four health RPCs in its own service classes, with {@link
@@ -160,6 +162,32 @@ class HealthResponsesTest {
     }
     assertThat(token).isEmpty();
     assertThat(listed).containsExactlyInAnyOrderElementsOf(ids);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // maxEntries, pages
+    "0, 1",
+    "1, 100",
+    "7, 15",
+    "99, 2",
+    "100, 1",
+    "2147483647, 1"
+  })
+  void allVolumesAreListedInOrderWhateverThePageSize(int maxEntries, int expectedPages) {
+    var ids = IntStream.range(100, 200).mapToObj(i -> "vol-" + i).toList();
+    ids.forEach(id -> reports.put(id, SLOW));
+    var listed = new ArrayList<String>();
+    int pages = 0;
+    String token = "";
+    do {
+      var page = listPage(token, maxEntries);
+      page.getEntriesList().forEach(entry -> listed.add(entry.getVolumeId()));
+      token = page.getNextToken();
+      pages++;
+    } while (!token.isEmpty());
+    assertThat(listed).isEqualTo(ids);
+    assertThat(pages).isEqualTo(expectedPages);
   }
 
   @Test
