@@ -16,6 +16,7 @@ import io.github.csihealth.reconcile.fixtures.Gateways;
 import io.github.csihealth.reconcile.fixtures.Shop;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -429,6 +430,46 @@ class ReplacementGatewayTest {
 
     fixture.stepThrough(replacing, Kind.FAILED);
     fixture.step(Kind.EVICTING_POD);
+  }
+
+  /** Takes a step in which the deletion and the reads of the PVC after it get a plain 429. */
+  private void throttleTheDeletionAndItsCheck() {
+    var throttled = new ApiAnswer(429, Map.of("Retry-After", List.of("1")), "Too many requests");
+    var isThrottling = new AtomicBoolean();
+    RequestSender throttling =
+        request -> {
+          if (request.method().equals("DELETE")) {
+            isThrottling.set(true);
+          }
+          return isThrottling.get() && request.path().endsWith(DATA)
+              ? throttled
+              : api.send(request);
+        };
+    fixture.step(Kind.RETAINING_VOLUME);
+    fixture.stepThrough(throttling, Kind.FAILED);
+  }
+
+  @Test
+  void aThrottledDeletionThatCannotBeCheckedIsRetried() {
+    throttleTheDeletionAndItsCheck();
+    fixture.step(Kind.DELETING_CLAIM, Kind.EVICTING_POD);
+  }
+
+  @Test
+  void aThrottledDeletionThatCannotBeCheckedIsAbandonedIfTheVolumeRecovers() {
+    throttleTheDeletionAndItsCheck();
+    fixture.setDecision(Reason.NOT_FAILED);
+    fixture.step(Kind.ABANDONED);
+    assertThat(fixture.volumeMetadata().toString()).doesNotContain("csihealth.github.io");
+  }
+
+  /** The engine cannot tell this from its own deletion, whose response a gateway has replaced. */
+  @Test
+  void aDeletionByAnotherClientIsFinishedAfterAThrottledOneThatCannotBeChecked() {
+    throttleTheDeletionAndItsCheck();
+    shop.terminate(CLAIMS, DATA);
+    fixture.step(Kind.EVICTING_POD, Kind.CREATING_CLAIM, Kind.REPLACED);
+    assertThat(fixture.reclaimPolicy()).isEqualTo("Retain");
   }
 
   @ParameterizedTest
