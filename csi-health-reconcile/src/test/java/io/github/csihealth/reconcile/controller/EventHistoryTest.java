@@ -103,6 +103,22 @@ class EventHistoryTest {
     assertThat(fixture.events("data")).endsWith(lastEvent);
   }
 
+  @Test
+  void aListedEventReplacesOneOfTheSameStateThatCouldNotBeCreated() {
+    fixture.api.disableGate();
+    fixture.reportAndSettle("data", SLOW);
+    fixture.respondTo("/events", FakeApiServer.status(500));
+    fixture.restart();
+    fixture.reportAndSettle("data", SLOW);
+    fixture.respondTo("/shop/events", FakeApiServer.status(500));
+    fixture.runSeconds(60); // The list succeeds.
+
+    fixture.healNetwork();
+    fixture.runSeconds(120);
+
+    assertThat(fixture.events("data")).containsExactly("Abnormal 2");
+  }
+
   /** Six Warnings and five recoveries fill several pages. Only the last PVC stays unhealthy. */
   @Test
   void theLatestEventIsFoundOnAnyPageOfTheList() {

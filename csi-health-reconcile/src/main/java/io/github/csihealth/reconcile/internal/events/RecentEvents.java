@@ -54,6 +54,7 @@ final class RecentEvents {
   }
 
   private void add(Entry entry) {
+    entries.removeIf(earlier -> earlier.shows(entry.occurrence.event()));
     forget(entry.occurrence);
     entries.add(entry);
     if (entries.size() > MAX_SIZE) {
