@@ -5,10 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.github.csihealth.testkit.internal.apiserver.base.ApiException;
+import io.github.csihealth.testkit.internal.apiserver.base.BuiltInTypes;
 import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.store.ObjectStore;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -20,6 +22,7 @@ final class ListPager {
   private static final int MAX_TOKENS = 100;
 
   private final ObjectStore store;
+  private final PodsByNode podsByNode;
 
   /** The objects that a list has yet to return, by the continue token of its next page. */
   private final Cache<String, ObjectStore.Snapshot> remainingByToken =
@@ -29,6 +32,7 @@ final class ListPager {
 
   ListPager(ObjectStore store) {
     this.store = store;
+    podsByNode = new PodsByNode(store);
   }
 
   /** If enabled, a list with a limit returns an empty page, and then one object per page. */
@@ -94,8 +98,18 @@ final class ListPager {
   }
 
   private ObjectStore.Snapshot find(ObjectKey scope, Query query) {
-    ObjectStore.Snapshot all = store.list(scope.type());
-    List<ObjectNode> selected = all.objects().stream().filter(Selector.of(scope, query)).toList();
-    return new ObjectStore.Snapshot(selected, all.revision());
+    ObjectStore.Snapshot candidates = candidates(scope, query);
+    List<ObjectNode> selected =
+        candidates.objects().stream().filter(Selector.of(scope, query)).toList();
+    return new ObjectStore.Snapshot(selected, candidates.revision());
+  }
+
+  /** Returns the objects that may match a query. */
+  private ObjectStore.Snapshot candidates(ObjectKey scope, Query query) {
+    Optional<String> node = Selector.requiredValue(query, "spec.nodeName");
+    if (scope.isOf(BuiltInTypes.POD) && node.isPresent()) {
+      return podsByNode.list(node.get());
+    }
+    return store.list(scope.type());
   }
 }

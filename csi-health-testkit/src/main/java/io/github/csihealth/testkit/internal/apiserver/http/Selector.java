@@ -9,6 +9,7 @@ import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.base.ObjectKey;
 import io.github.csihealth.testkit.internal.apiserver.base.ResourceType;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,6 +41,18 @@ final class Selector {
       selector = selector.and(parseFieldTerm(scope.type(), term));
     }
     return selector;
+  }
+
+  /** Returns the value that the query's field selector requires of a field, if it requires one. */
+  static Optional<String> requiredValue(Query query, String field) {
+    for (String term : TERMS.split(query.text("fieldSelector"))) {
+      Matcher parts = FIELD_TERM.matcher(term);
+      boolean isOfField = parts.matches() && parts.group("field").equals(field);
+      if (isOfField && !parts.group("operator").equals("!=")) {
+        return Optional.of(parts.group("value"));
+      }
+    }
+    return Optional.empty();
   }
 
   private static boolean matchesIfGiven(String wanted, String actual) {
