@@ -16,6 +16,7 @@ import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.internal.HealthSchema;
+import io.github.csihealth.testkit.internal.ObjectIndex;
 import io.github.csihealth.testkit.internal.ServerInternals;
 import io.github.csihealth.testkit.internal.ServerInternals.Deletion;
 import io.github.csihealth.testkit.internal.VolumeObjects;
@@ -137,10 +138,10 @@ public final class InMemoryApiServer implements AutoCloseable {
   private static final String CSI_NODES = "csinodes";
 
   static {
-    // Lets the testkit's other packages call these two methods, which are not public API.
+    // Lets the testkit's other packages call these methods, which are not public API.
     ServerInternals.register(
         InMemoryApiServer.class,
-        server -> new ServerInternals(server::exclusively, server::deletions));
+        server -> new ServerInternals(server::exclusively, server::deletions, server::addIndex));
   }
 
   private final ObjectStore store = new ObjectStore();
@@ -193,6 +194,21 @@ public final class InMemoryApiServer implements AutoCloseable {
    */
   void onChange(Consumer<ObjectStore.Change> listener) {
     store.addListener(listener);
+  }
+
+  /** Adds all stored objects to the index, and keeps it up to date from now on. */
+  void addIndex(ObjectIndex index) {
+    onChange(
+        change -> {
+          String resource = change.key().type().fullName();
+          ObjectNode before = change.before();
+          if (before != null) {
+            index.remove(resource, before);
+          }
+          if (!change.isDeletion()) {
+            index.add(resource, change.after());
+          }
+        });
   }
 
   /** Runs the controllers before and after each HTTP request, while the server's lock is held. */

@@ -20,6 +20,7 @@ public final class ServerInternals {
 
   private final Consumer<Runnable> exclusiveRunner;
   private final Supplier<List<Deletion>> deletions;
+  private final Consumer<ObjectIndex> indexAdder;
 
   /**
    * An object that a client has deleted or evicted.
@@ -34,9 +35,13 @@ public final class ServerInternals {
     }
   }
 
-  public ServerInternals(Consumer<Runnable> exclusiveRunner, Supplier<List<Deletion>> deletions) {
+  public ServerInternals(
+      Consumer<Runnable> exclusiveRunner,
+      Supplier<List<Deletion>> deletions,
+      Consumer<ObjectIndex> indexAdder) {
     this.exclusiveRunner = exclusiveRunner;
     this.deletions = deletions;
+    this.indexAdder = indexAdder;
   }
 
   /**
@@ -54,6 +59,11 @@ public final class ServerInternals {
   /** Runs an action while no request or simulated controller can change the server's objects. */
   public void exclusively(Runnable action) {
     exclusiveRunner.accept(action);
+  }
+
+  /** Adds all stored objects to the index, and keeps it up to date from now on. */
+  public void addIndex(ObjectIndex index) {
+    indexAdder.accept(index);
   }
 
   /** Returns the deletions since the server's requests were last cleared, oldest first. */

@@ -1,9 +1,10 @@
 /**
  * Helpers that the testkit's packages share: PVC and PV manifests, operations on JSON trees,
- * absolute paths, and reconnecting a channel. Not API; may change in any release.
+ * indexes of stored objects, absolute paths, and reconnecting a channel. Not API; may change in any
+ * release.
  *
- * <p>Tests: {@code RealisticObjectsTest}, {@code ReleasedVolumeRealTest}, {@code EachStatusTest}
- * and {@code FakeDriverTest}.
+ * <p>Tests: {@code RealisticObjectsTest}, {@code ReleasedVolumeRealTest}, {@code EachStatusTest},
+ * {@code VolumeUsesTest} and {@code FakeDriverTest}.
  */
 @NullMarked
 package io.github.csihealth.testkit.internal;

@@ -2,20 +2,18 @@ package io.github.csihealth.testkit.kubelet;
 
 import com.google.common.collect.MapMaker;
 import com.google.common.collect.Sets;
-import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.CsiNode;
-import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.internal.ServerInternals;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Warns once if a kubelet has never had a volume to poll, although the test has set one up, as with
@@ -26,8 +24,7 @@ final class NoVolumeWarning {
 
   private static final Logger LOGGER = System.getLogger(FakeKubelet.class.getName());
 
-  /** The nodes for which a kubelet was created, by their server. */
-  private static final Map<InMemoryApiServer, Set<String>> NODES_WITH_KUBELET =
+  private static final Map<InMemoryApiServer, Kubelets> KUBELETS_BY_SERVER =
       new MapMaker().weakKeys().makeMap();
 
   private final String node;
@@ -69,50 +66,38 @@ final class NoVolumeWarning {
    * leaves out those on the nodes of other kubelets.
    */
   static Predicate<List<Pod>> register(InMemoryApiServer server, String node) {
-    Set<String> nodes =
-        NODES_WITH_KUBELET.computeIfAbsent(server, key -> ConcurrentHashMap.newKeySet());
-    nodes.add(node);
-    return podsOfNode -> hasVolumeWithoutKubelet(server, Sets.difference(nodes, Set.of(node)));
+    Kubelets kubelets = KUBELETS_BY_SERVER.computeIfAbsent(server, key -> new Kubelets());
+    kubelets.nodes.add(node);
+    return podsOfNode -> kubelets.missVolumes(server, node);
   }
 
   /**
-   * Whether the server has pods, and a volume that no kubelet polls. A volume counts as polled if a
-   * pod uses it on one of the other nodes, or on a node whose CSINode lists its driver.
+   * What the kubelets of one server share. It must not refer to the server, or the server could
+   * never be garbage collected.
    */
-  private static boolean hasVolumeWithoutKubelet(InMemoryApiServer server, Set<String> otherNodes) {
-    List<Pod> pods = server.list("pods").stream().map(Pod::parse).toList();
-    var usedVolumes = new HashSet<String>();
-    for (Pod pod : pods) {
-      for (Pod.Volume volume : pod.volumes()) {
-        Optional<PersistentVolume> bound = findBoundVolume(server, pod, volume);
-        if (bound.isEmpty()) {
-          return true;
-        }
-        if (!otherNodes.contains(pod.nodeName())
-            && !isRegistered(server, pod.nodeName(), bound.get().driver())) {
-          return true;
-        }
-        usedVolumes.add(bound.get().name());
+  private static final class Kubelets {
+    /** The nodes for which a kubelet was created. */
+    private final Set<String> nodes = ConcurrentHashMap.newKeySet();
+
+    /** Null until a kubelet has been idle. Guarded by the server's lock. */
+    private @Nullable VolumeUses uses;
+
+    /** Whether the server has a volume that may be meant for the idle kubelet of this node. */
+    boolean missVolumes(InMemoryApiServer server, String node) {
+      ServerInternals internals = ServerInternals.of(server);
+      Set<String> otherNodes = Sets.difference(nodes, Set.of(node));
+      var isMissed = new AtomicBoolean();
+      internals.exclusively(
+          () -> isMissed.set(getOrCreateUses(internals).hasVolumeWithoutKubelet(otherNodes)));
+      return isMissed.get();
+    }
+
+    private VolumeUses getOrCreateUses(ServerInternals server) {
+      if (uses == null) {
+        uses = new VolumeUses();
+        server.addIndex(uses);
       }
+      return uses;
     }
-    return !pods.isEmpty() && usedVolumes.size() < server.list("persistentvolumes").size();
-  }
-
-  private static Optional<PersistentVolume> findBoundVolume(
-      InMemoryApiServer server, Pod pod, Pod.Volume volume) {
-    Optional<Claim> claim =
-        server.get("persistentvolumeclaims", pod.namespace(), volume.claimName()).map(Claim::parse);
-    if (claim.isEmpty() || !claim.get().isBound()) {
-      return Optional.empty();
-    }
-    return server
-        .get("persistentvolumes", "", claim.get().volumeName())
-        .map(PersistentVolume::parse)
-        .filter(found -> found.isBoundTo(claim.get()));
-  }
-
-  private static boolean isRegistered(InMemoryApiServer server, String node, String driver) {
-    Optional<CsiNode> csiNode = server.get("csinodes", "", node).map(CsiNode::parse);
-    return csiNode.isPresent() && csiNode.get().drivers().contains(driver);
   }
 }
