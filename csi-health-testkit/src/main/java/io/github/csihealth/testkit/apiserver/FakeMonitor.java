@@ -1,10 +1,11 @@
 package io.github.csihealth.testkit.apiserver;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_NAMESPACE;
 import static java.net.HttpURLConnection.HTTP_CREATED;
-import static java.util.stream.Collectors.toSet;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.PersistentVolume;
@@ -14,7 +15,6 @@ import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.ApiAnswer;
 import io.github.csihealth.reconcile.ClaimHealthController;
 import io.github.csihealth.reconcile.ControllerRequest;
-import io.github.csihealth.testkit.internal.apiserver.base.Json;
 import io.github.csihealth.testkit.internal.apiserver.http.Reply;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -25,7 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The simulated health monitor of a {@link FakeCluster}; get it from {@link FakeCluster#monitor()}.
@@ -36,6 +37,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * is recreated with a new volume is healthy. Each method stores its effect before it returns,
  * unless the monitor has been {@linkplain #kill killed}. If a running monitor cannot store a fault
  * that you report, as for a PVC without a CSI volume, it logs a warning.
+ *
+ * <p>A call does not visit the PVCs that are already up to date, so it is also quick in a large
+ * cluster. It does visit each PVC whose health the monitor cannot confirm, as after {@link
+ * #failCalls}.
  *
  * <p>This class is thread-safe, so a test may call it while the operator and the cluster run.
  */
@@ -54,9 +59,29 @@ public final class FakeMonitor {
 
   /**
    * What the driver responds for each volume, by the name of its PersistentVolume: a report, or
-   * empty if the health RPC fails. A volume without an entry is healthy.
+   * empty if the health RPC fails. A volume without an entry is healthy. Guarded by the server's
+   * lock.
    */
-  private final Map<String, Optional<VolumeHealthReport>> responses = new ConcurrentHashMap<>();
+  private final Map<String, Optional<VolumeHealthReport>> responses = new HashMap<>();
+
+  /**
+   * The objects that a poll visits. It is created on first use, so that a cluster without a monitor
+   * does not keep it up to date. Guarded by the server's lock.
+   */
+  private final Supplier<PollScope> scope = Suppliers.memoize(this::newScope);
+
+  /**
+   * What can affect a volume although its PVC and PV have not changed.
+   *
+   * @param isHealthEnabled whether the CSIVolumeHealth feature gate is enabled
+   * @param mayMoveHealth whether a PVC has health in its status although the feature gate is
+   *     disabled. A controller moves that health to the annotation once the server has dropped the
+   *     faults of enough other PVCs, so it must observe all PVCs that have a fault
+   */
+  private record ClusterState(boolean isHealthEnabled, boolean mayMoveHealth, int lostNodes) {}
+
+  /** The state at the last poll; null before any. Guarded by the server's lock. */
+  private @Nullable ClusterState polledState;
 
   private volatile boolean isRunning = true;
 
@@ -66,6 +91,12 @@ public final class FakeMonitor {
   FakeMonitor(InMemoryApiServer server, FakeNodes nodes) {
     this.server = server;
     this.nodes = nodes;
+  }
+
+  private PollScope newScope() {
+    var created = new PollScope();
+    server.addIndex(created);
+    return created;
   }
 
   /**
@@ -111,9 +142,10 @@ public final class FakeMonitor {
         "PVC %s/%s is not Bound. bindNewClaims() binds each new PVC, and bindNewClaimsToLocalVolumes() binds it once a pod uses it",
         namespace,
         name);
-    responses.put(claim.volumeName(), report);
     server.exclusively(
         () -> {
+          responses.put(claim.volumeName(), report);
+          scope.get().unsettle(claim.volumeName());
           poll();
           if (isRunning && report.isPresent()) {
             warnOfUnstoredFaults(namespace, name, report.get());
@@ -161,39 +193,48 @@ public final class FakeMonitor {
     if (!isRunning) {
       return;
     }
-    List<ObjectNode> storedVolumes = server.storedObjects(FakeObjects.VOLUMES);
-    overrideResponsesOnLostNodes(storedVolumes);
-    List<PersistentVolume> volumes =
-        storedVolumes.stream().map(PersistentVolume::fromTree).toList();
-    for (String driver : volumes.stream().map(PersistentVolume::driver).collect(toSet())) {
-      if (!driver.isEmpty()) { // Only CSI volumes have a driver.
-        pollDriver(driver, volumes);
+    ClusterState state = currentState();
+    if (!state.equals(polledState)) {
+      polledState = state;
+      scope.get().unsettleAll();
+    }
+    overrideResponsesOnLostNodes();
+    for (String driver : scope.get().drivers()) {
+      boolean changedPvc = runController(driver);
+      if (changedPvc) {
+        // Run again, so that the heartbeat covers the health that the first run has written.
+        var unused = runController(driver);
       }
     }
+    scope.get().settle(this::responseFor, /* keepsFaults= */ state.mayMoveHealth());
+  }
+
+  private ClusterState currentState() {
+    boolean isHealthEnabled = server.isVolumeHealthEnabled();
+    boolean mayMoveHealth = !isHealthEnabled && scope.get().hasHealthInStatus();
+    return new ClusterState(isHealthEnabled, mayMoveHealth, nodes.lostCount());
   }
 
   /** Reports each local volume of a lost node as Inaccessible, whatever the test has set for it. */
-  private void overrideResponsesOnLostNodes(List<ObjectNode> volumes) {
-    for (ObjectNode volume : volumes) {
-      if (nodes.isOnALostNode(volume)) {
-        responses.put(Json.metadata(volume, "name"), Optional.of(NODE_LOST));
+  private void overrideResponsesOnLostNodes() {
+    for (String name : scope.get().unsettledVolumes()) {
+      Optional<ObjectNode> volume = server.storedObject(FakeObjects.VOLUMES, NO_NAMESPACE, name);
+      if (volume.isPresent() && nodes.isOnALostNode(volume.get())) {
+        responses.put(name, Optional.of(NODE_LOST));
       }
     }
   }
 
-  private void pollDriver(String driver, List<PersistentVolume> volumes) {
-    boolean wrotePvc = runController(driver, volumes);
-    if (wrotePvc) {
-      // Run again, so that the heartbeat covers the health that the first run has written.
-      var unused = runController(driver, volumes);
-    }
+  private Optional<VolumeHealthReport> responseFor(String volume) {
+    return responses.getOrDefault(volume, Optional.of(VolumeHealthReport.HEALTHY));
   }
 
   /**
-   * Runs a health controller once, and returns whether it has written a PVC. Each run builds a new
-   * controller, so that no rate limit or interval delays a write.
+   * Runs a health controller once on the objects of the {@link PollScope}, and returns whether it
+   * has changed a PVC. Each run builds a new controller, so that no rate limit or interval delays a
+   * write.
    */
-  private boolean runController(String driver, List<PersistentVolume> volumes) {
+  private boolean runController(String driver) {
     // Each renewal of the heartbeat gets a later time, even if the clock stands still or is set
     // back.
     Instant now = Comparators.max(server.clock().instant(), lastPoll.plus(MICROSECOND));
@@ -205,14 +246,15 @@ public final class FakeMonitor {
             .rateLimit(Double.POSITIVE_INFINITY, /* burst= */ 1)
             .heartbeat(FakeCluster.MONITOR_NAMESPACE, Duration.ofMinutes(1))
             .build();
-    controller.observeAll(
-        server.storedObjects(FakeObjects.CLAIMS).stream().map(Claim::fromTree).toList(), volumes);
-    Map<String, VolumeHealthReport> byHandle = reportsByHandle(driver, volumes);
+    Optional<Claim> newestBefore = scope.get().newestClaim();
+    PollScope.Selection selection = scope.get().select();
+    controller.observeAll(selection.claims(), selection.volumes());
+    Map<String, VolumeHealthReport> byHandle = reportsByHandle(driver, selection.volumes());
     controller.report(byHandle, now);
     // The heartbeat marks a PVC as fresh only if the health RPC for its volume has succeeded.
     controller.confirm(/* isConfirmed= */ byHandle::containsKey, /* pollStart= */ now, now);
     controller.sendDue(this::send, () -> now);
-    return controller.snapshot().writesTotal() > 0;
+    return !scope.get().newestClaim().equals(newestBefore);
   }
 
   /** Returns the reports for the driver's volumes, without the volumes whose health RPC fails. */
@@ -221,9 +263,7 @@ public final class FakeMonitor {
     var byHandle = new HashMap<String, VolumeHealthReport>();
     for (PersistentVolume volume : volumes) {
       if (volume.driver().equals(driver)) {
-        responses
-            .getOrDefault(volume.name(), Optional.of(VolumeHealthReport.HEALTHY))
-            .ifPresent(report -> byHandle.put(volume.volumeHandle(), report));
+        responseFor(volume.name()).ifPresent(report -> byHandle.put(volume.volumeHandle(), report));
       }
     }
     return byHandle;

@@ -73,6 +73,11 @@ final class FakeNodes {
     return Optional.of(expression.at("/values/0").asText());
   }
 
+  /** Returns how many nodes are lost. A lost node never comes back. */
+  int lostCount() {
+    return lostSince.size();
+  }
+
   boolean isOnALostNode(JsonNode volume) {
     return pinnedNode(volume).filter(lostSince::containsKey).isPresent();
   }
