@@ -141,6 +141,45 @@ class BlockedEventTest {
         .containsExactly("The driver reports DataLoss/Lost", "The driver reports no condition");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {403, 500})
+  void aCurrentStateThatKeepsFailingHandsTheTurnBack(int status) {
+    fixture.respondTo(EVENTS, Gateways.page(503));
+    fixture.report("data", LOST);
+    reportAndRunSeconds(SLOW, 4); // Lost has failed three times, so Slow is next.
+
+    fixture.respondIf(request -> request.body().contains("Slow"), FakeApiServer.status(status));
+    fixture.runSeconds(60);
+
+    assertThat(fixture.eventMessages("data")).containsExactly("The driver reports DataLoss/Lost");
+  }
+
+  @Test
+  void anEventIsOvertakenAgainByEachLaterState() {
+    failEventsOfLostWith(Gateways.page(503));
+    fixture.report("data", LOST);
+    reportAndRunSeconds(SLOW, 100);
+
+    reportAndRunSeconds(HEALTHY, 5);
+
+    assertThat(fixture.eventMessages("data")).endsWith("The driver reports no condition");
+  }
+
+  @Test
+  void anEventThatWasMerelyInFlightDoesNotLimitTheAttemptsOfAnother() {
+    fixture.hang(EVENTS);
+    reportAndRunSeconds(SLOW, 0);
+    ControllerRequest inFlight = fixture.sent(EVENTS).get(0).request();
+    reportAndRunSeconds(LOST, 0);
+    reportAndRunSeconds(HEALTHY, 0);
+    fixture.controller().completed(inFlight, fixture.api.handle(inFlight), fixture.now());
+
+    fixture.respondTo(EVENTS, Gateways.page(403));
+    fixture.runSeconds(600);
+
+    assertThat(fixture.warnings()).noneMatch(line -> line.startsWith("giving up"));
+  }
+
   @Test
   void eachRejectedEventOfAnEndedFaultIsLogged() {
     failEventsOfLostWith(FakeApiServer.status(403));
@@ -157,6 +196,7 @@ class BlockedEventTest {
   @Test
   void aWarningThatIsStillWaitingWhenItsPvcIsDeletedIsLogged() {
     fixture.reportAndSettle("data", SLOW);
+    fixture.report("data", HEALTHY); // A recovery that is lost is not worth a warning.
     fixture.createAndReport("other", LOST);
 
     fixture.controller().forgetClaim(fixture.api.claim("data").uid());

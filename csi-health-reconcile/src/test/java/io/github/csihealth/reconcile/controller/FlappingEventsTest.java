@@ -61,6 +61,30 @@ class FlappingEventsTest {
   }
 
   @Test
+  void aReturnToTheLastAcceptedStateDoesNotWaitForTheBackoff() {
+    fixture.reportAndSettle("data", SLOW, HEALTHY);
+    fixture.respondTo(EVENTS, FakeApiServer.status(500));
+    fixture.report("data", LOST);
+    fixture.runSeconds(200);
+    fixture.healNetwork();
+
+    fixture.reportAndSettle("data", HEALTHY);
+
+    assertThat(fixture.events("data")).containsExactly("Abnormal 1", "Abnormal 1", "Recovered 2");
+  }
+
+  @Test
+  void aStateThatReturnsBeforeItsEventIsCreatedNeedsNoSince() {
+    fixture.respondTo(EVENTS, FakeApiServer.status(500));
+    fixture.reportAndSettle("data", SLOW, HEALTHY, SLOW);
+
+    fixture.healNetwork();
+    fixture.runSeconds(LONGEST_BACKOFF_SECONDS);
+
+    assertThat(fixture.api.eventsOf("data").toString()).contains("Slow").doesNotContain("since");
+  }
+
+  @Test
   void lostResponsesLeaveOneEventObjectForEachState() {
     loseAllResponses();
 
