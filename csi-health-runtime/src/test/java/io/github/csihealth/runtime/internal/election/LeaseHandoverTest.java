@@ -29,6 +29,7 @@ class LeaseHandoverTest {
 
     assertThat(winsNextAttempt(elector)).isFalse();
     assertThat(fixture.lease()).contains("successor\":\"" + candidate.identity(), ":\"other\"");
+    assertThat(fixture.log().has("this replica asks for Lease lease")).isTrue();
     assertThat(winsNextAttempt(elector)).isFalse();
 
     fixture.patchSpec("\"holderIdentity\": \"%s\"".formatted(candidate.identity()));
