@@ -137,6 +137,17 @@ class IdentityFailureTest {
   }
 
   @Test
+  void aLeaderWithoutVolumesKeepsTheLease() {
+    Provisioned.deleteClaim(server, "shop", "data");
+    first.failIdentity(Status.Code.INTERNAL);
+    first.startAsLeader();
+
+    first.outlastTheLease();
+
+    assertThat(lease()).doesNotContain("successor");
+  }
+
+  @Test
   void aFailureShorterThanTheLeaseIsNoReasonToOfferIt() {
     first.failIdentity(Status.Code.INTERNAL).failHealth(Status.Code.INTERNAL);
     first.startAsLeader();
@@ -196,7 +207,10 @@ class IdentityFailureTest {
 
     first.driver.setHealth("data", DISK_SLOW).recover(LIST_VOLUME_HEALTH).recover(GET_PLUGIN_INFO);
     first.awaitChecks();
-    first.ticker.advance(LEASE_DURATION);
+    first.ticker.advance(LEASE_DURATION.minusSeconds(1));
+    first.awaitChecks();
+    assertThat(lease()).as("after a brief recovery").contains("\"leaseTransitions\":1", OFFER);
+    first.ticker.advance(Duration.ofSeconds(1));
 
     eventually("the fault is stored", this::isFaultStored);
     assertThat(lease()).contains("\"leaseTransitions\":2");
