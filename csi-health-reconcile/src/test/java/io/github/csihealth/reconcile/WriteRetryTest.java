@@ -465,6 +465,13 @@ class WriteRetryTest {
   }
 
   @Test
+  void aRejectedFaultThatEndsAndReturnsDoesNotWaitForTheHour() {
+    respond(fixture.planAt(0, degraded("Slow")), 422, "{}");
+    assertThat(fixture.planAt(10, VolumeHealthReport.HEALTHY).write()).isEmpty();
+    assertThat(fixture.planAt(20, degraded("Slow")).write()).isPresent();
+  }
+
+  @Test
   void aMissingNamespaceIsNamedInTheProblem() {
     // This namespace has the PVC's name, so only the kind shows that the 404 is not about the PVC.
     String body = "{\"details\": {\"name\": \"data\", \"kind\": \"namespaces\"}}";

@@ -168,7 +168,8 @@ final class WriteFailures {
     }
     Rejection rejection = failure.rejection;
     if (rejection != null) {
-      return hasChangedSince(rejection, write) ? rejection.dueAfterChange : rejection.due;
+      boolean hasChanged = failure.isOutdated || hasChangedSince(rejection, write);
+      return hasChanged ? rejection.dueAfterChange : rejection.due;
     }
     return failure.isOutdated ? failure.retry.dueForOtherRequest() : failure.retry.due();
   }
