@@ -119,7 +119,9 @@ final class VolumeUses implements ObjectIndex {
 
   /** Adds all uses of a PVC to the counts, or removes them, according to its current binding. */
   private void countAllUses(ClaimName claim, int sign) {
-    nodesUsing(claim).forEachEntry((node, uses) -> countUses(claim, node, sign * uses));
+    for (Multiset.Entry<String> uses : nodesUsing(claim).entrySet()) {
+      countUses(claim, uses.getElement(), sign * uses.getCount());
+    }
   }
 
   private void countUses(ClaimName claim, String node, int delta) {
