@@ -6,10 +6,13 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.function.IntConsumer;
 
-/** Compares the CPU time of the calling thread, which does not depend on the machine's load. */
+/** Compares the CPU time of the calling thread, which depends little on the machine's load. */
 public final class CpuTime {
   /** Covers the resolution of the timer, which is 16 ms on Windows. */
   private static final Duration TOLERANCE = Duration.ofMillis(50);
+
+  /** Equal work varies threefold with caches and the JIT compiler. A scan costs far more. */
+  private static final int MAX_RATIO = 10;
 
   private CpuTime() {}
 
@@ -25,6 +28,6 @@ public final class CpuTime {
 
   /** Measure the control first, so that it pays for the warm-up of the JVM. */
   public static void assertSimilar(Duration control, Duration measured) {
-    assertThat(measured).isLessThan(control.multipliedBy(3).plus(TOLERANCE));
+    assertThat(measured).isLessThan(control.multipliedBy(MAX_RATIO).plus(TOLERANCE));
   }
 }
