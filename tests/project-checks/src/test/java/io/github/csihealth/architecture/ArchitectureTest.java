@@ -96,8 +96,8 @@ class ArchitectureTest {
     "io.kubernetes.., OfficialClient",
     "okhttp3.., OkHttp|Fabric8OkHttp|OfficialClient",
     "io.micrometer.., HealthMetrics",
-    "io.grpc.., CsiSource|DriverSource|DriverNameCheck|CallMetrics",
-    "io.github.csihealth.csi.., CsiSource|DriverSource|DriverNameCheck|DriverSecrets"
+    "io.grpc.., CsiSource|DriverSource|DriverIdentity|DriverNameCheck|CallMetrics",
+    "io.github.csihealth.csi.., CsiSource|DriverSource|DriverIdentity|DriverNameCheck|DriverSecrets"
   })
   void onlyAdaptersUseTheOptionalDependenciesOfTheRuntime(String dependency, String adapters) {
     noClasses()
