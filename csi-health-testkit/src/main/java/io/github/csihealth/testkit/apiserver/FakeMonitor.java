@@ -5,6 +5,7 @@ import static io.github.csihealth.testkit.internal.apiserver.base.ObjectKey.NO_N
 import static java.net.HttpURLConnection.HTTP_CREATED;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Supplier;
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
 import io.github.csihealth.model.Claim;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
