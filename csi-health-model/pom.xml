@@ -73,40 +73,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>baseline</id>
-      <activation>
-        <property>
-          <name>csihealth.baseline</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <!-- Callers have its methods through its subclasses, but by itself the check knows only public types. -->
-                <id>released API stays, that of HealthReport too: see "Nothing breaks" in CONTRIBUTING.md</id>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <parameter>
-                    <includes>
-                      <include>io.github.csihealth.model.HealthReport</include>
-                    </includes>
-                    <accessModifier>PACKAGE_PROTECTED</accessModifier>
-                  </parameter>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -32,11 +32,9 @@ class NightlyScriptTest {
 
   @BeforeEach
   void copyTheScript() throws IOException {
-    Path ci = Files.createDirectories(copy.resolve(".ci/released")).getParent();
+    Path ci = Files.createDirectories(copy.resolve(".ci"));
     Files.copy(ROOT.resolve(".ci/nightly"), ci.resolve("nightly"));
     Files.copy(ROOT.resolve(".ci/steps"), ci.resolve("steps"));
-    // Two releases. Each has steps named after it, such as examples-old.
-    Files.writeString(ci.resolve("released/commits"), "old\nnew\n");
     // Steps that run .ci/test pass, as poller-1 does. Those that run mvn fail, as controllers does.
     Files.createSymbolicLink(ci.resolve("test"), Path.of("/bin/true"));
     Files.createSymbolicLink(ci.resolve("mvn"), Path.of("/bin/false"));
@@ -56,10 +54,10 @@ class NightlyScriptTest {
 
   @Test
   void itGoesOnAfterAFailureAndRunsNoStepWithoutWhatItNeeds() throws Exception {
-    assertThat(run("controllers poller-1 javadoc api", A_STEP_FAILED))
+    assertThat(run("controllers poller-1 javadoc version", A_STEP_FAILED))
         .containsSubsequence(
-            "FAILED controllers", "passed poller-1", "NOT RUN javadoc", "NOT RUN api")
-        .contains("NOT RUN api: because 'build jars' failed")
+            "FAILED controllers", "passed poller-1", "NOT RUN javadoc", "NOT RUN version")
+        .contains("NOT RUN version: because 'build jars' failed")
         .containsOnlyOnce("FAILED build jars");
   }
 
@@ -71,12 +69,9 @@ class NightlyScriptTest {
   }
 
   @Test
-  void itListsTheNewestReleaseFirst() throws Exception {
+  void itListsTheStepsWithTheirParts() throws Exception {
     assertThat(run("--list --percent 5", SUCCESS))
-        // Each line begins with a part and a step. Older releases are in the part "baselines".
-        .startsWith("checks standalone-new")
-        .contains("baselines examples-old")
-        .containsOnlyOnce("examples-new")
+        .startsWith("checks controllers")
         .as("5 percent of the script's 100,000 histories")
         .contains(" 5000 simulated");
   }

@@ -13,7 +13,8 @@ import java.util.List;
 /** The files of this repository, for tests that read them. */
 public final class ProjectFiles {
 
-  public static final Path ROOT = Path.of("../..");
+  /** This repository, unless {@code .ci/released/run} names its copy of the baseline. */
+  public static final Path ROOT = Path.of(System.getProperty("csihealth.root", "../.."));
 
   private ProjectFiles() {}
 

@@ -27,7 +27,7 @@ class DeclaredDependenciesTest {
   private final XPath xpath = XPathFactory.newInstance().newXPath();
 
   @Test
-  void thePublishedPomsDeclareWhatWasReleased() throws Exception {
+  void thePublishedPomsDeclareWhatIsListed() throws Exception {
     var declared = new ArrayList<String>();
     for (String module : List.of("model", "reconcile", "proto", "runtime", "testkit")) {
       declared.add("csi-health-" + module);
@@ -37,8 +37,7 @@ class DeclaredDependenciesTest {
     }
 
     assertThat(String.join("\n", declared))
-        .as(
-            "only the versions of dependencies may change: see \"Nothing breaks\" in CONTRIBUTING.md")
+        .as("Run tests/consumers/run, to see that no host breaks. Then update %s", LIST)
         .isEqualTo(String.join("\n", Files.readAllLines(LIST)));
   }
 

@@ -4,27 +4,21 @@ import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.reflect.ClassPath;
 import io.github.csihealth.ProjectFiles;
 import io.github.csihealth.model.Alpha;
 import java.io.IOException;
-import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The files in docs/api list the public API, so that nothing is lost and a review sees changes. */
+/** The files in docs/api list the public API, so that a review sees each change. */
 class ListedApiTest {
 
   private static final String UPDATE =
@@ -42,67 +36,32 @@ class ListedApiTest {
   void listsAreComplete(String module, Class<?> oneOfItsTypes) throws IOException {
     String api =
         "The public API of %s, without the classes made from csi.proto.\n".formatted(module)
-            + types(oneOfItsTypes).map(ListedApiTest::described).collect(joining());
+            + PublicApi.types(oneOfItsTypes).map(ListedApiTest::described).collect(joining());
     Path list = ProjectFiles.ROOT.resolve("docs/api/" + module + ".txt");
-    assertThat(ApiList.breakingChanges(Files.readString(list), api))
-        .as(
-            "Released API must keep working: see \"Nothing breaks\" in CONTRIBUTING.md."
-                + " If it was never released, edit %s yourself",
-            list)
-        .isEmpty();
     if (Boolean.getBoolean("api.update")) {
       Files.writeString(list, api);
     }
     assertThat(list).as("The API has changed. Update its list: " + UPDATE).hasContent(api);
   }
 
-  /** The public types in the same folder or jar. */
-  private static Stream<Class<?>> types(Class<?> one) throws IOException {
-    URL[] module = {one.getProtectionDomain().getCodeSource().getLocation()};
-    try (var moduleAlone = new URLClassLoader(module, /* parent= */ null)) {
-      return ClassPath.from(moduleAlone).getAllClasses().stream()
-          .filter(type -> !type.getName().equals("module-info"))
-          .filter(type -> !type.getPackageName().equals("io.github.csihealth.csi.v1"))
-          .filter(type -> !type.getPackageName().contains(".internal"))
-          .sorted(comparing(ClassPath.ClassInfo::getName))
-          .<Class<?>>map(ListedApiTest::load)
-          .filter(ListedApiTest::isPublic);
-    }
-  }
-
-  /** With the test's class loader, which also has the module's dependencies. */
-  private static Class<?> load(ClassPath.ClassInfo type) {
-    try {
-      return Class.forName(
-          type.getName(), /* initialize= */ false, ListedApiTest.class.getClassLoader());
-    } catch (ClassNotFoundException e) {
-      throw new AssertionError(e);
-    }
-  }
-
-  private static boolean isPublic(Class<?> type) {
-    return Modifier.isPublic(type.getModifiers())
-        && (type.getEnclosingClass() == null || isPublic(type.getEnclosingClass()));
-  }
-
   /** The header of a type, and below it each member that the header does not show. */
   private static String described(Class<?> type) {
     String header = header(type);
     Stream<String> fields =
-        members(type, Class::getDeclaredFields)
+        PublicApi.members(type, Class::getDeclaredFields)
             .map(
                 field ->
                     field.isEnumConstant()
-                        ? deprecated(field) + field.getName()
+                        ? field.getName()
                         : modifiers(field) + field.getAnnotatedType() + " " + field.getName());
     Stream<String> constructors =
         Stream.of(type.getDeclaredConstructors())
-            .filter(ListedApiTest::isVisible)
+            .filter(PublicApi::isVisible)
             .filter(constructor -> !isCanonical(constructor, header))
             .map(constructor -> modifiers(constructor) + "new " + signature(constructor))
             .sorted();
     Stream<String> methods =
-        members(type, Class::getDeclaredMethods)
+        PublicApi.members(type, Class::getDeclaredMethods)
             .filter(method -> !isImplied(method))
             .sorted(comparing(ListedApiTest::signature))
             .map(
@@ -130,7 +89,6 @@ class ListedApiTest {
             .filter(name -> !name.matches("java\\.lang\\.(Object|Record|Enum<.*|annotation.*)"))
             .collect(joining(", "));
     return (alpha == null ? "" : "@Alpha(\"" + alpha.value() + "\")\n")
-        + deprecated(type)
         + (type.isSealed() ? "sealed " : "")
         // Without the modifiers, which differ between JDKs.
         + type.toGenericString().replaceFirst(".*?(?=@?interface|class|enum|record)", "")
@@ -142,19 +100,6 @@ class ListedApiTest {
     return Stream.of(type.getRecordComponents())
         .map(component -> component.getAnnotatedType() + " " + component.getName())
         .collect(joining(", ", "(", ")"));
-  }
-
-  /** The type's visible members, including those that it inherits from non-public classes. */
-  private static <M extends Member> Stream<M> members(Class<?> type, Function<Class<?>, M[]> own) {
-    return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
-        .takeWhile(declaring -> declaring == type || !isPublic(declaring))
-        .flatMap(declaring -> Stream.of(own.apply(declaring)))
-        .filter(ListedApiTest::isVisible);
-  }
-
-  private static boolean isVisible(Member member) {
-    return (member.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) != 0
-        && !member.isSynthetic();
   }
 
   /** Whether it is a method of Object, a method of every enum, or an accessor of a record. */
@@ -178,15 +123,11 @@ class ListedApiTest {
         + (exceptions.isEmpty() ? "" : " throws " + exceptions);
   }
 
-  private static <M extends AnnotatedElement & Member> String modifiers(M member) {
+  private static String modifiers(Member member) {
     String modifiers =
         Modifier.toString(
             member.getModifiers() & (Modifier.PROTECTED | Modifier.ABSTRACT | Modifier.STATIC));
-    return deprecated(member) + (modifiers.isEmpty() ? "" : modifiers + " ");
-  }
-
-  private static String deprecated(AnnotatedElement element) {
-    return element.isAnnotationPresent(Deprecated.class) ? "@Deprecated " : "";
+    return modifiers.isEmpty() ? "" : modifiers + " ";
   }
 
   /**

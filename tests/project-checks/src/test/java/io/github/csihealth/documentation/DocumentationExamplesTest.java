@@ -1,10 +1,8 @@
 package io.github.csihealth.documentation;
 
 import static io.github.csihealth.ProjectFiles.ROOT;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.io.Resources;
 import io.github.csihealth.ProjectFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class DocumentationExamplesTest {
   private static final Path OVERVIEW = ROOT.resolve("docs/javadoc-overview.html");
+  private static final Path CONTEXTS =
+      ROOT.resolve("tests/project-checks/src/test/resources/example-contexts.txt");
 
   /** {@code ModelGuideTest} compiles and runs the examples of this guide. */
   private static final Path MODEL_GUIDE = ROOT.resolve("docs/model-and-engine.md");
@@ -111,8 +111,7 @@ class DocumentationExamplesTest {
   /** Each section has names in its first line, and Java after it. */
   private static Map<String, String> contexts() throws IOException {
     var contexts = new HashMap<String, String>();
-    String text = Resources.toString(Resources.getResource("example-contexts.txt"), UTF_8);
-    for (String section : text.split("(?m)^== ")) {
+    for (String section : Files.readString(CONTEXTS).split("(?m)^== ")) {
       // The split also yields the empty text before the first section, which has only one part.
       String[] parts = section.split("\n", 2);
       for (String name : parts[0].split(" ")) {

@@ -17,7 +17,7 @@ final class CommandLineNames {
 
   private CommandLineNames() {}
 
-  /** Returns the lines of the released list by their heading. */
+  /** Returns the lines that {@link ReleasedNamesTest} compares, by their heading. */
   static Multimap<String, String> collect() {
     var names = new CommandLineNames();
     names.addCommands();

@@ -69,14 +69,6 @@ final class ReplicaFixture implements AutoCloseable {
     return this;
   }
 
-  /** For released monitors, whose WebSocket watches the proxy cannot relay. */
-  void startWithoutProxy(Launcher launcher, String... flags) throws IOException {
-    String config =
-        KubeApiServer.kubeconfig(cluster.server.url(), cluster.token(RealCluster.ACCOUNT));
-    process =
-        MonitorProcess.start(launcher, config, driver.endpoint(), Duration.ofMillis(100), flags);
-  }
-
   MonitorProcess process() {
     return process;
   }

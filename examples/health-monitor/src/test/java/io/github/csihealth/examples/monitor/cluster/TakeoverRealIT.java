@@ -11,7 +11,6 @@ import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
 import io.github.csihealth.csi.HealthMapping;
 import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
-import io.github.csihealth.examples.monitor.Baselines;
 import io.github.csihealth.examples.monitor.Launcher;
 import io.github.csihealth.examples.monitor.Shell;
 import io.github.csihealth.examples.monitor.cluster.ApiProxy.Request;
@@ -21,7 +20,6 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.reconcile.Freshness;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.testkit.driver.FakeDriver;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -29,22 +27,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A rolling upgrade from a released monitor to the current one, with the released RBAC. */
 @OnRealCluster
 @EnabledIfEnvironmentVariable(
-    named = Baselines.VARIABLE,
+    named = TakeoverRealIT.BASELINE_VARIABLE,
     matches = ".+",
     disabledReason = "it must name the folder that .ci/released/build prints")
 class TakeoverRealIT {
 
-  /** The first two releases in {@code .ci/released/commits}, which write no heartbeat. */
-  private static final Set<String> WITHOUT_HEARTBEAT = Set.of("1b3f7fe", "3641310");
+  static final String BASELINE_VARIABLE = "CSI_HEALTH_BASELINE";
 
   private static final List<String> ELECTION =
       List.of(
@@ -60,29 +57,19 @@ class TakeoverRealIT {
     entry(DEGRADED, "DiskSlow", "")
   };
 
-  static Stream<Path> baselines() throws IOException {
-    return Baselines.with("deploy");
-  }
-
-  static Stream<Path> baselinesWithAnnotations() throws IOException {
-    return Baselines.with("deploy/annotations");
-  }
-
-  @ParameterizedTest
-  @MethodSource("baselines")
-  void healthInTheStatusIsContinued(Path baseline) throws Exception {
+  @Test
+  void healthInTheStatusIsContinued() throws Exception {
     try (var cluster = new RealCluster()) {
-      deploy(cluster, baseline, "resources: [DEPLOY]");
-      takeOver(cluster, baseline, HealthPlace.STATUS);
+      deploy(cluster, "resources: [DEPLOY]");
+      takeOver(cluster, HealthPlace.STATUS);
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("baselinesWithAnnotations")
-  void healthInAnnotationsIsContinued(Path baseline) throws Exception {
+  @Test
+  void healthInAnnotationsIsContinued() throws Exception {
     try (var cluster = RealCluster.withFeatureGateDisabled()) {
-      deploy(cluster, baseline, "resources: [DEPLOY]\ncomponents: [DEPLOY/annotations]");
-      takeOver(cluster, baseline, HealthPlace.ANNOTATION, "--annotate-claims");
+      deploy(cluster, "resources: [DEPLOY]\ncomponents: [DEPLOY/annotations]");
+      takeOver(cluster, HealthPlace.ANNOTATION, "--annotate-claims");
     }
   }
 
@@ -100,9 +87,9 @@ class TakeoverRealIT {
     }
   }
 
-  private static void takeOver(
-      RealCluster cluster, Path baseline, HealthPlace place, String... moreFlags) throws Exception {
-    var released = new Launcher(baseline.resolve("health-monitor.jar"));
+  private static void takeOver(RealCluster cluster, HealthPlace place, String... moreFlags)
+      throws Exception {
+    var released = new Launcher(baseline().resolve("health-monitor.jar"));
     takeOver(cluster, released, Launcher.TESTED, place, moreFlags);
   }
 
@@ -114,12 +101,10 @@ class TakeoverRealIT {
         var successor = new ReplicaFixture(cluster, old.namespace)) {
       old.bind("orders", UNHEALTHY);
       old.bind("media", UNHEALTHY);
-      old.startWithoutProxy(from, flags);
+      old.startAs(from, RealCluster.ACCOUNT, flags);
       Claim stored = awaitStoredFaults(old, place);
       LeaseSpec held = lease(cluster);
-      if (writesHeartbeat(from)) {
-        old.until("the old heartbeat is read", () -> isFresh(cluster, old, "orders"));
-      }
+      old.until("the old heartbeat is read", () -> isFresh(cluster, old, "orders"));
 
       // One volume recovers during the upgrade, so only the stored health shows that it failed.
       successor.driver.setHealth("orders", UNHEALTHY).healthy("media");
@@ -142,9 +127,8 @@ class TakeoverRealIT {
     }
   }
 
-  /** A baseline's folder is named after its commit. The current build is in "target". */
-  private static boolean writesHeartbeat(Launcher launcher) {
-    return !WITHOUT_HEARTBEAT.contains(launcher.file().getParent().getFileName().toString());
+  private static Path baseline() {
+    return Path.of(System.getenv(BASELINE_VARIABLE));
   }
 
   /** Waits until both PVCs have their health and an Event, and returns the PVC "orders". */
@@ -197,12 +181,12 @@ class TakeoverRealIT {
    * Applies a kustomization in which DEPLOY stands for the baseline's deploy folder. That replaces
    * the current roles.
    */
-  private static void deploy(RealCluster cluster, Path baseline, String kustomization)
-      throws Exception {
+  private static void deploy(RealCluster cluster, String kustomization) throws Exception {
     Path folder = Files.createTempDirectory(Path.of("target"), "deploy").toRealPath();
     Files.writeString(
         folder.resolve("kustomization.yaml"),
-        kustomization.replace("DEPLOY", folder.relativize(baseline.resolve("deploy")).toString()));
+        kustomization.replace(
+            "DEPLOY", folder.relativize(baseline().resolve("deploy")).toString()));
     new Shell(folder, cluster.server.kubeconfig()).run("kubectl apply -k '" + folder + "'");
   }
 
