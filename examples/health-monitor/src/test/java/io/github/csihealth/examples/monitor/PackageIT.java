@@ -207,7 +207,7 @@ class PackageIT {
               .start();
       try {
         BufferedReader log = monitor.errorReader(UTF_8);
-        assertThat(log.readLine()).contains(" health-monitor ").containsPattern(", release \\d+$");
+        assertThat(log.readLine()).containsPattern(" health-monitor \\d+\\.\\d+\\.\\d+");
         // A shell would exit with the same code, and leave the JVM running.
         assertThat(monitor.descendants()).as("the JVM has replaced the launcher").isEmpty();
         monitor.destroy();
@@ -236,22 +236,6 @@ class PackageIT {
     assertThat(old.code()).isEqualTo(1);
     assertThat(old.err())
         .isEqualTo("error: Java 17 or later is needed, but " + java + " is version 11\n");
-  }
-
-  @Test
-  void theSidecarLogsItsReleaseOnce() throws Exception {
-    try (var server = InMemoryApiServer.start();
-        var driver = FakeDriver.start()) {
-      List<String> command =
-          Launcher.JAR.command(List.of(), "run", "--csi-address=" + driver.endpoint());
-      var monitor = MonitorProcess.start(command, server.kubeconfig());
-      try {
-        monitor.until("it has started", () -> monitor.output().contains("the heartbeat is Lease"));
-        assertThat(monitor.output()).containsOnlyOnce(", release ");
-      } finally {
-        monitor.kill();
-      }
-    }
   }
 
   /**

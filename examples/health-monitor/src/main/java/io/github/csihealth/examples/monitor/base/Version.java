@@ -11,15 +11,6 @@ public final class Version implements IVersionProvider {
     return version == null ? "(not packaged)" : version;
   }
 
-  /**
-   * The version with the release number, if the manifest has one. That number distinguishes
-   * unpublished releases that have the same version.
-   */
-  public static String withRelease() {
-    String release = Version.class.getPackage().getSpecificationVersion();
-    return release == null ? current() : current() + ", release " + release;
-  }
-
   @Override
   public String[] getVersion() {
     return new String[] {"health-monitor " + current()};

@@ -127,7 +127,7 @@ final class NodeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     logFlags.configureLogging();
-    LOG.info("health-monitor {}", Version.withRelease());
+    LOG.info("health-monitor {}", Version.current());
     checkFlags();
     HeapTrimmer.start();
     var settings =
