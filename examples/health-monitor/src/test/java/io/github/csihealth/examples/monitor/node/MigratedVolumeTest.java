@@ -63,8 +63,9 @@ class MigratedVolumeTest {
           .contains("PVCS=2 SIDECAR=running", "FRESH=1 NODE-AGENT=0");
       assertThat(agent.status().out()).contains("[in-tree]").doesNotContain("not-csi");
       assertThat(agent.status("--fail-on-gaps").code()).isEqualTo(Code.HEALTH_UNKNOWN.number);
-      // Earlier releases called this gap not-csi, so that name still accepts it.
-      assertThat(agent.status("--fail-on-gaps", "--accept-gap=not-csi").code()).isZero();
+      assertThat(agent.status("--fail-on-gaps", "--accept-gap=not-csi").code())
+          .isEqualTo(Code.HEALTH_UNKNOWN.number);
+      assertThat(agent.status("--fail-on-gaps", "--accept-gap=in-tree").code()).isZero();
 
       // Once a pod mounts the migrated volume, the agent checks it.
       String uid = pods.createRunning("db", Duration.ofHours(1));

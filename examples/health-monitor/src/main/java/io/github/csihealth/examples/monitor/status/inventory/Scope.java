@@ -26,10 +26,6 @@ public record Scope(
 
   /** Whether a gap does not make the report incomplete. */
   public boolean accepts(Gap gap) {
-    if (gap.cause() == Cause.IN_TREE && acceptedCauses.contains(Cause.NOT_CSI)) {
-      // Earlier releases reported in-tree PVs as not-csi, which existing scripts accept.
-      return true;
-    }
     return gap.cause() == Cause.JUST_STARTED || acceptedCauses.contains(gap.cause());
   }
 
