@@ -113,7 +113,7 @@ class CommandLineTest {
         "run --logging-format xml | text, json",
         "run --http-endpoint :1 --metrics-address :2 | set only one",
         "node --node-name=node --exclude-label=a!=b | KEY=VALUE",
-        "status -o xml | table, json, yaml"
+        "status -o xml | table, wide, json, yaml"
       })
   void badUsageIsExplained(String arguments, String part) {
     LoggingProgram.run(arguments.split(" ")).assertFailed(Code.USAGE, part);

@@ -15,10 +15,9 @@ public enum Cause {
   AGENT_STOPPED("The node agent on {nodes} no longer renews its Lease. Check its pod."),
   NO_AGENT_REPORT(
       """
-      The node agent on {nodes} does not publish what it checks; its log says why. If it is \
-      from an earlier release, upgrade it, and grant it create and patch on \
-      leases.coordination.k8s.io in its namespace, as the current chart does. With \
-      --heartbeat-namespace, name that namespace too.\
+      The node agent on {nodes} does not publish what it checks; its log says why. If it lacks \
+      permissions, grant it create and patch on leases.coordination.k8s.io in its namespace, as \
+      the chart does. With --heartbeat-namespace, name that namespace too.\
       """),
   NO_AGENT(
       "No node agent runs on {nodes}. Check the DaemonSet's nodeSelector, tolerations and pods."),
@@ -52,7 +51,7 @@ public enum Cause {
       """
       A sidecar holds the leader election Lease but has no heartbeat. If it is \
       csi-external-health-monitor-controller, that is normal, and nothing shows whether its \
-      calls succeed: pass --accept-gap=no-heartbeat. If it is this project's, upgrade it, or \
+      calls succeed: pass --accept-gap=no-heartbeat. If it is this project's, \
       grant it access to the heartbeat Lease.\
       """),
   UPSTREAM_SIDECAR(

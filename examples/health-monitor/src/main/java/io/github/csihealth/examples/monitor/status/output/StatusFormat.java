@@ -22,9 +22,9 @@ import java.util.Optional;
  */
 public enum StatusFormat {
   table,
+  wide,
   json,
-  yaml,
-  wide;
+  yaml;
 
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
