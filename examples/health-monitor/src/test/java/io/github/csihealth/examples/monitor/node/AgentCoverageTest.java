@@ -151,6 +151,14 @@ class AgentCoverageTest {
   }
 
   @Test
+  void aVolumeWhosePvIsForbiddenIsNotChecked() throws Exception {
+    forbid(server, "get", "persistentvolumes");
+    agent.runPodWithLostMount("web", "plain");
+    agent.startWithLease();
+    eventually("it says why", () -> table().contains("get on the PV returned 403"));
+  }
+
+  @Test
   void aFaultIsShownOnceEvenWithoutItsEvent() throws Exception {
     forbid(server, "create", "events");
     agent.runPodWithLostMount("web", "plain");

@@ -7,7 +7,6 @@ import com.google.common.base.Stopwatch;
 import com.google.common.base.Ticker;
 import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.VolumeAccess;
-import io.github.csihealth.examples.monitor.base.Loggers;
 import io.github.csihealth.examples.monitor.kubernetes.ApiResponses;
 import io.github.csihealth.model.AccessMode;
 import io.github.csihealth.model.PersistentVolume;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
 
 /**
  * The PVCs of the node's pods, and their PVs. They are read one by one, since a watch would send
@@ -38,14 +36,6 @@ final class ClaimCache {
    */
   private static final Pattern READ_ONLY_OPTION =
       Pattern.compile("(^|[, ])-*(ro|read[-_]?only)(=true)?($|,)");
-
-  private static final Logger LOG = Loggers.forNodeAgent(ClaimCache.class);
-
-  /**
-   * The delay before reading PVs again after a 403. The RBAC of earlier releases does not allow
-   * reading them.
-   */
-  private static final Duration PAUSE_AFTER_REJECTION = Duration.ofMinutes(5);
 
   /**
    * A cached PVC.
@@ -85,9 +75,6 @@ final class ClaimCache {
   /** The PVs that could be read, by name. */
   private final Map<String, Volume> volumes = new HashMap<>();
 
-  /** The time since the last 403 for a PV. It is not running before the first. */
-  private final Stopwatch sinceRejection;
-
   ClaimCache(KubernetesApi api) {
     this(api, Ticker.systemTicker());
   }
@@ -95,7 +82,6 @@ final class ClaimCache {
   ClaimCache(KubernetesApi api, Ticker ticker) {
     this.api = new ApiReads(api, ticker);
     this.ticker = ticker;
-    sinceRejection = Stopwatch.createUnstarted(ticker);
   }
 
   /** Forgets the PVCs and PVs that none of these pods uses, and renews the time for reads. */
@@ -145,45 +131,36 @@ final class ClaimCache {
   /**
    * Returns the access that a PVC and its PV specify. While the PV cannot be read, the mount
    * options decide.
+   *
+   * @throws IOException if the agent may not read the PV
    */
-  VolumeAccess getOrReadAccess(Entry claim) throws InterruptedException {
+  VolumeAccess getOrReadAccess(Entry claim) throws IOException, InterruptedException {
     return claim.isReadOnly() ? VolumeAccess.READ_ONLY : getOrReadVolume(claim).access();
   }
 
   /**
    * Returns the PV of a PVC, and reads it unless it is cached; {@link Volume#UNKNOWN} if that
    * fails.
+   *
+   * @throws IOException if the agent may not read the PV. That does not pass by itself, and the
+   *     agent would miss some faults for as long as it lasts.
    */
-  Volume getOrReadVolume(Entry claim) throws InterruptedException {
+  Volume getOrReadVolume(Entry claim) throws IOException, InterruptedException {
     String name = claim.volumeName();
-    if (!volumes.containsKey(name) && !isBackingOff()) {
+    if (!volumes.containsKey(name)) {
       try {
         volumes.put(name, Volume.of(api.get("PV", "persistentvolumes/" + name)));
       } catch (ApiReads.RejectedException e) {
         if (ApiResponses.provesAbsenceOf(name, e.response())) {
           volumes.put(name, Volume.UNKNOWN);
         } else if (e.response().status() == HTTP_FORBIDDEN) {
-          startBackoff();
+          throw e;
         }
       } catch (IOException e) {
         return Volume.UNKNOWN; // The next round reads the PV again.
       }
     }
     return volumes.getOrDefault(name, Volume.UNKNOWN);
-  }
-
-  private boolean isBackingOff() {
-    return sinceRejection.isRunning()
-        && sinceRejection.elapsed().compareTo(PAUSE_AFTER_REJECTION) <= 0;
-  }
-
-  private void startBackoff() {
-    boolean isFirstRejection = !sinceRejection.isRunning();
-    if (isFirstRejection) {
-      LOG.info(
-          "no RBAC permission to get persistentvolumes, so a volume that is mounted read-only from the start is assumed to be intentionally read-only");
-    }
-    sinceRejection.reset().start();
   }
 
   private static VolumeAccess accessIn(JsonNode volumeSpec) {

@@ -108,21 +108,21 @@ public final class VolumeDiscovery {
     String driver = volume.inlineDriver();
     boolean isForOneNode = false;
     if (!volume.claimName().isEmpty()) {
-      ClaimCache.Entry claim;
+      ClaimCache.Volume bound;
       try {
-        claim =
+        ClaimCache.Entry claim =
             claims.getOrRead(
                 pod,
                 volume.claimName(),
                 /* labelsMatter= */ cached -> !exclusions.labels().isEmpty());
+        if (exclusions.matches(claim.labels())) {
+          return Optional.empty();
+        }
+        name = claim.volumeName();
+        bound = claims.getOrReadVolume(claim);
       } catch (IOException e) {
-        return Optional.empty(); // Without a bound PVC, there is no volume that could have failed.
+        return Optional.empty(); // The PVC is not bound, or nothing shows what its volume is.
       }
-      if (exclusions.matches(claim.labels())) {
-        return Optional.empty();
-      }
-      name = claim.volumeName();
-      ClaimCache.Volume bound = claims.getOrReadVolume(claim);
       driver = bound.driver();
       isForOneNode = bound.isForOneNode();
     }

@@ -79,13 +79,12 @@ class ClaimCacheTest {
   }
 
   @Test
-  void aForbiddenPvIsReadAgainAfterFiveMinutes() throws Exception {
+  void aForbiddenPvIsAFailedRead() throws Exception {
     server.failNext(
         1, ApiRequest.matching("get", "persistentvolumes", ""), Fault.status(403, "Forbidden"));
-    assertThat(driverInNextRound()).isEmpty();
-    ticker.advanceSeconds(299);
-    assertThat(driverInNextRound()).isEmpty();
-    ticker.advanceSeconds(2);
+    assertThatIOException()
+        .isThrownBy(this::driverInNextRound)
+        .withMessage("get on the PV returned 403");
     assertThat(driverInNextRound()).isEqualTo("plain");
   }
 
@@ -120,11 +119,12 @@ class ClaimCacheTest {
   }
 
   @Test
-  void withAForbiddenPvTheAccessIsThatOfTheMount() throws Exception {
+  void whileAPvCannotBeReadTheAccessIsThatOfTheMount() throws Exception {
     server.failNext(
-        1, ApiRequest.matching("get", "persistentvolumes", ""), Fault.status(403, "Forbidden"));
-    assertAccessIsReadOnce(
-        runPodWithVolume("ReadWriteOnce", /* isReadOnly= */ false, "rw"), VolumeAccess.AS_MOUNTED);
+        1, ApiRequest.matching("get", "persistentvolumes", ""), Fault.status(500, "InternalError"));
+    claims.startRound(List.of(pod));
+    ClaimCache.Entry claim = claims.getOrRead(pod, "data", /* labelsMatter= */ entry -> false);
+    assertThat(claims.getOrReadAccess(claim)).isEqualTo(VolumeAccess.AS_MOUNTED);
   }
 
   @Test
