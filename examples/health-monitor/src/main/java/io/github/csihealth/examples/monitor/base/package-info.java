@@ -1,4 +1,7 @@
-/** What all commands share: exit codes, error text, tables, log throttling and the version. */
+/**
+ * What all commands share: exit codes, error text, encodings, tables, log throttling and the
+ * version.
+ */
 @NullMarked
 package io.github.csihealth.examples.monitor.base;
 

@@ -1,10 +1,7 @@
 package io.github.csihealth.examples.monitor.kubernetes;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import io.github.csihealth.examples.monitor.base.EncodedText;
 import io.github.csihealth.examples.monitor.kubernetes.KubectlYaml.MalformedException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,12 +27,13 @@ record KubeconfigText(Path file, String text, Charset charset) {
 
   /** Reads a file that is already open. */
   static KubeconfigText read(Path file, InputStream content) throws IOException {
-    byte[] bytes = content.readNBytes(MAX_MEBIBYTES * 1024 * 1024);
-    boolean hasMore = content.read() >= 0;
+    EncodedText encoded = EncodedText.open(content);
+    byte[] bytes = encoded.bytes().readNBytes(MAX_MEBIBYTES * 1024 * 1024);
+    boolean hasMore = encoded.bytes().read() >= 0;
     if (hasMore) {
       throw new MalformedException(file.toString(), "is larger than " + MAX_MEBIBYTES + " MiB");
     }
-    Charset charset = charsetOf(bytes);
+    Charset charset = encoded.charset();
     try {
       return new KubeconfigText(
           file, charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString(), charset);
@@ -43,22 +41,6 @@ record KubeconfigText(Path file, String text, Charset charset) {
       throw new MalformedException(
           file.toString(), "is not valid " + charset + ": save it as UTF-8");
     }
-  }
-
-  /**
-   * Detects UTF-16 by its byte order mark, as Windows PowerShell writes it. Anything else is read
-   * as UTF-8.
-   */
-  private static Charset charsetOf(byte[] bytes) {
-    if (bytes.length < Character.BYTES) {
-      return UTF_8;
-    }
-    char byteOrderMark = ByteBuffer.wrap(bytes).getChar();
-    return switch (byteOrderMark) {
-      case 0xFEFF -> UTF_16BE;
-      case 0xFFFE -> UTF_16LE;
-      default -> UTF_8;
-    };
   }
 
   KubeconfigText withText(String newText) {

@@ -1,17 +1,15 @@
 package io.github.csihealth.examples.monitor.status.source.dump;
 
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.github.csihealth.examples.monitor.base.EncodedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.PushbackInputStream;
 import java.io.Reader;
 import java.nio.CharBuffer;
-import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CodingErrorAction;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Splits text into sections of JSON, of YAML, and the lines between them. As a {@link Reader} it
@@ -24,6 +22,14 @@ final class Sections extends Reader {
 
   private static final char BYTE_ORDER_MARK = '\uFEFF';
   private static final String END_OF_LOGS = "==== END logs for ";
+
+  /**
+   * What the decoder writes for malformed bytes. It must not throw, because container logs can hold
+   * any bytes. Valid bytes give this low surrogate only after a high one.
+   */
+  private static final char MALFORMED = Character.MIN_LOW_SURROGATE;
+
+  private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
   private final Reader source;
   private final char[] buffer = new char[8192];
@@ -46,26 +52,19 @@ final class Sections extends Reader {
   /** The characters that count towards the size limit of the current object. */
   private long objectSize;
 
-  /** Reads UTF-8, or the UTF-16 that PowerShell writes. */
-  Sections(InputStream bytes) throws IOException {
-    var input = new PushbackInputStream(bytes, 2);
-    byte[] start = input.readNBytes(2);
-    input.unread(start);
-    source = new InputStreamReader(input, start.length < 2 ? UTF_8 : charsetOf(start[0], start[1]));
-  }
+  /** Whether the last character that {@link #read} has returned was half of a surrogate pair. */
+  private boolean isAfterHighSurrogate;
 
-  /**
-   * Detects UTF-16 by its byte order mark (FF FE or FE FF), or else by the zero byte of an ASCII
-   * character.
-   */
-  private static Charset charsetOf(byte first, byte second) {
-    if (first == (byte) 0xFF || second == 0) {
-      return UTF_16LE;
-    }
-    if (first == (byte) 0xFE || first == 0) {
-      return UTF_16BE;
-    }
-    return UTF_8;
+  private OptionalInt firstMalformedLine = OptionalInt.empty();
+
+  Sections(InputStream bytes) throws IOException {
+    EncodedText text = EncodedText.open(bytes);
+    CharsetDecoder decoder =
+        text.charset()
+            .newDecoder()
+            .onMalformedInput(CodingErrorAction.REPLACE)
+            .replaceWith(String.valueOf(MALFORMED));
+    source = new InputStreamReader(text.bytes(), decoder);
   }
 
   /** Starts a section at the current line. Empty at the end of the text. */
@@ -82,6 +81,11 @@ final class Sections extends Reader {
     return line;
   }
 
+  /** The first line of JSON or YAML in which malformed bytes were replaced. */
+  OptionalInt firstMalformedLine() {
+    return firstMalformedLine;
+  }
+
   /** Restarts the count towards the size limit of one object. */
   void resetSizeCount() {
     objectSize = 0;
@@ -92,7 +96,12 @@ final class Sections extends Reader {
     int count = 0;
     while (count < length && hasMore() && !isAtSectionEnd()) {
       char character = take();
+      if (character == MALFORMED && !isAfterHighSurrogate) {
+        firstMalformedLine = OptionalInt.of(firstMalformedLine.orElse(line));
+        character = REPLACEMENT_CHARACTER;
+      }
       target[offset + count++] = character;
+      isAfterHighSurrogate = Character.isHighSurrogate(character);
       isAtLineStart = character == '\n';
     }
     return count == 0 && length > 0 ? -1 : count;

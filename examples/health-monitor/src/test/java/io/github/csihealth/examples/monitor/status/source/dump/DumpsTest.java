@@ -1,5 +1,6 @@
 package io.github.csihealth.examples.monitor.status.source.dump;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -208,10 +209,45 @@ class DumpsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE", "x-UTF-16LE-BOM"})
-  void utf16IsRead(String charset) throws IOException {
+  @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM"})
+  void utf16WithAByteOrderMarkIsRead(String charset) throws IOException {
     assertOnlyOrdersIsFound(
         status(write("dump", (HEALTHY + LOST).getBytes(Charset.forName(charset)))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+  void utf16WithoutAByteOrderMarkIsRejected(String charset) throws IOException {
+    Program status = status(write("dump", LOST.getBytes(Charset.forName(charset))));
+
+    assertThat(status.code()).isEqualTo(2);
+    assertThat(status.err()).contains("dump:1: ", "save it as UTF-8");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"json, 2", "yaml, 13"})
+  void malformedBytesAreNamedAndLoseNoFault(String format, int line) throws IOException {
+    String text = format.equals("json") ? HEALTHY + LOST : HEALTHY_YAML + LOST_YAML;
+    byte[] latin1 = text.replace("DisksLost", "Gr\u00f6\u00dfe").getBytes(ISO_8859_1);
+
+    Program status = status(write("dump", latin1));
+
+    assertThat(status.code()).isEqualTo(2);
+    assertThat(status.err()).contains("dump:" + line + ": ", "save the file as UTF-8");
+    assertThat(status.out()).contains("orders", "DataLoss");
+  }
+
+  @Test
+  void validCharactersAreNotTakenForMalformedBytes() throws IOException {
+    // The replacement character, and a pair that ends with the first low surrogate.
+    assertOnlyOrdersIsFound(status(write("dump", LOST_YAML + "spec: {a: \uFFFD\uD83D\uDC00}\n")));
+  }
+
+  @Test
+  void containerLogsMayHoldAnyBytes() throws IOException {
+    String logs = LOGS.replace("no final", "\u00ff\u00fe\0\u00c3");
+
+    assertOnlyOrdersIsFound(status(write("dump", (HEALTHY + logs + LOST).getBytes(ISO_8859_1))));
   }
 
   @Test
