@@ -119,8 +119,8 @@ class EvictionRuleRealTest {
       claim = Rest.json(fake.list("persistentvolumeclaims").get(0));
       view.observe(CLAIMS, claim, FAILED);
       view.observe(VOLUMES, Rest.json(fake.list("persistentvolumes").get(0)), FAILED);
-      view.listEnded(CLAIMS, FAILED);
-      view.listEnded(VOLUMES, FAILED);
+      view.listEnded(CLAIMS, /* namespace= */ "", FAILED);
+      view.listEnded(VOLUMES, /* namespace= */ "", FAILED);
     }
   }
 

@@ -280,7 +280,10 @@ class HealthAssertionsTest {
                     "logs",
                     /* claimName= */ "logs",
                     /* isEphemeral= */ false,
-                    /* inlineDriver= */ "")));
+                    /* inlineDriver= */ "")),
+            /* annotatedHealth= */ Map.of(),
+            /* labels= */ Map.of(),
+            /* isRunning= */ false);
     assertThat(pod).healthOf("logs").isHealthy();
     assertFailsWith(() -> assertThat(pod).healthOf("data").isHealthy(), "[data]", LOST.toString());
   }
