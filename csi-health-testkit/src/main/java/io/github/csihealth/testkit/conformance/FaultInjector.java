@@ -14,10 +14,11 @@ package io.github.csihealth.testkit.conformance;
  *
  * <p>If you can, break and repair each volume independently. With an injector that affects several
  * volumes at once, or holds only one fault at a time, the rules that need independent volumes end
- * as {@link Verdict#WARN}.
+ * as {@link Verdict#WARN}. If the injector throws for a second fault, they are {@link
+ * Verdict#NOT_CHECKED}.
  *
  * <p>{@link #disconnectBackend} and {@link #reconnectBackend} are optional. Without them, the rules
- * about backend outages are not enabled.
+ * about backend outages are {@link Verdict#NOT_ENABLED}.
  */
 public interface FaultInjector {
 

@@ -26,8 +26,8 @@ final class RuleEndedException extends Exception {
 
   /**
    * The rule lacks a basic part of the setup, such as a fault injector. JUnit only aborts the test,
-   * but {@link DriverConformance#run} returns the result as INCONCLUSIVE, so that the user sees
-   * what was not checked. For an extra that a complete setup may lack, use {@link #notEnabled}.
+   * but the result is INCONCLUSIVE, so the command reports an incomplete check. For an extra that a
+   * complete setup may lack, use {@link #notEnabled}.
    */
   static RuleEndedException notSetUp(String detail) {
     return new RuleEndedException(Verdict.INCONCLUSIVE, /* isExcused= */ true, detail);
@@ -41,26 +41,23 @@ final class RuleEndedException extends Exception {
    */
   static RuleEndedException seenOnlyBy(Object otherRpc) {
     return new RuleEndedException(
-        Verdict.WARN,
+        Verdict.NOT_CHECKED,
         /* isExcused= */ true,
-        "not checked, because only " + otherRpc + " reports the injected fault");
+        "only " + otherRpc + " reports the injected fault");
   }
 
   /** The rule was not checked, because the injector holds only one fault at a time. */
   static RuleEndedException noSecondFault(String failure) {
     return new RuleEndedException(
-        Verdict.WARN,
-        /* isExcused= */ true,
-        "not checked, because it needs two faults at once, and " + failure);
+        Verdict.NOT_CHECKED, /* isExcused= */ true, "needs two faults at once, and " + failure);
   }
 
   /** The rule was not checked, because the whole list fits on the driver's smallest page. */
   static RuleEndedException noSecondPage(int pageSize) {
     return new RuleEndedException(
-        Verdict.WARN,
+        Verdict.NOT_CHECKED,
         /* isExcused= */ true,
-        "not checked, because the driver rejects max_entries 1, and its whole list fits on a page of "
-            + pageSize);
+        "the driver rejects max_entries 1, and its whole list fits on a page of " + pageSize);
   }
 
   /** The driver may be at fault, but that is not certain. */
@@ -80,16 +77,20 @@ final class RuleEndedException extends Exception {
   }
 
   /**
-   * The rule is skipped, because it needs an extra that a complete setup may lack, such as backend
-   * outages. Unlike with {@link #notSetUp}, {@link DriverConformance#run} leaves the result out, so
-   * a new rule that ends this way does not break users who require that every result is a pass.
+   * The rule needs an extra that a complete setup may lack, such as backend outages. Unlike with
+   * {@link #notSetUp}, the driver can still pass.
    */
   static RuleEndedException notEnabled(String howToEnable) {
-    return skipped(RuleResult.NOT_ENABLED + howToEnable);
+    return new RuleEndedException(Verdict.NOT_ENABLED, /* isExcused= */ true, howToEnable);
   }
 
   Verdict verdict() {
     return verdict;
+  }
+
+  /** Returns whether the rule applies to this driver and this setup. */
+  boolean isApplicable() {
+    return verdict != Verdict.SKIPPED && verdict != Verdict.NOT_ENABLED;
   }
 
   /**

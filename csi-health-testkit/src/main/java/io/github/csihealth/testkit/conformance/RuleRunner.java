@@ -27,7 +27,7 @@ final class RuleRunner {
       boolean violatesOptionalRule = e.verdict() == Verdict.FAIL && !rule.isRequired();
       verdict = violatesOptionalRule ? Verdict.WARN : e.verdict();
       detail = String.valueOf(e.getMessage());
-      if (verdict != Verdict.SKIPPED) {
+      if (e.isApplicable()) {
         detail = driver.withMountHint(detail);
       }
       isExcused = e.isExcused();
@@ -50,7 +50,7 @@ final class RuleRunner {
     try {
       rule.check().run(trial);
     } catch (RuleEndedException e) {
-      if (e.verdict() != Verdict.SKIPPED) {
+      if (e.isApplicable()) {
         trial.driver().endRuleIfSecretsAreMissing();
       }
       if (e.verdict() == Verdict.FAIL) {

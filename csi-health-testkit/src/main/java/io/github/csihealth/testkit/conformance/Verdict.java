@@ -12,8 +12,6 @@ public enum Verdict {
    *   <li>The driver violates an optional rule.
    *   <li>The driver may be at fault. For example, it offers no health RPC, its conditions change
    *       during an outage, or the faults of two volumes affect each other.
-   *   <li>The rule was not checked, because only another RPC reports the injected fault, the {@link
-   *       FaultInjector} holds only one fault at a time, or the list has no second page.
    *   <li>The run could not clean up a volume, a path or a fault.
    * </ul>
    */
@@ -22,12 +20,22 @@ public enum Verdict {
   /** The driver violates a required rule. */
   FAIL,
 
-  /**
-   * The rule does not apply, because the driver lacks the capability. Or it needs an optional part
-   * of the setup, such as backend outages; the detail then begins with {@code not enabled:}.
-   */
+  /** The rule does not apply, because the driver lacks the capability. */
   SKIPPED,
 
   /** The rule could not be checked, for example because there is no {@link FaultInjector}. */
-  INCONCLUSIVE
+  INCONCLUSIVE,
+
+  /**
+   * The rule cannot be checked with this driver and this fault, although both may be correct: only
+   * another RPC reports the injected fault, the {@link FaultInjector} cannot hold two faults, or
+   * the list has no second page. The driver still passes.
+   */
+  NOT_CHECKED,
+
+  /**
+   * The rule needs an optional part of the setup, such as backend outages. The detail says what is
+   * missing. The driver still passes.
+   */
+  NOT_ENABLED
 }

@@ -29,7 +29,7 @@ class CoarseInjectorsTest {
 
   @ParameterizedTest
   @EnumSource
-  void aCorrectDriverGetsOnlyWarnings(Limit limit) {
+  void aCorrectDriverFailsNoRule(Limit limit) {
     var conformance = driver.conformance(driver.fake.channel()).faults(new Injector(limit));
     var run = new RunState();
     List<RuleResult> notPassed =
@@ -40,6 +40,7 @@ class CoarseInjectorsTest {
                 result -> result.verdict() != Verdict.PASS && result.verdict() != Verdict.SKIPPED)
             .toList();
 
+    Verdict verdict = limit == Limit.REJECTS_A_SECOND_FAULT ? Verdict.NOT_CHECKED : Verdict.WARN;
     String cause =
         limit == Limit.REJECTS_A_SECOND_FAULT ? "two faults at once" : "Either the driver";
     assertThat(notPassed)
@@ -47,7 +48,7 @@ class CoarseInjectorsTest {
         .noneMatch(result -> result.rule().endsWith(SURVIVES_AN_OUTAGE))
         .allSatisfy(
             result -> {
-              assertThat(result.verdict()).isEqualTo(Verdict.WARN);
+              assertThat(result.verdict()).isEqualTo(verdict);
               assertThat(result.detail()).contains(cause, "FaultInjector");
             });
     assertThat(run.viewsThatMissedAChange())

@@ -4,8 +4,10 @@ import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.ControllerServiceCapability;
+import io.github.csihealth.csi.v1.NodeGetVolumeHealthResponse;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.TestOutcomes;
+import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +61,39 @@ class DriverConformanceTestTest {
     String optional = "ControllerGetVolumeHealth reports no conditions of a healthy volume";
     assertThat(outcomes.passed()).contains(optional);
     assertThat(published).containsOnlyKeys(optional);
+  }
+
+  @Test
+  void aRuleThatIsNotCheckedIsAbortedEvenIfWarningsFail() throws Exception {
+    try (var driver = new VolumeDriver()) {
+      driver.fake.answer(
+          CsiMethods.NODE_GET_VOLUME_HEALTH,
+          request ->
+              NodeGetVolumeHealthResponse.newBuilder()
+                  .setVolumeHealth(FakeDriver.health(request.getVolumeId()))
+                  .build());
+      var strict =
+          new DriverConformanceTest() {
+            @Override
+            protected DriverConformance driver() {
+              return driver.conformance(driver.fake.channel());
+            }
+
+            @Override
+            protected boolean failsOnWarning(RuleResult warning) {
+              return true;
+            }
+          };
+      String rule = "NodeGetVolumeHealth reports no conditions after a recovery";
+
+      TestOutcomes outcomes =
+          TestOutcomes.run(
+              strict.rules(entries -> {}).filter(test -> test.getDisplayName().equals(rule)));
+
+      assertThat(outcomes.notPassed().get(rule))
+          .isInstanceOf(TestAbortedException.class)
+          .hasMessageContaining("NOT_CHECKED: only Controller");
+    }
   }
 
   @Test

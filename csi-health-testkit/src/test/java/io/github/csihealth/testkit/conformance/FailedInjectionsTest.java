@@ -97,8 +97,8 @@ class FailedInjectionsTest {
   @CsvSource({
     // the fault whose injection throws, verdict, rule
     "volume-1, INCONCLUSIVE, " + ONE_FAULT,
-    // A failed second fault only warns, because an injector may hold one fault at a time.
-    "volume-2, WARN, " + TWO_FAULTS,
+    // A failed second fault is excused, because an injector may hold one fault at a time.
+    "volume-2, NOT_CHECKED, " + TWO_FAULTS,
     "storage, INCONCLUSIVE, " + STORAGE,
     "outage, INCONCLUSIVE, " + OUTAGE
   })
@@ -152,7 +152,7 @@ class FailedInjectionsTest {
           }
         };
 
-    assertThat(check(TWO_FAULTS, injector).detail()).startsWith("not checked");
+    assertThat(check(TWO_FAULTS, injector).verdict()).isEqualTo(Verdict.NOT_CHECKED);
     assertThat(held).isEmpty();
     assertThat(run.cleanUpWarning()).isEmpty();
   }

@@ -138,7 +138,7 @@ class FailedRepairsTest {
 
   @Test
   void aRepairThatFailsDuringAnOutageIsMadeRightAfterIt() {
-    assertThat(check(CATCHES_UP, Failing.REPAIRS_DURING_AN_OUTAGE)).isEqualTo(Verdict.SKIPPED);
+    assertThat(check(CATCHES_UP, Failing.REPAIRS_DURING_AN_OUTAGE)).isEqualTo(Verdict.NOT_ENABLED);
     assertNothingIsLeft();
     assertThat(run.viewsThatMissedAChange())
         .as("later rules still wait for a slow driver")
@@ -153,14 +153,15 @@ class FailedRepairsTest {
 
   @Test
   void aRepairThatFailsDuringAndAfterAnOutageIsReported() {
-    assertThat(check(CATCHES_UP, Failing.EVERY_REPAIR_BUT_THE_FIRST)).isEqualTo(Verdict.SKIPPED);
+    assertThat(check(CATCHES_UP, Failing.EVERY_REPAIR_BUT_THE_FIRST))
+        .isEqualTo(Verdict.NOT_ENABLED);
     assertOneFaultIsLeftAndReported();
   }
 
   @Test
   void aRepairThatWorksDuringAnOutageAlthoughItThrowsIsNotReported() {
     assertThat(check(CATCHES_UP, Failing.REPAIRS_DURING_AN_OUTAGE_THAT_WORK_ANYWAY))
-        .isEqualTo(Verdict.SKIPPED);
+        .isEqualTo(Verdict.NOT_ENABLED);
     assertNothingIsLeft();
   }
 }

@@ -64,7 +64,7 @@ class MinimumPageSizeTest {
             "ControllerListVolumeHealth has tokens of at most 128 bytes",
             ListRules.OLD_TOKEN.name());
     assertThat(results)
-        .allMatch(result -> result.verdict() == Verdict.WARN)
+        .allMatch(result -> result.verdict() == Verdict.NOT_CHECKED)
         .allMatch(result -> result.detail().endsWith("fits on a page of " + minimum));
   }
 
@@ -120,6 +120,6 @@ class MinimumPageSizeTest {
 
     assertThat(notPassed(ofList, minimum))
         .extracting(RuleResult::verdict)
-        .containsExactly(Verdict.WARN, Verdict.WARN);
+        .containsExactly(Verdict.NOT_CHECKED, Verdict.NOT_CHECKED);
   }
 }

@@ -17,7 +17,6 @@ import io.grpc.ClientInterceptors;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -83,17 +82,12 @@ class MountAdviceTest {
                   NodeGrpc.newBlockingStub(node.channel()).nodeGetVolumeHealth(request));
       var conformance =
           driver.conformance(ClientInterceptors.intercept(driver.fake.channel(), toNode));
-      // Unlike the returned list, this one omits no result.
-      var allResults = new ArrayList<RuleResult>();
 
-      List<RuleResult> returned = conformance.run(/* progress= */ allResults::add);
+      List<RuleResult> results = conformance.run();
 
-      assertThat(returned)
-          .as("only the progress callback gets the rules that are not enabled")
-          .noneMatch(RuleResult::isNotEnabled);
       // Without a mount no volume is healthy, so some rules do not pass. Each of them must give
       // the advice. A skipped result never has it, so no rule may be skipped or not enabled.
-      assertThat(allResults)
+      assertThat(results)
           .filteredOn(result -> result.verdict() != Verdict.PASS)
           .isNotEmpty()
           .allSatisfy(

@@ -81,8 +81,8 @@ class OutageRulesTest {
       for (FakeBackend backend : limitedInjectors()) {
         RuleResult result =
             fixture.suite(rpc, backend, FakeBackend::read).check(Rules.of(rpc, CATCHES_UP));
-        assertVerdict(result, Verdict.SKIPPED);
-        assertThat(result.detail()).startsWith("not enabled: ").contains("during a backend outage");
+        assertVerdict(result, Verdict.NOT_ENABLED);
+        assertThat(result.detail()).contains("during a backend outage");
         assertThat(backend.faultyVolumes()).isEmpty();
         assertThat(backend.isDisconnected()).isFalse();
       }

@@ -22,14 +22,12 @@ class SetupTest {
   @AutoClose private final VolumeDriver driver = new VolumeDriver();
   private final DriverConformance conformance = driver.conformance(driver.fake.channel());
 
-  /**
-   * Runs the suite, and returns what its listener got other than passes. Also asserts that the
-   * returned results leave out the rules that are not enabled.
-   */
+  /** Runs the suite, and asserts that it returns the same results that its listener got. */
   private static List<RuleResult> runAndCollectNotPassed(DriverConformance conformance) {
     var progress = new ArrayList<RuleResult>();
-    assertThat(conformance.run(progress::add)).noneMatch(RuleResult::isNotEnabled);
-    return progress.stream().filter(result -> result.verdict() != Verdict.PASS).toList();
+    List<RuleResult> results = conformance.run(progress::add);
+    assertThat(results).isEqualTo(progress);
+    return results.stream().filter(result -> result.verdict() != Verdict.PASS).toList();
   }
 
   @Test
@@ -43,26 +41,27 @@ class SetupTest {
   }
 
   @Test
-  void withoutOutagesTheirRulesAreSkippedAndSayHowToEnableThem() {
+  void withoutOutagesTheirRulesAreNotEnabledAndSayHowToEnableThem() {
     conformance.faults(driver.limitToStorage());
     assertThat(runAndCollectNotPassed(conformance))
-        .allMatch(result -> result.verdict() == Verdict.SKIPPED)
-        .filteredOn(result -> result.rule().startsWith("NodeGetStorageHealth"))
+        .filteredOn(result -> result.verdict() != Verdict.SKIPPED)
         .as("the two rules about outages")
         .hasSize(2)
         .allSatisfy(
-            result ->
-                assertThat(result.detail())
-                    .startsWith("not enabled: ")
-                    .contains("disconnectBackend", "--inject-outages"));
+            result -> {
+              assertThat(result.verdict()).isEqualTo(Verdict.NOT_ENABLED);
+              assertThat(result.rule()).startsWith("NodeGetStorageHealth");
+              assertThat(result.detail()).contains("disconnectBackend", "--inject-outages");
+            });
   }
 
   @Test
   void oneVolumeIsEnoughForADriverWithoutAList() {
     driver.fake.healthy("a").controllerCapabilities(RPC.Type.GET_VOLUME_HEALTH);
     assertThat(runAndCollectNotPassed(conformance.volumes(List.of("a"))))
-        .allMatch(result -> result.verdict() == Verdict.SKIPPED)
-        .anyMatch(result -> result.detail().startsWith("not enabled: needs a second volume"));
+        .filteredOn(result -> result.verdict() != Verdict.SKIPPED)
+        .allMatch(result -> result.verdict() == Verdict.NOT_ENABLED)
+        .anyMatch(result -> result.detail().startsWith("needs a second volume"));
   }
 
   @Test

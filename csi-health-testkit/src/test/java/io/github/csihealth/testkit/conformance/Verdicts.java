@@ -14,8 +14,11 @@ final class Verdicts {
 
   private Verdicts() {}
 
+  /**
+   * Whether the result reports something about the driver, even if it only left a rule unchecked.
+   */
   static boolean failsOrWarns(RuleResult result) {
-    return result.verdict() == Verdict.FAIL || result.verdict() == Verdict.WARN;
+    return Set.of(Verdict.FAIL, Verdict.WARN, Verdict.NOT_CHECKED).contains(result.verdict());
   }
 
   static void assertVerdict(RuleResult result, Verdict verdict) {

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -174,17 +173,13 @@ final class DriverConformanceCommand implements Callable<Integer> {
   /** Checks the rules, and prints each result as soon as it is known. */
   private Summary runRules(
       DriverConformance conformance, DriverProbe.Driver driver, PrintWriter out) {
-    var printed = new ArrayList<RuleResult>();
     List<RuleResult> results =
         conformance.run(
             result -> {
-              printed.add(result);
               out.println(result);
               out.flush();
             });
-    // A rule that is not enabled is passed to the listener, but is not among the returned results.
-    int notEnabled = printed.size() - results.size();
-    return new Summary(results, notEnabled, failsOnWarnings, uncheckedHealthNote(driver));
+    return new Summary(results, failsOnWarnings, uncheckedHealthNote(driver));
   }
 
   /** Returns a sentence for the summary if no rule checks the driver's health; empty otherwise. */

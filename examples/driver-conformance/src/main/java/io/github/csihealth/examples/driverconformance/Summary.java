@@ -13,11 +13,9 @@ import java.util.TreeMap;
 /**
  * The overall result of a conformance run: its last line of output, and its exit code.
  *
- * @param results the results of the rules that are enabled
- * @param notEnabled the number of the other rules
  * @param note a sentence that ends the line, or an empty string
  */
-record Summary(List<RuleResult> results, int notEnabled, boolean failsOnWarnings, String note) {
+record Summary(List<RuleResult> results, boolean failsOnWarnings, String note) {
 
   /** The exit code if some rules could not be checked, or if the driver is unreachable. */
   static final int EXIT_INCOMPLETE = 3;
@@ -46,12 +44,9 @@ record Summary(List<RuleResult> results, int notEnabled, boolean failsOnWarnings
         results.stream().collect(groupingBy(RuleResult::verdict, TreeMap::new, counting()));
     var parts = new ArrayList<String>();
     counts.forEach((verdict, count) -> parts.add(count + " " + label(verdict)));
-    if (notEnabled > 0) {
-      parts.add(notEnabled + " not enabled");
-    }
     String text =
         "%s: of %s rules, %s."
-            .formatted(outcome().sentence, results.size() + notEnabled, String.join(", ", parts));
+            .formatted(outcome().sentence, results.size(), String.join(", ", parts));
     return note.isEmpty() ? text : text + " " + note;
   }
 
@@ -73,6 +68,8 @@ record Summary(List<RuleResult> results, int notEnabled, boolean failsOnWarnings
       case FAIL -> "failed";
       case SKIPPED -> "skipped for a missing capability";
       case INCONCLUSIVE -> "could not be checked";
+      case NOT_CHECKED -> "not checked";
+      case NOT_ENABLED -> "not enabled";
     };
   }
 }
