@@ -4,7 +4,6 @@ import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.common.collect.Lists;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.testkit.apiserver.FakeMonitor;
@@ -17,19 +16,19 @@ enum Hindrance {
   FINALIZER_STAYS {
     @Override
     void begin(Scene scene) {
-      scene.setFinalizers("example.com/backup");
+      scene.addFinalizer("example.com/backup");
     }
 
     @Override
     void end(Scene scene) {
-      scene.setFinalizers();
+      scene.removeOtherFinalizers();
     }
   },
 
   SNAPSHOT_IS_UNFINISHED {
     @Override
     void begin(Scene scene) {
-      scene.setFinalizers("snapshot.storage.kubernetes.io/pvc-as-source-protection");
+      scene.addFinalizer("snapshot.storage.kubernetes.io/pvc-as-source-protection");
     }
 
     @Override
@@ -39,7 +38,7 @@ enum Hindrance {
 
     @Override
     void end(Scene scene) {
-      scene.setFinalizers();
+      scene.removeOtherFinalizers();
     }
   },
 
@@ -148,6 +147,8 @@ enum Hindrance {
 
   /** The PVC that is hindered, as it was at the beginning, and its pod. */
   record Scene(InMemoryApiServer server, FakeMonitor monitor, String pod, Claim claim) {
+    private static final String PROTECTION = "kubernetes.io/pvc-protection";
+
     private JsonNode currentClaim() {
       return Json.parse(server.get("persistentvolumeclaims", "shop", claim.name()).orElse("{}"));
     }
@@ -168,11 +169,22 @@ enum Hindrance {
       }
     }
 
-    /** Sets these finalizers on the PVC, besides pvc-protection. */
-    private void setFinalizers(String... finalizers) {
-      patchClaim(
-          "{\"metadata\": {\"finalizers\": %s}}"
-              .formatted(Json.tree(Lists.asList("kubernetes.io/pvc-protection", finalizers))));
+    /** Gives the PVC this finalizer, besides pvc-protection. */
+    private void addFinalizer(String finalizer) {
+      setFinalizers(List.of(PROTECTION, finalizer));
+    }
+
+    /** Leaves only pvc-protection, if the PVC still has it. A Terminating PVC cannot regain it. */
+    private void removeOtherFinalizers() {
+      setFinalizers(
+          Json.elements(currentClaim().at("/metadata/finalizers"))
+              .map(JsonNode::asText)
+              .filter(PROTECTION::equals)
+              .toList());
+    }
+
+    private void setFinalizers(List<String> finalizers) {
+      patchClaim("{\"metadata\": {\"finalizers\": %s}}".formatted(Json.tree(finalizers)));
     }
 
     private void setReclaimPolicy(String policy) {

@@ -4,6 +4,7 @@ import static io.github.csihealth.testkit.apiserver.Rest.CLAIMS;
 import static io.github.csihealth.testkit.apiserver.Rest.MERGE;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.google.common.base.Strings;
 import io.github.csihealth.testkit.apiserver.BoundClaim;
@@ -175,6 +176,17 @@ class StatusWriteTest {
     assertThat(answer.code()).isEqualTo(200);
     assertThat(answer.json().at("/metadata/deletionTimestamp").isTextual()).isTrue();
     assertThat(answer.json().at("/status/healthStatus/healthConditions")).hasSize(1);
+  }
+
+  @Test
+  void aTestCannotAddAFinalizerToATerminatingObject() {
+    rest.patch(CLAIMS + "/data", MERGE, "{\"metadata\": {\"finalizers\": [\"example.com/x\"]}}");
+    rest.delete(CLAIMS + "/data");
+
+    String late = "{\"metadata\": {\"finalizers\": [\"example.com/x\", \"example.com/y\"]}}";
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> server.patch("persistentvolumeclaims", "shop", "data", late))
+        .withMessageContaining("no new finalizers");
   }
 
   @Test

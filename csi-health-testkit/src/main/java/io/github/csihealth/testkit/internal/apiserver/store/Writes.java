@@ -320,9 +320,7 @@ public final class Writes {
               : StatusCause.immutable("metadata.uid"));
     }
     causes.addAll(ObjectValidation.causesForUpdate(target.type(), changed, old));
-    if (!target.isTestSetup()) {
-      causes.addAll(ObjectValidation.causesForLateFinalizers(changed, old));
-    }
+    causes.addAll(ObjectValidation.causesForLateFinalizers(changed, old));
     if (target.isStatus()) {
       causes.addAll(HealthValidation.causes(target.type(), changed, old, version));
     }
