@@ -35,13 +35,6 @@ public final class FailedChecksConfigurator implements ArbitraryConfigurator {
     return (Arbitrary<T>) withFailedChecks(values, type.getRawType());
   }
 
-  // This repeats the interface's default method, because the API compatibility check (japicmp)
-  // mistakes that method for an abstract one.
-  @Override
-  public int compareTo(ArbitraryConfigurator other) {
-    return Integer.compare(order(), other.order());
-  }
-
   private static Arbitrary<?> withFailedChecks(Arbitrary<?> values, Class<?> type) {
     if (type == VolumeHealthReport.class) {
       return sometimes(

@@ -114,8 +114,7 @@ public final class HealthArbitraries {
   private static final ConditionArbitraries<StorageHealthCondition> STORAGE =
       ConditionArbitraries.storage(ApiRules.KUBERNETES);
 
-  // An edit turns stored conditions into the next report. These arbitraries are constants, so that
-  // jqwik reuses its cached generators even if a flatMap calls conditionsNear for each value.
+  // An edit turns stored conditions into the next report.
   private static final Arbitrary<ConditionEdit<VolumeHealthCondition>> VOLUME_EDITS =
       ConditionEdit.any(VOLUME);
   private static final Arbitrary<ConditionEdit<StorageHealthCondition>> STORAGE_EDITS =
@@ -153,11 +152,6 @@ public final class HealthArbitraries {
       reported = List.copyOf(reported);
     }
 
-    /** Creates an update in which no further check has failed. */
-    public VolumeUpdate(VolumeHealthStatus stored, List<VolumeHealthCondition> reported) {
-      this(stored, reported, /* hasFailedCheck= */ false);
-    }
-
     /** Returns the reported conditions, and any failed check, as a report, which sorts them. */
     public VolumeHealthReport report() {
       VolumeHealthReport report = VolumeHealthReport.of(reported);
@@ -181,11 +175,6 @@ public final class HealthArbitraries {
 
     public StorageUpdate {
       reported = List.copyOf(reported);
-    }
-
-    /** Creates an update in which no further check has failed. */
-    public StorageUpdate(StorageHealthStatus stored, List<StorageHealthCondition> reported) {
-      this(stored, reported, /* hasFailedCheck= */ false);
     }
 
     /** Returns the reported conditions, and any failed check, as a report, which sorts them. */
@@ -308,8 +297,8 @@ public final class HealthArbitraries {
   }
 
   /**
-   * Generates lists of conditions that a driver might report after the given status. Each list is
-   * one of these:
+   * Generates pairs of a stored status from the given generator and a report that is equal or close
+   * to it. The reported conditions are one of these:
    *
    * <ul>
    *   <li>the recognized stored conditions, unchanged or reordered
@@ -322,25 +311,12 @@ public final class HealthArbitraries {
    *   <li>only unknown conditions: those of a failed check, of a newer driver, or the stored ones
    * </ul>
    */
-  public static Arbitrary<List<VolumeHealthCondition>> conditionsNear(VolumeHealthStatus stored) {
-    return VOLUME_EDITS.map(edit -> edit.nextReport(stored.conditions()));
-  }
-
-  /**
-   * Generates reports that a driver might send after the given status, from the lists of {@link
-   * #conditionsNear(VolumeHealthStatus)}.
-   */
-  public static Arbitrary<VolumeHealthReport> reportsNear(VolumeHealthStatus stored) {
-    return conditionsNear(stored).map(VolumeHealthReport::of);
-  }
-
-  /**
-   * Generates pairs of a stored status from the given generator and a report that is {@linkplain
-   * #conditionsNear(VolumeHealthStatus) equal or close} to it.
-   */
   public static Arbitrary<VolumeUpdate> volumeUpdates(Arbitrary<VolumeHealthStatus> statuses) {
     return Combinators.combine(statuses, VOLUME_EDITS)
-        .as((stored, edit) -> new VolumeUpdate(stored, edit.nextReport(stored.conditions())));
+        .as(
+            (stored, edit) ->
+                new VolumeUpdate(
+                    stored, edit.nextReport(stored.conditions()), /* hasFailedCheck= */ false));
   }
 
   /** Generates adverse storage conditions that every API server accepts. */
@@ -425,29 +401,16 @@ public final class HealthArbitraries {
   }
 
   /**
-   * Generates lists of conditions that a driver might report after the given status. They are those
-   * of {@link #conditionsNear(VolumeHealthStatus)}, and the fields that change include both modes.
-   * The conditions have no transition times.
-   */
-  public static Arbitrary<List<StorageHealthCondition>> conditionsNear(StorageHealthStatus stored) {
-    return STORAGE_EDITS.map(edit -> edit.nextReport(withoutTimes(stored)));
-  }
-
-  /**
-   * Generates reports that a driver might send after the given status, from the lists of {@link
-   * #conditionsNear(StorageHealthStatus)}.
-   */
-  public static Arbitrary<StorageHealthReport> reportsNear(StorageHealthStatus stored) {
-    return conditionsNear(stored).map(StorageHealthReport::of);
-  }
-
-  /**
-   * Generates pairs of a stored status from the given generator and a report that is {@linkplain
-   * #conditionsNear(StorageHealthStatus) equal or close} to it.
+   * Generates pairs of a stored status from the given generator and a report that is equal or close
+   * to it. The reports are like those of {@link #volumeUpdates}, and the fields that change include
+   * both modes. The reported conditions have no transition times.
    */
   public static Arbitrary<StorageUpdate> storageUpdates(Arbitrary<StorageHealthStatus> statuses) {
     return Combinators.combine(statuses, STORAGE_EDITS)
-        .as((stored, edit) -> new StorageUpdate(stored, edit.nextReport(withoutTimes(stored))));
+        .as(
+            (stored, edit) ->
+                new StorageUpdate(
+                    stored, edit.nextReport(withoutTimes(stored)), /* hasFailedCheck= */ false));
   }
 
   /**
@@ -576,11 +539,7 @@ public final class HealthArbitraries {
     return controllerGetResponses(ResponseArbitraries.validVolumes());
   }
 
-  /**
-   * Generates ControllerGetVolumeHealth responses whose {@code volume_health} comes from the given
-   * generator.
-   */
-  public static Arbitrary<ControllerGetVolumeHealthResponse> controllerGetResponses(
+  private static Arbitrary<ControllerGetVolumeHealthResponse> controllerGetResponses(
       Arbitrary<VolumeHealth> volumes) {
     return volumes.map(
         health -> ControllerGetVolumeHealthResponse.newBuilder().setVolumeHealth(health).build());
@@ -601,11 +560,7 @@ public final class HealthArbitraries {
     return nodeGetResponses(ResponseArbitraries.validVolumes());
   }
 
-  /**
-   * Generates NodeGetVolumeHealth responses whose {@code volume_health} comes from the given
-   * generator.
-   */
-  public static Arbitrary<NodeGetVolumeHealthResponse> nodeGetResponses(
+  private static Arbitrary<NodeGetVolumeHealthResponse> nodeGetResponses(
       Arbitrary<VolumeHealth> volumes) {
     return volumes.map(
         health -> NodeGetVolumeHealthResponse.newBuilder().setVolumeHealth(health).build());
@@ -623,18 +578,10 @@ public final class HealthArbitraries {
 
   /**
    * Generates ControllerListVolumeHealth responses within the limits of both CSI and Kubernetes.
+   * Each has up to four volumes, with or without a {@code next_token}.
    */
   public static Arbitrary<ControllerListVolumeHealthResponse> controllerListResponses() {
-    return controllerListResponses(ResponseArbitraries.validVolumes());
-  }
-
-  /**
-   * Generates ControllerListVolumeHealth pages with up to four volumes from the given generator,
-   * with or without a {@code next_token}.
-   */
-  public static Arbitrary<ControllerListVolumeHealthResponse> controllerListResponses(
-      Arbitrary<VolumeHealth> volumes) {
-    return ResponseArbitraries.pages(volumes);
+    return ResponseArbitraries.pages(ResponseArbitraries.validVolumes());
   }
 
   /**

@@ -82,7 +82,9 @@ public final class HealthProvider implements ArbitraryProvider {
               VolumeUpdate.class,
               volumeUpdates(volumeStatuses()),
               Combinators.combine(volumeStatuses(), invalidVolumeConditionLists())
-                  .as(VolumeUpdate::new)),
+                  .as(
+                      (stored, reported) ->
+                          new VolumeUpdate(stored, reported, /* hasFailedCheck= */ false))),
           entry(StorageHealthCondition.class, storageConditions(), invalidStorageConditions()),
           entry(
               StorageHealthReport.class,
@@ -93,7 +95,9 @@ public final class HealthProvider implements ArbitraryProvider {
               StorageUpdate.class,
               storageUpdates(storageStatuses()),
               Combinators.combine(storageStatuses(), invalidStorageConditionLists())
-                  .as(StorageUpdate::new)),
+                  .as(
+                      (stored, reported) ->
+                          new StorageUpdate(stored, reported, /* hasFailedCheck= */ false))),
           entry(Claim.class, claims(volumeStatuses()), claims(invalidVolumeStatuses())),
           entry(
               PersistentVolume.class,

@@ -46,11 +46,6 @@ public record TestCluster(
     others = ImmutableList.copyOf(others);
   }
 
-  /** Creates a cluster with no {@link #others()}. */
-  public TestCluster(String driver, Instant now, List<Volume> volumes, List<Node> nodes) {
-    this(driver, now, volumes, nodes, List.of());
-  }
-
   /** Returns the driver's report for each volume, keyed by volume handle. */
   public Map<String, VolumeHealthReport> reports() {
     var reports = ImmutableMap.<String, VolumeHealthReport>builder();

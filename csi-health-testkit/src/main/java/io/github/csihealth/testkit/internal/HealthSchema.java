@@ -25,8 +25,7 @@ public final class HealthSchema {
 
   /**
    * Returns the statuses that the contracts and generators use by default, the mildest first. Only
-   * the statuses of v1.37 are included, so that a status of a later version does not fail users'
-   * existing tests.
+   * the statuses of v1.37 are included, because its API server cannot store the others.
    */
   public static List<VolumeHealthStatusType> defaultStatuses() {
     return Stream.of(VolumeHealthStatusType.values())
