@@ -141,7 +141,12 @@ public final class InMemoryApiServer implements AutoCloseable {
     // Lets the testkit's other packages call these methods, which are not public API.
     ServerInternals.register(
         InMemoryApiServer.class,
-        server -> new ServerInternals(server::exclusively, server::deletions, server::addIndex));
+        server ->
+            new ServerInternals(
+                server::exclusively,
+                server::deletions,
+                server::addIndex,
+                server.router::setUnusualReads));
   }
 
   private final ObjectStore store = new ObjectStore();
@@ -438,7 +443,7 @@ public final class InMemoryApiServer implements AutoCloseable {
     var objects = new VolumeObjects(namespace, claimName, claimUid);
     create(objects.claim(volumeName, "Bound", VolumeHealthStatus.ABSENT).toString());
     create(objects.volume(volumeName, driver, volumeHandle, "Bound").toString());
-    return new BoundClaim(claimName, claimUid, volumeName);
+    return new BoundClaim(claimUid, volumeName);
   }
 
   /**
@@ -649,15 +654,6 @@ public final class InMemoryApiServer implements AutoCloseable {
   public void expireWatches() {
     store.compact();
     store.closeWatches();
-  }
-
-  /**
-   * Enables or disables read behavior that is valid but rare on a real server. When enabled, a list
-   * with a {@code limit} returns an empty page and then one object per page, and a watch that
-   * allows bookmarks gets one after each change. It is disabled by default.
-   */
-  public void setUnusualReads(boolean enabled) {
-    router.setUnusualReads(enabled);
   }
 
   /**

@@ -8,6 +8,7 @@ import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.Fault;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.internal.ServerInternals;
 import io.github.csihealth.testkit.internal.backend.Hang;
 import io.github.csihealth.testkit.internal.outage.PvcRequests;
 import java.time.Duration;
@@ -112,7 +113,7 @@ final class ApiFaultSteps {
   private void recreateUnwatched(Runnable meanwhile) throws Exception {
     // First give the watches a bookmark, so that the controller may have to resume from one.
     // setUnusualReads makes the server send a bookmark after each change, such as this resize.
-    server.setUnusualReads(true);
+    ServerInternals.of(server).setUnusualReads(true);
     context.getOrCreateClaim().resize();
     context.runPolls(POLLS_TO_NOTICE_A_CHANGE);
     var watchesMayResume = new CountDownLatch(1);
@@ -123,7 +124,7 @@ final class ApiFaultSteps {
         };
     context.environment().runBefore(ApiFaultSteps::isWatch, holdWatch);
     try {
-      server.setUnusualReads(false);
+      ServerInternals.of(server).setUnusualReads(false);
       server.closeWatches();
       context.recreateClaim();
       meanwhile.run();
@@ -138,7 +139,7 @@ final class ApiFaultSteps {
    */
   void shortenPages() throws Exception {
     // This shortens the pages until another step turns it off, or the history ends.
-    server.setUnusualReads(true);
+    ServerInternals.of(server).setUnusualReads(true);
     context.environment().runBefore(ApiFaultSteps::isListWithLimit, this::recordExercised);
     context.restartAndReport();
     context.convergence().awaitStoredHealth();

@@ -1,11 +1,11 @@
 package io.github.csihealth.testkit.contract;
 
 import com.google.common.base.Ascii;
-import io.github.csihealth.csi.unix.UnixEndpoint;
 import io.github.csihealth.model.KubernetesVersion;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.testkit.apiserver.ApiRequest;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
+import io.github.csihealth.testkit.internal.ServerInternals;
 import io.github.csihealth.testkit.internal.backend.Backend;
 import io.github.csihealth.testkit.internal.outage.RequestHooks;
 import io.grpc.Channel;
@@ -97,12 +97,7 @@ public final class ContractEnvironment {
    * --csi-address}.
    */
   public String driverAddress() {
-    return "unix://" + driverEndpoint().path();
-  }
-
-  /** Returns the Unix socket on which the CSI driver listens. */
-  public UnixEndpoint driverEndpoint() {
-    return backend.driver().endpoint();
+    return "unix://" + backend.driver().endpoint().path();
   }
 
   /**
@@ -211,7 +206,7 @@ public final class ContractEnvironment {
     requestsBeforeStep = 0;
     backend.reset();
     server.setVolumeHealthEnabled(true);
-    server.setUnusualReads(false);
+    ServerInternals.of(server).setUnusualReads(false);
   }
 
   /** Lists the last requests that the server rejected, on new lines. Empty if there are none. */

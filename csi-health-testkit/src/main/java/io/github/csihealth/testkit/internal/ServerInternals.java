@@ -21,6 +21,7 @@ public final class ServerInternals {
   private final Consumer<Runnable> exclusiveRunner;
   private final Supplier<List<Deletion>> deletions;
   private final Consumer<ObjectIndex> indexAdder;
+  private final Consumer<Boolean> unusualReadsSetter;
 
   /**
    * An object that a client has deleted or evicted.
@@ -38,10 +39,12 @@ public final class ServerInternals {
   public ServerInternals(
       Consumer<Runnable> exclusiveRunner,
       Supplier<List<Deletion>> deletions,
-      Consumer<ObjectIndex> indexAdder) {
+      Consumer<ObjectIndex> indexAdder,
+      Consumer<Boolean> unusualReadsSetter) {
     this.exclusiveRunner = exclusiveRunner;
     this.deletions = deletions;
     this.indexAdder = indexAdder;
+    this.unusualReadsSetter = unusualReadsSetter;
   }
 
   /**
@@ -64,6 +67,15 @@ public final class ServerInternals {
   /** Adds all stored objects to the index, and keeps it up to date from now on. */
   public void addIndex(ObjectIndex index) {
     indexAdder.accept(index);
+  }
+
+  /**
+   * Enables or disables read behavior that is valid but rare on a real server. When enabled, a list
+   * with a {@code limit} returns an empty page and then one object per page, and a watch that
+   * allows bookmarks gets one after each change. It is disabled by default.
+   */
+  public void setUnusualReads(boolean enabled) {
+    unusualReadsSetter.accept(enabled);
   }
 
   /** Returns the deletions since the server's requests were last cleared, oldest first. */

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * }</pre>
  *
  * <p>The kubelet belongs to the node {@code node-a}, and connects the injected driver and server.
- * The server and the kubelet use the injected clock, which shows {@value #START} until the test
- * moves it.
+ * The server and the kubelet use the injected clock, which shows 2026-01-01T00:00:00Z until the
+ * test moves it.
  *
  * <p>{@code @BeforeEach} and {@code @AfterEach} methods get the same instances as their test.
  * Instances that are injected into a {@code @BeforeAll} method or a constructor are shared by all
@@ -50,7 +50,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 public final class CsiHealthExtension implements ParameterResolver {
 
   /** The initial time of the injected {@link ManualClock}. */
-  public static final String START = "2026-01-01T00:00:00Z";
+  private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
 
   private static final ExtensionContext.Namespace NAMESPACE =
       ExtensionContext.Namespace.create(CsiHealthExtension.class);
@@ -111,7 +111,7 @@ public final class CsiHealthExtension implements ParameterResolver {
       var kubelet = FakeKubelet.of("node-a", driver.channel(), server).withClock(clock);
       return new Resource(kubelet, () -> {});
     }
-    return new Resource(new ManualClock(Instant.parse(START)), () -> {});
+    return new Resource(new ManualClock(START), () -> {});
   }
 
   /** An injected instance, which JUnit closes at the end of its test or class. */

@@ -55,7 +55,7 @@ class UnusableControllersTest {
                   "sh",
                   "-c",
                   "echo connecting to $0; touch \"$1\"; exec sleep 600",
-                  "--csi-address=" + env.driverEndpoint(),
+                  "--csi-address=" + env.driverAddress(),
                   hasPrinted.toString());
           eventually("the shell prints its line", () -> Files.exists(hasPrinted));
           return shell;

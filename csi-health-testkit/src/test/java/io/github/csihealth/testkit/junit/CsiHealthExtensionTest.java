@@ -104,7 +104,7 @@ class CsiHealthExtensionTest {
 
     @Test
     void test(InMemoryApiServer server, ManualClock clock) {
-      assertThat(clock.instant()).isEqualTo(CsiHealthExtension.START);
+      assertThat(clock.instant()).isEqualTo("2026-01-01T00:00:00Z");
       clock.advance(Duration.ofHours(1));
       server.boundClaim("shop", "data", "disk.example.com", "vol-1");
       assertThat(server.get("persistentvolumeclaims", "shop", "data").orElseThrow())
