@@ -54,7 +54,10 @@ class NoFaultVanishesInTheMonitorTest {
         driver.controllerCapabilities(Type.GET_VOLUME_HEALTH);
       }
       driver.setHealth(
-          "vol-1", faults.stream().map(NoFaultVanishesInTheMonitorTest::toEntry).toList());
+          "vol-1",
+          faults.stream()
+              .map(NoFaultVanishesInTheMonitorTest::toEntry)
+              .toArray(VolumeHealthEntry[]::new));
       assertStoredOrLogged(
           version,
           /* isGateEnabled= */ true,

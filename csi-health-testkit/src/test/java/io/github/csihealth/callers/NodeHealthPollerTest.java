@@ -6,6 +6,7 @@ import static io.github.csihealth.testkit.driver.CsiMethods.NODE_GET_CAPABILITIE
 import static io.github.csihealth.testkit.driver.CsiMethods.NODE_GET_STORAGE_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.NODE_GET_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.NODE_GET_VOLUME_STATS;
+import static io.github.csihealth.testkit.internal.DriverInternals.recordedCalls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.NodeHealthPoller;
@@ -56,7 +57,12 @@ class NodeHealthPollerTest {
     assertThat(driver.requests(NODE_GET_VOLUME_HEALTH))
         .map(request -> request.getVolumePublishPath())
         .containsExactlyInAnyOrder("/a", "/b", "/c");
-    driver.checkCalls();
+    assertThat(recordedCalls(driver))
+        .allSatisfy(
+            call -> {
+              assertThat(call.timeLeft()).as(call.method()).isPresent();
+              assertThat(call.authority()).isEqualTo("localhost");
+            });
   }
 
   @Test
@@ -126,7 +132,7 @@ class NodeHealthPollerTest {
                 /* offersVolumeHealth= */ false,
                 /* offersStorageHealth= */ false,
                 /* problem= */ Optional.empty()));
-    assertThat(driver.recordedCalls()).hasSize(1);
+    assertThat(recordedCalls(driver)).hasSize(1);
   }
 
   @Test

@@ -1,13 +1,10 @@
 package io.github.csihealth.testkit.driver;
 
 import com.google.common.collect.EvictingQueue;
-import com.google.protobuf.DescriptorProtos.FieldOptions;
-import com.google.protobuf.ExtensionLite;
-import com.google.protobuf.Message;
 import io.github.csihealth.csi.v1.ControllerGrpc;
-import io.github.csihealth.csi.v1.CsiProto;
 import io.github.csihealth.csi.v1.IdentityGrpc;
 import io.github.csihealth.csi.v1.NodeGrpc;
+import io.github.csihealth.testkit.internal.DriverInternals.RecordedCall;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -33,13 +30,6 @@ import java.util.function.Consumer;
  * its own lock, and the map of scripts does not change after construction.
  */
 final class Scripts {
-
-  /**
-   * The option that marks a request field as holding secrets. It is declared as ExtensionLite,
-   * because with the generated type, {@code getExtension} resolves to an overload that protobuf
-   * 4.27 to 4.29 lack.
-   */
-  private static final ExtensionLite<FieldOptions, Boolean> IS_SECRET = CsiProto.csiSecret;
 
   /** Passes responses through as raw bytes, so that a fault can send an invalid message. */
   private static final MethodDescriptor.Marshaller<InputStream> BYTES =
@@ -91,7 +81,7 @@ final class Scripts {
         (request, response) -> {
           // Without a cancel handler, gRPC would throw if the script responds to a cancelled call.
           ((ServerCallStreamObserver<?>) response).setOnCancelHandler(() -> {});
-          record(call, (Message) request);
+          record(call);
           script.handle(request, new Reply(response, () -> dropConnection.accept(call)));
         };
     return ServerCalls.asyncUnaryCall(handler).startCall(call, headers);
@@ -110,22 +100,16 @@ final class Scripts {
     return (Script<Q, R>) script;
   }
 
-  private void record(ServerCall<?, ?> call, Message request) {
+  private void record(ServerCall<?, ?> call) {
     var timeLeft =
         Optional.ofNullable(Context.current().getDeadline())
             .map(deadline -> Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS)));
-    int secretCount =
-        request.getDescriptorForType().getFields().stream()
-            .filter(field -> field.getOptions().getExtension(IS_SECRET))
-            .mapToInt(request::getRepeatedFieldCount)
-            .sum();
     synchronized (calls) {
       calls.add(
           new RecordedCall(
               call.getMethodDescriptor().getFullMethodName(),
               String.valueOf(call.getAuthority()),
-              timeLeft,
-              secretCount));
+              timeLeft));
     }
   }
 

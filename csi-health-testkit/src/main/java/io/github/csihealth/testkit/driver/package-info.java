@@ -11,10 +11,7 @@
  *
  * <h2>Values</h2>
  *
- * <ul>
- *   <li>{@link CsiMethods} has the descriptors that identify RPCs.
- *   <li>{@link RecordedCall} is the metadata of an RPC that the driver has received.
- * </ul>
+ * <p>{@link CsiMethods} has the descriptors that identify RPCs.
  */
 @NullMarked
 package io.github.csihealth.testkit.driver;

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.csi.v1.VolumeHealth;
+import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.grpc.ClientInterceptor;
@@ -161,7 +162,8 @@ class MixedUpVolumesTest implements FaultInjector {
         replacingGetOfB(
             () -> {
               if (fake.calls(LIST_VOLUME_HEALTH) > 0) {
-                fake.setHealth("b", FAULTY_B.getHealthStatusesList());
+                fake.setHealth(
+                    "b", FAULTY_B.getHealthStatusesList().toArray(VolumeHealthEntry[]::new));
               }
               return FAULTY_B;
             });

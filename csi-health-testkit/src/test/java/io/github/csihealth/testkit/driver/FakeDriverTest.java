@@ -8,6 +8,7 @@ import static io.github.csihealth.testkit.driver.CsiMethods.PROBE;
 import static io.github.csihealth.testkit.driver.FakeDriver.entry;
 import static io.github.csihealth.testkit.driver.FakeDriver.health;
 import static io.github.csihealth.testkit.driver.FakeDriver.page;
+import static io.github.csihealth.testkit.internal.DriverInternals.recordedCalls;
 import static io.github.csihealth.testkit.support.Eventually.NEVER;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static java.util.concurrent.TimeUnit.MINUTES;
@@ -42,6 +43,7 @@ import io.github.csihealth.csi.v1.VolumeHealth;
 import io.github.csihealth.csi.v1.VolumeHealthErrorType;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
+import io.github.csihealth.testkit.internal.DriverInternals.RecordedCall;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Status;
@@ -338,13 +340,11 @@ class FakeDriverTest {
     assertThat(driver.calls(LIST_VOLUME_HEALTH)).isEqualTo(2);
     assertThat(driver.requests(LIST_VOLUME_HEALTH))
         .containsExactly(ControllerListVolumeHealthRequest.getDefaultInstance(), request);
-    RecordedCall call = driver.recordedCalls().get(1);
+    RecordedCall call = recordedCalls(driver).get(1);
     assertThat(call.method()).isEqualTo("csi.v1.Controller/ControllerListVolumeHealth");
     assertThat(call.authority()).isEqualTo("localhost");
     assertThat(call.timeLeft().orElseThrow())
         .isBetween(Duration.ZERO, Duration.ofMinutes(DEADLINE_MINUTES));
-    assertThat(call.secrets()).as("the number of secrets").isEqualTo(2);
-    driver.checkCalls();
   }
 
   @Test
@@ -354,9 +354,7 @@ class FakeDriverTest {
                 .probe(ProbeRequest.newBuilder().build())
                 .hasReady())
         .isTrue();
-    assertThatExceptionOfType(AssertionError.class)
-        .isThrownBy(driver::checkCalls)
-        .withMessage("csi.v1.Identity/Probe was called without a deadline");
+    assertThat(recordedCalls(driver).get(0).timeLeft()).isEmpty();
   }
 
   @Test
@@ -369,9 +367,7 @@ class FakeDriverTest {
                 .withAuthority("driver.example")
                 .withDeadlineAfter(DEADLINE_MINUTES, MINUTES),
             ProbeRequest.getDefaultInstance());
-    assertThatExceptionOfType(AssertionError.class)
-        .isThrownBy(driver::checkCalls)
-        .withMessageContaining("authority driver.example");
+    assertThat(recordedCalls(driver).get(0).authority()).isEqualTo("driver.example");
   }
 
   // Stop and restart

@@ -41,7 +41,7 @@ class NoFaultVanishesInTheDriverTest {
 
   @Property(tries = 60, seed = "1")
   void eachVolumeEntryArrivesOrIsNamed(@ForAll("volumeEntries") List<VolumeHealthEntry> sent) {
-    driver.setHealth("vol", sent);
+    driver.setHealth("vol", sent.toArray(VolumeHealthEntry[]::new));
     for (VolumeHealthReport report : pollEachRpc(Type.LIST_VOLUME_HEALTH, Type.GET_VOLUME_HEALTH)) {
       for (Fault lost : TracedFaults.lostOfVolume(sent, report.conditions())) {
         assertLossIsNamed(lost, report.problems());

@@ -61,7 +61,7 @@ class DroppedConditionsTest {
     server.runPod("shop", "web", "node-a", "data");
     var kubelet = FakeKubelet.of("node-a", DRIVER.channel(), server);
     for (List<VolumeHealthEntry> reported : history) {
-      DRIVER.setHealth("vol-1", reported);
+      DRIVER.setHealth("vol-1", reported.toArray(VolumeHealthEntry[]::new));
       if (kubelet.poll().isEmpty()) {
         assertThat(
                 server

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.csi.v1.NodeGetStorageHealthResponse.StorageBackendHealth;
+import io.github.csihealth.csi.v1.VolumeHealth.VolumeHealthEntry;
 import io.github.csihealth.model.StorageHealthCondition;
 import io.github.csihealth.model.StorageHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatus;
@@ -171,7 +172,7 @@ class FakeKubeletV138Test {
         IntStream.range(0, sent)
             .mapToObj(
                 i -> FakeDriver.entry(i < 16 ? DEGRADED_VALUE : INACCESSIBLE_VALUE, "R" + i, ""))
-            .toList());
+            .toArray(VolumeHealthEntry[]::new));
 
     assertThat(kubelet.poll()).hasSize(problems);
     assertThat(server.pod("shop", "web").volumeHealthOf("data").conditions())

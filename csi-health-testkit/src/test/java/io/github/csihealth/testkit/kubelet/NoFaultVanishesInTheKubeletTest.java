@@ -46,7 +46,7 @@ class NoFaultVanishesInTheKubeletTest {
   @Property(tries = 50, seed = "1")
   void eachVolumeFaultIsStoredOrNamed(
       @ForAll KubernetesVersion version, @ForAll("volumeEntries") List<VolumeHealthEntry> sent) {
-    disks.setHealth("disk-1", sent);
+    disks.setHealth("disk-1", sent.toArray(VolumeHealthEntry[]::new));
     try (var server = InMemoryApiServer.start(version)) {
       List<Problem> problems = pollBothDrivers(server);
       var stored = server.pod("shop", "web").volumeHealthOf("data").conditions();

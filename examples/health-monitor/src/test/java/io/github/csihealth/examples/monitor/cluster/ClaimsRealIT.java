@@ -63,7 +63,7 @@ class ClaimsRealIT {
         "data",
         IntStream.range(0, 20)
             .mapToObj(i -> entry(DEGRADED, "not a legal reason " + i, "é".repeat(1000)))
-            .toList());
+            .toArray(VolumeHealthEntry[]::new));
     monitor.until("the maximum of 16 is stored", () -> monitor.conditions("data").size() == 16);
 
     monitor.driver.healthy("data");

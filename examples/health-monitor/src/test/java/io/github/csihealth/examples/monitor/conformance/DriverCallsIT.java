@@ -4,6 +4,7 @@ import static io.github.csihealth.examples.monitor.conformance.SidecarFixture.de
 import static io.github.csihealth.testkit.driver.CsiMethods.GET_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.CsiMethods.LIST_VOLUME_HEALTH;
 import static io.github.csihealth.testkit.driver.FakeDriver.health;
+import static io.github.csihealth.testkit.internal.DriverInternals.recordedCalls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -44,7 +45,7 @@ class DriverCallsIT {
     sidecar.untilCleared("called");
     assertThat(sidecar.driver.calls(LIST_VOLUME_HEALTH)).isPositive();
     assertThat(sidecar.getCallsFor("called")).isPositive();
-    assertThat(sidecar.driver.recordedCalls())
+    assertThat(recordedCalls(sidecar.driver))
         .allSatisfy(
             call -> {
               assertThat(call.timeLeft()).as(call.method()).isPresent();

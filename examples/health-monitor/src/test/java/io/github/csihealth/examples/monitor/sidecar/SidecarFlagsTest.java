@@ -2,6 +2,7 @@ package io.github.csihealth.examples.monitor.sidecar;
 
 import static io.github.csihealth.csi.v1.ControllerServiceCapability.RPC.Type.GET_VOLUME_HEALTH;
 import static io.github.csihealth.csi.v1.VolumeHealthErrorType.DEGRADED;
+import static io.github.csihealth.testkit.internal.DriverInternals.recordedCalls;
 import static io.github.csihealth.testkit.support.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -164,7 +165,7 @@ class SidecarFlagsTest {
     server.boundClaim("shop", "data", driver.name(), "vol-1");
     start("--timeout=10h");
     eventually("it polls", () -> driver.calls(CsiMethods.LIST_VOLUME_HEALTH) > 0);
-    assertThat(driver.recordedCalls())
+    assertThat(recordedCalls(driver))
         .filteredOn(call -> call.method().contains("ListVolumeHealth"))
         .isNotEmpty()
         .map(call -> call.timeLeft().orElseThrow())
