@@ -132,13 +132,13 @@ public final class FakeKubelet {
   }
 
   /**
-   * Creates a kubelet that writes to any API server through your own client. It reads {@code
-   * /version} once, and simulates v1.37 if that is forbidden or not found.
+   * Creates a kubelet that writes to any API server, such as the real one in the SDK's own tests.
+   * It reads {@code /version} once, and simulates v1.37 if that is forbidden or not found.
    *
    * @param node the name of the node, as in the {@code spec.nodeName} of its pods
    * @param driver a channel to the driver's Identity and Node services
    */
-  public static FakeKubelet of(String node, Channel driver, ApiServer server) {
+  static FakeKubelet of(String node, Channel driver, ApiServer server) {
     return withDefaults(node, driver, server, NoVolumeWarning::haveVolumes);
   }
 
@@ -270,9 +270,9 @@ public final class FakeKubelet {
     }
   }
 
-  /** Connects a {@link FakeKubelet} to an API server through a client of your choice. */
+  /** Connects a {@link FakeKubelet} to an API server. */
   @FunctionalInterface
-  public interface ApiServer {
+  interface ApiServer {
 
     /**
      * Sends one request and returns the API server's response, even if it has an error status.
@@ -290,5 +290,5 @@ public final class FakeKubelet {
    * @param contentType the value of the Content-Type header
    * @param body the request body; empty for GET
    */
-  public record Request(String method, String path, String contentType, String body) {}
+  record Request(String method, String path, String contentType, String body) {}
 }

@@ -8,11 +8,6 @@
  * <h2>Values</h2>
  *
  * <p>{@link FakeKubelet.Problem} explains why health was not stored as reported.
- *
- * <h2>Advanced</h2>
- *
- * <p>To connect the kubelet to a real API server, implement {@link FakeKubelet.ApiServer}, which
- * sends each {@link FakeKubelet.Request}.
  */
 @NullMarked
 package io.github.csihealth.testkit.kubelet;

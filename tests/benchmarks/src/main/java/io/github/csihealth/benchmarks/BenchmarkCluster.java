@@ -17,6 +17,7 @@ import io.github.csihealth.testkit.apiserver.KubeApiServer;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.kubelet.FakeKubelet;
+import io.github.csihealth.testkit.kubelet.Kubelets;
 import java.io.IOException;
 import java.math.RoundingMode;
 import java.nio.file.Files;
@@ -178,10 +179,7 @@ final class BenchmarkCluster implements AutoCloseable {
 
   /** The kubelet of a node. Each call of its poll is a minute of a real one. */
   FakeKubelet kubelet(String node) {
-    return FakeKubelet.of(
-        node,
-        driver.channel(),
-        request -> send(request.method(), request.path(), request.contentType(), request.body()));
+    return Kubelets.withClient(node, driver.channel(), this::send);
   }
 
   private ApiAnswer send(String method, String path, String contentType, String body) {

@@ -22,6 +22,7 @@ import io.github.csihealth.testkit.apiserver.Rest;
 import io.github.csihealth.testkit.driver.CsiMethods;
 import io.github.csihealth.testkit.driver.FakeDriver;
 import io.github.csihealth.testkit.kubelet.FakeKubelet;
+import io.github.csihealth.testkit.kubelet.Kubelets;
 import io.github.csihealth.testkit.kubelet.OddAnswers;
 import io.github.csihealth.testkit.kubelet.OddAnswers.Case;
 import io.github.csihealth.testkit.support.NeedsTools;
@@ -93,13 +94,11 @@ class FakeKubeletRealTest {
         .recover(CsiMethods.NODE_GET_STORAGE_HEALTH)
         .healthy(OddAnswers.VOLUME);
     kubelet =
-        FakeKubelet.of(
+        Kubelets.withClient(
             "node-a",
             driver.channel(),
-            request -> {
-              Rest.Answer answer =
-                  real.trySend(
-                      request.method(), request.path(), request.contentType(), request.body());
+            (method, path, contentType, body) -> {
+              Rest.Answer answer = real.trySend(method, path, contentType, body);
               return new ApiAnswer(answer.code(), answer.headers().map(), answer.text());
             });
     assertThat(kubelet.poll()).isEmpty();
