@@ -19,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 public sealed interface HealthCondition<C extends HealthCondition<C>> extends Comparable<C>
     permits VolumeHealthCondition, StorageHealthCondition {
 
+  /**
+   * Returns the name of the status in the Kubernetes API, such as {@code Degraded}. A status that
+   * this version of the library does not recognize keeps its original name.
+   */
+  String statusText();
+
   /** Returns a short CamelCase name for the cause, such as {@code ReplicaDown}. */
   String reason();
 

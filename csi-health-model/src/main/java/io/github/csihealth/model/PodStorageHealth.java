@@ -178,13 +178,6 @@ public record PodStorageHealth(
       return ((StorageHealthCondition) condition).shape();
     }
 
-    private String statusText() {
-      if (condition instanceof VolumeHealthCondition ofVolume) {
-        return ofVolume.statusText();
-      }
-      return ((StorageHealthCondition) condition).statusText();
-    }
-
     /**
      * Returns a text such as {@code volume data: Degraded/Slow (NODE, since 2026-01-01T00:00:00Z)}.
      */
@@ -193,7 +186,7 @@ public record PodStorageHealth(
       return "volume %s: %s/%s (%s%s)"
           .formatted(
               volume,
-              statusText(),
+              condition.statusText(),
               condition.reason(),
               source,
               since == null ? "" : ", since " + since);
