@@ -98,8 +98,7 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
     if (checks.isEmpty()) {
       return UNKNOWN;
     }
-    return HealthReport.combine(
-        checks, (all, problems) -> ofAllConditions(all, problems, StorageHealthReport::new));
+    return HealthReport.combine(checks, StorageHealthReport::new);
   }
 
   /**
