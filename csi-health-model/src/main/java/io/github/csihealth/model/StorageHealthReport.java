@@ -140,21 +140,8 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
       // condition even for a healthy report.
       return UNKNOWN;
     }
-    if (isSerializedUnknown(status.conditions())) {
-      // UNKNOWN has one entry in problems(), which equals() compares. JSON from an older version of
-      // this library can have a wording of that entry that readProblems does not convert. Return
-      // the constant, so that such JSON still gives a report that equals UNKNOWN.
-      return UNKNOWN;
-    }
     return ofAllConditions(
-        status.conditions(), ReportedConditions.readProblems(report), StorageHealthReport::new);
-  }
-
-  /** Whether the list holds exactly the one condition of {@link #UNKNOWN}. */
-  private static boolean isSerializedUnknown(List<StorageHealthCondition> conditions) {
-    // To equals(), any unrecognized status is UNKNOWN too. Only the statusText tells them apart.
-    return conditions.equals(UNKNOWN.all())
-        && conditions.get(0).statusText().equals(StorageHealthStatusType.UNKNOWN.value());
+        status.conditions(), report.strings("problems"), StorageHealthReport::new);
   }
 
   /** Serializes the conditions as a status does, with StorageHealthy if there are none. */

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,8 +40,8 @@ class JacksonTest {
       new tools.jackson.databind.ObjectMapper();
 
   /**
-   * Add new ones at the end, because {@link #whatRelease3WroteIsReadWhole} pairs them with the
-   * lines of a file.
+   * Add new ones at the end, because {@link #format3IsReadWhole} pairs them with the lines of a
+   * file.
    */
   static Stream<Object> values() {
     var future = new VolumeHealthCondition(UNKNOWN, "New", "", /* statusText= */ "Frozen");
@@ -128,7 +129,7 @@ class JacksonTest {
   /** Each is {@link #TIME}: as text, in seconds and in milliseconds. */
   @ParameterizedTest
   @ValueSource(strings = {"'2026-03-01T10:00:00Z'", "1772359200.000000000", "1772359200000"})
-  void whatJacksonWroteForEarlierReleasesIsRead(String time) throws Exception {
+  void javaEnumNamesAndNumericTimesAreRead(String time) throws Exception {
     assertBothRead(
         "{'conditions':[{'status':'DEGRADED','reason':'Slow','message':'m','known':true}],'lastTransitionTime':%s}"
             .formatted(time),
@@ -143,24 +144,47 @@ class JacksonTest {
   }
 
   /**
-   * The file has what this library's third release (commit 0b0a909) wrote for {@link #values}.
-   * Never change a line of it.
+   * The file has {@link #values} in format 3, as commit 0b0a909 wrote them. Never change a line of
+   * it.
    */
   @Test
-  void whatRelease3WroteIsReadWhole() throws Exception {
+  void format3IsReadWhole() throws Exception {
     Iterator<Object> values = values().iterator();
     for (String line : Files.readAllLines(Path.of("src/test/resources/jackson-format-3.jsonl"))) {
-      assertBothRead(line, values.next());
+      Object value = values.next();
+      if (value instanceof HealthReport<?> report) {
+        assertBothReadWithStoredProblems(line, report);
+      } else {
+        assertBothRead(line, value);
+      }
+    }
+  }
+
+  /** Asserts that both Jacksons read the conditions of this report, and the JSON's own problems. */
+  private static void assertBothReadWithStoredProblems(String json, HealthReport<?> expected)
+      throws Exception {
+    var storedProblems = new ArrayList<String>();
+    JACKSON_2.readTree(json).get("problems").forEach(text -> storedProblems.add(text.asText()));
+    for (HealthReport<?> read :
+        List.<HealthReport<?>>of(
+            JACKSON_2.readValue(json, expected.getClass()),
+            JACKSON_3.readValue(json, expected.getClass()))) {
+      assertThat(read.state()).isEqualTo(expected.state());
+      assertThat(read.conditions()).isEqualTo(expected.conditions());
+      assertThat(read.unknownConditions())
+          .isEqualTo(expected.unknownConditions())
+          .hasToString(expected.unknownConditions().toString()); // equals ignores statusText.
+      assertThat(read.problems()).isEqualTo(storedProblems);
     }
   }
 
   @Test
-  void aPartlyUnknownReportOfAnEarlierReleaseEqualsANewOne() throws Exception {
-    assertBothRead(
+  void aPartlyUnknownReportKeepsItsConditionsAndTheWordingOfItsProblems() throws Exception {
+    assertBothReadWithStoredProblems(
         """
-        {'healthConditions': [{'status': 'StorageDegraded', 'reason': 'Busy'},
-                              {'status': 'StorageHealthUnknown', 'reason': 'HealthUnknown'}],
-         'problems': ['unknown status or mode, not written: StorageHealthUnknown/HealthUnknown']}
+        {"healthConditions": [{"status": "StorageDegraded", "reason": "Busy"},
+                              {"status": "StorageHealthUnknown", "reason": "HealthUnknown"}],
+         "problems": ["unknown status or mode, not written: StorageHealthUnknown/HealthUnknown"]}
         """,
         StorageHealthReport.UNKNOWN.after(
             StorageHealthReport.of(new StorageHealthCondition(STORAGE_DEGRADED, "Busy", ""))));

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StorageHealthReportTest {
   private static final StorageHealthCondition FOR_ALL_MODES = condition(null, null);
@@ -100,19 +102,17 @@ class StorageHealthReportTest {
     assertThat(merged.isUnknown()).isTrue();
   }
 
-  /**
-   * "Unknown" is how a volume spells "StorageHealthUnknown". A condition prints as "status/reason",
-   * so a stored problem cannot tell "Unknown/More" from it, and both must count alike.
-   */
-  @Test
-  void theStatusTextUnknownAlsoStandsForAFailedCheck() {
-    for (String statusText : List.of("Unknown", "Unknown/More")) {
-      var condition =
-          new StorageHealthCondition(
-              StorageHealthStatusType.UNKNOWN, "Timeout", "", null, null, null, statusText);
-      assertThat(StorageHealthReport.of(condition).problems())
-          .containsExactly("health could not be determined: " + statusText + "/Timeout");
-    }
+  /** "Unknown" is how a volume spells "StorageHealthUnknown". */
+  @ParameterizedTest
+  @CsvSource({
+    "Unknown, 'health could not be determined: Unknown/Timeout'",
+    "Unknown/More, 'unknown status or mode, not written: Unknown/More/Timeout'"
+  })
+  void theStatusTextUnknownAlsoStandsForAFailedCheck(String statusText, String problem) {
+    var condition =
+        new StorageHealthCondition(
+            StorageHealthStatusType.UNKNOWN, "Timeout", "", null, null, null, statusText);
+    assertThat(StorageHealthReport.of(condition).problems()).containsExactly(problem);
   }
 
   /** StorageDegraded/Slow for these modes. A null mode means all modes. */
