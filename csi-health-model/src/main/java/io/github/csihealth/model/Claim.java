@@ -98,38 +98,6 @@ public record Claim(
   }
 
   /**
-   * Creates a PVC whose health was not copied from another object, and that no pod owns. To read a
-   * PVC from JSON, use {@link #parse}.
-   */
-  public Claim(
-      @Nullable String namespace,
-      @Nullable String name,
-      @Nullable String uid,
-      @Nullable String resourceVersion,
-      @Nullable String volumeName,
-      boolean isBound,
-      VolumeHealthStatus health,
-      List<String> problems,
-      Map<HealthPlace, VolumeHealthStatus> healthByPlace,
-      Map<String, VolumeHealthStatus> nodeHealth,
-      Map<String, String> annotations) {
-    this(
-        namespace,
-        name,
-        uid,
-        resourceVersion,
-        volumeName,
-        isBound,
-        health,
-        problems,
-        healthByPlace,
-        nodeHealth,
-        annotations,
-        /* healthNotBefore= */ null,
-        /* ownerPodUid= */ "");
-  }
-
-  /**
    * Creates a PVC without annotations, whose health, if it has any, is in its status. To read a PVC
    * from JSON, use {@link #parse}.
    */
@@ -153,7 +121,9 @@ public record Claim(
         problems,
         onlyInStatus(requireNonNull(health, "health")),
         /* nodeHealth= */ Map.of(),
-        /* annotations= */ Map.of());
+        /* annotations= */ Map.of(),
+        /* healthNotBefore= */ null,
+        /* ownerPodUid= */ "");
   }
 
   private static Map<HealthPlace, VolumeHealthStatus> onlyInStatus(VolumeHealthStatus health) {

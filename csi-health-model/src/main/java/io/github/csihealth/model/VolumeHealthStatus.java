@@ -201,15 +201,6 @@ public record VolumeHealthStatus(
   }
 
   /**
-   * Returns the JSON of this volume's entry in a pod's {@code status.volumeHealth}, as on
-   * Kubernetes v1.37. To update a pod, use {@link HealthPatch#ofPod}, which keeps the entries of
-   * other volumes.
-   */
-  public String toJson(String volumeName) {
-    return toJson(volumeName, KubernetesVersion.V1_37);
-  }
-
-  /**
    * Returns the JSON of this volume's entry in a pod's {@code status.volumeHealth} (v1.37) or
    * {@code status.volumeStatuses} (v1.38). To update a pod, use {@link HealthPatch#ofPod}, which
    * keeps the entries of other volumes.

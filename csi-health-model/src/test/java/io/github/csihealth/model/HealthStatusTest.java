@@ -133,7 +133,7 @@ class HealthStatusTest {
 
   @Test
   void aV137PodEntryCannotSayHealthy() {
-    assertThat(VolumeHealthStatus.reportedHealthy(TIME).toJson("data"))
+    assertThat(VolumeHealthStatus.reportedHealthy(TIME).toJson("data", KubernetesVersion.V1_37))
         .isEqualTo("{\"name\":\"data\",\"lastTransitionTime\":\"2026-03-01T10:00:00Z\"}");
   }
 

@@ -365,7 +365,9 @@ class PodStorageHealthTest {
             List.of(),
             /* healthByPlace= */ Map.of(),
             /* nodeHealth= */ Map.of("n", SLOW),
-            /* annotations= */ Map.of());
+            /* annotations= */ Map.of(),
+            /* healthNotBefore= */ null,
+            /* ownerPodUid= */ "");
     assertThat(PodStorageHealth.of(pod(PVC, NONE), List.of(claim), VOLUMES, NO_CSI_NODE).since())
         .contains(TIME);
   }

@@ -1,5 +1,6 @@
 package io.github.csihealth.model;
 
+import static io.github.csihealth.model.KubernetesVersion.V1_37;
 import static io.github.csihealth.model.TestJson.claimWithHealth;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,7 +25,7 @@ class ReadingNeverFailsTest {
     assertThat(claimWithHealth(claim.health().toJson()).health()).isEqualTo(claim.health());
     Pod.parse(json)
         .volumeHealth()
-        .forEach((name, health) -> assertThat(health.toJson(name)).isNotEmpty());
+        .forEach((name, health) -> assertThat(health.toJson(name, V1_37)).isNotEmpty());
     CsiNode.parse(json)
         .storageHealth()
         .forEach((name, health) -> assertThat(health.toJson(name)).isNotEmpty());

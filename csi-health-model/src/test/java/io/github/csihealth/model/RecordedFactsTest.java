@@ -108,7 +108,7 @@ class RecordedFactsTest {
           Pod.parse("{\"status\":{\"volumeHealth\":[" + json + "]}}")
               .volumeHealth()
               .get(name)
-              .toJson(name);
+              .toJson(name, KubernetesVersion.V1_37);
       case "storage.k8s.io/v1 StorageHealth" ->
           CsiNode.parse("{\"status\":{\"storageHealth\":[" + json + "]}}")
               .storageHealth()
