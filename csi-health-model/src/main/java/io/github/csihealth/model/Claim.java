@@ -1,6 +1,5 @@
 package io.github.csihealth.model;
 
-import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -45,11 +44,11 @@ import org.jspecify.annotations.Nullable;
  *     empty if no pod does
  */
 public record Claim(
-    String namespace,
-    String name,
-    String uid,
-    String resourceVersion,
-    String volumeName,
+    @EmptyIfMissing String namespace,
+    @EmptyIfMissing String name,
+    @EmptyIfMissing String uid,
+    @EmptyIfMissing String resourceVersion,
+    @EmptyIfMissing String volumeName,
     boolean isBound,
     VolumeHealthStatus health,
     List<String> problems,
@@ -57,7 +56,7 @@ public record Claim(
     Map<String, VolumeHealthStatus> nodeHealth,
     Map<String, String> annotations,
     @Nullable Instant healthNotBefore,
-    String ownerPodUid) {
+    @EmptyIfMissing String ownerPodUid) {
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("PersistentVolumeClaim");
 
@@ -67,34 +66,19 @@ public record Claim(
    */
   private static final String RESTORE_LABEL = "velero.io/restore-name";
 
-  /** Creates a PVC. A null string becomes empty. To read a PVC from JSON, use {@link #parse}. */
-  public Claim(
-      @Nullable String namespace,
-      @Nullable String name,
-      @Nullable String uid,
-      @Nullable String resourceVersion,
-      @Nullable String volumeName,
-      boolean isBound,
-      VolumeHealthStatus health,
-      List<String> problems,
-      Map<HealthPlace, VolumeHealthStatus> healthByPlace,
-      Map<String, VolumeHealthStatus> nodeHealth,
-      Map<String, String> annotations,
-      @Nullable Instant healthNotBefore,
-      @Nullable String ownerPodUid) {
-    this.namespace = nullToEmpty(namespace);
-    this.name = nullToEmpty(name);
-    this.uid = nullToEmpty(uid);
-    this.resourceVersion = nullToEmpty(resourceVersion);
-    this.volumeName = nullToEmpty(volumeName);
-    this.isBound = isBound;
-    this.health = requireNonNull(health, "health");
-    this.problems = ImmutableList.copyOf(requireNonNull(problems, "problems"));
-    this.healthByPlace = Maps.immutableEnumMap(requireNonNull(healthByPlace, "healthByPlace"));
-    this.nodeHealth = ImmutableMap.copyOf(requireNonNull(nodeHealth, "nodeHealth"));
-    this.annotations = ImmutableMap.copyOf(requireNonNull(annotations, "annotations"));
-    this.healthNotBefore = healthNotBefore;
-    this.ownerPodUid = nullToEmpty(ownerPodUid);
+  /** Creates a PVC. To read a PVC from JSON, use {@link #parse}. */
+  public Claim {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
+    requireNonNull(uid, "uid");
+    requireNonNull(resourceVersion, "resourceVersion");
+    requireNonNull(volumeName, "volumeName");
+    requireNonNull(health, "health");
+    requireNonNull(ownerPodUid, "ownerPodUid");
+    problems = ImmutableList.copyOf(requireNonNull(problems, "problems"));
+    healthByPlace = Maps.immutableEnumMap(requireNonNull(healthByPlace, "healthByPlace"));
+    nodeHealth = ImmutableMap.copyOf(requireNonNull(nodeHealth, "nodeHealth"));
+    annotations = ImmutableMap.copyOf(requireNonNull(annotations, "annotations"));
   }
 
   /**
@@ -102,11 +86,11 @@ public record Claim(
    * from JSON, use {@link #parse}.
    */
   public Claim(
-      @Nullable String namespace,
-      @Nullable String name,
-      @Nullable String uid,
-      @Nullable String resourceVersion,
-      @Nullable String volumeName,
+      String namespace,
+      String name,
+      String uid,
+      String resourceVersion,
+      String volumeName,
       boolean isBound,
       VolumeHealthStatus health,
       List<String> problems) {
@@ -250,7 +234,8 @@ public record Claim(
    * Returns the health that is stored in one place, or {@link VolumeHealthStatus#ABSENT} if that
    * place has none.
    */
-  public VolumeHealthStatus healthIn(@Nullable HealthPlace place) {
+  public VolumeHealthStatus healthIn(HealthPlace place) {
+    requireNonNull(place, "place");
     return healthByPlace.getOrDefault(place, VolumeHealthStatus.ABSENT);
   }
 

@@ -1,6 +1,5 @@
 package io.github.csihealth.model;
 
-import static com.google.common.base.Strings.nullToEmpty;
 import static io.github.csihealth.model.UnreadableNames.UNREADABLE_NAME;
 import static io.github.csihealth.model.UnreadableNames.markUnknownIfHealthy;
 import static java.util.Objects.requireNonNull;
@@ -15,7 +14,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The CSI drivers of a node and the health of their storage backends, as its CSINode object stores
@@ -39,23 +37,18 @@ import org.jspecify.annotations.Nullable;
  * @param problems the fields that could not be parsed, each with its JSON path
  */
 public record CsiNode(
-    String name,
+    @EmptyIfMissing String name,
     Set<String> drivers,
     Map<String, StorageHealthStatus> storageHealth,
     List<String> problems) {
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("CSINode");
 
-  /** Creates a CSINode. A null string becomes empty. */
-  public CsiNode(
-      @Nullable String name,
-      Set<String> drivers,
-      Map<String, StorageHealthStatus> storageHealth,
-      List<String> problems) {
-    this.name = nullToEmpty(name);
-    this.drivers = ImmutableSet.copyOf(requireNonNull(drivers, "drivers"));
-    this.storageHealth = ImmutableMap.copyOf(requireNonNull(storageHealth, "storageHealth"));
-    this.problems = ImmutableList.copyOf(requireNonNull(problems, "problems"));
+  public CsiNode {
+    requireNonNull(name, "name");
+    drivers = ImmutableSet.copyOf(requireNonNull(drivers, "drivers"));
+    storageHealth = ImmutableMap.copyOf(requireNonNull(storageHealth, "storageHealth"));
+    problems = ImmutableList.copyOf(requireNonNull(problems, "problems"));
   }
 
   /**

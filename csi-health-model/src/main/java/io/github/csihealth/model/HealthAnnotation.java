@@ -35,9 +35,9 @@ public final class HealthAnnotation {
    * @return the values of {@link #HEALTH} and {@link #CLAIM_UID}. If the health has no conditions,
    *     both are null, which makes a merge patch remove them
    */
-  public static Map<String, @Nullable String> of(
-      VolumeHealthStatus health, @Nullable String claimUid) {
+  public static Map<String, @Nullable String> of(VolumeHealthStatus health, String claimUid) {
     requireNonNull(health, "health");
+    requireNonNull(claimUid, "claimUid");
     boolean isHealthy = health.conditions().isEmpty();
     var annotations = new HashMap<String, @Nullable String>();
     annotations.put(HEALTH, isHealthy ? null : health.toJson());

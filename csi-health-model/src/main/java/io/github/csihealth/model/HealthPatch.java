@@ -1,7 +1,6 @@
 package io.github.csihealth.model;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -45,16 +44,15 @@ import org.jspecify.annotations.Nullable;
  * @param path the path of the object's status subresource on the API server
  * @param body the JSON of the patch
  */
-public record HealthPatch(String path, String body) {
+public record HealthPatch(@EmptyIfMissing String path, @EmptyIfMissing String body) {
 
   /** The fields that hold health in a list entry of a pod or a CSINode, in any version. */
   private static final List<String> HEALTH_FIELDS =
       List.of("healthStatus", "healthConditions", "lastTransitionTime");
 
-  /** Creates a patch. A null string becomes empty. */
-  public HealthPatch(@Nullable String path, @Nullable String body) {
-    this.path = nullToEmpty(path);
-    this.body = nullToEmpty(body);
+  public HealthPatch {
+    requireNonNull(path, "path");
+    requireNonNull(body, "body");
   }
 
   /** Returns the value for the Content-Type header, {@code application/merge-patch+json}. */

@@ -1,8 +1,6 @@
 package io.github.csihealth.model;
 
-import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
@@ -28,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *     field never matches, because that field may have narrowed it
  */
 @Alpha("only proposed by KEP-1432: no version of Kubernetes has it")
-public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<String> problems) {
+public record HealthSchedulingPolicy(
+    @EmptyIfMissing String driver, List<Rule> rules, List<String> problems) {
 
   /**
    * A rule that matches the conditions of a storage backend by their status.
@@ -43,14 +42,9 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
       Set<AccessMode> accessModes,
       @Nullable VolumeMode volumeMode) {
 
-    /** Creates a rule. A null status becomes {@code UNKNOWN}, which matches nothing. */
-    public Rule(
-        @Nullable StorageHealthStatusType status,
-        Set<AccessMode> accessModes,
-        @Nullable VolumeMode volumeMode) {
-      this.status = requireNonNullElse(status, StorageHealthStatusType.UNKNOWN);
-      this.accessModes = ImmutableSet.copyOf(requireNonNull(accessModes, "accessModes"));
-      this.volumeMode = volumeMode;
+    public Rule {
+      requireNonNull(status, "status");
+      accessModes = ImmutableSet.copyOf(requireNonNull(accessModes, "accessModes"));
     }
 
     private static Rule read(JsonPart json) {
@@ -86,11 +80,10 @@ public record HealthSchedulingPolicy(String driver, List<Rule> rules, List<Strin
     }
   }
 
-  /** Creates a policy. A null string becomes empty. */
-  public HealthSchedulingPolicy(@Nullable String driver, List<Rule> rules, List<String> problems) {
-    this.driver = nullToEmpty(driver);
-    this.rules = ImmutableList.copyOf(requireNonNull(rules, "rules"));
-    this.problems = ImmutableList.copyOf(requireNonNull(problems, "problems"));
+  public HealthSchedulingPolicy {
+    requireNonNull(driver, "driver");
+    rules = ImmutableList.copyOf(requireNonNull(rules, "rules"));
+    problems = ImmutableList.copyOf(requireNonNull(problems, "problems"));
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.github.csihealth.model;
 
-import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -59,20 +58,20 @@ public record PersistentVolume(
           "portworxVolume", "pxd.portworx.com",
           "vsphereVolume", "csi.vsphere.vmware.com");
 
-  /** Creates a PV. A null string becomes empty, and a null mode {@code FILESYSTEM}. */
+  /** Creates a PV. A null mode becomes {@code FILESYSTEM}, as in Kubernetes. */
   public PersistentVolume(
-      @Nullable String name,
-      @Nullable String driver,
-      @Nullable String volumeHandle,
-      @Nullable String claimUid,
+      @EmptyIfMissing String name,
+      @EmptyIfMissing String driver,
+      @EmptyIfMissing String volumeHandle,
+      @EmptyIfMissing String claimUid,
       boolean isBound,
       Set<AccessMode> accessModes,
       @Nullable VolumeMode volumeMode,
       List<String> problems) {
-    this.name = nullToEmpty(name);
-    this.driver = nullToEmpty(driver);
-    this.volumeHandle = nullToEmpty(volumeHandle);
-    this.claimUid = nullToEmpty(claimUid);
+    this.name = requireNonNull(name, "name");
+    this.driver = requireNonNull(driver, "driver");
+    this.volumeHandle = requireNonNull(volumeHandle, "volumeHandle");
+    this.claimUid = requireNonNull(claimUid, "claimUid");
     this.isBound = isBound;
     this.accessModes = ImmutableSet.copyOf(requireNonNull(accessModes, "accessModes"));
     this.volumeMode = requireNonNullElse(volumeMode, VolumeMode.FILESYSTEM);
@@ -81,10 +80,10 @@ public record PersistentVolume(
 
   /** Creates a PV with no {@link #problems}. */
   public PersistentVolume(
-      @Nullable String name,
-      @Nullable String driver,
-      @Nullable String volumeHandle,
-      @Nullable String claimUid,
+      String name,
+      String driver,
+      String volumeHandle,
+      String claimUid,
       boolean isBound,
       Set<AccessMode> accessModes,
       @Nullable VolumeMode volumeMode) {
@@ -187,9 +186,9 @@ public record PersistentVolume(
    * PVC's UID, and the PVC names the PV. A recreated PVC therefore does not match its predecessor's
    * PV.
    */
-  public boolean isBoundTo(@Nullable Claim claim) {
+  public boolean isBoundTo(Claim claim) {
+    requireNonNull(claim, "claim");
     return isBound
-        && claim != null
         && claim.isBound()
         && !claim.uid().isEmpty()
         && claimUid.equals(claim.uid())

@@ -1,6 +1,5 @@
 package io.github.csihealth.model;
 
-import static com.google.common.base.Strings.nullToEmpty;
 import static io.github.csihealth.model.UnreadableNames.UNREADABLE_NAME;
 import static io.github.csihealth.model.UnreadableNames.markUnknownIfHealthy;
 import static java.util.Objects.requireNonNull;
@@ -11,7 +10,6 @@ import com.google.common.collect.ImmutableMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The volumes of a pod, and their health as the pod's node reports it. Create one with {@link
@@ -37,12 +35,12 @@ import org.jspecify.annotations.Nullable;
  *     sandbox, as after a reboot. See also {@link #hasMountedVolumes(JsonNode)}
  */
 public record Pod(
-    String namespace,
-    String name,
-    String uid,
+    @EmptyIfMissing String namespace,
+    @EmptyIfMissing String name,
+    @EmptyIfMissing String uid,
     Map<String, VolumeHealthStatus> volumeHealth,
     List<String> problems,
-    String nodeName,
+    @EmptyIfMissing String nodeName,
     List<Volume> volumes,
     Map<String, VolumeHealthStatus> annotatedHealth,
     Map<String, String> labels,
@@ -56,18 +54,16 @@ public record Pod(
    * @param isEphemeral whether it is a generic ephemeral volume, whose PVC the pod must own
    * @param inlineDriver the driver of an inline CSI volume; otherwise empty
    */
-  public record Volume(String name, String claimName, boolean isEphemeral, String inlineDriver) {
+  public record Volume(
+      @EmptyIfMissing String name,
+      @EmptyIfMissing String claimName,
+      boolean isEphemeral,
+      @EmptyIfMissing String inlineDriver) {
 
-    /** Creates a volume. A null string becomes empty. */
-    public Volume(
-        @Nullable String name,
-        @Nullable String claimName,
-        boolean isEphemeral,
-        @Nullable String inlineDriver) {
-      this.name = nullToEmpty(name);
-      this.claimName = nullToEmpty(claimName);
-      this.isEphemeral = isEphemeral;
-      this.inlineDriver = nullToEmpty(inlineDriver);
+    public Volume {
+      requireNonNull(name, "name");
+      requireNonNull(claimName, "claimName");
+      requireNonNull(inlineDriver, "inlineDriver");
     }
 
     private static Volume read(JsonPart json, String podName) {
@@ -88,28 +84,17 @@ public record Pod(
 
   private static final ObjectsOfKind OBJECTS = new ObjectsOfKind("Pod");
 
-  /** Creates a pod. A null string becomes empty. To read a pod from JSON, use {@link #parse}. */
-  public Pod(
-      @Nullable String namespace,
-      @Nullable String name,
-      @Nullable String uid,
-      Map<String, VolumeHealthStatus> volumeHealth,
-      List<String> problems,
-      @Nullable String nodeName,
-      List<Volume> volumes,
-      Map<String, VolumeHealthStatus> annotatedHealth,
-      Map<String, String> labels,
-      boolean isRunning) {
-    this.namespace = nullToEmpty(namespace);
-    this.name = nullToEmpty(name);
-    this.uid = nullToEmpty(uid);
-    this.volumeHealth = ImmutableMap.copyOf(requireNonNull(volumeHealth, "volumeHealth"));
-    this.problems = ImmutableList.copyOf(requireNonNull(problems, "problems"));
-    this.nodeName = nullToEmpty(nodeName);
-    this.volumes = ImmutableList.copyOf(requireNonNull(volumes, "volumes"));
-    this.annotatedHealth = ImmutableMap.copyOf(requireNonNull(annotatedHealth, "annotatedHealth"));
-    this.labels = ImmutableMap.copyOf(requireNonNull(labels, "labels"));
-    this.isRunning = isRunning;
+  /** Creates a pod. To read a pod from JSON, use {@link #parse}. */
+  public Pod {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
+    requireNonNull(uid, "uid");
+    requireNonNull(nodeName, "nodeName");
+    volumeHealth = ImmutableMap.copyOf(requireNonNull(volumeHealth, "volumeHealth"));
+    problems = ImmutableList.copyOf(requireNonNull(problems, "problems"));
+    volumes = ImmutableList.copyOf(requireNonNull(volumes, "volumes"));
+    annotatedHealth = ImmutableMap.copyOf(requireNonNull(annotatedHealth, "annotatedHealth"));
+    labels = ImmutableMap.copyOf(requireNonNull(labels, "labels"));
   }
 
   /**
@@ -117,12 +102,12 @@ public record Pod(
    * JSON, use {@link #parse}.
    */
   public Pod(
-      @Nullable String namespace,
-      @Nullable String name,
-      @Nullable String uid,
+      String namespace,
+      String name,
+      String uid,
       Map<String, VolumeHealthStatus> volumeHealth,
       List<String> problems,
-      @Nullable String nodeName,
+      String nodeName,
       List<Volume> volumes) {
     this(
         namespace,
@@ -142,9 +127,9 @@ public record Pod(
    * read a pod from JSON, use {@link #parse}.
    */
   public Pod(
-      @Nullable String namespace,
-      @Nullable String name,
-      @Nullable String uid,
+      String namespace,
+      String name,
+      String uid,
       Map<String, VolumeHealthStatus> volumeHealth,
       List<String> problems) {
     this(

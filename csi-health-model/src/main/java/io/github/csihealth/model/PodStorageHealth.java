@@ -1,6 +1,5 @@
 package io.github.csihealth.model;
 
-import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -107,22 +106,12 @@ public record PodStorageHealth(
       @Nullable Instant since,
       @Nullable Instant lastChecked) {
 
-    /** Creates a finding. A null string becomes empty. */
-    public Finding(
-        @Nullable String volume,
-        @Nullable String claimName,
-        Source source,
-        VolumeHealthStatusType severity,
-        HealthCondition<?> condition,
-        @Nullable Instant since,
-        @Nullable Instant lastChecked) {
-      this.volume = nullToEmpty(volume);
-      this.claimName = nullToEmpty(claimName);
-      this.source = requireNonNull(source, "source");
-      this.severity = requireNonNull(severity, "severity");
-      this.condition = requireNonNull(condition, "condition");
-      this.since = since;
-      this.lastChecked = lastChecked;
+    public Finding {
+      requireNonNull(volume, "volume");
+      requireNonNull(claimName, "claimName");
+      requireNonNull(source, "source");
+      requireNonNull(severity, "severity");
+      requireNonNull(condition, "condition");
     }
 
     /**
@@ -193,16 +182,11 @@ public record PodStorageHealth(
     }
   }
 
-  /** Creates a pod's storage health. A null string becomes empty. */
-  public PodStorageHealth(
-      @Nullable String podUid,
-      List<Finding> findings,
-      boolean isReportedHealthy,
-      @Nullable Instant healthySince) {
-    this.podUid = nullToEmpty(podUid);
-    this.findings = ImmutableList.sortedCopyOf(WORST_FIRST, requireNonNull(findings, "findings"));
-    this.isReportedHealthy = isReportedHealthy && findings.isEmpty();
-    this.healthySince = findings.isEmpty() ? healthySince : null;
+  public PodStorageHealth {
+    requireNonNull(podUid, "podUid");
+    findings = ImmutableList.sortedCopyOf(WORST_FIRST, requireNonNull(findings, "findings"));
+    isReportedHealthy &= findings.isEmpty();
+    healthySince = findings.isEmpty() ? healthySince : null;
   }
 
   /**
@@ -282,7 +266,8 @@ public record PodStorageHealth(
   }
 
   /** Returns whether any finding has exactly this severity. */
-  public boolean has(@Nullable VolumeHealthStatusType severity) {
+  public boolean has(VolumeHealthStatusType severity) {
+    requireNonNull(severity, "severity");
     return findings.stream().anyMatch(finding -> finding.severity == severity);
   }
 

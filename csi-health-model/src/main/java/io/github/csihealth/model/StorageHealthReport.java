@@ -119,7 +119,8 @@ public final class StorageHealthReport extends HealthReport<StorageHealthConditi
   /**
    * Returns whether any of the {@link #conditions} or {@link #unknownConditions} has this status.
    */
-  public boolean has(@Nullable StorageHealthStatusType status) {
+  public boolean has(StorageHealthStatusType status) {
+    requireNonNull(status, "status");
     return all().stream().anyMatch(condition -> condition.status() == status);
   }
 

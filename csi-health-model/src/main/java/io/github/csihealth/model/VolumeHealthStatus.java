@@ -134,7 +134,8 @@ public record VolumeHealthStatus(
   }
 
   /** Returns whether any condition has this status. */
-  public boolean has(@Nullable VolumeHealthStatusType status) {
+  public boolean has(VolumeHealthStatusType status) {
+    requireNonNull(status, "status");
     return conditions.stream().anyMatch(condition -> condition.status() == status);
   }
 
@@ -142,8 +143,9 @@ public record VolumeHealthStatus(
    * Returns the condition with this status and reason, if there is one. {@code UNKNOWN} matches any
    * unrecognized status.
    */
-  public Optional<VolumeHealthCondition> get(
-      @Nullable VolumeHealthStatusType status, @Nullable String reason) {
+  public Optional<VolumeHealthCondition> get(VolumeHealthStatusType status, String reason) {
+    requireNonNull(status, "status");
+    requireNonNull(reason, "reason");
     return conditions.stream()
         .filter(condition -> condition.status() == status && condition.reason().equals(reason))
         .findFirst();
@@ -162,8 +164,7 @@ public record VolumeHealthStatus(
    * Returns a copy without the condition that has this status and reason. The transition time is
    * unchanged; set it with {@link #since}.
    */
-  public VolumeHealthStatus without(
-      @Nullable VolumeHealthStatusType status, @Nullable String reason) {
+  public VolumeHealthStatus without(VolumeHealthStatusType status, String reason) {
     Optional<VolumeHealthCondition> found = get(status, reason);
     if (found.isEmpty()) {
       return this;

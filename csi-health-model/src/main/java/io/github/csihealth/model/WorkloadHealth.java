@@ -137,7 +137,8 @@ public record WorkloadHealth(Map<String, PodStorageHealth> pods, Instant observe
    *     lastTransitionTime} is kept unless the status changes
    */
   public StatusCondition toCondition(
-      @Nullable String type, long generation, @Nullable StatusCondition previous) {
+      String type, long generation, @Nullable StatusCondition previous) {
+    requireNonNull(type, "type");
     String status =
         switch (state()) {
           case UNHEALTHY -> "False";

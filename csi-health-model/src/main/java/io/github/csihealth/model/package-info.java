@@ -12,9 +12,8 @@
  * lists of <em>conditions</em>, each of which describes one problem.
  *
  * <p>A null argument that is not marked {@code @Nullable} causes a {@link NullPointerException}
- * with the parameter's name. Where a Kubernetes client has null for a field that is not set, you
- * can pass it on: it counts as empty, and a lookup by null finds nothing. Results that must be used
- * have Error Prone's {@code @CheckReturnValue}.
+ * with the parameter's name. Where a Kubernetes client has null for a string that is not set, pass
+ * an empty string. Results that must be used have Error Prone's {@code @CheckReturnValue}.
  *
  * <h2>Where to start</h2>
  *

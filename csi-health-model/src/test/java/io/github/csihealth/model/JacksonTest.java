@@ -6,7 +6,10 @@ import static io.github.csihealth.model.VolumeHealthStatusType.DEGRADED;
 import static io.github.csihealth.model.VolumeHealthStatusType.UNKNOWN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Iterators;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +18,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -194,6 +199,55 @@ class JacksonTest {
   void nullFieldsAreAbsent() throws Exception {
     assertBothRead(
         "{'healthConditions':null,'lastTransitionTime':null}", VolumeHealthStatus.ABSENT);
+  }
+
+  /** Values in which every string is empty. */
+  static Stream<Object> valuesWithEmptyStrings() {
+    var condition = new VolumeHealthCondition(DEGRADED, "", "");
+    var backendCondition = new StorageHealthCondition(STORAGE_DEGRADED, "", "");
+    var finding =
+        new PodStorageHealth.Finding(
+            "", "", PodStorageHealth.Source.NODE, DEGRADED, condition, null, null);
+    var volume = new Pod.Volume("", "", /* isEphemeral= */ true, "");
+    var status = VolumeHealthStatus.ABSENT.with(condition);
+    return Stream.of(
+        condition,
+        backendCondition,
+        status,
+        StorageHealthStatus.ABSENT.with(backendCondition),
+        finding,
+        new PodStorageHealth("", List.of(finding), /* isReportedHealthy= */ false, null),
+        new StatusCondition("", "", /* observedGeneration= */ 1, "", "", ""),
+        new Claim("", "", "", "", "", /* isBound= */ true, status, List.of()),
+        volume,
+        new Pod("", "", "", Map.of(), List.of(), "", List.of(volume), Map.of(), Map.of(), true),
+        new PersistentVolume("", "", "", "", /* isBound= */ true, Set.of(), VolumeMode.BLOCK),
+        new CsiNode("", Set.of(), Map.of(), List.of()),
+        new HealthPatch("", ""),
+        new HealthSchedulingPolicy("", List.of(), List.of()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("valuesWithEmptyStrings")
+  void aStringThatIsNullOrMissingIsReadAsEmpty(Object value) throws Exception {
+    String withNulls = JACKSON_2.writeValueAsString(value).replace(":\"\"", ":null");
+    assertBothRead(withNulls, value);
+
+    JsonNode pruned = JACKSON_2.readTree(withNulls);
+    removeNulls(pruned);
+    assertBothRead(pruned.toString(), value);
+  }
+
+  private static void removeNulls(JsonNode json) {
+    Iterators.removeIf(json.iterator(), JsonNode::isNull);
+    json.forEach(JacksonTest::removeNulls);
+  }
+
+  @ParameterizedTest
+  @MethodSource("values")
+  void whatAMapperWritesWithoutEmptyValuesIsRead(Object value) throws Exception {
+    var omitsEmpty = new ObjectMapper().setDefaultPropertyInclusion(JsonInclude.Include.NON_EMPTY);
+    assertBothRead(omitsEmpty.writeValueAsString(value), value);
   }
 
   @ParameterizedTest

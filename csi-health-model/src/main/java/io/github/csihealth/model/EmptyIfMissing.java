@@ -1,0 +1,22 @@
+package io.github.csihealth.model;
+
+import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Makes a user's Jackson mapper pass an empty string to a record's constructor if the stored field
+ * is null or missing. A mapper can be set to omit empty strings, and the constructor rejects null.
+ *
+ * <p>A type with a {@code @JsonCreator} does not need this, because {@link JsonPart} reads such a
+ * field as empty.
+ */
+@JacksonAnnotationsInside
+@JsonSetter(nulls = Nulls.AS_EMPTY)
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.PARAMETER)
+@interface EmptyIfMissing {}
