@@ -9,9 +9,9 @@ import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.model.VolumeHealthStatusType;
 
 /**
- * The conditions that {@link MountHealth} reports. Their reasons are stable. This enum never gains
- * a constant, so further reasons are in {@link MountReasons}. No condition has the status {@code
- * DataLoss}, because a node cannot know which data the backend still has.
+ * The conditions that {@link MountHealth} reports. Their reasons are stable. Later versions may add
+ * faults. No condition has the status {@code DataLoss}, because a node cannot know which data the
+ * backend still has.
  */
 public enum MountFault {
   /**
@@ -30,6 +30,8 @@ public enum MountFault {
   HUNG(INACCESSIBLE, "MountHung"),
   /** The directory of a bind mount, the target of a symbolic link, or a share was deleted. */
   SOURCE_DELETED(INACCESSIBLE, "MountSourceDeleted"),
+  /** A bind-mounted file was replaced or deleted, and the mount keeps its old content. */
+  SOURCE_REPLACED(DEGRADED, "MountSourceReplaced"),
   /** The kernel has shut the file system down. */
   SHUT_DOWN(INACCESSIBLE, "FilesystemShutDown"),
   /** The root directory fails with an I/O error. */

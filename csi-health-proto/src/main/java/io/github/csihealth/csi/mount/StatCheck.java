@@ -8,9 +8,7 @@ import com.google.common.collect.Maps;
 import io.github.csihealth.csi.mount.Finding.Content;
 import io.github.csihealth.csi.mount.internal.errno.SystemError;
 import io.github.csihealth.csi.mount.internal.table.Mount;
-import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.model.VolumeHealthStatusType;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
@@ -34,11 +32,8 @@ import java.util.Objects;
 record StatCheck(Path path, Mount mount, DirectoryHistory history) {
 
   static final VolumeHealthReport FILE_REPLACED =
-      VolumeHealthReport.of(
-          new VolumeHealthCondition(
-              VolumeHealthStatusType.DEGRADED,
-              MountReasons.SOURCE_REPLACED,
-              "the mounted file was replaced or deleted; the mount keeps its old content"));
+      MountFault.SOURCE_REPLACED.report(
+          "the mounted file was replaced or deleted; the mount keeps its old content");
 
   static final VolumeHealthReport DIRECTORY_DELETED =
       MountFault.SOURCE_DELETED.report("the mounted directory or share no longer exists");

@@ -10,8 +10,7 @@
  *
  * <ul>
  *   <li>{@link io.github.csihealth.csi.mount.MountFault} lists the faults that the checks report,
- *       with their reasons. {@link io.github.csihealth.csi.mount.MountReasons} has the reasons
- *       without such a constant.
+ *       with their reasons.
  *   <li>{@link io.github.csihealth.csi.mount.VolumeAccess} declares whether a volume should be
  *       writable.
  *   <li>{@link io.github.csihealth.csi.mount.MountInspection} and {@link

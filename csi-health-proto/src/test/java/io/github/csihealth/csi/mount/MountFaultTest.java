@@ -20,8 +20,5 @@ class MountFaultTest {
       String status = report.worst().map(VolumeHealthCondition::statusText).orElse("Unknown");
       assertThat(manual).contains("| `%s` | %s |".formatted(reasons(report), status));
     }
-    assertThat(MountReasons.all())
-        .contains("MountMissing", "MountSourceReplaced")
-        .allMatch(reason -> manual.contains("| `" + reason + "` |"));
   }
 }

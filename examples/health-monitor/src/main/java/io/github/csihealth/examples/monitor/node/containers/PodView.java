@@ -8,7 +8,6 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Streams;
 import io.github.csihealth.csi.mount.MountEntry;
 import io.github.csihealth.csi.mount.MountFault;
-import io.github.csihealth.csi.mount.MountReasons;
 import io.github.csihealth.examples.monitor.node.discovery.NodeVolume;
 import io.github.csihealth.examples.monitor.node.discovery.PodMounts.Use;
 import io.github.csihealth.examples.monitor.node.lease.AgentReason;
@@ -41,7 +40,8 @@ public record PodView(
   /** The reasons of all conditions that come from the agent's own checks, and not from a driver. */
   public static final Set<String> REASONS =
       Streams.concat(
-              MountReasons.all().stream(), Stream.of(AgentReason.values()).map(AgentReason::reason))
+              Stream.of(MountFault.values()).map(MountFault::reason),
+              Stream.of(AgentReason.values()).map(AgentReason::reason))
           .collect(ImmutableSet.toImmutableSet());
 
   private static final String LOST_WRITES =

@@ -2,7 +2,6 @@ package io.github.csihealth.examples.monitor.status.inventory;
 
 import com.google.common.collect.ImmutableMap;
 import io.github.csihealth.csi.mount.MountFault;
-import io.github.csihealth.csi.mount.MountReasons;
 import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -51,9 +50,6 @@ public final class NextSteps {
               AgentReason.MOUNT_FAILED.reason(),
               "Read the pod's Events with kubectl describe, and repair the backend or the driver. The kubelet keeps retrying."
                   + IF_NODE_IS_LOST)
-          .put(
-              MountReasons.SOURCE_REPLACED,
-              "Restart the container if it needs the new content. A subPath never receives updates.")
           .put(Condition.NOT_FOUND, RESTORE_VOLUME)
           .put(Condition.NOT_FOUND_EVENT, RESTORE_VOLUME)
           .put(
@@ -84,6 +80,8 @@ public final class NextSteps {
       case UNRESPONSIVE, HUNG -> "Check the server or array, and the node's storage network.";
       case SOURCE_DELETED ->
           "Restore the deleted directory or share, then recreate the pod." + IF_STILL_DEAD;
+      case SOURCE_REPLACED ->
+          "Restart the container if it needs the new content. A subPath never receives updates.";
       case SHUT_DOWN, UNREADABLE, ERRORS, READ_ONLY ->
           "Read the node's kernel log. Stop the pod, and take a snapshot, because a repair can discard files. Then repair the disk or file system before it is mounted again."
               + WORKLOAD_DATA_WARNING;

@@ -3,7 +3,6 @@ package io.github.csihealth.examples.monitor.status.inventory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.csi.mount.MountFault;
-import io.github.csihealth.csi.mount.MountReasons;
 import io.github.csihealth.examples.monitor.node.lease.AgentReason;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -11,8 +10,8 @@ import org.junit.jupiter.api.Test;
 class NextStepsTest {
   @Test
   void eachReasonOfTheMountChecksHasAdvice() {
-    assertThat(MountReasons.all())
-        .allSatisfy(reason -> assertThat(NextSteps.of(reason)).isNotEmpty());
+    assertThat(MountFault.values())
+        .allSatisfy(fault -> assertThat(NextSteps.of(fault.reason())).isNotEmpty());
   }
 
   @Test
