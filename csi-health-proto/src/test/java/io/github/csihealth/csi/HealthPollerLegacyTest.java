@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Test;
 /**
  * How the poller reads a driver from before CSI v1.13, which has only a {@code VolumeCondition}.
  *
- * <p>{@code poller.lists()} says whether the list was the last poll's main source of health. A
- * legacy list is that source only if it has at least as many reports as there are volumes that need
- * their own call.
+ * <p>{@code poller.needsListInterval()} is true here if the list was the last poll's main source of
+ * health. A legacy list is that source only if it has at least as many reports as there are volumes
+ * that need their own call.
  */
 class HealthPollerLegacyTest {
   private static final List<String> NO_VOLUMES = List.of();
@@ -66,7 +66,7 @@ class HealthPollerLegacyTest {
     assertThat(driver.tokens()).containsExactly("", "t1");
     assertThat(driver.gets).isEmpty();
     assertThat(poller.problem()).isEmpty();
-    assertThat(poller.lists()).isTrue();
+    assertThat(poller.needsListInterval()).isTrue();
   }
 
   /**
@@ -117,7 +117,7 @@ class HealthPollerLegacyTest {
     driver.scriptGet("v1", legacyResponse(legacyAbnormal("v1", "slow")));
     driver.scriptGet("v2", legacyResponse(legacyHealthy(""))); // The ID is optional here.
     assertThat(poller.poll(volumes, NONE_UNHEALTHY)).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY));
-    assertThat(poller.lists()).isFalse();
+    assertThat(poller.needsListInterval()).isFalse();
     assertThat(poller.problem()).isEmpty();
 
     // Neither a response without a condition nor an error gives a report.
@@ -156,7 +156,7 @@ class HealthPollerLegacyTest {
     driver.scriptGet("v2", legacyResponse(legacyHealthy("v2")));
     var first = poller.poll(volumes, /* unhealthy= */ List.of("v2"));
     assertThat(first).isEqualTo(Map.of("v1", SLOW, "v2", HEALTHY, "v3", HEALTHY));
-    assertThat(poller.lists()).as("one listed report, but two calls").isFalse();
+    assertThat(poller.needsListInterval()).as("one listed report, but two calls").isFalse();
     assertThat(poller.poll(volumes, /* unhealthy= */ List.of("v1"))).isSameAs(first);
   }
 

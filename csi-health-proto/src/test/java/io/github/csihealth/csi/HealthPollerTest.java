@@ -77,7 +77,7 @@ class HealthPollerTest {
       assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isEqualTo(Map.of("v1", A, "v2", B));
       assertThat(driver.tokens()).containsExactly("", "t1", "t2");
       assertThat(poller.problem()).isEmpty();
-      assertThat(poller.lists()).isTrue();
+      assertThat(poller.needsListInterval()).isTrue();
     }
 
     @Test
@@ -338,7 +338,7 @@ class HealthPollerTest {
       driver.scriptGet("v2", healthy("v2"));
       var first = poller.poll(volumes, NONE_UNHEALTHY);
       assertThat(first).isEqualTo(Map.of("v1", A, "v2", HEALTHY));
-      assertThat(poller.lists()).isFalse();
+      assertThat(poller.needsListInterval()).isFalse();
       assertThat(poller.problem()).isEmpty();
       assertThat(poller.poll(volumes, NONE_UNHEALTHY)).isSameAs(first);
     }
@@ -388,10 +388,10 @@ class HealthPollerTest {
       assertThat(poller.poll(NO_VOLUMES, NONE_UNHEALTHY)).isSameAs(first);
       assertThat(poller.isConfirmed("v1")).isFalse();
       assertThat(poller.problem().orElseThrow()).contains("GetCapabilities", "UNAVAILABLE");
-      assertThat(poller.lists()).as("unchanged since the first poll").isTrue();
+      assertThat(poller.needsListInterval()).as("unchanged since the first poll").isTrue();
       driver.offer(GET);
       poller.poll(NO_VOLUMES, NONE_UNHEALTHY);
-      assertThat(poller.lists()).isFalse();
+      assertThat(poller.needsListInterval()).isFalse();
     }
   }
 

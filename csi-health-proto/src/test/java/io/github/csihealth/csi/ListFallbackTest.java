@@ -49,8 +49,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>If the call for an unhealthy volume returns {@code UNIMPLEMENTED}, its recovery is proven by
  * two complete lists in a row that omit it.
  *
- * <p>{@code poller.lists()} tells the caller to pause for the list interval. It is true while lists
- * are in use, and also after a fallback whose calls may have used up a quota, which must refill.
+ * <p>{@code poller.needsListInterval()} tells the caller to pause for the list interval. It is true
+ * while lists are in use, and also after a fallback whose calls may have used up a quota, which
+ * must refill.
  */
 @Timeout(600)
 class ListFallbackTest {
@@ -88,7 +89,7 @@ class ListFallbackTest {
     var reports = poller.poll(VOLUMES, /* unhealthy= */ List.of());
     assertThat(reports).containsOnlyKeys(VOLUMES).containsEntry("v2", VolumeHealthReport.HEALTHY);
     assertThat(VOLUMES).allMatch(poller::isConfirmed);
-    assertThat(poller.lists()).isFalse();
+    assertThat(poller.needsListInterval()).isFalse();
     assertThat(poller.problem()).hasValue("ControllerListVolumeHealth: " + code);
     assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of()))
         .as("a poll that finds no change returns the same map")
@@ -106,7 +107,7 @@ class ListFallbackTest {
     driver.scriptPages(lastPage());
     assertThat(pollAndRecordLists(3)).containsExactly(1, 2, 3);
     assertThat(driver.gets).as("no further calls").hasSize(pollsOfOutage * VOLUMES.size());
-    assertThat(poller.lists()).isTrue();
+    assertThat(poller.needsListInterval()).isTrue();
   }
 
   @Test
@@ -114,7 +115,7 @@ class ListFallbackTest {
     driver.scriptPages(Status.UNAVAILABLE);
     driver.scriptGets(VOLUMES, id -> Status.UNAVAILABLE);
     pollTimes(9); // Longer than any backoff.
-    assertThat(poller.lists()).as("a pause, because all calls fail too").isTrue();
+    assertThat(poller.needsListInterval()).as("a pause, because all calls fail too").isTrue();
     driver.scriptPages(lastPage());
     driver.scriptGet("v1", healthy("v1"));
     assertThat(poller.poll(VOLUMES, /* unhealthy= */ List.of("v1")))
@@ -147,7 +148,7 @@ class ListFallbackTest {
     driver.scriptPages(Status.RESOURCE_EXHAUSTED, lastPage(), Status.RESOURCE_EXHAUSTED);
     pollTimes(3); // One list each, because a throttled list is not retried.
     assertThat(driver.gets).isEmpty();
-    assertThat(poller.lists()).isTrue();
+    assertThat(poller.needsListInterval()).isTrue();
   }
 
   /** A throttled list is not retried in the same poll, so the second row takes two polls. */
@@ -210,10 +211,10 @@ class ListFallbackTest {
     pollTimes(1);
     driver.scriptGet("v1", code.toStatus());
     pollTimes(1);
-    assertThat(poller.lists()).isEqualTo(pauses);
+    assertThat(poller.needsListInterval()).isEqualTo(pauses);
     assertThat(VOLUMES).filteredOn(poller::isConfirmed).containsExactly("v2");
     pollTimes(1);
-    assertThat(poller.lists()).as("the failure of v1 is no longer new").isFalse();
+    assertThat(poller.needsListInterval()).as("the failure of v1 is no longer new").isFalse();
   }
 
   @Test

@@ -130,7 +130,7 @@ class DiskInventoryTest {
             || poller.problem().isPresent()) {
           Thread.sleep(500);
         }
-        assertThat(poller.lists()).isTrue();
+        assertThat(poller.needsListInterval()).isTrue();
       }
     } finally {
       scanner.shutdownNow();

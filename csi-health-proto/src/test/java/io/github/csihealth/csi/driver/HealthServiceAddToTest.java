@@ -57,7 +57,7 @@ class HealthServiceAddToTest {
       // The poll names no volume, so vol-1 comes from the list.
       assertThat(poller.poll(List.of(), /* unhealthy= */ List.of()))
           .isEqualTo(Map.of("vol-1", SLOW));
-      assertThat(poller.lists()).isTrue();
+      assertThat(poller.needsListInterval()).isTrue();
       assertThat(poller.problem()).isEmpty();
     }
   }

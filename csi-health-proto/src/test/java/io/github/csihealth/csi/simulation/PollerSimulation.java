@@ -85,7 +85,7 @@ final class PollerSimulation {
 
   /** A copy of the pause of the runtime's {@code DriverSource}, which this module cannot use. */
   private double pauseAfterPoll(double start, boolean isFirstPoll) {
-    if (!scenario.isNode() && controllerPoller.lists()) {
+    if (!scenario.isNode() && controllerPoller.needsListInterval()) {
       return host.listInterval;
     }
     if (!scenario.isNode() && isFirstPoll) {
