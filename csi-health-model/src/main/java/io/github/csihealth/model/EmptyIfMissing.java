@@ -13,7 +13,7 @@ import java.lang.annotation.Target;
  * is null or missing. A mapper can be set to omit empty strings, and the constructor rejects null.
  *
  * <p>A type with a {@code @JsonCreator} does not need this, because {@link JsonPart} reads such a
- * field as empty.
+ * field as empty. That also works before Jackson 2.15, which ignores this annotation on records.
  */
 @JacksonAnnotationsInside
 @JsonSetter(nulls = Nulls.AS_EMPTY)
