@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Converts the map that a user's Jackson mapper passes to a {@code @JsonCreator} into a {@link
  * JsonPart}, so that the usual parsers can read it.
  *
- * <p>Besides Kubernetes' JSON, this accepts what Jackson wrote for earlier releases of this
- * library: the Java names of enum constants, such as {@code DATA_LOSS}, and numbers as times.
+ * <p>Besides Kubernetes' JSON, this accepts stored JSON from before format 3, which has the Java
+ * names of enum constants, such as {@code DATA_LOSS}, and numbers as times.
  */
 final class MappedJson {
 
@@ -38,7 +38,7 @@ final class MappedJson {
 
   /**
    * Converts JSON with findings, whose conditions can be of either kind. The two kinds differ only
-   * in which Java names of statuses are translated, and no release wrote those in a finding.
+   * in which Java names of statuses are translated, and no stored finding has those.
    */
   static JsonPart findings(Map<String, Object> json) {
     return volume(json);
@@ -73,7 +73,7 @@ final class MappedJson {
     return value == null ? NODES.nullNode() : NODES.textNode(value.toString());
   }
 
-  /** Converts the value of a field, and translates the enum names and times of earlier releases. */
+  /** Converts the value of a field, and translates Java enum names and numeric times. */
   private static JsonNode fieldToNode(
       String field, @Nullable Object value, UnaryOperator<String> statusToApiName) {
     if (value == null || value instanceof Map || value instanceof List) {

@@ -32,7 +32,7 @@ final class StatusCheck {
           "reportedHealthy",
           // A mapper writes these two if it serializes a status without this library's Jackson
           // annotations: it derives them from isReportedHealthy() and isHealthy(). They are
-          // accepted for compatibility with JSON that was stored that way.
+          // accepted so that JSON that was stored that way can be read.
           "isReportedHealthy",
           "healthy");
 
@@ -58,7 +58,7 @@ final class StatusCheck {
     if (containsHealthConditionsOrFindings(json)) {
       return false; // The JSON wraps a status, or is a PodStorageHealth.
     }
-    // Earlier releases named the list "conditions".
+    // Stored JSON from before format 3 names the list "conditions".
     return json.has("conditions") || isHealthyStatusWithoutList(json);
   }
 

@@ -62,8 +62,10 @@
  * either. Conditions, statuses and reports round-trip through a default {@code ObjectMapper} of
  * Jackson 2 or 3.
  *
- * <p>A released record never gains a component. An enum gains constants only if its Javadoc says
- * so; write a {@code default} in a {@code switch} over those.
+ * <p>A program that follows the guides keeps working with later versions of this library, unless an
+ * upgrade step in the changelog says otherwise. Later versions also read the JSON that this one
+ * stores. Anything else may change: a record may gain a component, and an enum a constant, so write
+ * a {@code default} in each {@code switch} over an enum.
  */
 @CheckReturnValue
 @NullMarked

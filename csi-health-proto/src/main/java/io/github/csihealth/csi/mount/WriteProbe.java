@@ -68,7 +68,7 @@ record WriteProbe(Path directory, Mount mount, DirectoryHistory history, VolumeA
    * <p>Unlike {@link Mount#placeOf}, this method does not normalize slashes. A subdirectory {@code
    * sub} becomes {@code //sub} if the mount's root is {@code /}. It becomes {@code /datasub} if the
    * root {@code /data} is mounted at {@code /}. That spelling must not change, because a probe has
-   * to find the file that an earlier release has left.
+   * to find the file that an earlier process has left on the volume.
    */
   private Mount.Place placeInName() {
     String path = mount.root() + directory.toString().substring(mount.point().length());

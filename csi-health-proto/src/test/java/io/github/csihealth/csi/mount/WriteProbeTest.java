@@ -45,11 +45,11 @@ class WriteProbeTest {
   }
 
   /**
-   * The name is spelled out here, because it must stay the same from release to release. That
-   * includes the double slash, of the mount's root "/" and the subdirectory "/data".
+   * The name is spelled out here, because files with this name are stored on volumes. That includes
+   * the double slash, of the mount's root "/" and the subdirectory "/data".
    */
   @Test
-  void aProbeBelowTheMountPointRemovesTheFileOfAnEarlierRelease() throws IOException {
+  void aProbeBelowTheMountPointRemovesTheFileOfAnEarlierProcess() throws IOException {
     Path directory = Files.createDirectory(point.resolve("data"));
     String bootId = Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
     String hashed = bootId + "Place[device=0:9, type=xfs, source=a, path=//data]";

@@ -65,9 +65,7 @@ public record Condition(
   }
 
   public String status() {
-    return value instanceof StorageHealthCondition storage
-        ? storage.statusText()
-        : ((VolumeHealthCondition) value).statusText();
+    return value.statusText();
   }
 
   public VolumeHealthStatusType severity() {
