@@ -98,45 +98,6 @@ public record Pod(
   }
 
   /**
-   * Creates a pod that is not running, and has no labels or annotated health. To read a pod from
-   * JSON, use {@link #parse}.
-   */
-  public Pod(
-      String namespace,
-      String name,
-      String uid,
-      Map<String, VolumeHealthStatus> volumeHealth,
-      List<String> problems,
-      String nodeName,
-      List<Volume> volumes) {
-    this(
-        namespace,
-        name,
-        uid,
-        volumeHealth,
-        problems,
-        nodeName,
-        volumes,
-        /* annotatedHealth= */ Map.of(),
-        /* labels= */ Map.of(),
-        /* isRunning= */ false);
-  }
-
-  /**
-   * Creates a pod that is not running, and has no node, volumes, labels or annotated health. To
-   * read a pod from JSON, use {@link #parse}.
-   */
-  public Pod(
-      String namespace,
-      String name,
-      String uid,
-      Map<String, VolumeHealthStatus> volumeHealth,
-      List<String> problems) {
-    this(
-        namespace, name, uid, volumeHealth, problems, /* nodeName= */ "", /* volumes= */ List.of());
-  }
-
-  /**
    * Parses a pod from the JSON that the API server of Kubernetes v1.37 or v1.38 returns. Health
    * that cannot be read is unknown, and {@link #problems} names the field.
    *

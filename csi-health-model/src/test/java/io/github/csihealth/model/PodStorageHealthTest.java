@@ -412,10 +412,25 @@ class PodStorageHealthTest {
     }
   }
 
+  private static Pod podOn(
+      String nodeName, Map<String, VolumeHealthStatus> health, List<Pod.Volume> volumes) {
+    return new Pod(
+        "shop",
+        "db",
+        "p1",
+        health,
+        /* problems= */ List.of(),
+        nodeName,
+        volumes,
+        /* annotatedHealth= */ Map.of(),
+        /* labels= */ Map.of(),
+        /* isRunning= */ false);
+  }
+
   @Test
   void noCsiNodeAffectsAPodThatIsNotScheduled() {
     var volumes = List.of(new Pod.Volume("data", "", /* isEphemeral= */ false, "d"));
-    Pod pending = new Pod("shop", "db", "p1", Map.of(), List.of(), "", volumes);
+    Pod pending = podOn(/* nodeName= */ "", Map.of(), volumes);
     CsiNode node = unreachableNode();
     assertThat(PodStorageHealth.of(pending, List.of(), List.of(), node).findings()).isEmpty();
   }
@@ -427,10 +442,7 @@ class PodStorageHealthTest {
         List.of(
             new Pod.Volume("data", "", /* isEphemeral= */ false, "d"),
             new Pod.Volume("logs", "", /* isEphemeral= */ false, "d"));
-    var pods =
-        List.of(
-            new Pod("shop", "db", "p1", health, List.of(), "n", volumes),
-            new Pod("shop", "web", "p2", Map.of(), List.of()));
+    var pods = List.of(podOn("n", health, volumes), podOn(/* nodeName= */ "", Map.of(), List.of()));
     assertThat(PodStorageHealth.ofAll(pods, List.of(), List.of(), List.of()))
         .extracting(PodStorageHealth::state)
         .containsExactly(HealthState.NOT_REPORTED, HealthState.NOT_REPORTED);
