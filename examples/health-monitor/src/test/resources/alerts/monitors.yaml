@@ -1,15 +1,8 @@
 # What is told about the monitors and their drivers, and when nothing is.
-rule_files: [../../../../deploy/alerts.yaml]
+rule_files: [../../../../chart/volume-alerts.yaml]
 evaluation_interval: 1m
 tests:
-  - name: no monitor at all
-    interval: 1m
-    promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
-        eval_time: 20m
-        exp_samples: [{labels: '{alertname="VolumeHealthNoProbes"}', value: 1}]
-
-  - name: a cluster without volumes, and an old monitor that counts no calls then
+  - name: a monitor that has counted no calls
     interval: 1m
     input_series:
       - {series: csi_health_monitor_build_info, values: 1x600}

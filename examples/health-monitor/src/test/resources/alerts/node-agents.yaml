@@ -1,18 +1,7 @@
 # Health that is not checked or not reported on a node.
-rule_files: [../../../../chart/alerts.yaml]
+rule_files: [../../../../chart/volume-alerts.yaml]
 evaluation_interval: 1m
 tests:
-  - name: no agent is scraped
-    interval: 1m
-    input_series:
-      - {series: 'up{job="other"}', values: 1x20}
-    promql_expr_test:
-      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 14m, exp_samples: []}
-      - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
-        eval_time: 15m
-        exp_samples:
-          - {labels: '{alertname="NodeHealthAgentDown"}', value: 1}
-
   - name: agents that do not work
     interval: 1m
     input_series:

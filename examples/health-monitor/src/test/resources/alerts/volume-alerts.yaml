@@ -1,4 +1,4 @@
-# The sources of csi_volume_health_status, and the alerts that differ from the deprecated ones.
+# The sources of csi_volume_health_status, and clusters that have only some of them.
 rule_files: [../../../../chart/volume-alerts.yaml]
 evaluation_interval: 1m
 tests:
@@ -88,9 +88,12 @@ tests:
         eval_time: 50m
         exp_samples: [{labels: '{alertname="VolumeHealthNoProbes"}', value: 1}]
 
-  - name: nothing is scraped
+  - name: neither a sidecar nor an agent is scraped
     interval: 1m
+    input_series:
+      - {series: 'up{job="other"}', values: 1x20}
     promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 14m, exp_samples: []}
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 15m
         exp_samples:

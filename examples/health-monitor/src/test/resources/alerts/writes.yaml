@@ -1,5 +1,5 @@
 # Health that claims do not store, and health that nobody knows.
-rule_files: [../../../../deploy/alerts.yaml]
+rule_files: [../../../../chart/volume-alerts.yaml]
 evaluation_interval: 1m
 tests:
   - name: the API server drops health for ever, which is told once

@@ -101,6 +101,51 @@ class VolumeAlertsRealTest {
   }
 
   @Test
+  void twoBriefFaultsStayQuietHoweverManyPodsSeeThem() throws Exception {
+    assertAlert(
+        "Inaccessible",
+        """
+        one pod    xxx.....xxx
+        other pod  xxx.....xxx
+        alert      ...........
+        """);
+  }
+
+  @Test
+  void theAlertLastsUntilTheLastPodIsRepaired() throws Exception {
+    assertAlert(
+        "Inaccessible",
+        """
+        one pod    xxxxxxxxxx
+        other pod  xxxxxxxxxxxxxxxxxxxxxxxxx
+        alert      ......###########################
+        """);
+  }
+
+  @Test
+  void gapsBeforeTheAlertDoNotResetItsCount() throws Exception {
+    assertAlert(
+        "Inaccessible",
+        """
+        pod    xxxx.xxxx.xxxx.xxxx.xxxx
+        alert  .......########################
+        """);
+  }
+
+  /** The guide leaves such pods to KubeJobFailed and KubePersistentVolumeFillingUp. */
+  @Test
+  void theShortPodsOfACronJobStayQuiet() throws Exception {
+    assertAlert(
+        "Degraded",
+        """
+        first pod   x
+        second pod  ..........x
+        third pod   ....................x
+        alert       .....................
+        """);
+  }
+
+  @Test
   void dataLossPagesAtOnce() throws Exception {
     assertAlert(
         "DataLoss",
