@@ -10,7 +10,6 @@ import com.google.common.collect.TreeBasedTable;
 import io.github.csihealth.examples.monitor.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
@@ -23,8 +22,7 @@ final class MetricHistory {
 
   private static final String FIRING = "ALERTS{alertstate=\"firing\", persistentvolumeclaim!=\"\"}";
 
-  static final String RULES = "chart/volume-alerts.yaml";
-  static final String DEPRECATED_RULES = "chart/alerts.yaml";
+  private static final Path RULES = Path.of("chart/volume-alerts.yaml");
 
   private final Shell shell;
   private final Supplier<Stream<String>> scrape;
@@ -54,11 +52,17 @@ final class MetricHistory {
   }
 
   void assertNoAlert(Path folder) throws Exception {
-    for (String rules : List.of(RULES, DEPRECATED_RULES)) {
-      ObjectNode file = toTestFile(rules);
-      addQuery(file, "count_over_time(ALERTS[1d])", minutes - 1); // It expects no sample.
-      assertPasses(file, folder);
-    }
+    assertNeverPresent("ALERTS", folder);
+  }
+
+  void assertNoAlertAboutAPvc(Path folder) throws Exception {
+    assertNeverPresent(FIRING, folder);
+  }
+
+  private void assertNeverPresent(String series, Path folder) throws Exception {
+    ObjectNode file = toTestFile();
+    addQuery(file, "count_over_time(" + series + "[1d])", minutes - 1); // It expects no sample.
+    assertPasses(file, folder);
   }
 
   /**
@@ -66,12 +70,7 @@ final class MetricHistory {
    * about a PVC ever does.
    */
   void assertOneAlertFrom(int start, Path folder) throws Exception {
-    assertOneAlertFrom(start, RULES, folder);
-    assertOneAlertFrom(start, DEPRECATED_RULES, folder);
-  }
-
-  void assertOneAlertFrom(int start, String rules, Path folder) throws Exception {
-    ObjectNode file = toTestFile(rules);
+    ObjectNode file = toTestFile();
     for (int minute = start; minute < minutes; minute++) {
       for (String alerts : new String[] {FIRING, "count_over_time(" + FIRING + "[1d])"}) {
         addQuery(file, "count(" + alerts + ")", minute)
@@ -84,9 +83,9 @@ final class MetricHistory {
   }
 
   /** Returns the input of {@code promtool test rules}, with the series but no queries yet. */
-  private ObjectNode toTestFile(String rules) {
+  private ObjectNode toTestFile() {
     ObjectNode file = new JsonMapper().createObjectNode();
-    file.putArray("rule_files").add(Path.of(rules).toAbsolutePath().toString());
+    file.putArray("rule_files").add(RULES.toAbsolutePath().toString());
     ObjectNode test = file.putArray("tests").addObject().put("interval", "1m");
     for (Map.Entry<String, Map<Integer, String>> series : values.rowMap().entrySet()) {
       var text = new StringJoiner(" ");

@@ -44,14 +44,8 @@ class QuietClusterTestPlan {
   private static final String DOCUMENTED_FLAGS =
       "--fail-on=Inaccessible --fail-on-gaps --accept-gap=not-mounted,not-csi,terminating";
 
-  /**
-   * The minute, counted from 0, by which both rule files report an Inaccessible volume.
-   * CsiVolumeInaccessible needs seven samples, and NodeVolumeInaccessible has {@code for: 5m}.
-   */
+  /** The minute, counted from 0, in which CsiVolumeInaccessible has its seven samples. */
   private static final int INACCESSIBLE_ALERT_MINUTE = 6;
-
-  /** NodeClaimDegraded fires when a fault returns after it has ended twice. */
-  private static final int THIRD_RUN_MINUTE = 20;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private static Path folder;
@@ -149,7 +143,7 @@ class QuietClusterTestPlan {
 
   @Test
   @Order(4)
-  void thePodsOfACronJobOnAFullVolumeKeepOneAlertFiring() throws Exception {
+  void thePodsOfACronJobOnAFullVolumeAreReportedButRaiseNoAlert() throws Exception {
     cluster.disks().run("memory backups size=1m; fill backups");
     cluster.pods().createBoundClaim("backups", BindDriver.NAME);
     var history = new MetricHistory(cluster.shell(), this::scrapeAfterAWholeRound);
@@ -163,8 +157,8 @@ class QuietClusterTestPlan {
       cluster.pods().awaitRemoval(pod);
       history.recordMinutes(9);
     }
-    // The current rules leave such short pods to KubeJobFailed and KubePersistentVolumeFillingUp.
-    history.assertOneAlertFrom(THIRD_RUN_MINUTE, MetricHistory.DEPRECATED_RULES, folder);
+    // The rules leave such short pods to KubeJobFailed and KubePersistentVolumeFillingUp.
+    history.assertNoAlertAboutAPvc(folder);
   }
 
   @Test

@@ -33,6 +33,9 @@ class LiveAlertsRealIT {
   private static final String SHOP = "PVC shop/data-0 has lost data";
   private static final String BANK = "PVC bank/data-0 has lost data";
 
+  /** The agent and the kubelet in {@code node-metrics.txt} both report this fault. */
+  private static final String ON_NODE = "PVC shop/data-0 is degraded";
+
   private final InMemoryApiServer server = InMemoryApiServer.start();
   private final FakeDriver driver = FakeDriver.start();
   private final int port = Ports.free();
@@ -55,7 +58,8 @@ class LiveAlertsRealIT {
     }
     startMonitor();
     try (var prometheus = new Prometheus(port, folder, honorsLabels)) {
-      monitor.until("two alerts", () -> alertsAboutPvcs(prometheus).equals(Set.of(SHOP, BANK)));
+      monitor.until(
+          "three alerts", () -> alertsAboutPvcs(prometheus).equals(Set.of(SHOP, BANK, ON_NODE)));
 
       // Each panel of the dashboard has data.
       var dashboard = new JsonMapper().readTree(Path.of("deploy/dashboard.json").toFile());
@@ -70,17 +74,20 @@ class LiveAlertsRealIT {
       driver.fail(LIST_VOLUME_HEALTH, Status.UNAVAILABLE);
       driver.fail(GET_VOLUME_HEALTH, Status.UNAVAILABLE);
       startMonitor();
+      // Without the last known health, CsiVolumeDataLoss would resolve after 10 seconds.
       monitor.until(
-          "the new monitor knows nothing",
+          "the new monitor has known nothing for 15 seconds",
           () ->
               prometheus.hasResult("csi_volume_health_probe_total{result=\"error\"} > 0")
-                  && !prometheus.hasResult("csi_controller_volume_health_status"));
-      assertThat(alertsAboutPvcs(prometheus)).containsExactlyInAnyOrder(SHOP, BANK);
+                  && !prometheus.hasResult(
+                      "last_over_time(csi_controller_volume_health_status[15s])"));
+      assertThat(alertsAboutPvcs(prometheus)).containsExactlyInAnyOrder(SHOP, BANK, ON_NODE);
 
       driver.healthy("bank");
       driver.recover(LIST_VOLUME_HEALTH);
       driver.recover(GET_VOLUME_HEALTH);
-      monitor.until("one alert", () -> alertsAboutPvcs(prometheus).equals(Set.of(SHOP)));
+      monitor.until(
+          "one alert resolves", () -> alertsAboutPvcs(prometheus).equals(Set.of(SHOP, ON_NODE)));
     }
   }
 

@@ -1,17 +1,21 @@
 package io.github.csihealth.examples.monitor.alerts;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
+import io.github.csihealth.examples.monitor.Yaml;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.StreamSupport;
 
 /**
  * A real Prometheus that scrapes a monitor each second, with the labels that the Prometheus
- * Operator adds, and knows the alerts in {@code deploy}. It also scrapes a fixed sample of the
- * metrics of a node.
+ * Operator adds, and evaluates the chart's rules. It also scrapes a fixed sample of the metrics of
+ * a node. The alerts about volumes count seconds instead of minutes.
  */
 public final class Prometheus implements AutoCloseable {
 
@@ -28,11 +32,12 @@ public final class Prometheus implements AutoCloseable {
    *     both
    */
   public Prometheus(int target, Path folder, boolean honorsLabels) throws IOException {
+    Files.writeString(folder.resolve("rules.yaml"), rulesWithFastVolumeAlerts());
     Files.writeString(
         folder.resolve("config.yaml"),
         """
             global: {scrape_interval: 1s, evaluation_interval: 1s}
-            rule_files: ["%s"]
+            rule_files: [rules.yaml]
             scrape_configs:
               - job_name: csi-health/csi-health-monitor
                 honor_labels: %s
@@ -43,13 +48,20 @@ public final class Prometheus implements AutoCloseable {
                   - targets: ["127.0.0.1:%d"]
                     labels: {job: node, namespace: csi-health-node, pod: agent-0}
             """
-            .formatted(
-                Path.of("deploy/alerts.yaml").toAbsolutePath(),
-                honorsLabels,
-                !honorsLabels,
-                target,
-                node.getAddress().getPort()));
+            .formatted(honorsLabels, !honorsLabels, target, node.getAddress().getPort()));
     server = new ToolServer("prometheus", folder);
+  }
+
+  /** The other rules keep their times, so that none of them expires while a test waits. */
+  private static String rulesWithFastVolumeAlerts() throws IOException {
+    JsonNode rules = Yaml.parse(Files.readString(AlertHistory.RULES));
+    for (JsonNode alert : rules.findParents("alert")) {
+      if (alert.path("alert").asText().startsWith("CsiVolume")) {
+        String query = alert.path("expr").asText();
+        ((ObjectNode) alert).put("expr", ToolServer.withMinuteOf(Duration.ofSeconds(1), query));
+      }
+    }
+    return rules.toString();
   }
 
   private static HttpServer serveNodeMetrics() throws IOException {
