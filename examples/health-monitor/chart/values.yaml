@@ -81,13 +81,11 @@ podMonitor:
   # For example 30s. The defaults are those of your Prometheus.
   interval: ""
   scrapeTimeout: ""
+# The alerts of volume-alerts.yaml, which cover both the agent and the sidecar.
 prometheusRule:
   enabled: false
   labels: {}
-  # Set this too. It selects volume-alerts.yaml, which covers the agent and the sidecar, instead of the
-  # deprecated alerts.yaml.
-  volumeAlerts: false
-  # The address of your copy of docs/alerts.md, for the alerts' runbook_url. Needs volumeAlerts.
+  # The address of your copy of docs/alerts.md, for the alerts' runbook_url.
   runbookUrl: ""
   # Names of alerts to leave out, for example [CsiVolumeUnknown].
   disabledAlerts: []

@@ -1,4 +1,8 @@
 {{- if .Values.prometheusRule.enabled }}
+{{- /* The schema could reject this too, but not say what to do. */}}
+{{- if not (dig "volumeAlerts" true .Values.prometheusRule) }}
+{{- fail "prometheusRule.volumeAlerts cannot be false, because volume-alerts.yaml has the chart's only alerts. Check that your Alertmanager routes match their names (see CHANGELOG.md#upgrade-steps), and then remove the value or set it to true." }}
+{{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -7,20 +11,14 @@ metadata:
   labels:
     {{- include "csi-health-node.labels" . | fromYaml | merge (dict) .Values.prometheusRule.labels | toYaml | nindent 4 }}
 spec:
-  {{- $file := "alerts.yaml" }}
-  {{- if .Values.prometheusRule.volumeAlerts }}
-  {{- $file = "volume-alerts.yaml" }}
-  {{- else if .Values.prometheusRule.runbookUrl }}
-  {{- fail "prometheusRule.runbookUrl needs prometheusRule.volumeAlerts=true" }}
-  {{- end }}
   {{- /* The pattern below needs LF, and Git on Windows checks files out with CRLF. */}}
-  {{- $allRules := .Files.Get $file | replace "\r\n" "\n" }}
+  {{- $allRules := .Files.Get "volume-alerts.yaml" | replace "\r\n" "\n" }}
   {{- $rules := $allRules }}
   {{- range .Values.prometheusRule.disabledAlerts }}
   {{- /* An alert, with the lines that are indented further. */}}
   {{- $alert := printf "      - alert: %s\n(        .*\n)*" (regexQuoteMeta .) }}
   {{- if not (regexMatch $alert $allRules) }}
-  {{- fail (print "prometheusRule.disabledAlerts has " . ", which is not an alert in " $file) }}
+  {{- fail (print "prometheusRule.disabledAlerts has " . ", which is not an alert in volume-alerts.yaml") }}
   {{- end }}
   {{- $rules = regexReplaceAll $alert $rules "" }}
   {{- end }}

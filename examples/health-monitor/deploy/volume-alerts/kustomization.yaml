@@ -1,5 +1,5 @@
 # The alerts for the sidecar and the node agent, and a PodMonitor for the agent. They need the Prometheus
-# Operator, and replace node/monitoring. Without the agent, also set a namespace that exists. In your kustomization.yaml:
+# Operator. Without the agent, also set a namespace that exists. In your kustomization.yaml:
 #
 #   resources: [<this folder>]
 #   labels: [{pairs: {<a label that your Prometheus selects>: <its value>}}]

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the real Helm renders from the chart of the node agent. */
 @NeedsTools("kubectl")
@@ -42,6 +43,7 @@ class ChartRealTest {
           pod-security.kubernetes.io/enforce: privileged
       """;
 
+  private static final Path RULES = Path.of("chart/volume-alerts.yaml");
   private static final String DEFAULT_GROUP = "65533";
 
   private Shell shell;
@@ -62,15 +64,13 @@ class ChartRealTest {
     assertThat(objects.containsKey("ValidatingAdmissionPolicyBinding")).isEqualTo(annotates);
   }
 
-  @ParameterizedTest
-  @CsvSource({"deploy/node/monitoring, false", "deploy/volume-alerts, true"})
-  void thePlainMonitoringIsTheOutputOfTheChart(Path folder, boolean volumeAlerts) throws Exception {
+  @Test
+  void thePlainMonitoringIsTheOutputOfTheChart() throws Exception {
     assertThat(
             assertGenerated(
-                folder.resolve("monitoring.yaml"),
+                Path.of("deploy/volume-alerts/monitoring.yaml"),
                 "# Generated from the Helm chart by ChartRealTest.\n",
                 "--set podMonitor.enabled=true,prometheusRule.enabled=true"
-                    + (volumeAlerts ? ",prometheusRule.volumeAlerts=true" : "")
                     + " -s templates/pod-monitor.yaml -s templates/prometheus-rule.yaml"))
         .containsOnlyKeys("PodMonitor", "PrometheusRule");
   }
@@ -182,7 +182,7 @@ class ChartRealTest {
             securityContext: {runAsGroup: 0, readOnlyRootFilesystem: false, capabilities: {add: [DAC_READ_SEARCH]}}
             podSecurityContext: {fsGroup: 7}
             podMonitor: {enabled: true, interval: 15s}
-            prometheusRule: {enabled: true, disabledAlerts: [NodeVolumeUnknown, NodeHealthWritesFailing]}
+            prometheusRule: {enabled: true, disabledAlerts: [CsiVolumeUnknown, NodeHealthWritesFailing]}
             networkPolicy: {enabled: true, from: [{podSelector: {}}]}
             """);
     Map<String, JsonNode> objects = byKind(render("-f " + values));
@@ -194,11 +194,11 @@ class ChartRealTest {
         .contains("\"drop\":[\"ALL\"]", "\"add\":[\"DAC_READ_SEARCH\"]")
         .contains("\"fsGroup\":7", "\"supplementalGroups\":[0]");
     assertThat(objects.get("PodMonitor").findValuesAsText("interval")).containsExactly("15s");
-    List<String> all = rulesIn("alerts.yaml").findValuesAsText("alert");
+    List<String> all = rules().findValuesAsText("alert");
     assertThat(objects.get("PrometheusRule").findValuesAsText("alert"))
         .isSubsetOf(all)
         .hasSize(all.size() - 2)
-        .doesNotContain("NodeVolumeUnknown", "NodeHealthWritesFailing");
+        .doesNotContain("CsiVolumeUnknown", "NodeHealthWritesFailing");
     assertThat(objects.get("NetworkPolicy").findValue("from")).hasSize(1);
     assertThat(render("--set networkPolicy.enabled=true"))
         .contains("policyTypes: [Ingress]")
@@ -207,16 +207,16 @@ class ChartRealTest {
 
   /** The chart inserts the URL with a regex replacement, which must not expand its "$1". */
   @Test
-  void theVolumeAlertsCanBeDisabledAndLinkToOtherRunbooks() throws Exception {
+  void alertsCanBeDisabledAndLinkToOtherRunbooks() throws Exception {
     String values =
-        "--set 'prometheusRule.enabled=true,prometheusRule.volumeAlerts=true,"
+        "--set 'prometheusRule.enabled=true,"
             + "prometheusRule.disabledAlerts={CsiVolumeUnknown},prometheusRule.runbookUrl=https://wiki.example.com/$1'";
     JsonNode rule = byKind(render(values)).get("PrometheusRule");
 
     List<String> alerts = rule.findValuesAsText("alert");
     assertThat(alerts)
         .contains("CsiVolumeDegraded", "NodeStorageUnreachable")
-        .doesNotContain("CsiVolumeUnknown", "NodeVolumeDegraded");
+        .doesNotContain("CsiVolumeUnknown");
     assertThat(rule.findValuesAsText("runbook_url"))
         .isEqualTo(
             alerts.stream()
@@ -226,18 +226,26 @@ class ChartRealTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"alerts.yaml, .*", "volume-alerts.yaml, .*", "volume-alerts.yaml, VolumeHealth.*"})
-  void allAlertsOfAGroupCanBeDisabled(String file, String disabledNames) throws Exception {
-    List<String> all = rulesIn(file).findValuesAsText("alert");
+  @ValueSource(strings = {".*", "VolumeHealth.*"})
+  void allAlertsOfAGroupCanBeDisabled(String disabledNames) throws Exception {
+    List<String> all = rules().findValuesAsText("alert");
     List<String> disabled = all.stream().filter(name -> name.matches(disabledNames)).toList();
     List<String> others = all.stream().filter(name -> !name.matches(disabledNames)).toList();
     String values =
-        "--set 'prometheusRule.enabled=true,prometheusRule.volumeAlerts=%s,prometheusRule.disabledAlerts={%s}'"
-            .formatted(file.startsWith("volume"), String.join(",", disabled));
+        "--set 'prometheusRule.enabled=true,prometheusRule.disabledAlerts={%s}'"
+            .formatted(String.join(",", disabled));
     JsonNode rule = byKind(render(values)).get("PrometheusRule");
 
     assertThat(rule.findValues("rules")).isNotEmpty().allMatch(JsonNode::isArray);
     assertThat(rule.findValuesAsText("alert")).isEqualTo(others);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "false, true", "false, false"})
+  void theValueVolumeAlertsChangesNoObject(boolean enabled, boolean volumeAlerts) throws Exception {
+    String values = "--set prometheusRule.enabled=" + enabled;
+    assertThat(render(values + ",prometheusRule.volumeAlerts=" + volumeAlerts))
+        .isEqualTo(render(values));
   }
 
   /** Git on Windows checks the chart out with CRLF line endings. */
@@ -253,12 +261,12 @@ class ChartRealTest {
     String command =
         TEMPLATE
             + IMAGE
-            + "--set 'prometheusRule.enabled=true,prometheusRule.disabledAlerts={NodeVolumeUnknown}'";
+            + "--set 'prometheusRule.enabled=true,prometheusRule.disabledAlerts={CsiVolumeUnknown}'";
 
     Map<String, JsonNode> objects = byKind(shell.run("cd '" + copy + "'; " + command));
     assertThat(objects.get("PrometheusRule").findValuesAsText("alert"))
         .isNotEmpty()
-        .doesNotContain("NodeVolumeUnknown");
+        .doesNotContain("CsiVolumeUnknown");
     assertThat(objects).isEqualTo(byKind(shell.run(command)));
   }
 
@@ -302,9 +310,8 @@ class ChartRealTest {
     "podLabels.helm\\.sh/chart=x, podLabels cannot set",
     "image.repository=, set image.repository",
     "podMonitor.enable=true, enable",
-    "'prometheusRule.enabled=true,prometheusRule.disabledAlerts={NodeVolume}', not an alert",
-    "'prometheusRule.enabled=true,prometheusRule.volumeAlerts=true,prometheusRule.disabledAlerts={NodeVolumeUnknown}', not an alert in volume-alerts.yaml",
-    "'prometheusRule.enabled=true,prometheusRule.runbookUrl=https://wiki.example.com', needs prometheusRule.volumeAlerts",
+    "'prometheusRule.enabled=true,prometheusRule.disabledAlerts={CsiVolume}', not an alert in volume-alerts.yaml",
+    "'prometheusRule.enabled=true,prometheusRule.volumeAlerts=false', remove the value or set it to true",
     "prometheusRule.runbookUrl=https://wiki.example.com/#alerts, runbookUrl",
     "securityContext.runAsUser=1000, runAsUser",
     "resources.limit.cpu=1, limit",
@@ -332,9 +339,9 @@ class ChartRealTest {
     assertThat(monitor.findValuesAsText("honorLabels")).containsExactly("true");
     assertThat(monitor.at("/metadata/labels/release").asText()).isEqualTo("a");
 
-    String alerts = Files.readString(Path.of("chart/alerts.yaml"));
+    String alerts = Files.readString(RULES);
     JsonNode rule = objects.get("PrometheusRule");
-    assertThat(rule.path("spec")).isEqualTo(rulesIn("alerts.yaml"));
+    assertThat(rule.path("spec")).isEqualTo(rules());
     assertThat(rule.at("/metadata/labels/release").asText()).isEqualTo("b");
     assertThat(alerts).contains("container=" + pod.at("/spec/containers/0/name"));
   }
@@ -362,8 +369,8 @@ class ChartRealTest {
     return shell.run("! " + TEMPLATE + IMAGE + flags + " 2>&1");
   }
 
-  private static JsonNode rulesIn(String file) throws IOException {
-    return Yaml.parse(Files.readString(Path.of("chart", file)));
+  private static JsonNode rules() throws IOException {
+    return Yaml.parse(Files.readString(RULES));
   }
 
   private static Map<String, JsonNode> byKind(String yaml) {

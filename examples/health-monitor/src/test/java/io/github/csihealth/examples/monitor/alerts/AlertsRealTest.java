@@ -10,15 +10,7 @@ class AlertsRealTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        "claims",
-        "monitors",
-        "writes",
-        "node-volumes",
-        "node-claims",
-        "node-agents",
-        "volume-alerts"
-      })
+      strings = {"claims", "monitors", "writes", "node-volumes", "node-agents", "volume-alerts"})
   void alertsFireOnlyWhenTheirConditionHolds(String histories) throws Exception {
     AlertHistory.assertPasses("src/test/resources/alerts/" + histories + ".yaml");
   }

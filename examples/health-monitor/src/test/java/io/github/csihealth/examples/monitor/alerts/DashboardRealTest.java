@@ -72,40 +72,14 @@ class DashboardRealTest {
     history.evaluate(folder);
   }
 
+  /** Plays an hour of faults and half an hour without, in which every alert about a PVC fires. */
   @ParameterizedTest
   @FieldSource("NAMESPACES")
   void aTableShowsAVolumeWheneverAnAlertOnItFires(String namespaceLabels) throws Exception {
-    assertShownWhileFiring(
-        new AlertHistory(AlertHistory.RULES),
-        namespaceLabels,
+    var history = new AlertHistory(AlertHistory.RULES);
+    List<String> alerts =
         List.of(
-            "CsiVolumeDataLoss", "CsiVolumeInaccessible", "CsiVolumeDegraded", "CsiVolumeUnknown"));
-  }
-
-  @ParameterizedTest
-  @FieldSource("NAMESPACES")
-  void aTableShowsAVolumeWheneverADeprecatedAlertOnItFires(String namespaceLabels)
-      throws Exception {
-    assertShownWhileFiring(
-        new AlertHistory(Path.of("chart/alerts.yaml"), Path.of("deploy/alerts.yaml")),
-        namespaceLabels,
-        List.of(
-            "NodeVolumeDataLoss",
-            "NodeVolumeInaccessible",
-            "NodeVolumeDegraded",
-            "NodeVolumeUnknown",
-            "NodeClaimInaccessible",
-            "NodeClaimDegraded",
-            "KubeletVolumeAbnormal",
-            "VolumeHealthDataLoss",
-            "VolumeHealthInaccessible",
-            "VolumeHealthDegraded",
-            "VolumeHealthNotFound"));
-  }
-
-  /** Plays an hour of faults and half an hour without, in which exactly these alerts fire. */
-  private void assertShownWhileFiring(
-      AlertHistory history, String namespaceLabels, List<String> alerts) throws Exception {
+            "CsiVolumeDataLoss", "CsiVolumeInaccessible", "CsiVolumeDegraded", "CsiVolumeUnknown");
     assertThat(history.alertsAboutPvcs()).as("the list is complete").hasSameElementsAs(alerts);
     addEveryFaultForAnHour(history, namespaceLabels);
     String notShown =

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every current alert, with a second scrape job and with a lost scrape. */
+/** Every alert, with a second scrape job and with a lost scrape. */
 @NeedsTools("promtool")
 class ScrapeSetupsRealTest {
   // Times are in minutes.

@@ -81,8 +81,6 @@ class DeployFilesTest {
     Set<String> node =
         Sets.union(Set.copyOf(namesIn(scrape)), Sets.union(OF_KUBELET, OF_PROMETHEUS_FOR_NODES));
     return Stream.of(
-        Arguments.of("deploy/alerts.yaml", controller),
-        Arguments.of("chart/alerts.yaml", node),
         Arguments.of(
             "chart/volume-alerts.yaml",
             Sets.union(Sets.union(controller, node), Set.of(RECORDED_BY_A_RULE))),
