@@ -1,4 +1,4 @@
-# An example of a whole driver. For your own, the component sidecar is better: see docs/sidecar.md.
+# An example of a whole driver with the sidecar. To add the sidecar to your own, see docs/sidecar.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: csi-health
@@ -6,7 +6,7 @@ resources:
   - namespace.yaml
   - driver.yaml
 components:
-  - component
+  - sidecar
 images:
   - name: csi-driver
     newTag: latest

@@ -25,11 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * What the real kustomize makes of typical CSI drivers and the components in {@code deploy}. Two of
- * them add the monitor: "sidecar", and "component", which is that of the first release and keeps
- * its behavior.
- */
+/** What the real kustomize makes of typical CSI drivers and the components in {@code deploy}. */
 @NeedsTools("kubectl")
 class KustomizeRealTest {
 
@@ -231,19 +227,18 @@ class KustomizeRealTest {
       useHeadersInDisplayName = true,
       textBlock =
           """
-          driver      | base      | added       | variable                          | resource               | verb
-          statefulset | sidecar   | annotations | HEALTH_MONITOR_ANNOTATE_CLAIMS    | persistentvolumeclaims | patch
-          statefulset | sidecar   | secrets     | HEALTH_MONITOR_USE_VOLUME_SECRETS | secrets                | get
-          deployment  | component | annotations | HEALTH_MONITOR_ANNOTATE_CLAIMS    | persistentvolumeclaims | patch
-          deployment  | component | secrets     | HEALTH_MONITOR_USE_VOLUME_SECRETS | secrets                | get
+          driver      | added       | variable                          | resource               | verb
+          statefulset | annotations | HEALTH_MONITOR_ANNOTATE_CLAIMS    | persistentvolumeclaims | patch
+          statefulset | secrets     | HEALTH_MONITOR_USE_VOLUME_SECRETS | secrets                | get
+          deployment  | annotations | HEALTH_MONITOR_ANNOTATE_CLAIMS    | persistentvolumeclaims | patch
+          deployment  | secrets     | HEALTH_MONITOR_USE_VOLUME_SECRETS | secrets                | get
           """)
   void optionalComponentsSetAVariableAndAddAPermission(
-      String driver, String base, String added, String variable, String resource, String verb)
-      throws Exception {
-    Built before = build(manifestsOf(driver), base);
+      String driver, String added, String variable, String resource, String verb) throws Exception {
+    Built before = build(manifestsOf(driver), "sidecar");
     List<JsonNode> expected = Lists.newArrayList(before.onlyMonitor().path("env"));
     expected.add(Yaml.parse("{name: %s, value: 'true'}".formatted(variable)));
-    Built after = build(manifestsOf(driver), base, added);
+    Built after = build(manifestsOf(driver), "sidecar", added);
     assertThat(after.monitors()).hasSize(1);
     assertThat(after.isMonitorLast()).isTrue();
     assertThat(after.onlyMonitor().path("env")).containsExactlyInAnyOrderElementsOf(expected);
@@ -259,9 +254,8 @@ class KustomizeRealTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"statefulset, sidecar", "deployment, component"})
-  void theAdviceInTheSecretsComponentRemovesOnlyItsPermission(String driver, String component)
-      throws Exception {
+  @ValueSource(strings = {"statefulset", "deployment"})
+  void theAdviceInTheSecretsComponentRemovesOnlyItsPermission(String driver) throws Exception {
     String text = Files.readString(Path.of("deploy/secrets/kustomization.yaml"));
     Matcher advice = Pattern.compile("delete the patch for the (\\w+) from it").matcher(text);
     assertThat(advice.find()).as("the comment names a patch by its target").isTrue();
@@ -270,10 +264,10 @@ class KustomizeRealTest {
         copy.path("patches"), patch -> patch.at("/target/kind").asText().equals(advice.group(1)));
     Path narrow = Files.createDirectory(folder.resolve("narrow"));
     Files.writeString(narrow.resolve("kustomization.yaml"), copy.toString());
-    Built withoutSecrets = build(manifestsOf(driver), component);
+    Built withoutSecrets = build(manifestsOf(driver), "sidecar");
 
     // Append the edited copy to the list "components: [...]".
-    replaceInLastKustomization(component + "]", component + ", narrow]");
+    replaceInLastKustomization("sidecar]", "sidecar, narrow]");
     Built after = kustomize();
     assertThat(after.objects()).isEqualTo(withoutSecrets.objects());
     assertThat(after.isMonitorLast()).isTrue();
@@ -282,55 +276,16 @@ class KustomizeRealTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    // driver, component, namespace
-    "statefulset, sidecar, storage",
-    "scraped, sidecar, file-csi",
-    "deployment, component, storage"
-  })
-  void thePodMonitorIsWhereTheMonitorIs(String driver, String component, String namespace)
-      throws Exception {
-    Built before = build(manifestsOf(driver), component);
-    Built after = build(manifestsOf(driver), component, "pod-monitor");
+  @CsvSource({"statefulset, storage", "scraped, file-csi", "deployment, storage"})
+  void thePodMonitorIsWhereTheMonitorIs(String driver, String namespace) throws Exception {
+    Built before = build(manifestsOf(driver), "sidecar");
+    Built after = build(manifestsOf(driver), "sidecar", "pod-monitor");
     assertThat(after.objects())
         .containsAllEntriesOf(before.objects())
         .hasSize(before.objects().size() + 1);
     assertThat(
             after.objects().get("PodMonitor csi-health-monitor").at("/metadata/namespace").asText())
         .isEqualTo(namespace);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    // driver, scraped port, default container
-    "deployment, 8080, disk-plugin",
-    "scraped, 9180, file-csi",
-    "helm, 8080, block-driver"
-  })
-  void theFirstComponentAddsOnlyAnnotationsThatThePodDoesNotHave(
-      String driver, String scrapedPort, String defaultContainer) throws Exception {
-    Built before = build(manifestsOf(driver));
-    Built after = build(manifestsOf(driver), "component");
-    assertThat(after.monitors()).hasSize(1);
-    assertThat(after.onlyMonitor().findValuesAsText("containerPort")).containsExactly("8080");
-    before
-        .objects()
-        .forEach(
-            (name, object) -> {
-              JsonNode now = after.objects().get(name);
-              if (name.matches("Deployment .*")) {
-                JsonNode annotations = now.at("/spec/template/metadata/annotations");
-                assertThat(annotations.path("prometheus.io/port").asText()).isEqualTo(scrapedPort);
-                assertThat(annotations.path("prometheus.io/scrape").asText()).isEqualTo("true");
-                assertThat(annotations.path("kubectl.kubernetes.io/default-container").asText())
-                    .isEqualTo(defaultContainer);
-                assertThat(now.path("metadata")).isEqualTo(object.path("metadata"));
-                assertThat(now.at("/spec/template/spec"))
-                    .isEqualTo(object.at("/spec/template/spec"));
-              } else {
-                assertThat(now).isEqualTo(object);
-              }
-            });
   }
 
   private static String controller(String podFields, String containers) {

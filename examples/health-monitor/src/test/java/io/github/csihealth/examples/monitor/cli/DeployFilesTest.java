@@ -4,8 +4,6 @@ import static io.github.csihealth.examples.monitor.LoggingProgram.NO_CLUSTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
-import io.fabric8.kubernetes.api.model.apps.Deployment;
-import io.fabric8.kubernetes.client.utils.Serialization;
 import io.github.csihealth.examples.monitor.LoggingProgram;
 import io.github.csihealth.examples.monitor.Program;
 import io.github.csihealth.examples.monitor.base.ExitException.Code;
@@ -124,23 +122,6 @@ class DeployFilesTest {
             time -> GoFlags.toDuration(time.group(1)).compareTo(interval.multipliedBy(2)) >= 0);
   }
 
-  /** The program looks for its driver only once it has accepted all flags. */
-  @Test
-  void theSidecarManifestUsesOnlyExistingFlags(@TempDir Path folder) throws IOException {
-    String socket = folder.resolve("s").toString();
-    Deployment sidecar =
-        Serialization.unmarshal(
-            Files.readString(Path.of("deploy/component/sidecar.yaml")), Deployment.class);
-    Stream<String> flags =
-        sidecar.getSpec().getTemplate().getSpec().getContainers().get(0).getArgs().stream()
-            .map(flag -> flag.replace(":8080", "localhost:0").replace("/csi/csi.sock", socket));
-    LoggingProgram.run(
-            Stream.of(Stream.of("run", NO_CLUSTER, "--timeout=1ms"), flags)
-                .flatMap(arguments -> arguments)
-                .toArray(String[]::new))
-        .assertFailed(Code.NO_DRIVER, socket);
-  }
-
   @Test
   void theChartUsesFlagsOfTheNodeAgent() throws IOException {
     String help = Program.run("node", "--help").out();
@@ -152,6 +133,7 @@ class DeployFilesTest {
         .allSatisfy(flag -> assertThat(help).containsPattern(flag.group() + "[^a-z-]"));
   }
 
+  /** The program looks for its driver only once it has accepted all variables. */
   @Test
   void theSidecarManifestSetsValidVariables(@TempDir Path folder) throws IOException {
     String socket = folder.resolve("s").toString();

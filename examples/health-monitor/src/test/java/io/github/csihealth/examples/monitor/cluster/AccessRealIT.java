@@ -137,7 +137,7 @@ class AccessRealIT {
   }
 
   private Set<String> grantedPermissions() {
-    return cluster.manifest("component/rbac.yaml").stream()
+    return cluster.sidecarRbac().stream()
         .flatMap(object -> rulesOf(object).stream())
         .flatMap(AccessRealIT::permissionsOf)
         .collect(Collectors.toSet());
@@ -266,7 +266,7 @@ class AccessRealIT {
 
   /** Returns a new copy of the first object of this type in the RBAC of the deployment. */
   private <T> T deployed(Class<T> type) {
-    return cluster.manifest("component/rbac.yaml").stream()
+    return cluster.sidecarRbac().stream()
         .filter(type::isInstance)
         .map(type::cast)
         .findFirst()

@@ -14,8 +14,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.github.csihealth.examples.monitor.Shell;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -125,21 +123,11 @@ class InstallRealIT {
   }
 
   @Test
-  void theSidecarJoinsTheDeploymentOfADriverAndItsPodsNeedNoPrivilege() throws Exception {
-    Path sidecar = Path.of("deploy/component/sidecar.yaml");
+  void theWholeExampleIsValidAndItsPodsNeedNoPrivilege() throws Exception {
+    String applied =
+        shell.run("kubectl apply -k deploy --validate=strict --dry-run=server -o yaml");
     Deployment deployment =
-        cluster
-            .admin
-            .apps()
-            .deployments()
-            .inNamespace(DEPLOYED)
-            .withName("csi-driver-controller")
-            .patch(
-                new PatchContext.Builder()
-                    .withPatchType(PatchType.STRATEGIC_MERGE) // As in kustomize.
-                    .withFieldValidation("Strict")
-                    .build(),
-                Files.readString(sidecar).replace("name: any", "name: csi-driver-controller"));
+        getOnlyElement(filter(cluster.admin.resourceList(applied).items(), Deployment.class));
     PodTemplateSpec template = deployment.getSpec().getTemplate();
     assertThat(template.getSpec().getContainers()).hasSize(2);
     template.getMetadata().setName("pod");

@@ -53,9 +53,10 @@ final class RealCluster implements AutoCloseable {
     }
     Config config = Config.fromKubeconfig(server.kubeconfig());
     admin = new KubernetesClientBuilder().withConfig(config).build();
-    for (String file : List.of("namespace.yaml", "driver.yaml", "component/rbac.yaml")) {
-      manifest(file).forEach(object -> admin.resource(object).create());
+    for (String file : List.of("namespace.yaml", "driver.yaml")) {
+      admin.resourceList(manifest(file)).create();
     }
+    admin.resourceList(sidecarRbac()).create();
   }
 
   /** Starts the oldest supported API server, which has no fields for health. */
@@ -71,10 +72,19 @@ final class RealCluster implements AutoCloseable {
     return SHARED.get();
   }
 
-  /** The objects in a file of the deployment. */
-  List<HasMetadata> manifest(String file) {
-    try (var in = Files.newInputStream(DEPLOY.resolve(file))) {
-      return admin.load(in).items();
+  /** Returns a new copy of the sidecar's roles and bindings, for the driver in the deployment. */
+  List<HasMetadata> sidecarRbac() {
+    String rbac =
+        manifest("sidecar/rbac.yaml")
+            .replace("NAMESPACE", DEPLOYED)
+            .replace("CONTROLLER", "csi-driver-controller")
+            .replace("ACCOUNT", ACCOUNT);
+    return admin.resourceList(rbac).items();
+  }
+
+  private static String manifest(String file) {
+    try {
+      return Files.readString(DEPLOY.resolve(file));
     } catch (IOException e) {
       throw new IllegalStateException(e);
     }
