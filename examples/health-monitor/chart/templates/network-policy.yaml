@@ -1,5 +1,4 @@
-{{- $policy := .Values.networkPolicy | default dict }}
-{{- if $policy.enabled }}
+{{- if .Values.networkPolicy.enabled }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -13,7 +12,7 @@ spec:
       {{- include "csi-health-node.selectorLabels" . | nindent 6 }}
   policyTypes: [Ingress]
   {{- /* A rule without peers would admit everyone. */}}
-  {{- with $policy.from }}
+  {{- with .Values.networkPolicy.from }}
   ingress:
     - ports:
         - {port: metrics, protocol: TCP}

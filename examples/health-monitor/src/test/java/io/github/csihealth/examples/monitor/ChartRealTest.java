@@ -271,11 +271,12 @@ class ChartRealTest {
   }
 
   @Test
-  void theNotesSayWhatReusedValuesLeaveOff() throws Exception {
+  void theNotesSayWhatTheValuesLeaveOff() throws Exception {
     String install = "\"$HELM\" install --dry-run=client agent chart " + IMAGE;
-    assertThat(shell.run(install)).doesNotContain("is off", "--reset-then-reuse-values");
-    assertThat(shell.run(install + "--set hostPID=null,eventHistory=null,networkPolicy=null"))
-        .contains("hostPID is off", "eventHistory is off", "--reset-then-reuse-values");
+    assertThat(shell.run(install)).doesNotContain("is off", "No alerts");
+    String values = "--set hostPID=false,eventHistory=false,prometheusRule.volumeAlerts=true";
+    assertThat(shell.run(install + values))
+        .contains("hostPID is off", "eventHistory is off", "No alerts are installed");
   }
 
   @Test
