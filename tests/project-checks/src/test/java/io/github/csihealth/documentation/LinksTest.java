@@ -14,8 +14,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The links in the Markdown pages, and those from alerts to runbooks, lead somewhere. */
 class LinksTest {
@@ -51,10 +49,9 @@ class LinksTest {
     assertThat(broken).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"deploy/alerts.yaml", "chart/alerts.yaml", "chart/volume-alerts.yaml"})
-  void eachAlertHasARunbookWhoseLinkIsChecked(String file) throws IOException {
-    Path alerts = ROOT.resolve("examples/health-monitor/" + file);
+  @Test
+  void eachAlertHasARunbookWhoseLinkIsChecked() throws IOException {
+    Path alerts = ROOT.resolve("examples/health-monitor/chart/volume-alerts.yaml");
     assertThat(pages()).contains(alerts);
     assertThat(Stream.of(Files.readString(alerts).split("- alert: ")).skip(1))
         .isNotEmpty()

@@ -61,7 +61,7 @@ class StoredAgentLeaseTest {
   @AutoClose private final AgentFixture agent = new AgentFixture();
   private final InMemoryApiServer server = agent.server();
 
-  private JsonNode released;
+  private JsonNode stored;
 
   @BeforeEach
   void store() throws IOException {
@@ -69,7 +69,7 @@ class StoredAgentLeaseTest {
     runPodWithLostMount("lost", "plain");
     runPodWithLostMount("excluded", "excluded");
     String now = Instant.now().truncatedTo(SECONDS).toString().replace("Z", ".000000Z");
-    released = JSON.readTree(server.create(LEASE.formatted(now)));
+    stored = JSON.readTree(server.create(LEASE.formatted(now)));
   }
 
   private Path runPodWithLostMount(String name, String driverName) throws IOException {
@@ -90,7 +90,10 @@ class StoredAgentLeaseTest {
         .doesNotContain("shop/healthy");
   }
 
-  /** A released {@code status} may still read the Lease, so its report keeps the same form. */
+  /**
+   * During an upgrade, any version of {@code status} may read the Lease, so its report keeps the
+   * same form.
+   */
   @Test
   void theNextAgentTakesItOverAndWritesTheSameReport() throws IOException {
     agent.setBackendHealth(StorageHealthErrorType.STORAGE_UNREACHABLE, "ArrayDown", "no path");
@@ -103,13 +106,13 @@ class StoredAgentLeaseTest {
 
     assertThat(server.list("leases")).hasSize(1);
     JsonNode lease = JSON.readTree(server.list("leases").get(0));
-    assertThat(lease.at("/metadata/uid")).isEqualTo(released.at("/metadata/uid"));
+    assertThat(lease.at("/metadata/uid")).isEqualTo(stored.at("/metadata/uid"));
     JsonNode report = reportIn(lease);
     assertThat(report.path("checked").asText().split(" ")).containsOnly("3e59959a", "9f25a8fd");
-    assertThat(report.path("findings")).hasSameElementsAs(reportIn(released).path("findings"));
+    assertThat(report.path("findings")).hasSameElementsAs(reportIn(stored).path("findings"));
     assertThat(report.at("/backends/polled/0").fieldNames())
         .toIterable()
-        .containsAll(reportIn(released).at("/backends/polled/0")::fieldNames);
+        .containsAll(reportIn(stored).at("/backends/polled/0")::fieldNames);
   }
 
   private static JsonNode reportIn(JsonNode lease) throws IOException {
