@@ -5,13 +5,11 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.reconcile.internal.queue.Timeline;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.Delivery;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
-import io.github.csihealth.reconcile.internal.safety.OutageRule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
@@ -40,34 +38,11 @@ import java.util.Set;
 @SuppressWarnings("exports") // Users need not have the annotation.
 public final class ActionGuard {
 
-  /**
-   * The default settle time, 10 minutes: how long a driver's other volumes must be stable after an
-   * outage before a remaining failure counts as the volume's own.
-   */
-  public static final Duration DEFAULT_SETTLE_TIME = Duration.ofMinutes(10);
+  // The settle time affects only the check for an outage, which the guard does not make.
+  private final ObservedFailures failures = new ObservedFailures(/* settleTime= */ Duration.ZERO);
 
-  private final ObservedFailures failures;
-
-  /** Creates a guard with the {@link #DEFAULT_SETTLE_TIME}. */
-  public ActionGuard() {
-    this(DEFAULT_SETTLE_TIME);
-  }
-
-  /**
-   * Creates a guard with a custom settle time.
-   *
-   * @param settleTime how long a driver's other volumes must be stable after an outage. Make it
-   *     longer than the longest gap between two recoveries at the end of an outage, including the
-   *     health monitor's poll interval
-   * @throws IllegalArgumentException if it is negative
-   * @deprecated Only the deprecated {@link #checkLoneFailure} uses the settle time. Use {@link
-   *     #ActionGuard()}, or {@code HealthWatcher.Builder.settleTime} in {@code csi-health-runtime}.
-   */
-  @Deprecated
-  public ActionGuard(Duration settleTime) {
-    requireNonNull(settleTime, "settleTime");
-    failures = new ObservedFailures(settleTime);
-  }
+  /** Creates a guard that has observed nothing yet. */
+  public ActionGuard() {}
 
   /**
    * Records a PVC from a watch event. If the PVC is already failing when it is first observed, it
@@ -77,20 +52,6 @@ public final class ActionGuard {
     requireNonNull(claim, "claim");
     requireNonNull(now, "now");
     failures.observe(claim, now, Delivery.WATCH);
-  }
-
-  /**
-   * Records which driver a PersistentVolume belongs to. Until that is known, its PVC counts toward
-   * an outage of any driver.
-   *
-   * @deprecated Only the deprecated {@link #checkLoneFailure} needs this. For {@link #checkAge},
-   *     remove the call. For a replacement, use {@code HealthWatcher} in {@code
-   *     csi-health-runtime}, which watches PersistentVolumes itself.
-   */
-  @Deprecated
-  public synchronized void observe(PersistentVolume volume) {
-    requireNonNull(volume, "volume");
-    failures.observe(volume);
   }
 
   /**
@@ -104,28 +65,11 @@ public final class ActionGuard {
     failures.observe(claim, now, Delivery.LIST);
   }
 
-  /**
-   * Forgets a deleted or Terminating PVC, and its PersistentVolume. Deleting PVCs does not shorten
-   * an outage.
-   */
+  /** Forgets a deleted or Terminating PVC. */
   public synchronized void forget(Claim claim, Instant now) {
     requireNonNull(claim, "claim");
     requireNonNull(now, "now");
     failures.forget(claim, now);
-  }
-
-  /**
-   * Returns whether the health of this PVC is the one that the guard last observed for it. False
-   * for a freshly listed PVC means that the watch is behind, which can hide an outage.
-   *
-   * @deprecated True does not make an irreversible step safe, because it says nothing about other
-   *     PVCs or a dead monitor. Use {@code HealthWatcher.mayReplace} in {@code csi-health-runtime},
-   *     or {@link ClusterView#checkReplacement}.
-   */
-  @Deprecated
-  public synchronized boolean hasObserved(Claim claim) {
-    requireNonNull(claim, "claim");
-    return failures.hasObserved(claim);
   }
 
   /**
@@ -162,28 +106,5 @@ public final class ActionGuard {
     checkArgument(
         !statuses.contains(VolumeHealthStatusType.UNKNOWN),
         "UNKNOWN is not evidence of a failure; remove it from the statuses");
-  }
-
-  /**
-   * Returns a decision that is safe if {@link #checkAge} finds it safe, the observed PVCs show no
-   * outage of the driver, and its other volumes have been stable for the settle time.
-   *
-   * @throws IllegalArgumentException if {@code minAge} is negative, or a status is {@code UNKNOWN}
-   * @deprecated The guard cannot know whether its view is complete or current, so the decision can
-   *     be safe during an outage. Use {@code HealthWatcher.mayReplace} in {@code
-   *     csi-health-runtime}, or {@link ClusterView#checkReplacement}.
-   */
-  @Deprecated
-  public synchronized Decision checkLoneFailure(
-      Claim claim, Set<VolumeHealthStatusType> statuses, Duration minAge, Instant now) {
-    requireNonNull(claim, "claim");
-    requireNonNull(statuses, "statuses");
-    requireNonNull(minAge, "minAge");
-    requireNonNull(now, "now");
-    Decision age = checkAge(claim, statuses, minAge, now);
-    if (!age.isSafe()) {
-      return age;
-    }
-    return failures.objectionToOutage(claim, statuses, OutageRule.Context.NONE, now).orElse(age);
   }
 }

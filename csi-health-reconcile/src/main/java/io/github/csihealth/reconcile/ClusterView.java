@@ -75,9 +75,9 @@ public final class ClusterView {
    *
    * @param trustedNamespaces the namespaces in which the health monitors run. Heartbeats elsewhere
    *     are not trusted; see {@link Freshness#of}
-   * @param settleTime how long a driver's other volumes must be stable after an outage, such as
-   *     {@link ActionGuard#DEFAULT_SETTLE_TIME}. Make it longer than the longest gap between two
-   *     recoveries at the end of an outage, including the health monitor's poll interval
+   * @param settleTime how long a driver's other volumes must be stable after an outage, such as 10
+   *     minutes. Make it longer than the longest gap between two recoveries at the end of an
+   *     outage, including the health monitor's poll interval
    * @throws IllegalArgumentException if {@code settleTime} is negative
    */
   public ClusterView(Set<String> trustedNamespaces, Duration settleTime) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkAgain the shortest delay after which waiting alone can change the decision. If it is
  *     empty, check again when an object changes, or at your resync interval
  * @param claimUid the UID of the PVC that was checked; empty if none could be checked, and in
- *     decisions from {@link ActionGuard} or {@link Disruption}
+ *     decisions from {@link ActionGuard}
  * @param claimVersion the {@code resourceVersion} of that PVC; empty whenever {@code claimUid} is.
  *     Make it a precondition of your request, so that the API server rejects the request if the PVC
  *     has changed since

@@ -3,15 +3,9 @@ package io.github.csihealth.reconcile;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import com.google.common.annotations.VisibleForTesting;
-import io.github.csihealth.reconcile.internal.queue.RequestQueue;
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -166,26 +160,6 @@ public record Plan(
     }
   }
 
-  /**
-   * Creates a plan whose reason is {@link Reason#WRITE} if it has a patch, and otherwise {@link
-   * Reason#UP_TO_DATE}.
-   *
-   * @deprecated Its reason is {@code UP_TO_DATE} even if there is a problem. Use {@link
-   *     #Plan(Optional, Optional, Optional, Reason)}.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // The caller should choose the reason.
-  public Plan(
-      Optional<ClaimWrite> write,
-      @Nullable Optional<Duration> lookAgain,
-      @Nullable Optional<String> problem) {
-    this(
-        write,
-        lookAgain,
-        problem,
-        requireNonNull(write, "write").isPresent() ? Reason.WRITE : Reason.UP_TO_DATE);
-  }
-
   static Plan done(Reason reason) {
     return done(reason, Optional.empty());
   }
@@ -209,49 +183,5 @@ public record Plan(
     return write
         .map(patch -> patch.completed(Response.send(() -> sender.send(patch))))
         .orElse(this);
-  }
-
-  /**
-   * Sends the patch, if there is one, on a new thread, waits for the outcome, and reports it to the
-   * writer.
-   *
-   * <p>The new thread is interrupted after 30 seconds, or when the caller is interrupted. Like an
-   * exception from the sender, that counts as a failed write, and the returned plan says when to
-   * retry.
-   *
-   * @return the next plan for the PVC, which has no patch; this plan itself if there was nothing to
-   *     send
-   * @deprecated It starts a thread for each patch. Use {@link #sendInline}, with a client timeout
-   *     below 30 seconds.
-   */
-  @Deprecated
-  public Plan send(PatchSender sender) {
-    requireNonNull(sender, "sender");
-    return send(sender, RequestQueue.TIMEOUT);
-  }
-
-  @VisibleForTesting
-  Plan send(PatchSender sender, Duration limit) {
-    return write.map(patch -> sendOnNewThread(patch, sender, limit)).orElse(this);
-  }
-
-  private static Plan sendOnNewThread(ClaimWrite patch, PatchSender sender, Duration limit) {
-    var task = new FutureTask<>(() -> requireNonNull(sender.send(patch), "answer"));
-    var thread = new Thread(task, "claim-health");
-    thread.setDaemon(true);
-    thread.start();
-    try {
-      return patch.completed(Response.of(task.get(limit.toNanos(), TimeUnit.NANOSECONDS)));
-    } catch (ExecutionException e) {
-      return patch.failed(e.getCause() == null ? e : e.getCause());
-    } catch (TimeoutException e) {
-      return patch.failed(
-          new TimeoutException("the request took more than " + limit.toSeconds() + " s"));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return patch.failed(e);
-    } finally {
-      task.cancel(true);
-    }
   }
 }

@@ -63,14 +63,10 @@
  *   <li>{@link ProvenHealth} turns a CSI driver's responses into reports, if you call the driver
  *       without the {@code HealthPoller} of {@code csi-health-proto}.
  *   <li>{@link AnnouncedHealth} reads health from Events, for display.
- *   <li>{@link Disruption} is a deprecated, weaker form of the replica checks in {@link
- *       ClusterView}.
  * </ul>
  *
- * <h2>Compatibility</h2>
- *
- * <p>A released record never gains a component. An enum gains constants only if its Javadoc says
- * so; write a {@code default} in a {@code switch} over those.
+ * <p>Records may gain components, and enums may gain constants, so avoid record patterns, and write
+ * a {@code default} in a {@code switch}.
  */
 @NullMarked
 package io.github.csihealth.reconcile;

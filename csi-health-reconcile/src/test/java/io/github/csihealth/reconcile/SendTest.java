@@ -12,17 +12,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
- * {@link Plan#send} sends the patch through the caller's sender, and survives its failures. Times
- * are seconds. A failed write may be retried a second later.
+ * {@link Plan#sendInline} sends the patch through the caller's sender, and survives its failures.
+ * Times are seconds. A failed write may be retried a second later.
  */
-@Timeout(600)
-@SuppressWarnings("deprecation") // Released API must keep working.
 class SendTest {
 
   private final WriterFixture fixture = new WriterFixture();
@@ -39,7 +34,7 @@ class SendTest {
 
   @Test
   void sendStoresThePatchThroughTheSender() {
-    assertThat(fixture.planAt(0, degraded("Slow")).send(this::store))
+    assertThat(fixture.planAt(0, degraded("Slow")).sendInline(this::store))
         .isEqualTo(Plan.done(Reason.STORED));
     assertThat(pvc.health().conditions()).isEqualTo(degraded("Slow").conditions());
   }
@@ -61,15 +56,7 @@ class SendTest {
   @Test
   void aPlanWithoutAWriteReturnsItself() {
     Plan plan = fixture.planAt(0, HEALTHY);
-    assertThat(plan.send(SendTest::returnNull)).isSameAs(plan);
-  }
-
-  @Test
-  void aPlanCanBeMadeWithoutAReasonAsInTheFirstRelease() {
-    Plan plan = fixture.planAt(0, degraded("Slow"));
-    assertThat(new Plan(plan.write(), plan.lookAgain(), plan.problem())).isEqualTo(plan);
-    assertThat(new Plan(Optional.empty(), Optional.empty(), Optional.empty()))
-        .isEqualTo(Plan.done(Reason.UP_TO_DATE));
+    assertThat(plan.sendInline(SendTest::returnNull)).isSameAs(plan);
   }
 
   @Test
@@ -78,7 +65,7 @@ class SendTest {
     var headers = Collections.<String, List<String>>singletonMap(null, List.of("HTTP/1.1 429"));
 
     Plan next =
-        fixture.planAt(0, degraded("Slow")).send(patch -> new ApiAnswer(429, headers, "{}"));
+        fixture.planAt(0, degraded("Slow")).sendInline(patch -> new ApiAnswer(429, headers, "{}"));
     assertThat(next.reason()).isEqualTo(Reason.UNAVAILABLE);
     assertThat(next.problem().orElseThrow()).contains("429");
   }
@@ -88,7 +75,7 @@ class SendTest {
     Plan next =
         fixture
             .planAt(0, degraded("Slow"))
-            .send(
+            .sendInline(
                 patch -> {
                   throw new IOException("reset");
                 });
@@ -96,42 +83,24 @@ class SendTest {
     assertThat(next.lookAgain()).as("the first backoff").hasValue(Duration.ofSeconds(1));
     // A null response is reported like an exception.
     assertThat(
-            fixture.planAt(1, degraded("Slow")).send(SendTest::returnNull).problem().orElseThrow())
-        .endsWith("NullPointerException: answer");
+            fixture
+                .planAt(1, degraded("Slow"))
+                .sendInline(SendTest::returnNull)
+                .problem()
+                .orElseThrow())
+        .endsWith("NullPointerException: the sender returned null");
   }
 
   @Test
-  void aSenderThatHangsTimesOut() {
-    Plan next = fixture.planAt(0, degraded("Slow")).send(SendTest::hang, Duration.ZERO);
-    assertThat(next.reason()).isEqualTo(Reason.UNAVAILABLE);
-    assertThat(next.problem().orElseThrow()).contains("took more than 0 s");
-    assertThat(fixture.planAt(1, degraded("Slow")).send(this::store).reason())
-        .isEqualTo(Reason.STORED);
-  }
-
-  private static ApiAnswer hang(ClaimWrite patch) throws InterruptedException {
-    new CountDownLatch(1).await();
-    throw new AssertionError();
-  }
-
-  @Test
-  void anInterruptedCallerStopsWaitingAndInterruptsTheSender() throws InterruptedException {
-    var interrupted = new CountDownLatch(1);
-    Thread caller = Thread.currentThread();
+  void anInterruptedSenderIsAFailureAndKeepsTheInterrupt() {
     Plan next =
         fixture
             .planAt(0, degraded("Slow"))
-            .send(
+            .sendInline(
                 patch -> {
-                  caller.interrupt();
-                  try {
-                    return hang(patch);
-                  } finally {
-                    interrupted.countDown();
-                  }
+                  throw new InterruptedException();
                 });
     assertThat(Thread.interrupted()).isTrue();
     assertThat(next.reason()).isEqualTo(Reason.UNAVAILABLE);
-    interrupted.await();
   }
 }

@@ -9,7 +9,6 @@ import com.google.common.base.Ticker;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.Pod;
-import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.WorkloadHealth;
 import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.reconcile.ClusterView;
@@ -56,6 +55,10 @@ import org.jspecify.annotations.Nullable;
  * them with any client. It is thread-safe.
  */
 public class HealthWatcher implements AutoCloseable {
+
+  /** The default {@linkplain Builder#settleTime settle time}, 10 minutes. */
+  public static final Duration DEFAULT_SETTLE_TIME = Duration.ofMinutes(10);
+
   /** The driver name that stands for PersistentVolumes without {@code spec.csi}. */
   private static final String NON_CSI_DRIVER = "";
 
@@ -255,26 +258,6 @@ public class HealthWatcher implements AutoCloseable {
   }
 
   /**
-   * Decides whether the volume of a PVC may be replaced, with the default policy, which waives none
-   * of the checks.
-   *
-   * @param statuses the statuses that count as a failure, such as {@code INACCESSIBLE}
-   * @param minAge how long the PVC must have had one of them
-   * @deprecated Use {@link #mayReplace(String, String, ReplacementPolicy)} with {@code
-   *     ReplacementPolicy.after(minAge, statuses)}, which can also say which replicas have the
-   *     data.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // The caller should choose the policy.
-  public Decision mayReplace(
-      @Nullable String namespace,
-      @Nullable String claimName,
-      Set<VolumeHealthStatusType> statuses,
-      Duration minAge) {
-    return mayReplace(namespace, claimName, ReplacementPolicy.after(minAge, statuses));
-  }
-
-  /**
    * Decides whether the volume of a PVC may be replaced. {@link ClusterView#checkReplacement} lists
    * the checks.
    *
@@ -362,7 +345,7 @@ public class HealthWatcher implements AutoCloseable {
     private final Set<String> unmonitoredDrivers = new HashSet<>();
     private Duration stallTimeout = Supervisor.DEFAULT_STALL_TIMEOUT;
     private Ticker probeTicker = Ticker.systemTicker();
-    private Duration settleTime = ActionGuard.DEFAULT_SETTLE_TIME;
+    private Duration settleTime = DEFAULT_SETTLE_TIME;
     private String podSelector = "";
     private boolean watchesPods = true;
     private InstantSource clock = InstantSource.system();

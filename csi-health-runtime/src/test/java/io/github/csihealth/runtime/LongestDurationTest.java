@@ -10,6 +10,7 @@ import io.github.csihealth.csi.v1.ControllerServiceCapability.RPC;
 import io.github.csihealth.model.VolumeHealthCondition;
 import io.github.csihealth.model.VolumeHealthReport;
 import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.ReplacementPolicy;
 import io.github.csihealth.runtime.internal.client.ApiPaths;
 import io.github.csihealth.runtime.testing.RecordingLogger;
 import io.github.csihealth.testkit.apiserver.InMemoryApiServer;
@@ -116,11 +117,11 @@ class LongestDurationTest {
     startAndAssertMonitorWorks();
   }
 
-  @SuppressWarnings("deprecation") // Deprecated methods must work too.
   private void watcher() throws Exception {
     server.setHealth("shop", "data", Instant.now(), OFFLINE);
     try (var watcher = HealthWatcher.builder(api).settleTime(FOREVER).logger(log).start()) {
-      assertThat(watcher.mayReplace("shop", "data", Set.of(INACCESSIBLE), FOREVER).reason())
+      var policy = ReplacementPolicy.after(FOREVER, Set.of(INACCESSIBLE));
+      assertThat(watcher.mayReplace("shop", "data", policy).reason())
           .isEqualTo(Decision.Reason.TOO_EARLY);
 
       fixture.deleteClaim("data");

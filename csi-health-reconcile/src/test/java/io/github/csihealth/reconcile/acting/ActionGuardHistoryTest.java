@@ -13,7 +13,6 @@ import static io.github.csihealth.reconcile.fixtures.Pvcs.withNodeReports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.reconcile.ActionGuard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,11 +30,10 @@ import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
 /**
- * Plays random histories in which a controller replaces each PVC that the default guard calls safe.
- * The guard sees only stored health, while the test knows which disks are really dead.
+ * Plays random histories in which a controller replaces each PVC that the rules on its age and on
+ * outages call safe. They see only stored health, while the test knows which disks are really dead.
  */
 @Tag("exhaustive")
-@SuppressWarnings("deprecation") // Released API must keep working.
 class ActionGuardHistoryTest {
 
   enum Episode {
@@ -64,7 +62,7 @@ class ActionGuardHistoryTest {
     private final Map<String, Claim> claims = new TreeMap<>();
     private final Map<String, Claim> cache = new TreeMap<>();
     private final Set<String> dead = new HashSet<>();
-    private ActionGuard guard = new ActionGuard();
+    private ActionGuardFixture guard = new ActionGuardFixture();
     private final Set<String> undelivered = new HashSet<>();
 
     /** In minutes, like all times here. */
@@ -155,7 +153,7 @@ class ActionGuardHistoryTest {
         if (isWatching() && random.nextInt(25) == 0) {
           watchResumesAt = now + 1 + random.nextInt(60);
           if (random.nextBoolean()) { // A restart; otherwise only the watch breaks.
-            guard = new ActionGuard();
+            guard = new ActionGuardFixture();
             undelivered.addAll(claims.keySet());
           }
         }
@@ -173,7 +171,7 @@ class ActionGuardHistoryTest {
       }
       for (Claim claim : List.copyOf(claims.values())) {
         if (guard
-            .checkLoneFailure(
+            .checkAgeAndOutage(
                 claim, Set.of(INACCESSIBLE, DEGRADED), Duration.ofMinutes(MIN_AGE), at(now))
             .isSafe()) {
           assertThat(dead.remove(claim.uid()))

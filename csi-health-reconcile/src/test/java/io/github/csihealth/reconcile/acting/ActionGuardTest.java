@@ -21,7 +21,7 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.VolumeHealthStatus;
 import io.github.csihealth.model.VolumeHealthStatusType;
 import io.github.csihealth.model.VolumeMode;
-import io.github.csihealth.reconcile.ActionGuard;
+import io.github.csihealth.reconcile.ClusterView;
 import io.github.csihealth.reconcile.ConditionAges;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
@@ -40,8 +40,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Times are minutes. A failure is safe to act on after 5 minutes. The first letter of a PVC's UID
- * is its driver.
+ * The rules on the age of a failure and on outages. Here, <em>the guard</em> is an {@link
+ * ActionGuardFixture}, which applies both. Times are minutes. A failure is safe to act on after 5
+ * minutes. The first letter of a PVC's UID is its driver.
  *
  * <p>The guard counts the failed volumes of one driver. There is an <em>outage</em> if:
  *
@@ -59,7 +60,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * watch event of a PVC counts as listed if it comes in the guard's first minute, or if the failure
  * is over a minute old.
  */
-@SuppressWarnings("deprecation") // Released API must keep working.
 class ActionGuardTest {
   private static final int OVER_A_DAY = 2000;
   private static final int FAR_FUTURE = 9999;
@@ -71,7 +71,7 @@ class ActionGuardTest {
   /** Room for the few strings of a guard that are not the UIDs of deleted PVCs. */
   private static final int OTHER_STRINGS = 10;
 
-  private final ActionGuard guard = new ActionGuard();
+  private final ActionGuardFixture guard = new ActionGuardFixture();
 
   /** Delivers the PV and the PVC as watch events, and returns the PVC. */
   private Claim watchAt(int minute, Claim claim) {
@@ -81,7 +81,7 @@ class ActionGuardTest {
   }
 
   private Decision checkAt(int minute, Claim claim) {
-    return guard.checkLoneFailure(
+    return guard.checkAgeAndOutage(
         claim, Set.of(INACCESSIBLE, DEGRADED), Duration.ofMinutes(5), at(minute));
   }
 
@@ -109,7 +109,7 @@ class ActionGuardTest {
 
   /** Checks for an outage or a settle time, whatever the age of the failure. */
   private Reason reasonWithoutMinAge(Claim claim, Instant now) {
-    return guard.checkLoneFailure(claim, Set.of(INACCESSIBLE), Duration.ZERO, now).reason();
+    return guard.checkAgeAndOutage(claim, Set.of(INACCESSIBLE), Duration.ZERO, now).reason();
   }
 
   private static Claim withStatusesSince(
@@ -854,7 +854,7 @@ class ActionGuardTest {
 
   @Test
   void aNegativeSettleTimeIsRejected() {
-    assertThatThrownBy(() -> new ActionGuard(Duration.ofSeconds(-1)))
+    assertThatThrownBy(() -> new ClusterView(Set.of(), Duration.ofSeconds(-1)))
         .hasMessageContaining("settleTime");
   }
 

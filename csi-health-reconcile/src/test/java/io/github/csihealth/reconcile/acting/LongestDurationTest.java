@@ -7,7 +7,6 @@ import static io.github.csihealth.reconcile.fixtures.Pvcs.failedSince;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.model.Claim;
-import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.Plan;
@@ -23,7 +22,6 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Each public method that takes a duration works with the longest one. Times are minutes. */
-@SuppressWarnings("deprecation") // Deprecated methods must work too.
 class LongestDurationTest {
   private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
   private static final String DATA = ReplacementDecisionFixture.DATA;
@@ -36,8 +34,8 @@ class LongestDurationTest {
         .isGreaterThan(ChronoUnit.MILLENNIA.getDuration().toMillis());
   }
 
-  private static ActionGuard guardWithThreeFailures() {
-    var guard = new ActionGuard(FOREVER);
+  private static ActionGuardFixture guardWithThreeFailures() {
+    var guard = new ActionGuardFixture(FOREVER);
     for (Claim claim : List.of(FAILED, failedSince("a2", 0), failedSince("a3", 0))) {
       guard.observe(claim, at(1));
       guard.observe(Pvcs.volumeOf(claim));
@@ -47,12 +45,12 @@ class LongestDurationTest {
 
   @Test
   void aGuardSettlesForever() {
-    ActionGuard guard = guardWithThreeFailures();
+    ActionGuardFixture guard = guardWithThreeFailures();
     // A recovery and a deletion each start the settle time.
     guard.observe(Pvcs.healthy("a2"), at(2));
     guard.forget(failedSince("a3", 0), at(2));
     assertWaitsOverAMillennium(
-        guard.checkLoneFailure(FAILED, Set.of(INACCESSIBLE), Duration.ZERO, at(60)),
+        guard.checkAgeAndOutage(FAILED, Set.of(INACCESSIBLE), Duration.ZERO, at(60)),
         Reason.SETTLING);
   }
 
@@ -60,13 +58,6 @@ class LongestDurationTest {
   void anAgeIsNeverReached() {
     assertWaitsOverAMillennium(
         guardWithThreeFailures().checkAge(FAILED, Set.of(INACCESSIBLE), FOREVER, at(60)),
-        Reason.TOO_EARLY);
-  }
-
-  @Test
-  void aLoneFailureIsNeverOldEnough() {
-    assertWaitsOverAMillennium(
-        guardWithThreeFailures().checkLoneFailure(FAILED, Set.of(INACCESSIBLE), FOREVER, at(60)),
         Reason.TOO_EARLY);
   }
 
@@ -119,7 +110,7 @@ class LongestDurationTest {
 
   @Test
   void aPlanWaitsForever() {
-    var plan = new Plan(Optional.empty(), Optional.of(FOREVER), Optional.empty());
+    var plan = new Plan(Optional.empty(), Optional.of(FOREVER), Optional.empty(), Plan.Reason.BUSY);
     assertThat(plan.sendInline(write -> FakeShopApiServer.status(500)).lookAgain())
         .contains(FOREVER);
   }

@@ -45,7 +45,7 @@ class ArchitectureTest {
               // Randomness, timers and parallel streams
               "java.*([Rr]andom|Timer|\\.parallel)",
               // Calls that block
-              ".*\\.(wait|Plan.send)\\(",
+              ".*\\.wait\\(",
               // Guava's classes that use clocks or threads
               "com.google.common.(cache|util.concurrent|base.Stopwatch|base.Ticker)"));
 
@@ -145,8 +145,6 @@ class ArchitectureTest {
     noClasses()
         .that()
         .resideInAnyPackage(MODEL, RECONCILE)
-        .and()
-        .doNotHaveSimpleName("Plan") // Its released send(PatchSender) has a thread.
         .should()
         .accessTargetWhere(
             DescribedPredicate.describe(

@@ -18,9 +18,6 @@ import java.util.function.Function;
  * same pods.
  */
 public final class FailureDomains {
-  /** Treats each volume as a failure domain of its own. */
-  public static final FailureDomains NONE =
-      new FailureDomains(claim -> Optional.empty(), List.of());
 
   /** A failure domain. It is equal for the PVCs that fail together. */
   public sealed interface Domain {}

@@ -1,7 +1,6 @@
 package io.github.csihealth.examples.remediator;
 
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.github.csihealth.reconcile.ActionGuard;
 import io.github.csihealth.runtime.Fabric8;
 import io.github.csihealth.runtime.HealthWatcher;
 import java.time.Duration;
@@ -34,7 +33,7 @@ record Flags(boolean isDryRun, Duration settleTime, HeartbeatPolicy heartbeats) 
   }
 
   static Flags parse(String... args) {
-    Duration settleTime = ActionGuard.DEFAULT_SETTLE_TIME;
+    Duration settleTime = HealthWatcher.DEFAULT_SETTLE_TIME;
     var namespaces = new HashSet<String>();
     List<String> all = List.of(args);
     for (Iterator<String> words = all.iterator(); words.hasNext(); ) {
