@@ -35,7 +35,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -53,9 +52,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The view needs the PersistentVolumes (PVs), and the PersistentVolumeClaims (PVCs) of the
  * cluster or of {@linkplain #setNamespaces some namespaces}. For {@link #ofPods}, it also needs
  * pods, CSINodes and heartbeats. Pass the objects of each list to {@link #observe(Resource,
- * JsonNode, Instant) observe} between {@link #listStarted(Resource) listStarted} and {@link
- * #listEnded(Resource, Instant) listEnded}, and then each watch event to {@code observe} or {@link
- * #forget forget}.
+ * JsonNode, Instant) observe} between {@link #listStarted} and {@link #listEnded}, and then each
+ * watch event to {@code observe} or {@link #forget forget}.
  */
 @CheckReturnValue
 @SuppressWarnings("exports") // Users need not have the annotation.
@@ -131,16 +129,10 @@ public final class ClusterView {
   }
 
   /**
-   * Records that a cluster-wide list or relist begins. Call this before you pass its objects,
-   * because changes before a list may have been missed.
-   */
-  public void listStarted(Resource resource) {
-    listStarted(resource, ListProgress.ALL_NAMESPACES);
-  }
-
-  /**
-   * Records that a list or relist of one namespace begins. Call this before you pass its objects,
-   * because changes before a list may have been missed.
+   * Records that a list or relist begins. Call this before you pass its objects, because changes
+   * before a list may have been missed.
+   *
+   * @param namespace the namespace that is listed; empty for a cluster-wide list
    */
   public synchronized void listStarted(Resource resource, @Nullable String namespace) {
     requireNonNull(resource, "resource");
@@ -148,16 +140,10 @@ public final class ClusterView {
   }
 
   /**
-   * Records that a cluster-wide list has ended. Call this after you have passed its last object,
-   * and have called {@link #forget forget} for the objects that it no longer has.
-   */
-  public void listEnded(Resource resource, Instant now) {
-    listEnded(resource, ListProgress.ALL_NAMESPACES, now);
-  }
-
-  /**
-   * Records that a list of one namespace has ended. Call this after you have passed its last
-   * object, and have called {@link #forget forget} for the objects that it no longer has.
+   * Records that a list has ended. Call this after you have passed its last object, and have called
+   * {@link #forget forget} for the objects that it no longer has.
+   *
+   * @param namespace the namespace that is listed; empty for a cluster-wide list
    */
   public synchronized void listEnded(Resource resource, @Nullable String namespace, Instant now) {
     requireNonNull(resource, "resource");
@@ -167,14 +153,6 @@ public final class ClusterView {
     if (isRelist && resource == Resource.CLAIMS) {
       failures.recordRelist(now);
     }
-  }
-
-  /**
-   * Returns whether the PVCs and PVs have been listed, and no list of PVCs is in progress. Until
-   * then no decision is safe, so reading a {@link ClusterSnapshot} would be wasted.
-   */
-  public synchronized boolean isSynced() {
-    return lists.isSynced();
   }
 
   /**
@@ -362,9 +340,9 @@ public final class ClusterView {
   }
 
   /**
-   * Re-evaluates which health is fresh or stale, so that {@link #takeChangedPods} includes the
-   * affected pods. Call this every few seconds. The time that it takes is linear in the number of
-   * pods.
+   * Re-evaluates which health is fresh or stale, so that {@link #takeChangedPodsWithOwners}
+   * includes the affected pods. Call this every few seconds. The time that it takes is linear in
+   * the number of pods.
    */
   public synchronized void refresh(Instant now) {
     requireNonNull(now, "now");
@@ -373,18 +351,7 @@ public final class ClusterView {
 
   /**
    * Returns the pods that were added or removed, or whose storage health changed, since the last
-   * call. Use either this or {@link #takeChangedPodsWithOwners}, because both consume the same
-   * changes.
-   */
-  @CanIgnoreReturnValue
-  public synchronized List<Pod> takeChangedPods() {
-    return List.copyOf(takeChangedPodsWithOwners().keySet());
-  }
-
-  /**
-   * Returns the pods that were added or removed, or whose storage health changed, since the last
-   * call, each with its owner if it has one. Use either this or {@link #takeChangedPods}, because
-   * both consume the same changes.
+   * call, each with its owner if it has one.
    */
   @CanIgnoreReturnValue
   public synchronized Map<Pod, Optional<PodOwner>> takeChangedPodsWithOwners() {

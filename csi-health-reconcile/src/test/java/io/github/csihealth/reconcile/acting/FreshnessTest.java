@@ -68,7 +68,7 @@ class FreshnessTest {
 
   private static void failDataAndConfirmAllVolumes(ClaimControllerFixture fixture) {
     fixture.report("data", OFFLINE);
-    fixture.controller().confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now(), fixture.now());
     fixture.runSeconds(10);
   }
 
@@ -99,7 +99,7 @@ class FreshnessTest {
 
   @Test
   void aVolumeThatAPollDidNotConfirmIsStale() {
-    fixture.controller().confirm("other"::equals, fixture.now());
+    fixture.controller().confirm("other"::equals, fixture.now(), fixture.now());
     assertOnlyDataIsStaleASecondLater();
   }
 
@@ -107,7 +107,7 @@ class FreshnessTest {
   void aFailedCallMakesItsPvcStaleBeforeThePollEnds() {
     fixture.controller().reportFailure("data", fixture.now());
     assertOnlyDataIsStaleASecondLater();
-    fixture.controller().confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now(), fixture.now());
     fixture.runSeconds(10);
     assertThat(fixture.freshness("data")).isEqualTo(FRESH);
   }
@@ -207,7 +207,7 @@ class FreshnessTest {
   @Test
   void absenceFromAListDoesNotConfirmAFault() {
     fixture.controller().report(Map.of(), fixture.now());
-    fixture.controller().confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now(), fixture.now());
     assertOnlyDataIsStaleASecondLater();
   }
 
@@ -298,7 +298,7 @@ class FreshnessTest {
     fixture.report("data", reportOf(stored));
     fixture.runSeconds(10);
     fixture.report("data", VolumeHealthReport.combine(List.of(reportOf(found), UNRECOGNIZED)));
-    fixture.controller().confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now(), fixture.now());
     fixture.runSeconds(10);
     assertThat(fixture.freshness("data")).isEqualTo(expected);
   }
@@ -321,7 +321,7 @@ class FreshnessTest {
     fixture.report("data", HEALTHY);
     fixture.runSeconds(10);
     fixture.report("data", OFFLINE);
-    fixture.controller().confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now(), fixture.now());
     fixture.runSeconds(10);
     assertOnlyDataIsStaleASecondLater();
   }
@@ -331,7 +331,7 @@ class FreshnessTest {
     Claim old = fixture.api.claim("data");
     fixture.pauseWatch();
     fixture.report("data", SLOW);
-    fixture.controller().confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now(), fixture.now());
     fixture.runSeconds(10);
     assertThat(freshnessOf(old, fixture.api.volume("data"))).isEqualTo(STALE);
   }

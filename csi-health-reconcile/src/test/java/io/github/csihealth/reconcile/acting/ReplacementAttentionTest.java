@@ -96,7 +96,7 @@ class ReplacementAttentionTest {
       String claim, int minutesFailed, boolean needsAttention) {
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(minutesFailed);
-    shop.view().listStarted(Resource.CLAIMS);
+    shop.view().listStarted(Resource.CLAIMS, /* namespace= */ "");
     assertReasonAndUseDecision(
         shop.check(claim, ReplacementDecisionFixture.POLICY), Reason.INCOMPLETE_VIEW);
     assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isEqualTo(needsAttention);

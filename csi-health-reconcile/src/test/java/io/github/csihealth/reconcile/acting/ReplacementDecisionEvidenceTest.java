@@ -486,7 +486,7 @@ class ReplacementDecisionEvidenceTest {
         .as("without a replica, no CSINodes")
         .endsWith(Resource.DISRUPTION_BUDGETS, CLAIMS);
 
-    shop.view().listStarted(CLAIMS);
+    shop.view().listStarted(CLAIMS, /* namespace= */ "");
     assertThat(neededLists()).as("while the view is incomplete").isEmpty();
   }
 
@@ -559,9 +559,9 @@ class ReplacementDecisionEvidenceTest {
   void aListInProgressOrAMissingPvBlocks() {
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(Reason.SAFE);
-    shop.view().listStarted(CLAIMS);
+    shop.view().listStarted(CLAIMS, /* namespace= */ "");
     fixture.pollAndExpect(Reason.INCOMPLETE_VIEW, "being listed");
-    shop.view().listEnded(CLAIMS, shop.now());
+    shop.view().listEnded(CLAIMS, /* namespace= */ "", shop.now());
     // The list may have hidden an outage, so the settle time of ten minutes starts.
     fixture.pollAndExpect(Reason.SETTLING, "not watched");
     shop.pollAndPassMinutes(10);
@@ -613,7 +613,7 @@ class ReplacementDecisionEvidenceTest {
 
   @Test
   void duringAListAHealthyPvcIsStillReportedAsNotFailed() {
-    shop.view().listStarted(CLAIMS);
+    shop.view().listStarted(CLAIMS, /* namespace= */ "");
     assertDecision(fixture.check(), Reason.NOT_FAILED);
     shop.terminate(CLAIMS, DATA);
     assertDecision(fixture.check(), Reason.INCOMPLETE_VIEW, "being listed");
@@ -627,7 +627,7 @@ class ReplacementDecisionEvidenceTest {
     shop.view().setVolumesForbidden();
     assertDecision(shop.check("new", fixture.policy()), Reason.INCOMPLETE_VIEW);
 
-    shop.view().listEnded(CLAIMS, shop.now());
+    shop.view().listEnded(CLAIMS, /* namespace= */ "", shop.now());
     assertDecision(shop.check("new", fixture.policy()), Reason.NO_CLAIM);
     fixture.failVolumeForTenMinutes();
     assertDecision(fixture.check(), Reason.INCOMPLETE_VIEW, "RBAC");

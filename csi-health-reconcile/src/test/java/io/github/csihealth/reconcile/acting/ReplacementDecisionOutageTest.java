@@ -867,8 +867,8 @@ class ReplacementDecisionOutageTest {
     if (interruption.equals("restart")) {
       shop.restart();
     } else {
-      shop.view().listStarted(CLAIMS);
-      shop.view().listEnded(CLAIMS, shop.now());
+      shop.view().listStarted(CLAIMS, /* namespace= */ "");
+      shop.view().listEnded(CLAIMS, /* namespace= */ "", shop.now());
     }
     shop.pollAndPassMinutes(9);
     fixture.pollAndExpect(reason);
@@ -1012,8 +1012,8 @@ class ReplacementDecisionOutageTest {
   @Test
   void aRelistOfPvsDoesNotStartTheSettleTime() {
     fixture.failVolumeForTenMinutes();
-    shop.view().listStarted(VOLUMES);
-    shop.view().listEnded(VOLUMES, shop.now());
+    shop.view().listStarted(VOLUMES, /* namespace= */ "");
+    shop.view().listEnded(VOLUMES, /* namespace= */ "", shop.now());
     fixture.pollAndExpect(Reason.SAFE);
   }
 

@@ -17,7 +17,9 @@ import io.github.csihealth.model.HealthState;
 import io.github.csihealth.model.LabelSelector;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.WorkloadHealth;
+import io.github.csihealth.reconcile.ClusterSnapshot;
 import io.github.csihealth.reconcile.ClusterView;
+import io.github.csihealth.reconcile.Decision;
 import io.github.csihealth.reconcile.Heartbeat;
 import io.github.csihealth.reconcile.PodOwner;
 import io.github.csihealth.reconcile.ReplacementEngine;
@@ -73,7 +75,7 @@ class WorkloadHealthViewTest {
   }
 
   private List<String> takeChangedPods() {
-    return shop.view().takeChangedPods().stream().map(Pod::name).toList();
+    return shop.view().takeChangedPodsWithOwners().keySet().stream().map(Pod::name).toList();
   }
 
   private void setAppLabel(String claim, String app) {
@@ -248,7 +250,7 @@ class WorkloadHealthViewTest {
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     shop.pollAndPassMinutes(5);
     if (isListed) {
-      shop.view().listStarted(CLAIMS);
+      shop.view().listStarted(CLAIMS, /* namespace= */ "");
     }
     shop.storeHealthAndPoll(DATA, INACCESSIBLE, DEGRADED);
     assertThat(ofPods("app=db").since()).hasValue(isListed ? shop.now() : start);
@@ -387,19 +389,31 @@ class WorkloadHealthViewTest {
         .hasMessageContaining("is not watched");
   }
 
+  /** Only a view that has all PVCs can say that one does not exist. */
+  private boolean isSynced(ClusterView view) {
+    Decision decision =
+        view.checkReplacement(
+            "shop",
+            "missing",
+            ReplacementDecisionFixture.POLICY,
+            ClusterSnapshot.EMPTY,
+            shop.now());
+    return decision.reason() == Decision.Reason.NO_CLAIM;
+  }
+
   @Test
   void aViewIsSyncedOnceThePvsAndThePvcsOfEachNamespaceAreListed() {
     var partial = new ClusterView(Set.of(), Duration.ZERO);
-    partial.listEnded(VOLUMES, shop.now());
-    assertThat(partial.isSynced()).isFalse();
+    partial.listEnded(VOLUMES, /* namespace= */ "", shop.now());
+    assertThat(isSynced(partial)).isFalse();
     partial.setNamespaces(Set.of("shop", "bank"));
     partial.listEnded(CLAIMS, "shop", shop.now());
-    assertThat(partial.isSynced()).isFalse();
+    assertThat(isSynced(partial)).isFalse();
     partial.listEnded(CLAIMS, "bank", shop.now());
     partial.listStarted(PODS, "shop");
-    assertThat(partial.isSynced()).isTrue();
+    assertThat(isSynced(partial)).isTrue();
     partial.listStarted(CLAIMS, "bank");
-    assertThat(partial.isSynced()).isFalse();
+    assertThat(isSynced(partial)).isFalse();
   }
 
   @Test

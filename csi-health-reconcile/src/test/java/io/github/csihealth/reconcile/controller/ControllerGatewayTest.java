@@ -43,7 +43,7 @@ class ControllerGatewayTest {
     fixture.restart();
     fixture.respondTo(ALL_REQUESTS, response);
     fixture.report("data", SLOW);
-    fixture.controller().confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now(), fixture.now());
     fixture.runSeconds(5);
 
     fixture.healNetwork();

@@ -114,7 +114,7 @@ class HeartbeatLeaseTest {
 
   @Test
   void aPvcIsFreshSoonAfterTheFirstPollAndAfterAChange() {
-    fixture.controller().confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now(), fixture.now());
     fixture.runSeconds(1);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.FRESH);
     fixture.touch("data");
@@ -132,7 +132,7 @@ class HeartbeatLeaseTest {
     // the PVC only as Pending.
     assertThat(fixture.api.takeClaimChange()).isPresent();
     for (int i = 0; i < 4; i++) {
-      fixture.controller().confirm(volume -> true, fixture.now());
+      fixture.controller().confirm(volume -> true, fixture.now(), fixture.now());
       fixture.runSeconds(5);
     }
     assertThat(leaseMethods()).as("only the routine renewal").containsExactly("PUT");
@@ -143,7 +143,7 @@ class HeartbeatLeaseTest {
     pollAndRun20Seconds("data", "other");
     fixture.controller().reportFailure("data", fixture.now());
     fixture.runSeconds(1);
-    fixture.controller().confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now(), fixture.now());
     fixture.runSeconds(1);
     assertThat(fixture.freshness("data")).isEqualTo(Freshness.STALE);
     fixture.runSeconds(4);
@@ -183,16 +183,6 @@ class HeartbeatLeaseTest {
     assertThat(fixture.onlyWarning())
         .as("one for all three")
         .contains("cannot publish the heartbeat");
-  }
-
-  @Test
-  void aPollWithoutAStartCountsFromTheEndOfThePollBefore() {
-    fixture.controller().confirm(volume -> true, fixture.now());
-    fixture.runSeconds(60);
-    assertThat(Instant.parse(annotation("poll-start"))).as("no poll came before").isBefore(T0);
-    fixture.controller().confirm(volume -> true, fixture.now());
-    fixture.runSeconds(20);
-    assertThat(annotation("poll-start")).isEqualTo(T0.toString());
   }
 
   @Test
@@ -283,7 +273,7 @@ class HeartbeatLeaseTest {
 
   @Test
   void aFailedCallMakesItsPvcStaleWithinASecondOfTheLastWrite() {
-    fixture.controller().confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now(), fixture.now());
     fixture.runSeconds(1);
     fixture.controller().reportFailure("data", fixture.now());
     fixture.runSeconds(1);
@@ -292,7 +282,7 @@ class HeartbeatLeaseTest {
 
   @Test
   void failedCallsCostAtMostOneLeaseUpdatePerSecond() {
-    fixture.controller().confirm(volume -> true, fixture.now());
+    fixture.controller().confirm(volume -> true, fixture.now(), fixture.now());
     fixture.runSeconds(1);
     fixture.controller().reportFailure("data", fixture.now());
     assertThat(fixture.controller().next(fixture.now().plusMillis(999))).isEmpty();

@@ -210,7 +210,7 @@ final class ClaimSimulation extends Simulation<ClaimControllerFixture> {
             name -> responding.contains(name) && (asked.contains(name) || isListed.test(name)));
     fixture.controller().report(reports, fixture.now());
     reports.keySet().forEach(name -> reportedAt.put(name, fixture.now()));
-    fixture.controller().confirm(responding::contains, fixture.now());
+    fixture.controller().confirm(responding::contains, fixture.now(), fixture.now());
   }
 
   private void pollForMinutes(int minutes) {

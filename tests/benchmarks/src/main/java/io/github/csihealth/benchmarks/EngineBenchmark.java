@@ -79,7 +79,7 @@ public final class EngineBenchmark {
             volume ->
                 VolumeHealthReport.of(VolumeHealthCondition.abnormal("1 of 3 replicas is down"))),
         now);
-    controller.confirm(volume -> true, now);
+    controller.confirm(volume -> true, now, now);
     while (patches < claims) {
       controller.sendDue(this::respond, () -> now);
       now = controller.nextWakeUp().orElseThrow();

@@ -121,7 +121,7 @@ class StoredFormat3Test {
         fixture.startWithPvc(
             ClaimHealthController.builder(DRIVER).heartbeat("storage", Duration.ofSeconds(30)));
     controller.report("vol-1", VolumeHealthReport.HEALTHY, fixture.now());
-    controller.confirm(handle -> true, fixture.now());
+    controller.confirm(handle -> true, fixture.now(), fixture.now());
     fixture.sendAfter(Duration.ofSeconds(5), controller);
 
     assertThat(server.list("leases")).hasSize(1);

@@ -112,10 +112,10 @@ class StoredFormat4Test {
     var view = new ClusterView(Set.of("storage"), settleTime);
     view.observe(Resource.VOLUMES, json(volume("uid-1")), start);
     view.observe(Resource.VOLUMES, json(ofOtherVolume(volume("uid-2"))), start);
-    view.listEnded(Resource.VOLUMES, start);
+    view.listEnded(Resource.VOLUMES, /* namespace= */ "", start);
     view.observe(Resource.CLAIMS, json(failedClaim("1006", start)), start);
     view.observe(Resource.CLAIMS, json(ofOtherVolume(claim("uid-2", "1003"))), start);
-    view.listEnded(Resource.CLAIMS, start);
+    view.listEnded(Resource.CLAIMS, /* namespace= */ "", start);
     return view;
   }
 
@@ -134,7 +134,7 @@ class StoredFormat4Test {
         fixture.startWithPvc(
             ClaimHealthController.builder(DRIVER).heartbeat("storage", Duration.ofSeconds(30)));
     controller.report("vol-1", VolumeHealthReport.HEALTHY, fixture.now());
-    controller.confirm(handle -> true, fixture.now());
+    controller.confirm(handle -> true, fixture.now(), fixture.now());
     fixture.sendAfter(Duration.ofSeconds(5), controller);
 
     assertThat(server.list("leases")).hasSize(1);

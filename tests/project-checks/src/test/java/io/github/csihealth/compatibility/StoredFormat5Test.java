@@ -93,9 +93,9 @@ class StoredFormat5Test {
     Instant start = due.minus(minAge);
     var view = new ClusterView(Set.of("storage"), Duration.ZERO);
     view.observe(Resource.VOLUMES, json(volume("uid-1")), start);
-    view.listEnded(Resource.VOLUMES, start);
+    view.listEnded(Resource.VOLUMES, /* namespace= */ "", start);
     view.observe(Resource.CLAIMS, json(failedClaim("1005", start)), start);
-    view.listEnded(Resource.CLAIMS, start);
+    view.listEnded(Resource.CLAIMS, /* namespace= */ "", start);
     ClusterSnapshot snapshot =
         ClusterSnapshot.EMPTY
             .with(Resource.HEARTBEATS, List.of(json(HEARTBEAT)))

@@ -313,9 +313,9 @@ class StoredReplacementTest {
     server
         .list("persistentvolumes")
         .forEach(volume -> view.observe(Resource.VOLUMES, json(volume), now));
-    view.listEnded(Resource.VOLUMES, now);
+    view.listEnded(Resource.VOLUMES, /* namespace= */ "", now);
     server.list(CLAIMS).forEach(claim -> view.observe(Resource.CLAIMS, json(claim), now));
-    view.listEnded(Resource.CLAIMS, now);
+    view.listEnded(Resource.CLAIMS, /* namespace= */ "", now);
     Decision.Reason reason = hasOldClaim() ? Decision.Reason.SAFE : Decision.Reason.NOT_FAILED;
     var decision = new Decision(reason, "Only the old volume has failed", Optional.empty());
     return ReplacementEngine.on(view)

@@ -119,14 +119,6 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   }
 
   /**
-   * Estimates the start of a poll that ends now, for callers that do not know it. The estimate errs
-   * on the early side: it is the end of the previous poll, or else {@link #maxPollAge} ago.
-   */
-  public Instant earliestPollStart() {
-    return endedPoll == null ? time.wall().minus(maxPollAge) : endedPoll.end;
-  }
-
-  /**
    * Makes the next poll recompute the covered version, which otherwise only grows. Call this if a
    * PVC disappears or its resourceVersion goes back, because both happen when the cluster is
    * restored from a backup.

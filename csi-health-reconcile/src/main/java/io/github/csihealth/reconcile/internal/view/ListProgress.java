@@ -7,7 +7,7 @@ import java.util.Set;
 /** Tracks which lists of a {@code ClusterView} are in progress, and which have ever completed. */
 public final class ListProgress {
   /** The namespace of a cluster-wide list. */
-  public static final String ALL_NAMESPACES = "";
+  private static final String ALL_NAMESPACES = "";
 
   /** What one list and its watch cover. */
   private record Scope(Resource resource, String namespace) {}

@@ -148,6 +148,9 @@ public final class WorkloadSelection {
         /* volumeHealth= */ Map.of(),
         /* problems= */ List.of(),
         /* nodeName= */ "",
-        List.of(volume));
+        List.of(volume),
+        /* annotatedHealth= */ Map.of(),
+        /* labels= */ Map.of(),
+        /* isRunning= */ false);
   }
 }

@@ -48,7 +48,7 @@ final class Monitor {
     }
     now = now.plus(HEARTBEAT_RENEWAL_DELAY);
     controller.report(Map.of(handle, report), now);
-    controller.confirm(handle::equals, now);
+    controller.confirm(handle::equals, now, now);
     controller.sendDue(this::send, () -> now);
   }
 

@@ -97,7 +97,7 @@ class StatusReportTest {
             server.list(CLAIMS).stream().map(Claim::parse).toList(),
             server.list("persistentvolumes").stream().map(PersistentVolume::parse).toList());
         controller.report(Map.of("vol", report), now);
-        controller.confirm("vol"::equals, now);
+        controller.confirm("vol"::equals, now, now);
         controller.sendDue(
             r -> api.send(r.method(), r.path(), r.contentType(), r.body()), () -> now);
       }
