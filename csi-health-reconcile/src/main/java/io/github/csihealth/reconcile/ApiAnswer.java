@@ -33,7 +33,7 @@ public record ApiAnswer(int status, Map<String, List<String>> headers, String bo
    * Returns the delay in the Retry-After header, capped at one hour. The result is zero if the
    * header is missing or is not a number of seconds.
    */
-  public Duration retryDelay() {
+  public Duration retryAfter() {
     return headers.entrySet().stream()
         .filter(header -> "Retry-After".equalsIgnoreCase(header.getKey()))
         .flatMap(header -> header.getValue().stream())

@@ -332,7 +332,7 @@ class WriteRetryTest {
   @Test
   void aRetryAfterBeyondAnIntIsCappedToo() {
     var headers = Map.of("Retry-After", List.of("4294967296"));
-    assertThat(new ApiAnswer(429, headers, "").retryDelay()).hasHours(1);
+    assertThat(new ApiAnswer(429, headers, "").retryAfter()).hasHours(1);
   }
 
   @ParameterizedTest

@@ -162,7 +162,7 @@ class KubernetesApiTest {
     for (int i = 0; i < responses.size(); i++) {
       ApiAnswer response = responses.get(i).get();
       assertThat(response.status()).isEqualTo(429);
-      assertThat(response.retryDelay()).hasSeconds(7);
+      assertThat(response.retryAfter()).hasSeconds(7);
       assertThat(response.body())
           .isEqualTo("PATCH /prefix" + path + "?i=%2F" + i + " [Bearer secret-token] a/b Größe 大");
     }
@@ -211,7 +211,7 @@ class KubernetesApiTest {
           new ApiAnswer(
               response.status(), response.headers(), new String(body.readAllBytes(), UTF_8));
       assertThat(ApiException.of(rejection)).hasMessage("429 too many");
-      assertThat(rejection.retryDelay()).hasSeconds(7);
+      assertThat(rejection.retryAfter()).hasSeconds(7);
     }
   }
 

@@ -278,7 +278,7 @@ public record Response(int status, Map<String, List<String>> headers, String bod
    * Status} can it exceed the longest backoff.
    */
   public Duration retryAfter() {
-    Duration delay = new ApiAnswer(status, headers, body).retryDelay();
+    Duration delay = new ApiAnswer(status, headers, body).retryAfter();
     return hasStatusObject() ? delay : Comparators.min(delay, Retry.LONGEST_BACKOFF);
   }
 

@@ -21,13 +21,13 @@ public record ErrorResponse(int status, String message, Duration retryAfter) {
   /** How many characters of a body that is not JSON serve as its message. */
   private static final int MAX_BODY_IN_MESSAGE = 200;
 
-  /** The same limit as {@link ApiAnswer#retryDelay} has for the header. */
+  /** The same limit as {@link ApiAnswer#retryAfter} has for the header. */
   private static final int MAX_RETRY_AFTER_SECONDS = 3600;
 
   private static final ObjectMapper JSON = KubernetesJson.newMapper();
 
   public static ErrorResponse parse(ApiAnswer response) {
-    Duration retryAfter = response.retryDelay();
+    Duration retryAfter = response.retryAfter();
     JsonNode body;
     try {
       body = JSON.readTree(response.body());
