@@ -3,10 +3,9 @@ package io.github.csihealth.reconcile;
 import static java.util.stream.Collectors.toSet;
 
 import io.github.csihealth.reconcile.Decision.Reason;
-import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
+import io.github.csihealth.reconcile.internal.claims.LastPoll;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.Waits;
-import io.github.csihealth.reconcile.internal.view.PollStarts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +20,7 @@ import java.util.function.Predicate;
  * @param earlierRenewals the renewal times of the heartbeats when an earlier decision waited; empty
  *     if none has
  */
-record FailureConfirmation(
-    ReplacementInputs inputs, PollStarts pollStarts, Optional<Set<Instant>> earlierRenewals) {
+record FailureConfirmation(ReplacementInputs inputs, Optional<Set<Instant>> earlierRenewals) {
   private static final Decision WITHOUT_POLL_TIME =
       Decisions.soon(
           Reason.NO_HEARTBEAT,
@@ -35,7 +33,8 @@ record FailureConfirmation(
     if (!holdsInEachNamespace(vouching, each -> !isPollStillToCome(due, each))) {
       return Optional.of(Waits.FOR_POLL);
     }
-    // From here on, a poll can be missing only because a Lease cannot show polls. Waiting would not
+    // From here on, a poll can be missing only because a Lease shows no poll at all. Waiting would
+    // not
     // help, so such a Lease is treated like a missing heartbeat.
     boolean needsHeartbeat = !inputs.heartbeats().mayLackHeartbeat(inputs.claim());
     if (needsHeartbeat && !holdsInEachNamespace(vouching, each -> hasPolledSince(due, each))) {
@@ -47,13 +46,14 @@ record FailureConfirmation(
     return Optional.empty();
   }
 
-  /** Whether the heartbeat can show polls, and shows none yet that began at this time or later. */
-  private boolean isPollStillToCome(Instant time, Heartbeat heartbeat) {
-    return !hasPolledSince(time, heartbeat) && showsPolls(heartbeat.lease());
+  /** Whether the heartbeat shows a poll, and that poll began before this time. */
+  private static boolean isPollStillToCome(Instant time, Heartbeat heartbeat) {
+    return heartbeat.lease().lastPoll().isPresent() && !hasPolledSince(time, heartbeat);
   }
 
-  private boolean hasPolledSince(Instant time, Heartbeat heartbeat) {
-    return !pollStarts.lastPollStart(heartbeat.lease()).isBefore(time);
+  private static boolean hasPolledSince(Instant time, Heartbeat heartbeat) {
+    Optional<LastPoll> lastPoll = heartbeat.lease().lastPoll();
+    return lastPoll.isPresent() && !lastPoll.get().start().isBefore(time);
   }
 
   /**
@@ -62,24 +62,6 @@ record FailureConfirmation(
    */
   private boolean wasRenewedSinceLastWait(Heartbeat heartbeat) {
     return earlierRenewals.isPresent() && !earlierRenewals.get().contains(heartbeat.renewTime());
-  }
-
-  /**
-   * Whether the Lease can show when the PVC's volume was polled. A current monitor publishes each
-   * poll. An older one publishes only the polls that find a working volume, so it needs such a
-   * volume besides the failed one. The oldest monitors publish no polls.
-   */
-  private boolean showsPolls(HeartbeatLease lease) {
-    if (lease.lastPoll().isPresent()) {
-      return true;
-    }
-    return lease.contact().isKnown() && coversHealthyPeer(lease);
-  }
-
-  /** Whether the monitor of this Lease polls another volume of the driver that is healthy. */
-  private boolean coversHealthyPeer(HeartbeatLease lease) {
-    return inputs.peers().stream()
-        .anyMatch(other -> other.health().isHealthy() && lease.covers(other));
   }
 
   /**

@@ -8,7 +8,6 @@ import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementPolicy.Waiver;
 import io.github.csihealth.reconcile.internal.claims.BackendContact;
-import io.github.csihealth.reconcile.internal.claims.HeartbeatLease;
 import io.github.csihealth.reconcile.internal.claims.LastPoll;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.Period;
@@ -53,10 +52,6 @@ final class HeartbeatEvidence {
             .flatMap(lease -> Heartbeat.fromTree(lease).stream())
             .filter(each -> !each.isIgnored(trustedNamespaces))
             .toList();
-  }
-
-  List<HeartbeatLease> leases() {
-    return heartbeats.stream().map(Heartbeat::lease).toList();
   }
 
   /** When each heartbeat was last renewed. */

@@ -9,7 +9,6 @@ import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
 import io.github.csihealth.reconcile.internal.safety.Waits;
 import io.github.csihealth.reconcile.internal.view.ListProgress;
 import io.github.csihealth.reconcile.internal.view.ObservedClaims;
-import io.github.csihealth.reconcile.internal.view.PollStarts;
 import io.github.csihealth.reconcile.internal.view.ViewOptions;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +40,6 @@ final class ReplacementDecider {
   private final ObservedClaims claims;
   private final ObservedFailures failures;
   private final Duration settleTime;
-  private final PollStarts pollStarts = new PollStarts();
 
   /**
    * By PVC key, the renewal times of the heartbeats when a decision last {@linkplain
@@ -71,10 +69,7 @@ final class ReplacementDecider {
     earlierRenewals.remove(claimKey);
   }
 
-  /**
-   * Implements {@link ClusterView#neededList}. Like a decision, it records the polls that the
-   * snapshot's heartbeats show.
-   */
+  /** Implements {@link ClusterView#neededList}. */
   Optional<Resource> neededList(
       String claimKey, ReplacementPolicy policy, ClusterSnapshot snapshot, Instant now) {
     Claim claim = claims.get(claimKey).orElse(null);
@@ -82,7 +77,6 @@ final class ReplacementDecider {
       return Optional.empty();
     }
     ReplacementInputs inputs = collectInputs(claim, policy, snapshot, now);
-    recordPolls(inputs);
     return newRule(claimKey, inputs).firstObjection().flatMap(Objection::neededList);
   }
 
@@ -114,7 +108,6 @@ final class ReplacementDecider {
     }
 
     ReplacementInputs inputs = collectInputs(claim, policy, snapshot, now);
-    recordPolls(inputs);
     ReplacementRule rule = newRule(claimKey, inputs);
     Optional<Objection> objection = rule.firstObjection();
     if (objection.isEmpty()) {
@@ -147,16 +140,9 @@ final class ReplacementDecider {
         claim, policy, claims, failures, snapshot, heartbeats, settleTime, now);
   }
 
-  /** Records the polls that the heartbeats show, if the snapshot has the list of heartbeats. */
-  private void recordPolls(ReplacementInputs inputs) {
-    if (inputs.snapshot().list(Resource.HEARTBEATS).isPresent()) {
-      pollStarts.observe(inputs.heartbeats().leases());
-    }
-  }
-
   private ReplacementRule newRule(String claimKey, ReplacementInputs inputs) {
     Optional<Set<Instant>> renewals = Optional.ofNullable(earlierRenewals.get(claimKey));
-    return new ReplacementRule(inputs, new FailureConfirmation(inputs, pollStarts, renewals));
+    return new ReplacementRule(inputs, new FailureConfirmation(inputs, renewals));
   }
 
   /**

@@ -56,7 +56,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class ReplacementDecisionEvidenceTest {
   private static final String POLL_START = "csihealth.github.io/poll-start";
-  private static final String LAST_CONTACT = "csihealth.github.io/last-contact";
   private static final int SECONDS_UNTIL_DUE = 300;
 
   private final Shop shop = new Shop();
@@ -65,12 +64,6 @@ class ReplacementDecisionEvidenceTest {
   @BeforeEach
   void start() {
     shop.withDatabase(STATEFUL_SET, /* replicas= */ 2, "data");
-  }
-
-  /** Imitates older monitors, whose Lease lacks the poll start, or the last contact too. */
-  private void storeHeartbeatsWithout(String... annotations) {
-    shop.monitor.editHeartbeats(
-        lease -> lease.withObject("/metadata/annotations").remove(List.of(annotations)));
   }
 
   /** Stores a copy of the heartbeat whose poll begins now, and which differs in one annotation. */
@@ -199,42 +192,16 @@ class ReplacementDecisionEvidenceTest {
     assertDecision(renewWithoutPollAndCheck(), Reason.SAFE);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aHeartbeatWithoutPollStartNeedsTwoContactsAfterThePvcWasDue(boolean isHeartbeatWaived) {
-    fixture.usePolicy(isHeartbeatWaived ? POLICY.allowingMissingHeartbeat() : POLICY);
-    storeHeartbeatsWithout(POLL_START);
-    fixture.failVolumeForTenMinutes();
-    assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
-    shop.monitor.poll(); // The first contact. Its poll may have begun before the PVC was due.
-    fixture.check(); // The view notes that contact.
-    // However often the Lease is renewed, that is no second contact.
-    assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
-    assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
-    shop.passSeconds(1);
-    shop.monitor.poll(); // The second contact. Its poll began after the first.
-    assertDecision(fixture.check(), Reason.SAFE);
-  }
-
   @Test
-  void aHeartbeatWithoutPollStartAndLastContactShowsNoPoll() {
-    storeHeartbeatsWithout(POLL_START, LAST_CONTACT);
+  void aHeartbeatWithoutPollStartShowsNoPoll() {
+    shop.monitor.editHeartbeats(
+        lease -> lease.withObject("/metadata/annotations").remove(POLL_START));
     fixture.failVolumeForTenMinutes();
     fixture.pollAndExpect(
         Reason.NO_HEARTBEAT, "Upgrade the health monitor", "allowingMissingHeartbeat");
     fixture.usePolicy(POLICY.allowingMissingHeartbeat());
     assertDecision(fixture.check(), Reason.STALE, "next heartbeat");
     fixture.pollAndExpect(Reason.SAFE);
-  }
-
-  @Test
-  void aHeartbeatWithoutPollStartShowsNoPollIfNoVolumeWorks() {
-    storeHeartbeatsWithout(POLL_START);
-    shop.set(STATEFUL_SETS, "db", "/spec", "{'replicas': 1}");
-    shop.remove(CLAIMS, "data-db-1");
-    fixture.usePolicy(POLICY.allowingOnlyCopy());
-    fixture.failVolumeForTenMinutes();
-    fixture.pollAndExpect(Reason.NO_HEARTBEAT, "Upgrade the health monitor");
   }
 
   @Test
@@ -368,23 +335,6 @@ class ReplacementDecisionEvidenceTest {
     shop.put(HEARTBEATS, forged);
     shop.monitor.setReport("data-db-1", withFailedCheck(reportOf(DEGRADED)));
     fixture.pollAndExpect(Reason.REPLICA_UNAVAILABLE);
-  }
-
-  @Test
-  void theContactsOfTwoLeasesWithoutPollStartAreNotMixed() {
-    storeHeartbeatsWithout(POLL_START);
-    fixture.failVolumeForTenMinutes();
-    shop.monitor.poll();
-    ObjectNode other = shop.heartbeat().deepCopy();
-    other.withObject("/metadata").put("name", "zzz"); // Listed after the driver's own Lease.
-    other.withObject("/metadata/annotations").put("csihealth.github.io/driver", "another");
-    // Only the other driver's last contact advances. If the view took those contacts for this
-    // driver's, they would prove a poll.
-    for (int i = 0; i < 4; i++) {
-      other.withObject("/metadata/annotations").put(LAST_CONTACT, shop.now().toString());
-      shop.put(HEARTBEATS, other.deepCopy());
-      assertDecision(renewWithoutPollAndCheck(), Reason.STALE, "next poll");
-    }
   }
 
   @Test

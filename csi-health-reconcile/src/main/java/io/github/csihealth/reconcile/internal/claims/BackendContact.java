@@ -45,10 +45,6 @@ public record BackendContact(Instant last, Instant gapEnd) {
     return new BackendContact(next, isAfterGap ? next : gapEnd);
   }
 
-  public boolean isKnown() {
-    return !last.equals(UNKNOWN_TIME);
-  }
-
   void writeTo(ObjectNode annotations) {
     annotations.put(LAST, last.truncatedTo(ChronoUnit.SECONDS).toString());
     if (!gapEnd.equals(UNKNOWN_TIME)) {

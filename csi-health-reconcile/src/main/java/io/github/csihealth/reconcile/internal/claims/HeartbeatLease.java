@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param upToVersion the newest resourceVersion of a PVC that the heartbeat covers; {@link
  *     #NO_VERSION} if it covers no PVC
  * @param exceptions a Bloom filter of the PVCs that are not covered. Do not modify it
- * @param lastPoll empty if an older monitor wrote the Lease
+ * @param lastPoll empty if the Lease lacks that information, or it is damaged
  */
 public record HeartbeatLease(
     String namespace,

@@ -20,9 +20,7 @@ public record LastPoll(Instant start, UncheckedVolumes unchecked) {
   private static final String START = "csihealth.github.io/poll-start";
   private static final String UNCHECKED = "csihealth.github.io/unchecked";
 
-  /**
-   * Reads the last poll from a Lease; empty if an older monitor wrote the Lease, or it is damaged.
-   */
+  /** Reads the last poll from a Lease; empty if the Lease is damaged, or has format 4 or older. */
   static Optional<LastPoll> read(JsonNode lease) {
     JsonNode annotations = ObjectFields.annotations(lease);
     Optional<Instant> start = ObjectFields.parseTime(annotations.path(START).asText());
