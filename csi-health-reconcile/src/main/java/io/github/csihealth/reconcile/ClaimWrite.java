@@ -103,9 +103,7 @@ public final class ClaimWrite {
   }
 
   Plan completed(Response response) {
-    // Treat the body {} as the API server's Status object, because users' tests pass it as a stub.
-    // Otherwise a rejection would count as a gateway's response, and get another retry delay.
-    return owner.completed(writer, patch, response.withEmptyJsonAsStatus());
+    return owner.completed(writer, patch, response);
   }
 
   /**

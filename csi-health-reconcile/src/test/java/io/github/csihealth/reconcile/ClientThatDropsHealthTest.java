@@ -3,6 +3,7 @@ package io.github.csihealth.reconcile;
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
 import static io.github.csihealth.reconcile.fixtures.ControllerFixture.T0;
+import static io.github.csihealth.reconcile.fixtures.Plans.STATUS_BODY;
 import static io.github.csihealth.reconcile.fixtures.Plans.respond;
 import static io.github.csihealth.reconcile.fixtures.Plans.waitSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -115,7 +116,9 @@ class ClientThatDropsHealthTest {
 
   @Test
   void aForbiddenReadIsRetriedWithBackoff() {
-    assertThat(respond(fixture.planAt(0, HEALTHY, claimWithManagedFields()), 403, "{}").lookAgain())
+    assertThat(
+            respond(fixture.planAt(0, HEALTHY, claimWithManagedFields()), 403, STATUS_BODY)
+                .lookAgain())
         .hasValue(Duration.ofSeconds(1));
   }
 

@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile;
 
 import static io.github.csihealth.reconcile.fixtures.Conditions.HEALTHY;
 import static io.github.csihealth.reconcile.fixtures.Conditions.degraded;
+import static io.github.csihealth.reconcile.fixtures.Plans.STATUS_BODY;
 import static io.github.csihealth.reconcile.fixtures.Plans.respond;
 import static io.github.csihealth.reconcile.fixtures.Plans.waitSeconds;
 import static java.time.Duration.ofSeconds;
@@ -28,8 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * at most two seconds, unless the response has Retry-After. In {@code degraded("Slow:1")}, Slow is
  * the reason and 1 the message.
  *
- * <p>The body <code>{}</code> counts as the API server's own Status, because users' tests pass it
- * as a stub. Any other body needs a field of a Status, or it may be from a gateway.
+ * <p>A body without a field of a Status may be from a gateway.
  */
 class WriteRetryTest {
 
@@ -39,14 +39,14 @@ class WriteRetryTest {
   /** The last failure is at second 15, and starts a backoff of 16 seconds. */
   private void failFiveTimes(VolumeHealthReport report) {
     for (long second : new long[] {0, 1, 3, 7, 15}) {
-      respond(fixture.planAt(second, report), 500, "{}");
+      respond(fixture.planAt(second, report), 500, STATUS_BODY);
     }
   }
 
   @Test
   void aFailedChangeOfAMessageIsRetriedWithBackoff() {
     fixture.writeAt(0, degraded("Slow:1"));
-    respond(fixture.planAt(10, degraded("Slow:2")), 500, "{}");
+    respond(fixture.planAt(10, degraded("Slow:2")), 500, STATUS_BODY);
     assertThat(fixture.planAt(10, degraded("Slow:2")))
         .isEqualTo(waitSeconds(1, Reason.UNAVAILABLE));
     assertThat(fixture.planAt(11, degraded("Slow:2")).write()).isPresent();
@@ -56,7 +56,7 @@ class WriteRetryTest {
 
   @Test
   void aConflictIsRetriedAfterASecond() {
-    Plan next = respond(fixture.planAt(0, degraded("Slow")), 409, "{}");
+    Plan next = respond(fixture.planAt(0, degraded("Slow")), 409, STATUS_BODY);
     assertThat(next).isEqualTo(waitSeconds(1, Reason.BUSY));
     assertThat(fixture.planAt(0, degraded("Slow"))).isEqualTo(waitSeconds(1, Reason.BUSY));
     assertThat(fixture.planAt(1, degraded("Slow")).write()).isPresent();
@@ -129,13 +129,13 @@ class WriteRetryTest {
 
   @Test
   void newContentIsSentAtOnceAfterARejection() {
-    respond(fixture.planAt(0, degraded("Slow:1")), 422, "{}");
+    respond(fixture.planAt(0, degraded("Slow:1")), 422, STATUS_BODY);
     assertThat(fixture.planAt(10, degraded("Slow:2")).write()).isPresent();
   }
 
   @Test
   void newContentWaitsOneSecondAfterARejection() {
-    respond(fixture.planAt(0, degraded("Slow:1")), 422, "{}");
+    respond(fixture.planAt(0, degraded("Slow:1")), 422, STATUS_BODY);
     assertThat(fixture.planAt(0, degraded("Slow:2"))).isEqualTo(waitSeconds(1, Reason.REFUSED));
     assertThat(fixture.planAt(1, degraded("Slow:2")).write()).isPresent();
   }
@@ -145,7 +145,7 @@ class WriteRetryTest {
   void aDeniedPatchIsRetriedAsSoonAsAnyMessageOrThePvcChanges(int status) {
     for (int second = 0; second < 4; second++) {
       Plan withNewMessage = fixture.planAt(second, degraded("A", "B:" + second));
-      respond(withNewMessage, status, "{}"); // Throws if the plan has no write.
+      respond(withNewMessage, status, STATUS_BODY); // Throws if the plan has no write.
     }
     pvc.incrementVersion();
     assertThat(fixture.planAt(4, degraded("A", "B:3")).write())
@@ -158,7 +158,7 @@ class WriteRetryTest {
     String old = pvc.claim();
     fixture.writeAt(0, degraded("Slow"));
 
-    respond(fixture.planAt(0, degraded("Down"), old), 422, "{}");
+    respond(fixture.planAt(0, degraded("Down"), old), 422, STATUS_BODY);
     assertThat(fixture.planAt(10, degraded("Down"), old))
         .isEqualTo(waitSeconds(3600 - 10, Reason.REFUSED));
   }
@@ -175,6 +175,7 @@ class WriteRetryTest {
           {"details": {}}       | 3600
           {"message": "<nil>"}  | 3600
           ''                    | 1
+          {}                    | 1
           {"kind": "Error"}     | 1
           {"error": "no"}       | 1
           no                    | 1
@@ -194,7 +195,7 @@ class WriteRetryTest {
   @Test
   void aRejectedRecoveryIsRetriedAfterAnHour() {
     fixture.writeAt(0, degraded("Slow"));
-    respond(fixture.planAt(10, HEALTHY), 422, "{}");
+    respond(fixture.planAt(10, HEALTHY), 422, STATUS_BODY);
     assertThat(fixture.planAt(10 + 3599, HEALTHY).write()).isEmpty();
     assertThat(fixture.planAt(10 + 3600, HEALTHY).write()).isPresent();
   }
@@ -236,9 +237,9 @@ class WriteRetryTest {
     assertThat(fixture.planAt(15, degraded("Slow"))).isEqualTo(waitSeconds(16, Reason.UNAVAILABLE));
 
     assertThat(fixture.planAt(15, degraded("Down"))).isEqualTo(waitSeconds(2, Reason.UNAVAILABLE));
-    assertThat(respond(fixture.planAt(17, degraded("Down")), 500, "{}").lookAgain())
+    assertThat(respond(fixture.planAt(17, degraded("Down")), 500, STATUS_BODY).lookAgain())
         .hasValue(ofSeconds(31 - 17));
-    assertThat(respond(fixture.planAt(31, degraded("Down")), 500, "{}").lookAgain())
+    assertThat(respond(fixture.planAt(31, degraded("Down")), 500, STATUS_BODY).lookAgain())
         .hasValue(ofSeconds(32));
   }
 
@@ -280,7 +281,7 @@ class WriteRetryTest {
     VolumeHealthReport report = isRecovery ? HEALTHY : degraded("Slow:2");
     failFiveTimes(report);
     fixture.writeAt(31, report);
-    assertThat(respond(fixture.planAt(31, degraded("Down")), 500, "{}").lookAgain())
+    assertThat(respond(fixture.planAt(31, degraded("Down")), 500, STATUS_BODY).lookAgain())
         .hasValue(ofSeconds(1));
   }
 
@@ -288,7 +289,7 @@ class WriteRetryTest {
   void theRetryAfterOfAPatchForANewFaultLengthensTheBackoff() {
     failFiveTimes(degraded("Slow"));
     var headers = Map.of("Retry-After", List.of("120"));
-    assertThat(respond(fixture.planAt(17, degraded("Down")), 429, headers, "{}").lookAgain())
+    assertThat(respond(fixture.planAt(17, degraded("Down")), 429, headers, STATUS_BODY).lookAgain())
         .hasValue(ofSeconds(120));
     assertThat(fixture.planAt(18, degraded("Gone")))
         .isEqualTo(waitSeconds(17 + 120 - 18, Reason.UNAVAILABLE));
@@ -298,7 +299,7 @@ class WriteRetryTest {
   void aShortRetryAfterDoesNotShortenTheBackoff() {
     failFiveTimes(degraded("Slow"));
     var headers = Map.of("Retry-After", List.of("1"));
-    assertThat(respond(fixture.planAt(31, degraded("Slow")), 429, headers, "{}").lookAgain())
+    assertThat(respond(fixture.planAt(31, degraded("Slow")), 429, headers, STATUS_BODY).lookAgain())
         .hasValue(ofSeconds(32));
   }
 
@@ -306,7 +307,7 @@ class WriteRetryTest {
   @Test
   void aLateRetryContinuesTheBackoff() {
     failFiveTimes(degraded("Slow"));
-    assertThat(respond(fixture.planAt(90, degraded("Slow")), 500, "{}").lookAgain())
+    assertThat(respond(fixture.planAt(90, degraded("Slow")), 500, STATUS_BODY).lookAgain())
         .hasValue(ofSeconds(32));
   }
 
@@ -347,7 +348,7 @@ class WriteRetryTest {
   void retryAfterDelaysTheRetryByUpToAnHour(String retryAfter, long delay) {
     // The other header must be ignored, and the case of the name must not matter.
     var headers = Map.of("date", List.of("60"), "retry-after", List.of(retryAfter));
-    Plan next = respond(fixture.planAt(0, degraded("Slow")), 429, headers, "{}");
+    Plan next = respond(fixture.planAt(0, degraded("Slow")), 429, headers, STATUS_BODY);
     assertThat(next.lookAgain()).hasValue(ofSeconds(delay));
     assertThat(fixture.planAt(delay - 1, degraded("Slow")).write()).isEmpty();
     assertThat(fixture.planAt(delay, degraded("Slow")).write()).isPresent();
@@ -356,12 +357,13 @@ class WriteRetryTest {
   @ParameterizedTest
   @CsvSource({
     // status, body, delay
-    "401, {},        600",
-    "404, {},        600",
-    "409, {},        600",
-    "500, {},        600",
-    "503, {},        600",
+    "401, {\"kind\": \"Status\"}, 600",
+    "404, {\"kind\": \"Status\"}, 600",
+    "409, {\"kind\": \"Status\"}, 600",
+    "500, {\"kind\": \"Status\"}, 600",
+    "503, {\"kind\": \"Status\"}, 600",
     "429, slow down, 256",
+    "500, {},        256",
     "503, '',        256",
     "422, <html>,    256"
   })
@@ -434,23 +436,31 @@ class WriteRetryTest {
 
   @Test
   void aServerErrorDelaysNewContentToo() {
-    respond(fixture.planAt(0, degraded("Slow")), 500, "{}");
+    respond(fixture.planAt(0, degraded("Slow")), 500, STATUS_BODY);
     // The second failure delays even a new fault for two seconds, until second 3.
-    respond(fixture.planAt(1, degraded("Slow")), 500, "{}");
+    respond(fixture.planAt(1, degraded("Slow")), 500, STATUS_BODY);
     assertThat(fixture.planAt(2, degraded("Down"))).isEqualTo(waitSeconds(1, Reason.UNAVAILABLE));
   }
 
   /** Without the header, other content would be sent after a second. */
   @Test
   void aRejectionWithRetryAfterHoldsBackOtherContentToo() {
-    respond(fixture.planAt(0, degraded("Slow")), 403, Map.of("Retry-After", List.of("30")), "{}");
+    respond(
+        fixture.planAt(0, degraded("Slow")),
+        403,
+        Map.of("Retry-After", List.of("30")),
+        STATUS_BODY);
     assertThat(fixture.planAt(10, degraded("Down")))
         .isEqualTo(waitSeconds(30 - 10, Reason.FORBIDDEN));
   }
 
   @Test
   void theHourAfterARejectionWithRetryAfterHoldsBackNoOtherContent() {
-    respond(fixture.planAt(0, degraded("Slow")), 422, Map.of("Retry-After", List.of("30")), "{}");
+    respond(
+        fixture.planAt(0, degraded("Slow")),
+        422,
+        Map.of("Retry-After", List.of("30")),
+        STATUS_BODY);
     assertThat(fixture.planAt(29, degraded("Down"))).isEqualTo(waitSeconds(1, Reason.REFUSED));
     assertThat(fixture.planAt(30, degraded("Down")).write()).isPresent();
   }
@@ -458,15 +468,15 @@ class WriteRetryTest {
   @ParameterizedTest
   @CsvSource({"400, 500", "422, 429", "413, 401", "400, 403"})
   void theHourAfterARejectionEndsWithTheNextAttempt(int rejection, int failure) {
-    respond(fixture.planAt(0, degraded("Slow")), rejection, "{}");
-    assertThat(respond(fixture.planAt(10, degraded("Down")), failure, "{}").lookAgain())
+    respond(fixture.planAt(0, degraded("Slow")), rejection, STATUS_BODY);
+    assertThat(respond(fixture.planAt(10, degraded("Down")), failure, STATUS_BODY).lookAgain())
         .hasValue(ofSeconds(2));
     assertThat(fixture.planAt(12, degraded("Down")).write()).isPresent();
   }
 
   @Test
   void aRejectedFaultThatEndsAndReturnsDoesNotWaitForTheHour() {
-    respond(fixture.planAt(0, degraded("Slow")), 422, "{}");
+    respond(fixture.planAt(0, degraded("Slow")), 422, STATUS_BODY);
     assertThat(fixture.planAt(10, VolumeHealthReport.HEALTHY).write()).isEmpty();
     assertThat(fixture.planAt(20, degraded("Slow")).write()).isPresent();
   }
@@ -479,7 +489,8 @@ class WriteRetryTest {
         .contains("the namespace does not exist");
     assertThat(respond(fixture.planAt(1, degraded("Slow")), 500, body).problem().orElseThrow())
         .doesNotContain("does not exist");
-    assertThat(respond(fixture.planAt(3, degraded("Slow")), 404, "{}").problem().orElseThrow())
+    assertThat(
+            respond(fixture.planAt(3, degraded("Slow")), 404, STATUS_BODY).problem().orElseThrow())
         .doesNotContain("does not exist");
   }
 

@@ -83,11 +83,6 @@ public record Response(int status, Map<String, List<String>> headers, String bod
     return new Response(NO_RESPONSE, Map.of(), cause);
   }
 
-  /** Returns this response, or one that {@link #hasStatusObject} if the body is {@code {}}. */
-  public Response withEmptyJsonAsStatus() {
-    return body.equals("{}") ? new Response(status, headers, "{\"message\": \"{}\"}") : this;
-  }
-
   /** Whether this is a real response, as opposed to a placeholder from {@link #none}. */
   public boolean hasResponse() {
     return status != NO_RESPONSE;
