@@ -1,6 +1,5 @@
 package io.github.csihealth.reconcile;
 
-import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -55,33 +54,21 @@ public record AnnouncedHealth(
   public record Subject(
       String kind, String namespace, String name, String uid, String volume, String source) {
 
-    /** Creates a subject. A null string becomes empty. */
-    public Subject(
-        @Nullable String kind,
-        @Nullable String namespace,
-        @Nullable String name,
-        @Nullable String uid,
-        @Nullable String volume,
-        @Nullable String source) {
-      this.kind = nullToEmpty(kind);
-      this.namespace = nullToEmpty(namespace);
-      this.name = nullToEmpty(name);
-      this.uid = nullToEmpty(uid);
-      this.volume = nullToEmpty(volume);
-      this.source = nullToEmpty(source);
+    public Subject {
+      requireNonNull(kind, "kind");
+      requireNonNull(namespace, "namespace");
+      requireNonNull(name, "name");
+      requireNonNull(uid, "uid");
+      requireNonNull(volume, "volume");
+      requireNonNull(source, "source");
     }
   }
 
-  /** Creates an announcement. A null string becomes empty. */
-  public AnnouncedHealth(
-      Subject subject,
-      List<VolumeHealthCondition> conditions,
-      @Nullable Instant lastSeen,
-      @Nullable String resourceVersion) {
-    this.subject = requireNonNull(subject, "subject");
-    this.conditions = ImmutableList.copyOf(requireNonNull(conditions, "conditions"));
-    this.lastSeen = lastSeen;
-    this.resourceVersion = nullToEmpty(resourceVersion);
+  public AnnouncedHealth {
+    requireNonNull(subject, "subject");
+    requireNonNull(conditions, "conditions");
+    requireNonNull(resourceVersion, "resourceVersion");
+    conditions = ImmutableList.copyOf(conditions);
   }
 
   /**

@@ -1,7 +1,6 @@
 package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static com.google.common.base.Strings.nullToEmpty;
 import static io.github.csihealth.reconcile.internal.objects.ObjectKeys.key;
 import static java.util.Objects.requireNonNull;
 
@@ -39,7 +38,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory view of a cluster, fed by your watches, that computes the storage health of pods and
@@ -134,9 +132,10 @@ public final class ClusterView {
    *
    * @param namespace the namespace that is listed; empty for a cluster-wide list
    */
-  public synchronized void listStarted(Resource resource, @Nullable String namespace) {
+  public synchronized void listStarted(Resource resource, String namespace) {
     requireNonNull(resource, "resource");
-    lists.start(resource, nullToEmpty(namespace));
+    requireNonNull(namespace, "namespace");
+    lists.start(resource, namespace);
   }
 
   /**
@@ -145,11 +144,12 @@ public final class ClusterView {
    *
    * @param namespace the namespace that is listed; empty for a cluster-wide list
    */
-  public synchronized void listEnded(Resource resource, @Nullable String namespace, Instant now) {
+  public synchronized void listEnded(Resource resource, String namespace, Instant now) {
     requireNonNull(resource, "resource");
+    requireNonNull(namespace, "namespace");
     requireNonNull(now, "now");
-    boolean isRelist = lists.hasCompleted(resource, nullToEmpty(namespace));
-    lists.complete(resource, nullToEmpty(namespace));
+    boolean isRelist = lists.hasCompleted(resource, namespace);
+    lists.complete(resource, namespace);
     if (isRelist && resource == Resource.CLAIMS) {
       failures.recordRelist(now);
     }
@@ -248,14 +248,11 @@ public final class ClusterView {
    *
    * @param namespace the object's namespace; empty if it is cluster-scoped
    */
-  public synchronized void forget(
-      Resource resource, @Nullable String namespace, @Nullable String name, Instant now) {
+  public synchronized void forget(Resource resource, String namespace, String name, Instant now) {
     requireNonNull(resource, "resource");
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
     requireNonNull(now, "now");
-    remove(resource, nullToEmpty(namespace), nullToEmpty(name), now);
-  }
-
-  private void remove(Resource resource, String namespace, String name, Instant now) {
     String key = key(namespace, name);
     switch (resource) {
       case CLAIMS -> {
@@ -288,8 +285,10 @@ public final class ClusterView {
   }
 
   /** Returns the last observed version of a PVC, or empty if the view does not have it. */
-  public synchronized Optional<Claim> claim(@Nullable String namespace, @Nullable String name) {
-    return claims.get(key(nullToEmpty(namespace), nullToEmpty(name)));
+  public synchronized Optional<Claim> claim(String namespace, String name) {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
+    return claims.get(key(namespace, name));
   }
 
   /**
@@ -320,10 +319,11 @@ public final class ClusterView {
    *     watched}
    */
   public synchronized WorkloadHealth ofClaims(
-      @Nullable String namespace, LabelSelector selector, Instant now) {
+      String namespace, LabelSelector selector, Instant now) {
+    requireNonNull(namespace, "namespace");
     requireNonNull(selector, "selector");
     requireNonNull(now, "now");
-    return select(nullToEmpty(namespace), selector, now).byClaimLabels();
+    return select(namespace, selector, now).byClaimLabels();
   }
 
   private WorkloadSelection select(String namespace, LabelSelector selector, Instant now) {
@@ -394,16 +394,17 @@ public final class ClusterView {
    *     watched}
    */
   public Decision checkReplacement(
-      @Nullable String namespace,
-      @Nullable String name,
+      String namespace,
+      String name,
       ReplacementPolicy policy,
       ClusterSnapshot snapshot,
       Instant now) {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
     requireNonNull(policy, "policy");
     requireNonNull(snapshot, "snapshot");
     requireNonNull(now, "now");
-    Supplier<Decision> lastCheck =
-        prepareDecision(nullToEmpty(namespace), nullToEmpty(name), policy, snapshot, now);
+    Supplier<Decision> lastCheck = prepareDecision(namespace, name, policy, snapshot, now);
     // This runs without the lock, because it may call the user's code, which must not block the
     // watches.
     return lastCheck.get();

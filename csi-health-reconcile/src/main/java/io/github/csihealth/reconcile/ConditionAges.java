@@ -9,7 +9,6 @@ import io.github.csihealth.reconcile.internal.safety.ClaimAges;
 import io.github.csihealth.reconcile.internal.safety.Delivery;
 import java.time.Instant;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks since when each PersistentVolumeClaim (PVC) has had each health status, such as {@code
@@ -90,9 +89,10 @@ public final class ConditionAges {
    * transition that was not observed yet, the volume may have recovered in between, so the age
    * counts from that transition.
    */
-  public Optional<Instant> since(Claim claim, @Nullable VolumeHealthStatusType status) {
+  public Optional<Instant> since(Claim claim, VolumeHealthStatusType status) {
     requireNonNull(claim, "claim");
-    return status == null ? Optional.empty() : ages.since(claim, status);
+    requireNonNull(status, "status");
+    return ages.since(claim, status);
   }
 
   /** Forgets a PVC. Call this when it is deleted, to free its memory. */

@@ -1,13 +1,10 @@
 package io.github.csihealth.reconcile;
 
-import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import io.github.csihealth.model.Claim;
 import java.time.Duration;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Whether it is safe to act on the health of a PersistentVolumeClaim (PVC) now, and if not, why.
@@ -23,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  *     Make it a precondition of your request, so that the API server rejects the request if the PVC
  *     has changed since
  */
-@SuppressWarnings("NullableOptional") // Callers of earlier releases pass null for checkAgain.
 public record Decision(
     Reason reason,
     String message,
@@ -31,23 +27,16 @@ public record Decision(
     String claimUid,
     String claimVersion) {
 
-  /** Creates a decision. A null string or delay becomes empty. */
-  public Decision(
-      Reason reason,
-      @Nullable String message,
-      @Nullable Optional<Duration> checkAgain,
-      @Nullable String claimUid,
-      @Nullable String claimVersion) {
-    this.reason = requireNonNull(reason, "reason");
-    this.message = nullToEmpty(message);
-    this.checkAgain = requireNonNullElse(checkAgain, Optional.empty());
-    this.claimUid = nullToEmpty(claimUid);
-    this.claimVersion = nullToEmpty(claimVersion);
+  public Decision {
+    requireNonNull(reason, "reason");
+    requireNonNull(message, "message");
+    requireNonNull(checkAgain, "checkAgain");
+    requireNonNull(claimUid, "claimUid");
+    requireNonNull(claimVersion, "claimVersion");
   }
 
   /** Creates a decision with an empty {@link #claimUid} and {@link #claimVersion}. */
-  public Decision(
-      Reason reason, @Nullable String message, @Nullable Optional<Duration> checkAgain) {
+  public Decision(Reason reason, String message, Optional<Duration> checkAgain) {
     this(reason, message, checkAgain, /* claimUid= */ "", /* claimVersion= */ "");
   }
 

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A Lease that a {@link ClaimHealthController} renews to show for which PersistentVolumeClaims
@@ -72,10 +71,11 @@ public final class Heartbeat {
    * Returns the name of a driver's heartbeat Lease, for RBAC rules with {@code resourceNames}.
    *
    * @param shard the controller's {@linkplain ClaimHealthController.Builder#shard(String) shard};
-   *     the empty string if it has none. Null names the same Lease as {@code "null"}
+   *     the empty string if it has none
    */
-  public static String leaseName(String driver, @Nullable String shard) {
+  public static String leaseName(String driver, String shard) {
     requireNonNull(driver, "driver");
+    requireNonNull(shard, "shard");
     return HeartbeatLease.name(driver, shard);
   }
 

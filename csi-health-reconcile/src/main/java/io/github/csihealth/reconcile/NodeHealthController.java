@@ -1,9 +1,7 @@
 package io.github.csihealth.reconcile;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.github.csihealth.model.HealthPlace;
@@ -39,7 +37,6 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node agent without I/O. You pass it the pods of one node and reports about their volumes, and
@@ -135,8 +132,9 @@ public final class NodeHealthController extends HealthController {
   }
 
   /** Records that a pod was deleted. */
-  public synchronized void forgetPod(@Nullable String uid) {
-    TrackedPod gone = podsByUid.remove(nullToEmpty(uid));
+  public synchronized void forgetPod(String uid) {
+    requireNonNull(uid, "uid");
+    TrackedPod gone = podsByUid.remove(uid);
     if (gone != null) {
       uidByQualifiedName.remove(ObjectKeys.key(gone.pod().namespace(), gone.pod().name()));
       gone.forget();
@@ -210,10 +208,9 @@ public final class NodeHealthController extends HealthController {
    * @throws IllegalArgumentException if the pod has no such volume, or {@code checks} is empty
    */
   public synchronized void report(
-      @Nullable String podUid,
-      @Nullable String volume,
-      Map<String, VolumeHealthReport> checks,
-      Instant now) {
+      String podUid, String volume, Map<String, VolumeHealthReport> checks, Instant now) {
+    requireNonNull(podUid, "podUid");
+    requireNonNull(volume, "volume");
     requireNonNull(checks, "checks");
     requireNonNull(now, "now");
     checkArgument(
@@ -228,7 +225,7 @@ public final class NodeHealthController extends HealthController {
               + node
               + "\" was observed. Pass its pods to observePod, and check the node name");
     }
-    pod(nullToEmpty(podUid)).ifPresent(pod -> pod.report(nullToEmpty(volume), checks, now));
+    pod(podUid).ifPresent(pod -> pod.report(volume, checks, now));
   }
 
   /**
@@ -263,11 +260,10 @@ public final class NodeHealthController extends HealthController {
    * @param volume the volume's name in the pod
    * @return the health, which has no conditions if there is no such Warning
    */
-  public synchronized VolumeHealthStatus earlierWarning(
-      @Nullable String podUid, @Nullable String volume) {
-    return pod(nullToEmpty(podUid))
-        .map(pod -> pod.earlierWarning(nullToEmpty(volume)))
-        .orElse(VolumeHealthStatus.ABSENT);
+  public synchronized VolumeHealthStatus earlierWarning(String podUid, String volume) {
+    requireNonNull(podUid, "podUid");
+    requireNonNull(volume, "volume");
+    return pod(podUid).map(pod -> pod.earlierWarning(volume)).orElse(VolumeHealthStatus.ABSENT);
   }
 
   @Override
@@ -281,8 +277,10 @@ public final class NodeHealthController extends HealthController {
    *
    * @param volume the volume's name in the pod
    */
-  public synchronized void ignore(@Nullable String podUid, @Nullable String volume) {
-    pod(nullToEmpty(podUid)).ifPresent(pod -> pod.ignore(nullToEmpty(volume)));
+  public synchronized void ignore(String podUid, String volume) {
+    requireNonNull(podUid, "podUid");
+    requireNonNull(volume, "volume");
+    pod(podUid).ifPresent(pod -> pod.ignore(volume));
   }
 
   /**
@@ -330,10 +328,10 @@ public final class NodeHealthController extends HealthController {
    * @param volume the volume's name in the pod
    * @return the health; {@link VolumeHealthStatus#ABSENT} if there is none
    */
-  public synchronized VolumeHealthStatus health(@Nullable String podUid, @Nullable String volume) {
-    return pod(nullToEmpty(podUid))
-        .map(pod -> pod.health(nullToEmpty(volume)))
-        .orElse(VolumeHealthStatus.ABSENT);
+  public synchronized VolumeHealthStatus health(String podUid, String volume) {
+    requireNonNull(podUid, "podUid");
+    requireNonNull(volume, "volume");
+    return pod(podUid).map(pod -> pod.health(volume)).orElse(VolumeHealthStatus.ABSENT);
   }
 
   /**
@@ -451,8 +449,8 @@ public final class NodeHealthController extends HealthController {
      * Sets the logger, for example {@code System.getLogger("health")::log}. It receives transitions
      * at INFO, problems at WARNING and decisions at DEBUG, and must not call the controller.
      */
-    public Builder log(@Nullable BiConsumer<Level, Supplier<String>> log) {
-      this.log = requireNonNullElse(log, (level, message) -> {});
+    public Builder log(BiConsumer<Level, Supplier<String>> log) {
+      this.log = requireNonNull(log, "log");
       return this;
     }
 

@@ -1,12 +1,10 @@
 package io.github.csihealth.reconcile;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import io.github.csihealth.reconcile.internal.queue.Response;
 import java.time.Duration;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The next step for one PersistentVolumeClaim (PVC), and the reason for it. {@link
@@ -32,23 +30,17 @@ import org.jspecify.annotations.Nullable;
  *     problem has it; those that wait for the retry repeat just the reason
  * @param reason why there is a patch to send, or why there is none
  */
-@SuppressWarnings("NullableOptional") // Earlier releases accepted null, and callers rely on that.
 public record Plan(
     Optional<ClaimWrite> write,
     Optional<Duration> lookAgain,
     Optional<String> problem,
     Reason reason) {
 
-  /** Creates a plan. A null {@code Optional} becomes empty. */
-  public Plan(
-      @Nullable Optional<ClaimWrite> write,
-      @Nullable Optional<Duration> lookAgain,
-      @Nullable Optional<String> problem,
-      Reason reason) {
-    this.write = requireNonNullElse(write, Optional.empty());
-    this.lookAgain = requireNonNullElse(lookAgain, Optional.empty());
-    this.problem = requireNonNullElse(problem, Optional.empty());
-    this.reason = requireNonNull(reason, "reason");
+  public Plan {
+    requireNonNull(write, "write");
+    requireNonNull(lookAgain, "lookAgain");
+    requireNonNull(problem, "problem");
+    requireNonNull(reason, "reason");
   }
 
   /**

@@ -1,8 +1,6 @@
 package io.github.csihealth.reconcile;
 
-import static com.google.common.base.Strings.nullToEmpty;
-
-import org.jspecify.annotations.Nullable;
+import static java.util.Objects.requireNonNull;
 
 /**
  * The object that controls a pod, such as a StatefulSet or your custom resource. If no owner
@@ -12,15 +10,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record PodOwner(String kind, String namespace, String name, String uid) {
 
-  /** Creates an owner. A null string becomes empty. */
-  public PodOwner(
-      @Nullable String kind,
-      @Nullable String namespace,
-      @Nullable String name,
-      @Nullable String uid) {
-    this.kind = nullToEmpty(kind);
-    this.namespace = nullToEmpty(namespace);
-    this.name = nullToEmpty(name);
-    this.uid = nullToEmpty(uid);
+  public PodOwner {
+    requireNonNull(kind, "kind");
+    requireNonNull(namespace, "namespace");
+    requireNonNull(name, "name");
+    requireNonNull(uid, "uid");
   }
 }

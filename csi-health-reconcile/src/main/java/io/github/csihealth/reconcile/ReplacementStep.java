@@ -1,14 +1,11 @@
 package io.github.csihealth.reconcile;
 
-import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import io.github.csihealth.reconcile.internal.safety.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What one reconciliation did to replace the volume of a PersistentVolumeClaim (PVC), or why it did
@@ -25,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param since when a waiting or blocked replacement last made progress. It is empty if no
  *     replacement has begun, or if this step made progress
  */
-@SuppressWarnings("NullableOptional") // Callers of earlier releases pass null for checkAgain.
 public record ReplacementStep(
     Kind kind,
     Decision.Reason reason,
@@ -35,32 +31,24 @@ public record ReplacementStep(
     String volumeName,
     Optional<Instant> since) {
 
-  /** Creates a step. A null string or delay becomes empty. */
-  public ReplacementStep(
-      Kind kind,
-      Decision.Reason reason,
-      @Nullable String message,
-      @Nullable Optional<Duration> checkAgain,
-      @Nullable String claimUid,
-      @Nullable String volumeName,
-      Optional<Instant> since) {
-    this.kind = requireNonNull(kind, "kind");
-    this.reason = requireNonNull(reason, "reason");
-    this.message = nullToEmpty(message);
-    this.checkAgain = requireNonNullElse(checkAgain, Optional.empty());
-    this.claimUid = nullToEmpty(claimUid);
-    this.volumeName = nullToEmpty(volumeName);
-    this.since = requireNonNull(since, "since");
+  public ReplacementStep {
+    requireNonNull(kind, "kind");
+    requireNonNull(reason, "reason");
+    requireNonNull(message, "message");
+    requireNonNull(checkAgain, "checkAgain");
+    requireNonNull(claimUid, "claimUid");
+    requireNonNull(volumeName, "volumeName");
+    requireNonNull(since, "since");
   }
 
   /** Creates a step with an empty {@link #since}. */
   public ReplacementStep(
       Kind kind,
       Decision.Reason reason,
-      @Nullable String message,
-      @Nullable Optional<Duration> checkAgain,
-      @Nullable String claimUid,
-      @Nullable String volumeName) {
+      String message,
+      Optional<Duration> checkAgain,
+      String claimUid,
+      String volumeName) {
     this(kind, reason, message, checkAgain, claimUid, volumeName, Optional.empty());
   }
 

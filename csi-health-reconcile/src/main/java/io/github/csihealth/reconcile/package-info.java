@@ -6,9 +6,8 @@
  * {@code HealthWatcher} and {@code VolumeReplacer} run these rules on a Kubernetes client.
  *
  * <p>A null argument that is not marked {@code @Nullable} causes a {@link NullPointerException}
- * with the parameter's name. Where a Kubernetes client has null for a field that is not set, you
- * can pass it on: it counts as empty, and a lookup by null finds nothing. Results that must be used
- * have Error Prone's {@code @CheckReturnValue}.
+ * with the parameter's name. Results that must be used have Error Prone's
+ * {@code @CheckReturnValue}.
  *
  * <h2>Writing health</h2>
  *

@@ -2,7 +2,6 @@ package io.github.csihealth.runtime;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
-import static com.google.common.base.Strings.nullToEmpty;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Ticker;
@@ -27,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Watches volume health for an operator. It reports the storage health of pods and
@@ -220,13 +218,12 @@ public class HealthWatcher implements AutoCloseable {
    * follows the rules of {@link #ofPods}, and includes the conditions that pods and their nodes
    * report for these PVCs.
    *
-   * @param namespace may be null, which a Kubernetes client returns for a field that is not set.
-   *     Null counts as an empty name, and does not mean all namespaces
    * @param labelSelector a selector in kubectl's syntax, such as {@code app=db}
    * @throws IllegalArgumentException if the selector is invalid, or the namespace is not watched
    * @throws IllegalStateException if the watcher was built {@link Builder#withoutPods}
    */
-  public WorkloadHealth ofClaims(@Nullable String namespace, String labelSelector) {
+  public WorkloadHealth ofClaims(String namespace, String labelSelector) {
+    requireNonNull(namespace, "namespace");
     requirePods();
     publishWatchState();
     return view.ofClaims(namespace, LabelSelector.parse(labelSelector), clock.instant());
@@ -250,10 +247,9 @@ public class HealthWatcher implements AutoCloseable {
 
   /**
    * Returns the last observed version of a PVC from the watcher's cache, or empty if it is not
-   * there. The result is also empty if an argument is null, which a Kubernetes client returns for a
-   * field that is not set.
+   * there.
    */
-  public Optional<Claim> claim(@Nullable String namespace, @Nullable String name) {
+  public Optional<Claim> claim(String namespace, String name) {
     return view.claim(namespace, name);
   }
 
@@ -273,14 +269,13 @@ public class HealthWatcher implements AutoCloseable {
    * reached the minimum age, and only if its cache does not already show an outage. If a request
    * fails, the thread is interrupted, or the watcher is closed, the decision is not safe.
    *
-   * <p>The namespace and the name may be null, which a Kubernetes client returns for a field that
-   * is not set. Null counts as an empty name, which no PVC has.
-   *
    * @throws IllegalArgumentException if the namespace is not watched
    */
-  public Decision mayReplace(
-      @Nullable String namespace, @Nullable String claimName, ReplacementPolicy policy) {
-    Decision decision = replacements.decide(nullToEmpty(namespace), nullToEmpty(claimName), policy);
+  public Decision mayReplace(String namespace, String claimName, ReplacementPolicy policy) {
+    requireNonNull(namespace, "namespace");
+    requireNonNull(claimName, "claimName");
+    requireNonNull(policy, "policy");
+    Decision decision = replacements.decide(namespace, claimName, policy);
     return unsafeIfClosed(decision);
   }
 

@@ -96,15 +96,13 @@ class HeartbeatLeaseTest {
    * is hashed as the text "null".
    */
   @ParameterizedTest
-  @CsvSource(
-      nullValues = "null",
-      value = {
-        // shard, name of the Lease
-        "'',          volume-health-disk-example-com-ad03bab0",
-        "null,        volume-health-disk-example-com-82de0885",
-        "tier=gold,   volume-health-disk-example-com-b785c5b5",
-        "tier=silver, volume-health-disk-example-com-d4aa83a9"
-      })
+  @CsvSource({
+    // shard, name of the Lease
+    "'',          volume-health-disk-example-com-ad03bab0",
+    "null,        volume-health-disk-example-com-82de0885",
+    "tier=gold,   volume-health-disk-example-com-b785c5b5",
+    "tier=silver, volume-health-disk-example-com-d4aa83a9"
+  })
   void eachShardHasALeaseOfItsOwn(String shard, String leaseName) {
     fixture.options.shard(shard);
     fixture.restart();

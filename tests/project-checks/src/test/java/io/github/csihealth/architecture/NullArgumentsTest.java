@@ -68,7 +68,7 @@ class NullArgumentsTest {
   void eachAllowedNullIsAccepted(String packageName) throws Exception {
     assertThat(callsWithOneNull(packageName))
         .filteredOn(Call::isNullAllowed)
-        .hasSizeGreaterThan(10)
+        .isNotEmpty()
         .filteredOn(call -> call.thrown() != null)
         .isEmpty();
   }

@@ -1,8 +1,5 @@
 package io.github.csihealth.compatibility;
 
-import static io.github.csihealth.compatibility.ShopObjects.STORED_AT;
-import static io.github.csihealth.compatibility.ShopObjects.claim;
-import static io.github.csihealth.compatibility.ShopObjects.json;
 import static io.github.csihealth.compatibility.ShopObjects.volume;
 import static io.github.csihealth.model.VolumeHealthStatus.ABSENT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,12 +10,6 @@ import io.github.csihealth.model.PersistentVolume;
 import io.github.csihealth.model.Pod;
 import io.github.csihealth.model.StorageHealthReport;
 import io.github.csihealth.model.VolumeHealthReport;
-import io.github.csihealth.reconcile.ClaimHealthWriter;
-import io.github.csihealth.reconcile.ClusterSnapshot.Resource;
-import io.github.csihealth.reconcile.ClusterView;
-import io.github.csihealth.reconcile.Heartbeat;
-import io.github.csihealth.reconcile.Plan;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -47,8 +38,6 @@ class UnsetFieldsTest {
   void aVolumeIsNotBoundToAMissingPvc() {
     PersistentVolume volume = PersistentVolume.parse(volume("uid-1"));
     assertThat(volume.isBoundTo(null)).isFalse();
-    assertThat(ClaimHealthWriter.forDriver("a").plan(null, volume, Map.of(), STORED_AT).reason())
-        .isEqualTo(Plan.Reason.NOT_BOUND);
   }
 
   @Test
@@ -61,21 +50,5 @@ class UnsetFieldsTest {
   void unsetLabelsAreNoLabels() {
     assertThat(LabelSelector.parse("!app").matches(null)).isTrue();
     assertThat(LabelSelector.parse("app").matches(null)).isFalse();
-  }
-
-  @Test
-  void aLookupByNullDoesNotFindAnObjectNamedNull() {
-    var view = new ClusterView(Set.of(), Duration.ZERO);
-    view.observe(Resource.CLAIMS, json(claim("uid-1", "1").replace("orders", "null")), STORED_AT);
-    view.forget(Resource.CLAIMS, "shop", null, STORED_AT);
-    assertThat(view.claim("shop", null)).isEmpty();
-    assertThat(view.claim("shop", "null")).isPresent();
-  }
-
-  @Test
-  void aNullShardKeepsItsLease() {
-    // As leaseName documents. Another name would move such a controller to a new Lease.
-    assertThat(Heartbeat.leaseName("a", /* shard= */ null))
-        .isEqualTo(Heartbeat.leaseName("a", "null"));
   }
 }

@@ -2,7 +2,6 @@ package io.github.csihealth.reconcile.internal.claims;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -21,7 +20,6 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.util.BitSet;
 import java.util.Locale;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The content of a heartbeat Lease, which says for which PVCs the stored health is up to date.
@@ -65,9 +63,8 @@ public record HeartbeatLease(
       new DateTimeFormatterBuilder().appendInstant(6).toFormatter(Locale.ROOT);
 
   /** The name of the Lease of a driver's shard. */
-  public static String name(String driver, @Nullable String shard) {
-    // Earlier releases named a null shard "null". Existing Leases and RBAC rules depend on that.
-    String identity = driver + "/" + requireNonNullElse(shard, "null");
+  public static String name(String driver, String shard) {
+    String identity = driver + "/" + shard;
     return "volume-health-"
         + Ascii.toLowerCase(driver).replaceAll("[^a-z0-9]", "-")
         + "-"

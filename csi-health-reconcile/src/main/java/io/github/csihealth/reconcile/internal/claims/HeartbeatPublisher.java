@@ -102,11 +102,7 @@ public final class HeartbeatPublisher implements RequestQueue.Task {
   private Duration writeDelay = RENEWAL_DELAY;
 
   public HeartbeatPublisher(
-      String namespace,
-      String driver,
-      @Nullable String shard,
-      Duration pollInterval,
-      RequestQueue queue) {
+      String namespace, String driver, String shard, Duration pollInterval, RequestQueue queue) {
     this.namespace = namespace;
     this.driver = driver;
     this.queue = queue;

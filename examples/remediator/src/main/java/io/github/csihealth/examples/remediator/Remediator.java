@@ -172,6 +172,9 @@ final class Remediator implements Reconciler<PersistentVolume> {
       // Only the wait for a Ready pod remains, and a further replacement needs its own opt-in.
       return true;
     }
+    if (claimRef.getNamespace() == null || claimRef.getName() == null) {
+      return false; // The API server accepts a claimRef without these fields.
+    }
     return health
         .claim(claimRef.getNamespace(), claimRef.getName())
         .filter(claim -> claim.uid().equals(claimRef.getUid()))

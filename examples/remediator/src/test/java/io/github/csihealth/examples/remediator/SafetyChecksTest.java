@@ -4,6 +4,8 @@ import static io.github.csihealth.examples.remediator.RemediatorFixture.CONSENT;
 import static io.github.csihealth.model.VolumeHealthStatusType.INACCESSIBLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.github.csihealth.model.Claim;
 import io.github.csihealth.model.VolumeHealthCondition;
@@ -158,6 +160,25 @@ class SafetyChecksTest {
             .check(before);
     assertThat(decision.reason()).isEqualTo(Decision.Reason.INCOMPLETE_VIEW);
     assertThat(decision.message()).isEqualTo("The PVC has changed");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop,", ", data-db-0"})
+  void aPvWhoseClaimRefLacksAFieldIsIgnored(String namespace, String name) throws Exception {
+    startRemediator("--act");
+    PersistentVolume volume =
+        new PersistentVolumeBuilder()
+            .withNewMetadata()
+            .withName("reserved")
+            .endMetadata()
+            .withNewSpec()
+            .withNewClaimRef()
+            .withNamespace(namespace)
+            .withName(name)
+            .endClaimRef()
+            .endSpec()
+            .build();
+    assertThat(remediator.reconcile(volume)).isEqualTo(RESYNC);
   }
 
   private void startFailedDatabase(
