@@ -2,6 +2,7 @@ package io.github.csihealth.reconcile;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import io.github.csihealth.model.Claim;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,13 +20,18 @@ import java.util.Optional;
  * @param claimVersion the {@code resourceVersion} of that PVC; empty whenever {@code claimUid} is.
  *     Make it a precondition of your request, so that the API server rejects the request if the PVC
  *     has changed since
+ * @param needsAttention whether the wait may last until a person acts. The reason alone does not
+ *     always show that: {@code STALE} covers both the wait for the next poll and a dead monitor. It
+ *     becomes the {@link ReplacementStep#needsAttention} of a replacement that has not begun
  */
+@SuppressWarnings("exports") // Users need not have the annotation.
 public record Decision(
     Reason reason,
     String message,
     Optional<Duration> checkAgain,
     String claimUid,
-    String claimVersion) {
+    String claimVersion,
+    boolean needsAttention) {
 
   public Decision {
     requireNonNull(reason, "reason");
@@ -35,9 +41,26 @@ public record Decision(
     requireNonNull(claimVersion, "claimVersion");
   }
 
-  /** Creates a decision with an empty {@link #claimUid} and {@link #claimVersion}. */
+  /**
+   * Creates a decision with an empty {@link #claimUid} and {@link #claimVersion}. It {@linkplain
+   * #needsAttention needs attention} unless the reason is {@code SAFE}, {@code NOT_FAILED}, {@code
+   * TOO_EARLY}, {@code SETTLING}, {@code NO_CLAIM} or {@code OTHER_REPLACEMENT}.
+   */
   public Decision(Reason reason, String message, Optional<Duration> checkAgain) {
-    this(reason, message, checkAgain, /* claimUid= */ "", /* claimVersion= */ "");
+    this(
+        reason,
+        message,
+        checkAgain,
+        /* claimUid= */ "",
+        /* claimVersion= */ "",
+        needsAttentionByDefault(reason));
+  }
+
+  private static boolean needsAttentionByDefault(Reason reason) {
+    return switch (requireNonNull(reason, "reason")) {
+      case SAFE, NOT_FAILED, TOO_EARLY, SETTLING, NO_CLAIM, OTHER_REPLACEMENT -> false;
+      default -> true;
+    };
   }
 
   /** Why it is or is not safe to act. Later versions may add reasons not to act. */
@@ -131,7 +154,23 @@ public record Decision(
 
   /** Returns a copy of this decision with the UID and the version of this PVC. */
   Decision about(Claim claim) {
-    return new Decision(reason, message, checkAgain, claim.uid(), claim.resourceVersion());
+    return new Decision(
+        reason, message, checkAgain, claim.uid(), claim.resourceVersion(), needsAttention);
+  }
+
+  /** Returns a copy of this decision with another message. */
+  @CheckReturnValue
+  public Decision withMessage(String message) {
+    return new Decision(reason, message, checkAgain, claimUid, claimVersion, needsAttention);
+  }
+
+  /**
+   * Returns a copy of this decision that does or does not {@linkplain #needsAttention need
+   * attention}.
+   */
+  @CheckReturnValue
+  public Decision withNeedsAttention(boolean needsAttention) {
+    return new Decision(reason, message, checkAgain, claimUid, claimVersion, needsAttention);
   }
 
   /** Returns whether it is safe to act, which is when the reason is {@link Reason#SAFE}. */

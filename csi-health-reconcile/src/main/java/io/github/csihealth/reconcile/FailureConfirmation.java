@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.toSet;
 import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.claims.LastPoll;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
-import io.github.csihealth.reconcile.internal.safety.Waits;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +20,20 @@ import java.util.function.Predicate;
  *     if none has
  */
 record FailureConfirmation(ReplacementInputs inputs, Optional<Set<Instant>> earlierRenewals) {
+  /** The ordinary wait for the next poll of a monitor that works. */
+  private static final Decision AWAITS_POLL =
+      Decisions.soon(
+              Reason.STALE,
+              "Waiting for the next poll of the health monitor to confirm the failure")
+          .withNeedsAttention(false);
+
+  /** The ordinary wait for the next heartbeat of a monitor that works. */
+  private static final Decision AWAITS_HEARTBEAT =
+      Decisions.soon(
+              Reason.STALE,
+              "Waiting for the next heartbeat, which shows that the monitor still runs")
+          .withNeedsAttention(false);
+
   private static final Decision WITHOUT_POLL_TIME =
       Decisions.soon(
           Reason.NO_HEARTBEAT,
@@ -31,7 +44,7 @@ record FailureConfirmation(ReplacementInputs inputs, Optional<Set<Instant>> earl
     Instant due = inputs.minAgeReachedAt();
     List<Heartbeat> vouching = inputs.heartbeats().vouchingFor(inputs.claim());
     if (!holdsInEachNamespace(vouching, each -> !isPollStillToCome(due, each))) {
-      return Optional.of(Waits.FOR_POLL);
+      return Optional.of(AWAITS_POLL);
     }
     // From here on, a poll can be missing only because a Lease shows no poll at all. Waiting would
     // not
@@ -41,7 +54,7 @@ record FailureConfirmation(ReplacementInputs inputs, Optional<Set<Instant>> earl
       return Optional.of(WITHOUT_POLL_TIME);
     }
     if (!holdsInEachNamespace(vouching, this::wasRenewedSinceLastWait)) {
-      return Optional.of(Waits.FOR_HEARTBEAT);
+      return Optional.of(AWAITS_HEARTBEAT);
     }
     return Optional.empty();
   }

@@ -6,7 +6,6 @@ import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementRule.Objection;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
 import io.github.csihealth.reconcile.internal.safety.ObservedFailures;
-import io.github.csihealth.reconcile.internal.safety.Waits;
 import io.github.csihealth.reconcile.internal.view.ListProgress;
 import io.github.csihealth.reconcile.internal.view.ObservedClaims;
 import io.github.csihealth.reconcile.internal.view.ViewOptions;
@@ -33,7 +32,10 @@ final class ReplacementDecider {
   private static final Decision LISTING_WHILE_DUE = Decisions.soon(Reason.INCOMPLETE_VIEW, LISTING);
 
   /** The decision until the view is synced if no replacement is due. It needs no attention. */
-  private static final Decision LISTING_NOTHING_DUE = Waits.forListWithNothingDue(LISTING);
+  private static final Decision LISTING_NOTHING_DUE =
+      Decisions.soon(
+              Reason.INCOMPLETE_VIEW, LISTING + ". No replacement is known to be due for this PVC")
+          .withNeedsAttention(false);
 
   private final ViewOptions options;
   private final ListProgress lists;

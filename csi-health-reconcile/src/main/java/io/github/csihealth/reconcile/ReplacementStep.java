@@ -2,7 +2,6 @@ package io.github.csihealth.reconcile;
 
 import static java.util.Objects.requireNonNull;
 
-import io.github.csihealth.reconcile.internal.safety.Waits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -21,6 +20,7 @@ import java.util.Optional;
  * @param volumeName the name of the old PersistentVolume (PV); empty if it was not read
  * @param since when a waiting or blocked replacement last made progress. It is empty if no
  *     replacement has begun, or if this step made progress
+ * @param needsAttention whether the replacement may stay stuck until a person acts
  */
 public record ReplacementStep(
     Kind kind,
@@ -29,7 +29,8 @@ public record ReplacementStep(
     Optional<Duration> checkAgain,
     String claimUid,
     String volumeName,
-    Optional<Instant> since) {
+    Optional<Instant> since,
+    boolean needsAttention) {
 
   public ReplacementStep {
     requireNonNull(kind, "kind");
@@ -39,17 +40,6 @@ public record ReplacementStep(
     requireNonNull(claimUid, "claimUid");
     requireNonNull(volumeName, "volumeName");
     requireNonNull(since, "since");
-  }
-
-  /** Creates a step with an empty {@link #since}. */
-  public ReplacementStep(
-      Kind kind,
-      Decision.Reason reason,
-      String message,
-      Optional<Duration> checkAgain,
-      String claimUid,
-      String volumeName) {
-    this(kind, reason, message, checkAgain, claimUid, volumeName, Optional.empty());
   }
 
   /**
@@ -66,15 +56,9 @@ public record ReplacementStep(
    * waits: for the minimum age, the settle time, the monitor's next poll, or another replacement
    * that is making progress.
    */
+  @Override
   public boolean needsAttention() {
-    boolean hasBegun = since.isPresent();
-    if (hasBegun) {
-      return kind == Kind.BLOCKED;
-    }
-    if (kind == Kind.WAITING || kind == Kind.FAILED) {
-      return !Waits.isOrdinary(reason, message, checkAgain);
-    }
-    return kind == Kind.BLOCKED;
+    return needsAttention;
   }
 
   /**

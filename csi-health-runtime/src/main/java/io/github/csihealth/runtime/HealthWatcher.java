@@ -295,7 +295,8 @@ public class HealthWatcher implements AutoCloseable {
         "The health watcher is closed",
         /* checkAgain= */ Optional.empty(),
         decision.claimUid(),
-        decision.claimVersion());
+        decision.claimVersion(),
+        /* needsAttention= */ true);
   }
 
   /**

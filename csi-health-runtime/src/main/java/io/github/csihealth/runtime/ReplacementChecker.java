@@ -85,11 +85,7 @@ final class ReplacementChecker {
     String cause =
         Responses.hasNoStatus(error) ? "the API server does not respond" : error.getMessage();
     String remedy = Responses.isForbidden(error) ? ". Grant the permission to list them" : "";
-    return new Decision(
-        incomplete.reason(),
-        incomplete.message() + ", because it cannot be read: " + cause + remedy,
-        incomplete.checkAgain(),
-        incomplete.claimUid(),
-        incomplete.claimVersion());
+    return incomplete.withMessage(
+        incomplete.message() + ", because it cannot be read: " + cause + remedy);
   }
 }

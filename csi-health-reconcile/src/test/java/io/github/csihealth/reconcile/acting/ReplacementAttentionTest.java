@@ -11,6 +11,7 @@ import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.RequestSender;
 import io.github.csihealth.reconcile.fixtures.Shop;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which steps need a user's attention. A replacement has a deadline of ten minutes. */
 class ReplacementAttentionTest {
@@ -70,7 +72,7 @@ class ReplacementAttentionTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"NOT_FAILED", "TOO_EARLY", "SETTLING", "NO_CLAIM"})
+  @EnumSource(names = {"NOT_FAILED", "TOO_EARLY", "SETTLING", "NO_CLAIM", "OTHER_REPLACEMENT"})
   void anOrdinaryWaitNeedsNoAttention(Reason reason) {
     fixture.setDecision(reason);
     assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isFalse();
@@ -152,17 +154,31 @@ class ReplacementAttentionTest {
     assertThat(fixture.step(DATA, Kind.BLOCKED).needsAttention()).isTrue();
   }
 
-  /**
-   * For these two reasons, the engine recognizes an ordinary wait by its message, such as "Waiting
-   * for the next heartbeat, ..." or "Waiting for the watch of PVCs to catch up ...".
-   */
   @ParameterizedTest
-  @CsvSource({
-    "STALE, Waiting for the next maintenance window",
-    "INCOMPLETE_VIEW, Waiting for the watch of PVCs to be repaired"
-  })
-  void aMessageThatOnlyBeginsLikeAnOrdinaryWaitNeedsAttention(Reason reason, String message) {
-    fixture.setDecision(new Decision(reason, message, Optional.empty()));
+  @ValueSource(ints = {1, 2})
+  void theDelayOfAUsersDecisionDoesNotAffectWhetherItNeedsAttention(int seconds) {
+    var delay = Optional.of(Duration.ofSeconds(seconds));
+    fixture.setDecision(
+        new Decision(Reason.INCOMPLETE_VIEW, "The inventory service is down", delay));
     assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isTrue();
+  }
+
+  @Test
+  void theWaitForAPollNeedsNoAttentionWhateverItsMessage() {
+    shop.storeHealthAndPoll(DATA, INACCESSIBLE);
+    shop.advanceTo(shop.now().plusSeconds(300));
+    shop.heartbeat().withObject("/spec").put("renewTime", shop.now().toString());
+    Decision decision = decider.check();
+    assertThat(decision.message()).contains("next poll");
+    assertReasonAndUseDecision(decision.withMessage("Waiting"), Reason.STALE);
+    assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"STALE, false", "TOO_EARLY, true"})
+  void aDecisionCanOverrideTheDefaultOfItsReason(Reason reason, boolean needsAttention) {
+    fixture.setDecision(
+        new Decision(reason, "Because", Optional.empty()).withNeedsAttention(needsAttention));
+    assertThat(fixture.step(DATA, Kind.WAITING).needsAttention()).isEqualTo(needsAttention);
   }
 }

@@ -301,7 +301,14 @@ class ReplacementEngineTest {
   void aDecisionAboutAnotherVersionIsNotActedOn(Stage stage) {
     fixture.runUntil(stage);
     String outdatedVersion = "1";
-    fixture.setDecision(new Decision(Reason.SAFE, "", Optional.empty(), "uid", outdatedVersion));
+    fixture.setDecision(
+        new Decision(
+            Reason.SAFE,
+            "",
+            Optional.empty(),
+            "uid",
+            outdatedVersion,
+            /* needsAttention= */ false));
     api.clearWrites();
     fixture.step(DATA, Kind.WAITING, Reason.INCOMPLETE_VIEW, "has changed");
     assertThat(api.writes()).isEmpty();
@@ -311,7 +318,9 @@ class ReplacementEngineTest {
   void aDecisionAboutTheCurrentVersionOfThePvcIsActedOn() {
     shop.storeHealthAndPoll(DATA, INACCESSIBLE);
     String version = shop.get(CLAIMS, DATA).at("/metadata/resourceVersion").asText();
-    fixture.setDecision(new Decision(Reason.SAFE, "", Optional.empty(), "uid", version));
+    fixture.setDecision(
+        new Decision(
+            Reason.SAFE, "", Optional.empty(), "uid", version, /* needsAttention= */ false));
     fixture.step(DATA, Kind.RETAINING_VOLUME, Reason.SAFE, "Inaccessible/Fault");
     fixture.step(Kind.DELETING_CLAIM);
   }

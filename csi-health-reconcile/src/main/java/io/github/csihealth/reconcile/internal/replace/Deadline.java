@@ -40,7 +40,8 @@ record Deadline(StepContext context, OldVolume volume) {
 
   /**
    * Applies the deadline to a step. A wait is checked again no later than the deadline, and after
-   * that becomes BLOCKED. Waits and blocked steps get the time of the last progress.
+   * that becomes BLOCKED. Waits and blocked steps get the time of the last progress, and only
+   * blocked steps need attention.
    */
   ReplacementStep limit(ReplacementStep step) {
     if (step.kind() == Kind.BLOCKED) {
@@ -74,6 +75,7 @@ record Deadline(StepContext context, OldVolume volume) {
         checkAgain,
         step.claimUid(),
         step.volumeName(),
-        Optional.of(lastProgress()));
+        Optional.of(lastProgress()),
+        /* needsAttention= */ step.kind() == Kind.BLOCKED);
   }
 }

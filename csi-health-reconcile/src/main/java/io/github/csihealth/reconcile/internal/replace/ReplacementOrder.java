@@ -1,8 +1,9 @@
 package io.github.csihealth.reconcile.internal.replace;
 
 import io.github.csihealth.reconcile.Decision;
+import io.github.csihealth.reconcile.Decision.Reason;
 import io.github.csihealth.reconcile.internal.replace.OldVolume.Stage;
-import io.github.csihealth.reconcile.internal.safety.Waits;
+import io.github.csihealth.reconcile.internal.safety.Decisions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -109,9 +110,12 @@ final class ReplacementOrder {
                 .formatted(other.name(), RecordAnnotation.CLAIM.key())
             : "PVC %s was replaced and has no Ready pod yet. To proceed anyway, remove the annotation %s from PV %s"
                 .formatted(other.claimName(), RecordAnnotation.AWAITING_READY.key(), other.name());
-    return hasRecentProgress(other)
-        ? Waits.forReplacement(message)
-        : Waits.forStalledReplacement(message);
+    if (hasRecentProgress(other)) {
+      return Decisions.of(Reason.OTHER_REPLACEMENT, message);
+    }
+    return Decisions.of(
+            Reason.OTHER_REPLACEMENT, message + ". That replacement shows no recent progress")
+        .withNeedsAttention(true);
   }
 
   /**

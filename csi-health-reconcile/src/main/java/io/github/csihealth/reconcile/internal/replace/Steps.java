@@ -7,7 +7,6 @@ import io.github.csihealth.reconcile.ReplacementStep;
 import io.github.csihealth.reconcile.ReplacementStep.Kind;
 import io.github.csihealth.reconcile.internal.objects.ObjectFields;
 import io.github.csihealth.reconcile.internal.safety.Decisions;
-import io.github.csihealth.reconcile.internal.safety.Waits;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -52,29 +51,16 @@ final class Steps {
 
   /** Returns a {@code WAITING} step that names no PV. */
   static ReplacementStep waiting(Decision why) {
-    return new ReplacementStep(
-        Kind.WAITING,
-        why.reason(),
-        why.message(),
-        why.checkAgain(),
-        why.claimUid(),
-        /* volumeName= */ "");
+    return heldUp(Kind.WAITING, why, why.claimUid(), /* volumeName= */ "");
   }
 
   /** Returns a {@code WAITING} step whose message begins with the sentence {@code situation}. */
   static ReplacementStep waiting(Decision why, String situation) {
-    String message = situation + ". " + why.message();
-    return new ReplacementStep(
-        Kind.WAITING,
-        why.reason(),
-        message,
-        why.checkAgain(),
-        why.claimUid(),
-        /* volumeName= */ "");
+    return waiting(why.withMessage(situation + ". " + why.message()));
   }
 
   static ReplacementStep waiting(Decision why, OldVolume volume) {
-    return of(volume, Kind.WAITING, why.reason(), why.message(), why.checkAgain());
+    return heldUp(Kind.WAITING, why, volume.claimUid(), volume.name());
   }
 
   /** Returns an {@code IN_PROGRESS} step: the replacement waits between two of its steps. */
@@ -103,7 +89,14 @@ final class Steps {
 
   static ReplacementStep withClaimUid(String claimUid, ReplacementStep step) {
     return new ReplacementStep(
-        step.kind(), step.reason(), step.message(), step.checkAgain(), claimUid, step.volumeName());
+        step.kind(),
+        step.reason(),
+        step.message(),
+        step.checkAgain(),
+        claimUid,
+        step.volumeName(),
+        step.since(),
+        step.needsAttention());
   }
 
   static ReplacementStep declined(ReplacementStep step) {
@@ -113,31 +106,50 @@ final class Steps {
         step.message(),
         Optional.empty(),
         step.claimUid(),
-        step.volumeName());
+        step.volumeName(),
+        /* since= */ Optional.empty(),
+        /* needsAttention= */ false);
   }
 
   static ReplacementStep failed(ClusterRequests.Failure failure) {
-    String message = "A request failed, and is retried: " + failure.getMessage();
-    Decision retry =
-        failure.isConflict()
-            ? Waits.afterConflict(message)
-            : Decisions.soon(Reason.INCOMPLETE_VIEW, message);
-    return new ReplacementStep(
-        Kind.FAILED,
-        retry.reason(),
-        retry.message(),
-        retry.checkAgain(),
-        /* claimUid= */ "",
-        /* volumeName= */ "");
+    return heldUp(Kind.FAILED, retryAfter(failure), /* claimUid= */ "", /* volumeName= */ "");
   }
 
   static ReplacementStep failed(ClusterRequests.Failure failure, OldVolume volume) {
-    ReplacementStep failed = failed(failure);
-    return of(volume, failed.kind(), failed.reason(), failed.message(), failed.checkAgain());
+    return heldUp(Kind.FAILED, retryAfter(failure), volume.claimUid(), volume.name());
+  }
+
+  private static Decision retryAfter(ClusterRequests.Failure failure) {
+    String message = "A request failed, and is retried: " + failure.getMessage();
+    return failure.isConflict()
+        ? Decisions.afterConflict(message)
+        : Decisions.soon(Reason.INCOMPLETE_VIEW, message);
+  }
+
+  /** Returns a step that waits for the reason of the decision, and needs attention if that does. */
+  private static ReplacementStep heldUp(
+      Kind kind, Decision why, String claimUid, String volumeName) {
+    return new ReplacementStep(
+        kind,
+        why.reason(),
+        why.message(),
+        why.checkAgain(),
+        claimUid,
+        volumeName,
+        /* since= */ Optional.empty(),
+        why.needsAttention());
   }
 
   private static ReplacementStep of(
       OldVolume volume, Kind kind, Reason reason, String message, Optional<Duration> checkAgain) {
-    return new ReplacementStep(kind, reason, message, checkAgain, volume.claimUid(), volume.name());
+    return new ReplacementStep(
+        kind,
+        reason,
+        message,
+        checkAgain,
+        volume.claimUid(),
+        volume.name(),
+        /* since= */ Optional.empty(),
+        /* needsAttention= */ kind == Kind.BLOCKED);
   }
 }

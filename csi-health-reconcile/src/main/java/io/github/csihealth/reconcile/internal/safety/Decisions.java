@@ -9,6 +9,7 @@ import java.util.Optional;
 /** Builds decisions. An objection is a decision that is not safe. */
 public final class Decisions {
   private static final Duration SOON = Duration.ofSeconds(5);
+  private static final Duration CONFLICT_DELAY = Duration.ofSeconds(1);
 
   private Decisions() {}
 
@@ -33,10 +34,13 @@ public final class Decisions {
     return Optional.of(waitFor(Duration.between(now, end), Decision.Reason.SETTLING, message));
   }
 
-  /**
-   * Returns a decision to check again after this delay. For a retry after a conflict, use {@code
-   * Waits.afterConflict}.
-   */
+  /** Returns the ordinary wait before a retry, if an object has changed since it was read. */
+  public static Decision afterConflict(String message) {
+    return waitFor(CONFLICT_DELAY, Decision.Reason.INCOMPLETE_VIEW, message)
+        .withNeedsAttention(false);
+  }
+
+  /** Returns a decision to check again after this delay. */
   public static Decision waitFor(Duration delay, Decision.Reason reason, String message) {
     return new Decision(reason, message, Optional.of(delay));
   }

@@ -28,8 +28,8 @@ record Preflight(HealthWatcher health, Events events, boolean requiresHeartbeat)
     // The watcher decides on its latest copy of the PVC, whose annotations may differ from these.
     boolean isForAnotherVersion = !decision.claimVersion().equals(claim.resourceVersion());
     if (decision.isSafe() && isForAnotherVersion) {
-      return new Decision(
-          Reason.INCOMPLETE_VIEW, "The PVC has changed", Optional.of(RECHECK_DELAY));
+      return new Decision(Reason.INCOMPLETE_VIEW, "The PVC has changed", Optional.of(RECHECK_DELAY))
+          .withNeedsAttention(false);
     }
     return decision;
   }

@@ -160,6 +160,7 @@ class SafetyChecksTest {
             .check(before);
     assertThat(decision.reason()).isEqualTo(Decision.Reason.INCOMPLETE_VIEW);
     assertThat(decision.message()).isEqualTo("The PVC has changed");
+    assertThat(decision.needsAttention()).isFalse();
   }
 
   @ParameterizedTest
