@@ -436,7 +436,7 @@ class ReplacementEngineTest {
     assertThat(fixture.volumeMetadata().toString()).doesNotContain("deletion-rejected");
   }
 
-  // Other clients, other instances and earlier releases
+  // Other clients, other instances and stored formats
 
   @ParameterizedTest
   @MethodSource("requests")
@@ -531,8 +531,8 @@ class ReplacementEngineTest {
   }
 
   /**
-   * Earlier releases wrote the record in format 3, which does not say who deleted the PVC. The
-   * engine takes such a deletion for its own.
+   * A record in format 3 does not say who deleted the PVC. The engine takes such a deletion for its
+   * own.
    */
   @Test
   void aDeletionInFormat3IsFinished() {

@@ -15,7 +15,7 @@ import java.util.List;
 
 /**
  * Measures the CPU time in which a client creates PVCs in a {@link FakeCluster}, and then stores a
- * failure on each. It uses only the testkit's public API, so it also runs on a release's jars.
+ * failure on each. It uses only the testkit's public API, so it also runs on another commit's jars.
  */
 public final class FakeClusterBenchmark {
   private static final List<Integer> SIZES = List.of(200, 2000);

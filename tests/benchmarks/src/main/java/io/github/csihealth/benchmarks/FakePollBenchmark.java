@@ -17,7 +17,7 @@ import java.util.function.IntToDoubleFunction;
 /**
  * Measures how long {@link FakeMonitor#report} and the poll of a {@link FakeKubelet} without
  * volumes take, in clusters of two sizes. It uses only the testkit's public API, so it also runs on
- * a release's jars.
+ * another commit's jars.
  */
 public final class FakePollBenchmark {
   private static final List<Integer> PVC_COUNTS = List.of(200, 2000);

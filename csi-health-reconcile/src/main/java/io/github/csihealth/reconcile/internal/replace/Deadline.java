@@ -18,8 +18,8 @@ record Deadline(StepContext context, OldVolume volume) {
   private static final Set<Kind> WAITS = Set.of(Kind.WAITING, Kind.IN_PROGRESS, Kind.FAILED);
 
   /**
-   * When the replacement last made progress. If the record has no such time, as in earlier
-   * releases, or has one in the future, this is when the watch first showed the record.
+   * When the replacement last made progress. If the record lacks that time, or has one in the
+   * future, this is when the watch first showed the record.
    */
   private Instant lastProgress() {
     Instant now = context.now();

@@ -16,7 +16,7 @@ enum RecordAnnotation {
    */
   WORKLOAD("csihealth.github.io/workload"),
 
-  /** The time of the replacement's last progress. The records of earlier releases lack it. */
+  /** The time of the replacement's last progress. A stored record may lack it. */
   WAITING_SINCE("csihealth.github.io/waiting-since"),
 
   /** The JSON from which to create the new PVC. */

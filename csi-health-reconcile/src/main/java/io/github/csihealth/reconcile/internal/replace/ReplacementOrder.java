@@ -118,10 +118,7 @@ final class ReplacementOrder {
         .withNeedsAttention(true);
   }
 
-  /**
-   * Whether a replacement is within its deadline. A record of an earlier release has no time of
-   * progress, and never is.
-   */
+  /** Whether a replacement is within its deadline. A record without a time of progress never is. */
   private boolean hasRecentProgress(OldVolume other) {
     Instant earliest = now.minus(Deadline.PROGRESS_DEADLINE);
     return other.lastProgressAt().filter(time -> time.isAfter(earliest)).isPresent();

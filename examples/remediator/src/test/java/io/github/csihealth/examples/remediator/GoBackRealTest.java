@@ -422,8 +422,8 @@ class GoBackRealTest {
   }
 
   /**
-   * Starts from what the script of release 8 (see CHANGELOG.md) leaves if it is killed after it has
-   * deleted the PVC.
+   * Starts from the data in format 8 that the script leaves if it is killed after it has deleted
+   * the PVC.
    */
   @Test
   void finishesAStoredRunAndKeepsTheLastAppliedConfiguration() throws Exception {

@@ -100,7 +100,7 @@ class OtherOperatorsTest {
     server.clearFaults(); // An unused fault would cause a warning when the server closes.
   }
 
-  /** As the ClusterRole of release 3 does, with which the remediator must keep working. */
+  /** The permission to list CSINodes is optional for the remediator. */
   private void forbidListingCsiNodes() {
     server.failNext(
         Integer.MAX_VALUE,

@@ -48,8 +48,8 @@ class RemediatorTest {
   }
 
   /**
-   * Format 3 is what release 3 (see CHANGELOG.md) stores. Clusters hold the annotations of this
-   * test and the next, so never change them.
+   * Clusters hold the annotations of this test and the next, which are in format 3, so never change
+   * them.
    */
   @Test
   void aReplacementInFormat3IsFinished() {

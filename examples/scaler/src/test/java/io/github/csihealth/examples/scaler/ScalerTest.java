@@ -132,8 +132,8 @@ class ScalerTest {
   }
 
   /**
-   * Format 3 is what release 3 (see CHANGELOG.md) stores. Clusters hold the annotations of this
-   * test and the next, so never change them.
+   * Clusters hold the annotations of this test and the next, which are in format 3, so never change
+   * them.
    */
   @ParameterizedTest
   @CsvSource({
