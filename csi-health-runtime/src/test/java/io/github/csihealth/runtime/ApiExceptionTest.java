@@ -90,6 +90,17 @@ class ApiExceptionTest {
   }
 
   @Test
+  void theMessageNamesTheRequestOnceAndWithoutItsQuery() {
+    ApiException error =
+        ApiException.of(new ApiAnswer(500, Map.of(), "{\"message\": \"down\"}"))
+            .forRequest("GET", "/api/v1/pods?continue=token")
+            .forRequest("GET", "/other");
+    assertThat(error)
+        .hasMessage("500 down [GET /api/v1/pods]")
+        .hasToString(ApiException.class.getName() + ": 500 down [GET /api/v1/pods]");
+  }
+
+  @Test
   void theRetryAfterHeaderSurvivesAWebPageAndTheNameOfTheRequest() {
     var response = new ApiAnswer(503, Map.of("Retry-After", List.of("7")), "<html>");
     assertThat(ApiException.of(response).forRequest("GET", "/api").retryAfter()).hasSeconds(7);

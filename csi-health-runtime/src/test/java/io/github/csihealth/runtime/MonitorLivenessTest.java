@@ -312,7 +312,8 @@ class MonitorLivenessTest {
                 .interval(Duration.ofMillis(20))
                 .logger(faults.logger())
                 .stallTimeout(SHORT_STALL_TIMEOUT));
-    eventually("it says so", () -> monitor.liveness().message().endsWith("500 cannot convert"));
+    eventually(
+        "it says so", () -> monitor.liveness().message().contains("500 cannot convert [GET /api"));
 
     gateway.forwardAll();
     awaitDegraded(addClaim());

@@ -224,6 +224,7 @@ class ProbeTimingTest {
             HealthWatcher.builder(gateway)
                 .logger(faults.logger())
                 .stallTimeout(Duration.ofSeconds(1)));
-    eventually("it says so", () -> watcher.liveness().message().endsWith("watched: 500 no"));
+    eventually(
+        "it says so", () -> watcher.liveness().message().contains("watched: 500 no [GET /api"));
   }
 }

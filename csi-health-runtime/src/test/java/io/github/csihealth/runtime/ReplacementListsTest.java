@@ -80,7 +80,8 @@ class ReplacementListsTest {
   void aFailedListBlocksAReplacement(String resource) {
     failLists(resource, BROKEN);
 
-    assertThat(decide(STRICT).message()).endsWith("cannot be read: 500 etcd is down");
+    assertThat(decide(STRICT).message())
+        .matches(".*cannot be read: 500 etcd is down \\[GET /api[\\w./]+]");
     assertThat(decide(LENIENT).isSafe()).isFalse();
     assertThat(
             VolumeReplacer.on(fixture.watcher()).reconcile("shop", "data-db-0", LENIENT).reason())

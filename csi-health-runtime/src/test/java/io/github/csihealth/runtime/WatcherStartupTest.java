@@ -31,9 +31,7 @@ class WatcherStartupTest {
         ApiRequest.matching(verb, "csinodes", ""),
         Fault.status(403, "Forbidden").withMessage("cannot " + verb));
     assertThatThrownBy(fixture.builder()::start)
-        .hasMessage("403 cannot " + verb)
-        .asString()
-        .endsWith("403 cannot %s [GET /apis/storage.k8s.io/v1/%s]".formatted(verb, path));
+        .hasMessage("403 cannot %s [GET /apis/storage.k8s.io/v1/%s]", verb, path);
   }
 
   /** fabric8's mock server responds like this to a watch that is not a WebSocket. */
@@ -45,7 +43,6 @@ class WatcherStartupTest {
             real, path -> isWatch(path) ? response(400, "{}") : real.stream(path));
     assertThatThrownBy(fixture.builder(mock)::start)
         .hasMessageContainingAll("400", "mock server", "InMemoryApiServer")
-        .asString()
-        .endsWith("instead [GET /api/v1/persistentvolumes?watch=true]");
+        .hasMessageEndingWith("instead [GET /api/v1/persistentvolumes?watch=true]");
   }
 }

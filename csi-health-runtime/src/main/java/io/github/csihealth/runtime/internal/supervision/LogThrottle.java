@@ -4,12 +4,14 @@ import com.google.common.base.Ticker;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import java.time.Duration;
+import java.util.regex.Pattern;
 
 /**
  * Limits a lasting problem to a few log lines, by two rules. This class is thread-safe.
  *
  * <ul>
- *   <li>The same message is not repeated for 10 minutes.
+ *   <li>The same message is not repeated for 10 minutes. Messages that differ only in the request
+ *       that failed count as the same, because one outage fails all requests.
  *   <li>Messages may vary, as with a request ID, so each topic is also rate limited by a token
  *       bucket: a burst of three lines, and then one every 10 minutes. A topic has one bucket for
  *       new messages and another for repeated ones, so that an old problem cannot hide a new one.
@@ -19,6 +21,9 @@ final class LogThrottle {
   private static final long PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
   private static final int BURST = 3;
   private static final int MAX_ENTRIES = 1000;
+
+  /** The request in the message of an {@code ApiException}, such as {@code [GET /api/v1/pods]}. */
+  private static final Pattern REQUEST = Pattern.compile(" \\[[A-Z]+ /[^ \\]]*]");
 
   private final Ticker clock;
 
@@ -37,7 +42,8 @@ final class LogThrottle {
   /** Takes a token for this message, and returns true, if the message may be logged now. */
   synchronized boolean tryAcquire(String topic, String message) {
     long now = clock.read();
-    Long last = loggedAt.getIfPresent(message);
+    String problem = REQUEST.matcher(message).replaceAll("");
+    Long last = loggedAt.getIfPresent(problem);
     if (last != null && now - last < PAUSE_NANOS) {
       return false;
     }
@@ -48,7 +54,7 @@ final class LogThrottle {
       return false;
     }
     refilledAt.put(bucket, now + untilRefilled + PAUSE_NANOS);
-    loggedAt.put(message, now);
+    loggedAt.put(problem, now);
     return true;
   }
 

@@ -83,7 +83,8 @@ class SecretsTest {
     assertRefusedAndLoggedOnce("it does not exist: create it");
     expireCache();
     server.failNext(1, request -> true, Fault.status(403, "Forbidden").withMessage("may not get"));
-    assertRefusedAndLoggedOnce("403 may not get: allow get on this Secret");
+    assertRefusedAndLoggedOnce(
+        "403 may not get [GET /api/v1/namespaces/storage/secrets/backend]: allow get on this Secret");
     expireCache();
     server.failNext(1, request -> true, Fault.status(500, "InternalError"));
     assertRefusedAndLoggedOnce("500");

@@ -49,4 +49,11 @@ class LogThrottleTest {
     List.of("a", "b", "c").forEach(message -> throttle.tryAcquire("topic", message));
     assertThat(throttle.tryAcquire("topic", "new")).isTrue();
   }
+
+  @Test
+  void messagesThatDifferOnlyInTheirRequestCountAsTheSame() {
+    assertThat(throttle.tryAcquire("topic", "failed (500 down [GET /api/v1/pods]): wait")).isTrue();
+    assertThat(throttle.tryAcquire("topic", "failed (500 down [PUT /apis/x]): wait")).isFalse();
+    assertThat(throttle.tryAcquire("topic", "failed (500 busy [PUT /apis/x]): wait")).isTrue();
+  }
 }

@@ -160,7 +160,7 @@ class SidecarTest {
     start("--leader-election");
     Program program = monitor.awaitExit();
     assertThat(program.code()).isEqualTo(Code.NO_PERMISSION.number);
-    assertThat(program.err()).contains("system:anonymous\" cannot): check --kubeconfig");
+    assertThat(program.err()).contains("system:anonymous\" cannot [", "]): check --kubeconfig");
   }
 
   @Test
