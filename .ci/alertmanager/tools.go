@@ -1,6 +1,6 @@
 //go:build tools
 
-// Package tools pins the Alertmanager that tests the inhibition rules. Newer ones need npm to build.
+// Package tools pins the Alertmanager that tests the notifications. Newer ones need npm to build.
 package tools
 
 import _ "github.com/prometheus/alertmanager/cmd/alertmanager"

@@ -47,8 +47,7 @@ record FailureConfirmation(ReplacementInputs inputs, Optional<Set<Instant>> earl
       return Optional.of(AWAITS_POLL);
     }
     // From here on, a poll can be missing only because a Lease shows no poll at all. Waiting would
-    // not
-    // help, so such a Lease is treated like a missing heartbeat.
+    // not help, so such a Lease is treated like a missing heartbeat.
     boolean needsHeartbeat = !inputs.heartbeats().mayLackHeartbeat(inputs.claim());
     if (needsHeartbeat && !holdsInEachNamespace(vouching, each -> hasPolledSince(due, each))) {
       return Optional.of(WITHOUT_POLL_TIME);

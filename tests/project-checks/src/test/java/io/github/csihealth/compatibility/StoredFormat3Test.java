@@ -128,7 +128,7 @@ class StoredFormat3Test {
     String lease = server.list("leases").get(0);
     assertThat(freshness(lease, "uid-1", server.claim("shop", "orders").resourceVersion()))
         .isEqualTo(Freshness.FRESH);
-    // Readers of the release still run beside a new controller.
+    // Each later format only adds to this one.
     assertThat(json(lease).at("/metadata/labels").has("csihealth.github.io/heartbeat")).isTrue();
     assertThat(json(lease).at("/metadata/annotations").fieldNames())
         .toIterable()

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The monitor continues what the first releases stored: a status and a Lease, and then annotations.
+ * The monitor continues what was stored in formats 1 and 2: a status and a Lease, and then annotations.
  * Clusters hold these fixtures, so never change one: add another for a new format.
  */
 @Timeout(600)

@@ -28,8 +28,6 @@ class LinksTest {
 
   private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^```.*?^```");
 
-  private static final Pattern HTML_ANCHOR = Pattern.compile("<a (?:id|name)=\"([^\"]+)\"");
-
   @Test
   void linksLeadToFilesAndHeadings() throws IOException {
     var broken = new ArrayList<String>();
@@ -65,14 +63,12 @@ class LinksTest {
     return address.isEmpty() ? page : page.resolveSibling(address);
   }
 
-  /** The headings and HTML anchors of a page, as links name them. */
+  /** The headings of a page, as links name them. */
   private static List<String> anchors(Path page) throws IOException {
     String text = CODE_BLOCK.matcher(Files.readString(page)).replaceAll("");
-    Stream<String> headings =
-        matches(HEADING, text).stream()
+    return matches(HEADING, text).stream()
             .map(heading -> Ascii.toLowerCase(heading.group(1)).replaceAll("[^\\w -]", ""))
-            .map(heading -> heading.replace(' ', '-'));
-    return Stream.concat(headings, matches(HTML_ANCHOR, text).stream().map(id -> id.group(1)))
+            .map(heading -> heading.replace(' ', '-'))
         .toList();
   }
 

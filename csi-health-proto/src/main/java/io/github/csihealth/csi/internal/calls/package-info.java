@@ -1,6 +1,6 @@
 /**
  * Runs a driver's code, which may hang, on a limited number of threads and for a limited time. Not
- * API; may change at any time.
+ * API; may change in any release.
  *
  * <p>Tests: {@code SharedCallsTest}, {@code HungSourceTest}, {@code HealthServiceTest} and {@code
  * CombinedSourceExecutorTest}.

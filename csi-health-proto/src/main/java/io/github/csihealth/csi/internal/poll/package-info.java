@@ -1,6 +1,6 @@
 /**
  * The calls of a poll: which to make, in what order, and what their results prove. Not API; may
- * change at any time.
+ * change in any release.
  *
  * <p>Tests: {@code HealthPollerTest}, {@code HealthPollerLegacyTest}, {@code HealthPollerLoadTest},
  * {@code HealthPollerCallbacksTest}, {@code HealthPollerProblemTest}, {@code

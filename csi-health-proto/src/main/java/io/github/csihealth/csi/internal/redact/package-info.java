@@ -1,5 +1,5 @@
 /**
- * Finds secrets in texts, and masks them. Not API; may change at any time.
+ * Finds secrets in texts, and masks them. Not API; may change in any release.
  *
  * <p>Tests: {@code RedactedTextSearchTest}, {@code HealthPollerSecretsTest} and {@code
  * DriverSecretsTest}.

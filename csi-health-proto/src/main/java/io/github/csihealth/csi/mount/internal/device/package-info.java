@@ -1,6 +1,6 @@
 /**
  * Block devices: their stack and counters in sysfs, the rules for redundancy, and direct reads. Not
- * API; may change at any time.
+ * API; may change in any release.
  *
  * <p>Tests: {@code DeviceStackTest}, {@code StuckIoTest}, {@code QueuingDevicesTest}, {@code
  * StoragePathsTest} and {@code StorageLayerTest}.

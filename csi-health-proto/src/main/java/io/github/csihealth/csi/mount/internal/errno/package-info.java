@@ -1,4 +1,4 @@
-/** Classifies the errors of system calls. Not API; may change at any time. */
+/** Classifies the errors of system calls. Not API; may change in any release. */
 @NullMarked
 package io.github.csihealth.csi.mount.internal.errno;
 

@@ -1,5 +1,5 @@
 /**
- * The mount table, and where the kubelet puts its volumes. Not API; may change at any time.
+ * The mount table, and where the kubelet puts its volumes. Not API; may change in any release.
  *
  * <p>Tests: {@code MountHealthTest}, {@code MountHealthRequestTest} and {@code PathResolverTest}.
  */

@@ -154,9 +154,9 @@ class ReportPublisherTest {
     assertThat(lease()).contains("third of old");
   }
 
-  /** An agent of an older version keeps writing the Lease, which may be deleted with its pod. */
+  /** Another writer may change the Lease, and it may be deleted with the pod of an earlier agent. */
   @Test
-  void theWritesOfAnOlderVersionDoNotStopItsSuccessor() throws Exception {
+  void aChangedOrDeletedLeaseDoesNotStopTheSuccessor() throws Exception {
     ReportPublisher successor = startAndPublish("new");
     // Any change will do that gives the Lease a new resourceVersion.
     server.patch("leases", "storage", LEASE, "{\"spec\": {\"leaseDurationSeconds\": 181}}");
