@@ -182,6 +182,7 @@ class TakeoverRealIT {
    * the current roles.
    */
   private static void deploy(RealCluster cluster, String kustomization) throws Exception {
+    cluster.admin.resourceList(cluster.sidecarRbac()).delete();
     Path folder = Files.createTempDirectory(Path.of("target"), "deploy").toRealPath();
     Files.writeString(
         folder.resolve("kustomization.yaml"),
