@@ -67,8 +67,8 @@ class PackageOrderTest {
   }
 
   /**
-   * Internal packages use public value types, which users import, and which therefore stay in
-   * the top package. For them, cycles are checked by class instead of by package.
+   * Internal packages use public value types, which users import, and which therefore stay in the
+   * top package. For them, cycles are checked by class instead of by package.
    */
   @ParameterizedTest
   @MethodSource("tables")

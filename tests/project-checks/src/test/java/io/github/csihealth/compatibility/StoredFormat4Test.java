@@ -38,8 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The controllers continue what was stored in format 4 (commit e6417b22). Clusters hold these fixtures,
- * so never change one: add another for a new format.
+ * The controllers continue what was stored in format 4 (commit e6417b22). Clusters hold these
+ * fixtures, so never change one: add another for a new format.
  */
 class StoredFormat4Test {
 

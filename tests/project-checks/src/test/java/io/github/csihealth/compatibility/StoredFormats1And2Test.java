@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The monitor continues what was stored in formats 1 and 2: a status and a Lease, and then annotations.
- * Clusters hold these fixtures, so never change one: add another for a new format.
+ * The monitor continues what was stored in formats 1 and 2: a status and a Lease, and then
+ * annotations. Clusters hold these fixtures, so never change one: add another for a new format.
  */
 @Timeout(600)
 class StoredFormats1And2Test {

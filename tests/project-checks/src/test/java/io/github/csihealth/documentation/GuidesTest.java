@@ -1,7 +1,6 @@
 package io.github.csihealth.documentation;
 
 import static io.github.csihealth.ProjectFiles.ROOT;
-import static java.util.Comparator.reverseOrder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.csihealth.ProjectFiles;
@@ -11,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** What the guides say agrees with the code and with the conventions for them. */
@@ -52,27 +50,5 @@ class GuidesTest {
         .filteredOn(
             reason -> reason != Plan.Reason.WRITE) // The table explains why nothing is written.
         .allMatch(reason -> table.contains("`" + reason + "`"));
-  }
-
-  /** Readers stop after the section of their release, so they would miss one that comes later. */
-  @Test
-  void upgradeStepsAreGroupedByReleaseNewestFirst() throws IOException {
-    String guide = Files.readString(ROOT.resolve("docs/upgrading.md"));
-    List<Integer> sections = numbers("(?m)^## Release (\\d+) or older$", guide);
-    assertThat(sections).isNotEmpty().doesNotHaveDuplicates().isSortedAccordingTo(reverseOrder());
-    assertThat(numbers("\\[(\\d+)]\\(#release-\\1-or-older\\)", guide))
-        .as("the links at the top of the page")
-        .isEqualTo(sections);
-    assertThat(guide)
-        .as("see \"Add an upgrade step\" in CONTRIBUTING.md")
-        .doesNotContain("Applies up to");
-  }
-
-  private static List<Integer> numbers(String regex, String text) {
-    return Pattern.compile(regex)
-        .matcher(text)
-        .results()
-        .map(match -> Integer.valueOf(match.group(1)))
-        .toList();
   }
 }

@@ -67,8 +67,8 @@ class LinksTest {
   private static List<String> anchors(Path page) throws IOException {
     String text = CODE_BLOCK.matcher(Files.readString(page)).replaceAll("");
     return matches(HEADING, text).stream()
-            .map(heading -> Ascii.toLowerCase(heading.group(1)).replaceAll("[^\\w -]", ""))
-            .map(heading -> heading.replace(' ', '-'))
+        .map(heading -> Ascii.toLowerCase(heading.group(1)).replaceAll("[^\\w -]", ""))
+        .map(heading -> heading.replace(' ', '-'))
         .toList();
   }
 

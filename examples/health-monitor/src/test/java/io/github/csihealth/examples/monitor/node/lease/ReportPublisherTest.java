@@ -154,7 +154,9 @@ class ReportPublisherTest {
     assertThat(lease()).contains("third of old");
   }
 
-  /** Another writer may change the Lease, and it may be deleted with the pod of an earlier agent. */
+  /**
+   * Another writer may change the Lease, and it may be deleted with the pod of an earlier agent.
+   */
   @Test
   void aChangedOrDeletedLeaseDoesNotStopTheSuccessor() throws Exception {
     ReportPublisher successor = startAndPublish("new");
