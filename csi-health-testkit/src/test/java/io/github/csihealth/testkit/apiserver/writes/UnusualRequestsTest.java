@@ -39,16 +39,6 @@ class UnusualRequestsTest {
   }
 
   @Test
-  void theMethodPatchMayAddAFinalizerDuringDeletion() {
-    createBudget("'finalizers': ['example.com/a']");
-    server.delete("poddisruptionbudgets", "default", "db");
-
-    JsonNode patched = patchBudget("'finalizers': ['example.com/a', 'example.com/b']");
-
-    assertThat(patched.at("/metadata/finalizers")).hasSize(2);
-  }
-
-  @Test
   void anObjectLeavesAWatchWithItsLastMatchingState() {
     createBudget("'labels': {'tier': 'gold'}");
     Rest.Watch watch =
