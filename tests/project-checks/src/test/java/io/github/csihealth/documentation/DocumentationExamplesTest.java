@@ -42,7 +42,8 @@ class DocumentationExamplesTest {
       var members = new ArrayList<String>();
       for (String code : examples(page)) {
         if (code.startsWith("import ")) {
-          sources.add(Files.writeString(folder.resolve("Whole" + sources.size() + ".java"), code));
+          String file = name + "-" + sources.size() + ".java"; // Errors then name the page.
+          sources.add(Files.writeString(folder.resolve(file), code));
         } else {
           members.add(asMember(code, members.size()));
         }
