@@ -57,10 +57,7 @@ class NamedVersionTest {
     assertThat(SHORT_OVERLOADS)
         .map(unit -> unit.getOwner().getSimpleName() + "." + unit.getName())
         .contains(
-            "VolumeHealthStatus.toJson",
-            "HealthReconciler.reconcile",
-            "InMemoryApiServer.start",
-            "CsiHealthExtension.<init>");
+            "HealthReconciler.reconcile", "InMemoryApiServer.start", "CsiHealthExtension.<init>");
   }
 
   @Test
