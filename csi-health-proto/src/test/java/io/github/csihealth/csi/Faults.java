@@ -74,7 +74,7 @@ public final class Faults {
   private static <C extends HealthCondition<C>> Arbitrary<List<C>> lists(
       Arbitrary<C> conditions, int maxSize) {
     return conditions
-        .filter(C::isKnown)
+        .filter(HealthCondition::isKnown)
         .list()
         .ofMinSize(1)
         .ofMaxSize(maxSize)

@@ -57,7 +57,7 @@ final class Faults {
   private static <C extends HealthCondition<C>> Arbitrary<Two<C>> twoLists(
       Arbitrary<C> conditions) {
     return conditions
-        .filter(C::isKnown)
+        .filter(HealthCondition::isKnown)
         .list()
         .ofMinSize(2)
         .ofMaxSize(2 * LIMIT)

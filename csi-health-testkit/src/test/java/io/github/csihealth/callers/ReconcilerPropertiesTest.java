@@ -147,7 +147,7 @@ class ReconcilerPropertiesTest {
           .as("a known report replaces the stored conditions")
           .isEqualTo(withoutTimes(worst16(report.conditions().stream())));
     } else if (!report.conditions().isEmpty()) {
-      Stream<C> storedFaults = stored.conditions().stream().filter(C::isKnown);
+      Stream<C> storedFaults = stored.conditions().stream().filter(HealthCondition::isKnown);
       assertThat(actual)
           .as("a partly unknown report adds its faults to the stored ones")
           .isEqualTo(

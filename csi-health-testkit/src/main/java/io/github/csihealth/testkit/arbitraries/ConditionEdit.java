@@ -104,7 +104,7 @@ record ConditionEdit<C extends HealthCondition<C>>(
   }
 
   private List<C> applyTo(List<C> stored) {
-    var next = new ArrayList<>(stored.stream().filter(C::isKnown).toList());
+    var next = new ArrayList<>(stored.stream().filter(HealthCondition::isKnown).toList());
     if (next.isEmpty()) {
       return applyWithoutKnownConditions(stored);
     }

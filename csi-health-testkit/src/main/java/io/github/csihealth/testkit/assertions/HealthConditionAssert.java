@@ -29,12 +29,12 @@ public final class HealthConditionAssert<S, C extends HealthCondition<C>>
 
   /** Verifies that the condition has the given reason. */
   public HealthConditionAssert<S, C> hasReason(String expected) {
-    return check("reason", C::reason, expected);
+    return check("reason", HealthCondition::reason, expected);
   }
 
   /** Verifies that the condition has exactly the given message. */
   public HealthConditionAssert<S, C> hasMessage(String expected) {
-    return check("message", C::message, expected);
+    return check("message", HealthCondition::message, expected);
   }
 
   private <T> HealthConditionAssert<S, C> check(String field, Function<C, T> getter, T expected) {

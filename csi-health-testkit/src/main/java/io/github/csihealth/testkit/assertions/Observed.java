@@ -86,7 +86,7 @@ record Observed<C extends HealthCondition<C>>(
 
   /** Whether nothing is unreadable or unknown, so that the list of conditions is complete. */
   boolean isCertain() {
-    return problems.isEmpty() && conditions.stream().allMatch(C::isKnown);
+    return problems.isEmpty() && conditions.stream().allMatch(HealthCondition::isKnown);
   }
 
   boolean isHealthy() {

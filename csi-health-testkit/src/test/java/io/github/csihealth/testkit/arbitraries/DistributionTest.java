@@ -123,7 +123,7 @@ class DistributionTest {
     requirePercent(
         3,
         "Unknown beside a fault",
-        status.state() == HealthState.UNHEALTHY && !stored.stream().allMatch(C::isKnown));
+        status.state() == HealthState.UNHEALTHY && !stored.stream().allMatch(HealthCondition::isKnown));
     requirePercent(5, "longest reason", stored.stream().anyMatch(c -> c.reason().length() == 256));
     requirePercent(
         5,
@@ -144,8 +144,8 @@ class DistributionTest {
     requirePercent(
         2,
         "unknown beside known",
-        !report.isUnknown() && !sentByDriver.stream().allMatch(C::isKnown));
-    requirePercent(2, "more than 16", sentByDriver.stream().filter(C::isKnown).count() > 16);
+        !report.isUnknown() && !sentByDriver.stream().allMatch(HealthCondition::isKnown));
+    requirePercent(2, "more than 16", sentByDriver.stream().filter(HealthCondition::isKnown).count() > 16);
     requirePercent(
         0.5, "from 15 to 16", stored.conditions().size() == 15 && report.conditions().size() == 16);
     requirePercent(
@@ -159,7 +159,7 @@ class DistributionTest {
     int added = diff.added().size();
     int removed = diff.removed().size();
     int changed = diff.changed().size();
-    boolean isKnown = next.stream().allMatch(C::isKnown);
+    boolean isKnown = next.stream().allMatch(HealthCondition::isKnown);
     requirePercent(3, "equal", !stored.isEmpty() && stored.equals(next));
     requirePercent(2, "reordered", isKnown && diff.isEmpty() && !stored.equals(next));
     requirePercent(3, "added", !stored.isEmpty() && added == 1 && removed == 0 && changed == 0);
@@ -179,7 +179,7 @@ class DistributionTest {
     List<C> before = stored.stream().filter(c -> !next.contains(c)).toList();
     List<C> after = next.stream().filter(c -> !stored.contains(c)).toList();
     boolean isOneEdited =
-        next.stream().allMatch(C::isKnown) && before.size() == 1 && after.size() == 1;
+        next.stream().allMatch(HealthCondition::isKnown) && before.size() == 1 && after.size() == 1;
     List<String> edited =
         isOneEdited ? differingFields(type, before.get(0), after.get(0)) : List.of();
     for (RecordComponent field : reportedFields(type)) {

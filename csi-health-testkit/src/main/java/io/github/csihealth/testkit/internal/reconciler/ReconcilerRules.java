@@ -461,7 +461,7 @@ public final class ReconcilerRules<C extends HealthCondition<C>> {
   }
 
   private List<C> faults(Health<C> status) {
-    return kind.conditionsOf(status).stream().filter(C::isKnown).toList();
+    return kind.conditionsOf(status).stream().filter(HealthCondition::isKnown).toList();
   }
 
   private static boolean isReportedHealthy(Health<?> status) {

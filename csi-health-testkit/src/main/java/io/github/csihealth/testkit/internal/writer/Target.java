@@ -52,7 +52,7 @@ public interface Target<C extends HealthCondition<C>> {
   default boolean canStore(Health<C> status) {
     if (version() == V1_37) {
       return status.state() != HealthState.REPORTED_HEALTHY
-          && status.conditions().stream().allMatch(C::isKnown);
+          && status.conditions().stream().allMatch(HealthCondition::isKnown);
     }
     // Later versions also accept Healthy and Unknown, but no unrecognized status. The only
     // unrecognized condition that the inputs store is kind().unrecognized().
