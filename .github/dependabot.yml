@@ -29,23 +29,11 @@ updates:
       # The testkit works with 5.11 and later, and with 6, because it is built with 5.
       - dependency-name: org.junit*
         versions: [">=6"]
-      # These need Java 21 to run, and the build works with 17.
-      - dependency-name: com.google.errorprone:error_prone_core
-        versions: [">=2.43"]
-      - dependency-name: com.google.googlejavaformat:google-java-format
-        versions: [">=1.29"]
-      # Fails with that Error Prone.
-      - dependency-name: com.uber.nullaway:nullaway
-        versions: [">=0.14.2"]
-      # These need a later Maven than 3.8.
+      # These need Maven 4.
       - dependency-name: org.apache.maven:maven-core
-        versions: [">=3.9"]
+        versions: [">=4"]
       - dependency-name: org.apache.maven.plugin*:*
         versions: [">=4"]
-      - dependency-name: io.github.ascopes:protobuf-maven-plugin
-        versions: [">=4"]
-      - dependency-name: org.codehaus.mojo:flatten-maven-plugin
-        versions: [">=1.9"]
 
   # The templates are not modules of the build.
   - package-ecosystem: maven

@@ -34,12 +34,10 @@ jobs:
       - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
         with:
           distribution: temurin
-          # The last one builds the release. The templates are also tested with the other.
-          java-version: |
-            25
-            17
+          java-version: 25
           gpg-private-key: ${{ secrets.GPG_PRIVATE_KEY }}
           overwrite-settings: false
+      - uses: ./.github/actions/maven
       - name: Build, sign and test the release
         env:
           MAVEN_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}

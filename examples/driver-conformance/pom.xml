@@ -15,7 +15,7 @@
 
   <properties>
     <!-- The same as in the Kubernetes client of the other examples. -->
-    <snakeyaml-engine.version>3.1.1</snakeyaml-engine.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
   </properties>
 
   <dependencies>

@@ -51,18 +51,18 @@
               <goal>generate</goal>
             </goals>
             <configuration>
-              <protocVersion>${protobuf.version}</protocVersion>
+              <protoc>${protobuf.version}</protoc>
               <sourceDirectories>
                 <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
               </sourceDirectories>
-              <binaryMavenPlugins>
-                <binaryMavenPlugin>
+              <plugins>
+                <plugin kind="binary-maven">
                   <groupId>io.grpc</groupId>
                   <artifactId>protoc-gen-grpc-java</artifactId>
                   <version>${protoc-gen-grpc-java.version}</version>
                   <options>@generated=omit</options>
-                </binaryMavenPlugin>
-              </binaryMavenPlugins>
+                </plugin>
+              </plugins>
             </configuration>
           </execution>
         </executions>

@@ -26,7 +26,7 @@ public final class FailedChecksConfigurator implements ArbitraryConfigurator {
   @Override
   @SuppressWarnings({
     "unchecked", // Adding a failed check keeps the type.
-    "NullAway" // NullAway sees jqwik's nullable bound of T on JDK 25, but not on 17.
+    "NullAway" // NullAway sees jqwik's nullable bound of T.
   })
   public <T> Arbitrary<T> configure(Arbitrary<T> values, TypeUsage type) {
     if (!type.isAnnotated(WithFailedChecks.class)) {

@@ -157,7 +157,7 @@ public final class Rest {
       return event.path("type").asText() + " " + event.at("/object/metadata/name").asText();
     }
 
-    /** Waits for the next event or the end. On Java 17, an interrupt would not end that read. */
+    /** Waits for the next event or the end. */
     boolean isEnded() {
       var hasNext = new AtomicBoolean();
       eventuallyReturns("the watch sends an event or ends", () -> hasNext.set(lines.hasNext()));

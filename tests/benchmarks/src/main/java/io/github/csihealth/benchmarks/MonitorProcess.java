@@ -85,10 +85,7 @@ final class MonitorProcess implements AutoCloseable {
   }
 
   private static List<String> java(String... arguments) {
-    String home = System.getenv("JAVA_HOME_25");
-    if (home == null) {
-      throw new IllegalStateException("set JAVA_HOME_25: the image runs on Java 25");
-    }
+    String home = System.getProperty("java.home");
     return ImmutableList.<String>builder()
         .add(home + "/bin/java", "@" + MONITOR + "jvm.options", "@" + MONITOR + "image.options")
         .add(arguments)

@@ -227,15 +227,15 @@ class PackageIT {
     Program missing = run(environment, "demo");
     assertThat(missing.code()).isEqualTo(1);
     assertThat(missing.err())
-        .isEqualTo("error: Java 17 or later is needed, but " + java + " is missing\n");
+        .isEqualTo("error: Java 25 or later is needed, but " + java + " is missing\n");
 
     Files.createDirectory(java.getParent());
-    Files.writeString(java, "#!/bin/sh\necho 'openjdk version \"11.0.2\" 2019-01-15' >&2\n");
+    Files.writeString(java, "#!/bin/sh\necho 'openjdk version \"24.0.2\" 2025-07-15' >&2\n");
     Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
     Program old = run(environment, "demo");
     assertThat(old.code()).isEqualTo(1);
     assertThat(old.err())
-        .isEqualTo("error: Java 17 or later is needed, but " + java + " is version 11\n");
+        .isEqualTo("error: Java 25 or later is needed, but " + java + " is version 24\n");
   }
 
   /**
